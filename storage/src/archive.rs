@@ -10,7 +10,7 @@ use folkmoot_wire::row::{RowKey, RowKind};
 
 use crate::{Direction, Read, StoreError, Table, keys, log, value};
 
-/// The part that has this entry.
+/// The archived part that contains the entry `seq`.
 ///
 /// # Errors
 /// When the store fails.
@@ -25,8 +25,9 @@ pub fn part_with(read: &dyn Read, group: &GroupId, seq: u64) -> Result<Option<Pa
     })
 }
 
-/// The same, and what its object has to lose. `read` must be a snapshot: an old object with the row
-/// of a new one would show recalled texts.
+/// Returns the archived part that contains the entry `seq`, and the recalls that are not yet
+/// applied to its object. `read` must be a snapshot: an old object with the row of a new one would
+/// show recalled texts.
 ///
 /// # Errors
 /// When the store fails.
@@ -42,7 +43,7 @@ pub fn part_and_recalls(
     Ok(Some((part, stale)))
 }
 
-/// What the object of the part that ends with the entry `last` has to lose.
+/// The recalls that are not yet applied to the object of the part that ends with the entry `last`.
 pub(crate) fn recalls_of(
     read: &dyn Read,
     group: &GroupId,
@@ -72,7 +73,8 @@ pub fn position(
     })
 }
 
-/// The archived entries that refer to these messages, by message, and the newest part first.
+/// The links to the messages `targets` from archived entries (replies, edits and recalls), grouped
+/// by message, with the newest part first.
 pub(crate) fn links(
     read: &dyn Read,
     group: &GroupId,
@@ -86,7 +88,7 @@ pub(crate) fn links(
     let from = keys::rows::key(group, &RowKey::Links(*targets.start(), 0));
     let to = keys::rows::key(group, &RowKey::Links(*targets.end(), u64::MAX));
     for (key, stored) in read.scan(Table::Rows, &from, &to, LINK_ROWS, Direction::Backward)? {
-        // A copy can have the rows of a part before the head that goes with them.
+        // A replica can have the rows of a part before it has the matching head.
         if let (_, RowKey::Links(target, part)) = keys::rows::parse(&key)?
             && head.is_archived(part)
             && let Some(row::Value::Links(mut links)) = value::decode_value::<Row>(stored)?.value

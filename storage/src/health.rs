@@ -20,7 +20,7 @@ impl Health {
     }
 
     pub(crate) fn fail(&self, error: StoreError) -> StoreError {
-        // Before the log, which may be on the same disk.
+        // Records the failure before logging it, because the log may be on the failed disk.
         self.0.get_or_init(|| error.to_string());
         tracing::error!(%error, "the store has failed: this node stops. Check the disk, then restart the node");
         error

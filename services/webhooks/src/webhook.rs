@@ -48,7 +48,7 @@ impl Webhook {
         }
     }
 
-    /// The address wants no more events.
+    /// Switches the hook off in the meta shard, after its receiver has answered with 410 Gone.
     async fn switch_off(&self) {
         let hook = self.hook;
         let change = ChangeHook {

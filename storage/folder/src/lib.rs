@@ -19,7 +19,7 @@ use zeroize::Zeroizing;
 
 const IDENTITY: &str = "identity.json";
 
-/// `identity.json` while the other files of a new node are being written.
+/// The temporary name of `identity.json` while the other files of a new node are being written.
 const NEW_IDENTITY: &str = "identity.json.new";
 
 /// This file exists once the node has created its cluster.
@@ -28,7 +28,7 @@ const FOUNDED: &str = "founded";
 /// The file with the key that the app needs to sign users in by their name alone.
 pub const APP_KEY: &str = "app.key";
 
-/// Files of a node that a new node would replace or misuse.
+/// Files that show that a node has used the folder. A new node would replace or misuse them.
 const OF_A_NODE: [&str; 4] = ["ca.key", "node.key", FOUNDED, "db/FORMAT"];
 
 /// The kind of cluster to which a node belongs.
@@ -50,11 +50,11 @@ pub struct Identity {
     pub cluster: String,
     /// The node's number.
     pub node: u32,
-    /// Its region.
+    /// The name of the node's region.
     pub region: String,
-    /// Its name.
+    /// The node's name.
     pub name: String,
-    /// The kind of its cluster.
+    /// The kind of the node's cluster.
     pub kind: Kind,
     /// Whether this node created the cluster.
     pub founder: bool,
@@ -142,8 +142,8 @@ impl Folder {
         path.try_exists().map_err(|error| explained(error, &path))
     }
 
-    /// Checks that the files of this process belong to the owner of the folder. After
-    /// `sudo folkmoot node repair`, for example, the node could not open its new store.
+    /// Checks that this process runs as the owner of the folder. Otherwise it would write files
+    /// that the node cannot open, for example with `sudo folkmoot node repair`.
     ///
     /// # Errors
     /// When the folder belongs to another user.
@@ -222,8 +222,8 @@ impl Folder {
         serde_json::from_str(&text).with_context(|| path.display().to_string())
     }
 
-    /// Begins a new node. Then write its keys, and call [`Folder::complete`]. If this is
-    /// interrupted, it can be repeated.
+    /// Begins to create a node in this folder. The caller then writes the node's keys, and calls
+    /// [`Folder::complete`]. After an interruption, these steps can be repeated.
     ///
     /// # Errors
     /// When the folder cannot be written.
@@ -232,7 +232,7 @@ impl Folder {
         self.write(NEW_IDENTITY, &serde_json::to_vec_pretty(identity)?)
     }
 
-    /// Completes a new node: with `identity.json`, the node exists.
+    /// Completes the creation of a node, by giving `identity.json` its final name.
     ///
     /// # Errors
     /// When the folder cannot be written.
@@ -346,8 +346,8 @@ impl Folder {
         self.path.join(FOUNDED).exists()
     }
 
-    /// Records that this node has created its cluster: from now on an empty store is a
-    /// lost one.
+    /// Records that this node has created its cluster. From now on, an empty store means that its
+    /// data was lost.
     ///
     /// # Errors
     /// When the file cannot be written.
@@ -375,7 +375,7 @@ impl Folder {
     }
 }
 
-/// An error with its file, and with the remedy if this process lacks a permission.
+/// Adds the file's path to an I/O error, and advice if this process lacks a permission.
 fn explained(error: io::Error, path: &Path) -> anyhow::Error {
     let is_denied = error.kind() == ErrorKind::PermissionDenied;
     let error = anyhow::Error::from(error).context(path.display().to_string());

@@ -1,16 +1,17 @@
-//! Keeps the other users of a machine out of a folder. A umask would do that too, but also for a
-//! backup, which is encrypted and which another user may have to copy.
+//! Keeps the other users of a machine out of a folder. A umask would do that too, but would also
+//! affect backups, which are encrypted and which another user may have to copy.
 
 use std::fs::{self, DirBuilder, Permissions};
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
 use std::path::Path;
 
-/// Creates a folder that only its owner may enter, or closes one that everybody can read.
+/// Creates a folder that only its owner may enter. If it exists and everybody can read it,
+/// restricts its permissions.
 ///
 /// # Errors
-/// When the folder cannot be created. One that cannot be changed, such as the root of a volume,
-/// stays as it is.
+/// When the folder cannot be created. A folder whose permissions cannot be changed, such as the
+/// root of a volume, stays as it is.
 pub fn create(path: &Path) -> io::Result<()> {
     path.parent().map_or(Ok(()), fs::create_dir_all)?;
     DirBuilder::new().recursive(true).mode(0o700).create(path)?;
@@ -20,8 +21,8 @@ pub fn create(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// The new mode of a folder. It keeps what an operator has shared on purpose: the right to write,
-/// and the rights of a group if others have none.
+/// The restricted mode for a folder, or `None` to leave it unchanged. Keeps what an operator has
+/// shared on purpose: write permission, and the group's permissions if others have none.
 fn closed(mode: u32) -> Option<u32> {
     let is_chosen = mode & 0o007 == 0 || mode & 0o002 != 0;
     let taken = if mode & 0o020 == 0 { 0o077 } else { 0o007 };

@@ -1,5 +1,5 @@
-//! Gives each request to S3 the time that its size needs. One deadline for all requests would
-//! either refuse large files on a slow line, or wait for minutes for a server that hangs.
+//! Gives each request to S3 a timeout that depends on its size. One timeout for all requests would
+//! either fail large files on a slow line, or wait for minutes for a server that hangs.
 
 use std::time::Duration;
 
@@ -12,12 +12,12 @@ use object_store::client::{
 };
 use tokio::time::timeout;
 
-/// How long the server may send nothing.
+/// How long the server may send nothing before a request times out.
 pub(crate) const SILENCE: Duration = Duration::from_secs(30);
-/// The same while it copies an object or joins its parts.
+/// Replaces `SILENCE` for requests in which the server copies an object or joins its parts.
 const SILENT_WORK: Duration = Duration::from_secs(600);
-/// The slowest rate at which a request may reach the server, in bytes a second. The buffers of the
-/// network hide how far a request is, so silence says nothing here.
+/// The slowest upload rate that the timeout allows for, in bytes a second. Network buffers hide the
+/// progress of an upload, so a stall cannot be detected directly.
 const SLOWEST_RATE: u64 = 10_000;
 
 /// Makes HTTP clients with these deadlines.
@@ -48,7 +48,8 @@ impl HttpService for WithDeadlines {
         let late = |elapsed| HttpError::new(HttpErrorKind::Timeout, elapsed);
         let response = timeout(sending + silence, self.0.execute(request)).await;
         let (head, body) = response.map_err(late)??.into_parts();
-        // No caller asks for more than one part of a file.
+        // Buffering the whole body is safe, because no caller asks for more than one part of a
+        // file.
         let (mut pieces, mut bytes) = (body.bytes_stream(), Vec::new());
         while let Some(piece) = timeout(silence, pieces.try_next()).await.map_err(late)?? {
             bytes.extend_from_slice(&piece);

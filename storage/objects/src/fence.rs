@@ -20,7 +20,8 @@ pub enum Fenced {
     Copied,
 }
 
-/// A node has one fence for its uploaded files and its archive. A new fence allows everything.
+/// Refuses writes and deletions of objects that could harm another cluster. A node has one fence
+/// for its uploaded files and its archive. A new fence allows everything.
 #[derive(Default)]
 pub struct Fence {
     is_not_live: OnceLock<Box<dyn Fn() -> bool + Send + Sync>>,
@@ -44,7 +45,7 @@ impl Fence {
         self.keeps_all.store(keeps, Ordering::Relaxed);
     }
 
-    /// The last value of [`keep_all`](Self::keep_all).
+    /// Whether deletions are refused: the last value given to [`keep_all`](Self::keep_all).
     #[must_use]
     pub fn keeps_all(&self) -> bool {
         self.keeps_all.load(Ordering::Relaxed)

@@ -25,12 +25,13 @@ use reqwest as _;
 pub use fence::{Fence, Fenced};
 use transfer::Transfers;
 
-/// How often a request to S3 is repeated.
+/// Maximum number of retries of a request to S3.
 const S3_RETRIES: usize = 3;
 /// The largest object that S3 copies with one request, in bytes.
 const S3_COPY_MAX: u64 = 5_000_000_000;
-/// The variables that give the keys of a pod's, task's or person's role. Without them, it is the role
-/// of the instance. Others, such as `AWS_ENDPOINT_URL_S3`, would lead to another bucket.
+/// The environment variables that provide the credentials of a pod's, task's or person's AWS role.
+/// Without them, the role of the instance is used. Other variables, such as `AWS_ENDPOINT_URL_S3`,
+/// are ignored because they would lead to another bucket.
 const ROLE_VARIABLES: [&str; 11] = [
     "AWS_ACCESS_KEY_ID",
     "AWS_SECRET_ACCESS_KEY",
@@ -104,14 +105,16 @@ pub struct Bucket {
     pub name: String,
     /// The address of the server. `None`: that of AWS for the region.
     pub endpoint: Option<String>,
-    /// Whether addresses have the name of the bucket before the host, instead of in the path.
+    /// Whether URLs have the bucket's name in the host (virtual-hosted style), instead of in the
+    /// path.
     pub is_in_host: bool,
     pub region: String,
     pub key_id: String,
     pub secret: String,
-    /// The third part of a temporary access key.
+    /// The session token that belongs to a temporary access key.
     pub session_token: Option<String>,
-    /// Whether to ask AWS for the keys of the machine's or pod's role, instead of using this key.
+    /// Whether to get credentials from the AWS role of the machine or pod, instead of using
+    /// `key_id` and `secret`.
     pub uses_role: bool,
     /// Whether writes carry a checksum. Object Lock demands it, and some servers refuse it.
     pub sends_checksums: bool,
@@ -131,7 +134,8 @@ impl Bucket {
         }
     }
 
-    /// The library panics at its first request if these values do not fit into a URL or a header.
+    /// Checks that the settings fit into a URL or a header. Otherwise `object_store` would panic at
+    /// its first request.
     fn check(&self) -> Result<()> {
         let invalid = |what: &str| Err(ObjectError::Failed(what.to_owned()));
         if !fits_into_url(&self.name) || !fits_into_url(&self.region) {
@@ -156,7 +160,8 @@ impl Bucket {
         }
     }
 
-    /// The endpoint as the library wants it: with the name of the bucket, if the host has it.
+    /// The endpoint as `object_store` wants it: with `is_in_host`, the bucket's name is part of the
+    /// host.
     fn full_endpoint(&self) -> Option<String> {
         let endpoint = self.endpoint.as_deref()?.trim_end_matches('/');
         Some(match self.is_in_host {
@@ -180,7 +185,8 @@ fn is_url(text: &str) -> bool {
         && reqwest::Url::parse(text).is_ok()
 }
 
-/// `variable` reads the environment.
+/// Returns a builder with the credentials from `ROLE_VARIABLES`. The callback `variable` reads an
+/// environment variable.
 fn builder_with_role(variable: impl Fn(&str) -> Option<String>) -> AmazonS3Builder {
     let mut builder = AmazonS3Builder::new();
     for name in ROLE_VARIABLES {
@@ -202,17 +208,17 @@ impl fmt::Debug for Bucket {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Listed {
     pub name: String,
-    /// In milliseconds since 1970.
+    /// When the object was last modified, in milliseconds since 1970.
     pub changed_ms: u64,
-    /// In bytes.
+    /// The size in bytes.
     pub size: u64,
 }
 
-/// Objects by name. Names are paths with `/`.
+/// An object store in a folder or in S3. The names of objects are paths with `/`.
 #[derive(Debug, Clone)]
 pub struct Objects {
     store: Arc<dyn ObjectStore>,
-    /// `None`: the objects are in S3.
+    /// The local folder with the objects; `None` if they are in S3.
     folder: Option<PathBuf>,
     transfers: Arc<Transfers>,
     fence: Arc<Fence>,
@@ -277,14 +283,14 @@ impl Objects {
         &self.fence
     }
 
-    /// The same objects behind another fence.
+    /// Returns this object store with another fence.
     #[must_use]
     pub fn behind(self, fence: Arc<Fence>) -> Self {
         Self { fence, ..self }
     }
 
-    /// The same objects without a fence. Only for changes that cannot harm another cluster, such as
-    /// the objects by which clusters notice each other.
+    /// Returns a handle to this object store without a fence. Only for changes that cannot harm
+    /// another cluster, such as the objects by which clusters notice each other.
     #[must_use]
     pub fn unfenced(&self) -> Self {
         self.clone().behind(Arc::default())
@@ -296,10 +302,11 @@ impl Objects {
         self.folder.is_none()
     }
 
-    /// Checks that the bucket answers to its key, or that the folder takes an object.
+    /// Checks that the bucket accepts the credentials, or that an object can be written to the
+    /// folder.
     ///
     /// # Errors
-    /// When it does not.
+    /// When the check fails.
     pub async fn try_out(&self) -> Result<()> {
         if self.is_shared() {
             return self.list("runs").next().await.transpose().map(drop);
@@ -316,7 +323,7 @@ impl Objects {
         self.fence.check_write()?;
         match self.store.put(&Name::from(name), bytes.into().into()).await {
             Ok(_) => Ok(()),
-            // The bucket is missing, not an object.
+            // For a write, "not found" means that the bucket is missing, not an object.
             Err(error @ object_store::Error::NotFound { .. }) => {
                 Err(ObjectError::Failed(error.to_string()))
             }
@@ -324,7 +331,8 @@ impl Objects {
         }
     }
 
-    /// Stores a file. A folder takes the file itself, which must be on the same disk.
+    /// Stores a file as an object. For a folder, this moves the file, which must be on the same
+    /// disk.
     ///
     /// # Errors
     /// When the folder or the server fails. The file then still exists.
@@ -338,7 +346,8 @@ impl Objects {
 
     async fn take_file(&self, folder: &Path, name: &str, file: &Path) -> Result<()> {
         tokio::fs::File::open(file).await?.sync_all().await?;
-        // Inside the folder, a rename also writes the folders to disk.
+        // Renames through the object store, which also syncs the folders. For that, the file must
+        // be inside the folder.
         let file = file.canonicalize()?;
         let from = file.strip_prefix(folder).ok().and_then(Path::to_str);
         let from = from.ok_or_else(|| {
@@ -389,13 +398,15 @@ impl Objects {
     pub async fn read(&self, name: &str, range: Range<u64>) -> Result<Bytes> {
         let name = Name::from(name);
         match &self.folder {
-            // The library would first fill its buffer with zeros, byte by byte if it is not optimised.
+            // `object_store` would first fill its buffer with zeros, byte by byte in an unoptimised
+            // build.
             Some(folder) => read_file(&folder.join(name.to_string()), range).await,
             None => Ok(self.store.get_range(&name, range).await?),
         }
     }
 
-    /// Copies an object with `size` bytes. One that is too large for S3 passes through this node.
+    /// Copies an object with `size` bytes. If it is too large for S3 to copy in one request, this
+    /// node downloads and uploads it.
     ///
     /// # Errors
     /// As [`Objects::get`].

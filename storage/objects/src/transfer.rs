@@ -13,13 +13,14 @@ use crate::{ObjectError, Result};
 
 /// The usual size of a part. Some servers want at least 5 MiB, and the same size for all parts.
 pub(crate) const PART: u64 = 8 * 1024 * 1024;
-/// S3 accepts so many parts for an object. Larger objects get larger parts.
+/// Maximum number of parts that S3 accepts for one object. Larger objects get larger parts.
 const PARTS_MAX: u64 = 10_000;
-/// Parts of one object that are sent at the same time...
+/// Maximum number of parts of one object that are sent concurrently.
 const PARTS_AT_ONCE: usize = 3;
-/// ...and of all objects, which limits the memory. A larger part counts as several.
+/// Maximum number of parts in memory, over all objects. A part larger than `PART` counts as
+/// several.
 const PARTS_IN_MEMORY: u32 = 24;
-/// Objects that are being sent or wait for it. Beyond it: the transfer fails at once.
+/// Maximum number of objects that are being sent or are waiting. A further transfer fails at once.
 const TRANSFERS_MAX: usize = 1_000;
 
 /// The size of the parts of an object with `size` bytes.
@@ -71,7 +72,8 @@ impl Transfers {
         let mut upload = store.put_multipart(name).await.map_err(failed)?;
         let result = self.send_parts(&mut *upload, size, read).await;
         if result.is_err() {
-            // Parts that nobody deletes cost money. The user need not wait for that.
+            // Aborts the upload, because leftover parts cost money. The user need not wait for
+            // that.
             tokio::spawn(async move { upload.abort().await });
         }
         result

@@ -69,7 +69,7 @@ impl ThreadCommit {
         })
     }
 
-    /// Contains the failure once there is one. The node then stops.
+    /// Returns a receiver that gets the error once a commit has failed. The node then stops.
     #[must_use]
     pub fn failed(&self) -> watch::Receiver<Option<StoreError>> {
         self.shared.failed.subscribe()
@@ -111,8 +111,8 @@ impl Commit for ThreadCommit {
                 done(Err(error));
                 return;
             }
-            // A callback may submit on the thread that makes room, which therefore must
-            // not wait. The number of such batches is limited by the batches just taken.
+            // A callback may submit on the commit thread, which must not wait for room because it
+            // alone makes room. The number of such batches is limited by the batches just taken.
             if state.queue.has_room(&batch, &shared.options)
                 || state.worker == Some(thread::current().id())
             {
@@ -180,7 +180,7 @@ impl Shared {
         self.room.notify_all();
         self.failed.send_replace(Some(error.clone()));
         left.fail(&error);
-        // Last: the log may be on the same disk.
+        // Logs last, because the log may be on the failed disk.
         tracing::error!(%error, "a commit failed: the store accepts no more writes");
     }
 }

@@ -113,7 +113,7 @@ fn index_of(store: &dyn Store, entries: &[Pair]) -> Result<Batch, StoreError> {
 
 struct Building {
     batch: Batch,
-    /// The place whose members are being counted.
+    /// The key prefix of the group whose members are being counted.
     place: Bytes,
     counts: Counts,
     read_counts: ReadCounts,

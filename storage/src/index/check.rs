@@ -95,8 +95,7 @@ fn wrong_member_counts(
     }))
 }
 
-/// Like [`wrong_member_counts`], for the read counts. Adds the number of keys that they
-/// take.
+/// Like [`wrong_member_counts`], for the read counts. Also adds the number of their keys to `keys`.
 fn wrong_read_counts(
     read: &dyn Read,
     place: &Bytes,

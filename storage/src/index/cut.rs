@@ -5,7 +5,8 @@ use folkmoot_wire::GroupId;
 
 use crate::keys::{self, migrated};
 
-/// A range, split into parts of single groups and a part with complete groups.
+/// A range of keys, split into the groups that it covers in part and those that it covers
+/// completely.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Cut {
     /// Ranges that each contain a part of one group's keys.
@@ -39,7 +40,8 @@ impl Cut {
     }
 }
 
-/// The place whose keys surround `bound`; `None` if `bound` is between two places.
+/// The key prefix of the group inside whose keys `bound` lies; `None` if `bound` is between two
+/// groups.
 fn place_at(bound: &[u8]) -> Option<Bytes> {
     let (_, key) = migrated::split(bound);
     let front = bound.len() - key.len();

@@ -8,9 +8,10 @@ use crate::{Batch, Direction, Op, Read, StoreError, Table, keys};
 /// Deleted entries that may still be in the files of the store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DeletedRange {
-    /// Key in table Node. Delete it once the entries are gone.
+    /// The key of the note about this range, in table Node. Delete it once the entries are gone
+    /// from the files.
     pub note: Bytes,
-    /// Keys in table Log, without the second one.
+    /// The range of keys in table Log, with an exclusive end.
     pub keys: (Bytes, Bytes),
 }
 
@@ -37,7 +38,8 @@ pub(super) fn note(read: &dyn Read, op: &Op, out: &mut Batch) -> Result<(), Stor
     Ok(())
 }
 
-/// The first `limit` noted ranges after the note `after`; empty: from the first one on.
+/// Returns up to `limit` deleted ranges whose notes come after the key `after`. An empty `after`
+/// starts at the first.
 ///
 /// # Errors
 /// If the store fails.

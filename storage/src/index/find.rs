@@ -10,7 +10,8 @@ use super::words::Words;
 use super::{Entry, ROLES, is_ban};
 use crate::{Direction, Place, Read, StoreError, Table, keys, value};
 
-/// Begins the position of a page in the search for words. No key of the index begins with it.
+/// The first byte of a page cursor that continues the search for words within nicks. No key of the
+/// index begins with it.
 const IN_WORDS: u8 = u8::MAX;
 /// Number of keys that the search for words reads at once.
 const SCAN: usize = 500;
@@ -20,8 +21,9 @@ const SCAN: usize = 500;
 pub enum Sorted {
     /// The members with a role, by user id.
     Role(u8),
-    /// The members whose nick begins with this text, and then those in whose nick each word of
-    /// the text begins a word, both by nick. Ignores case and accents.
+    /// The members whose nick begins with this text, followed by those whose nick has, for each
+    /// word of the text, a word that begins with it. Each of the two lists is sorted by nick.
+    /// Ignores case and accents.
     Nick(String),
     /// The banned users by id, also those whose ban has expired. The position of a page is the key
     /// of a row.
@@ -37,7 +39,8 @@ impl Sorted {
         }
     }
 
-    /// Whether the row still matches the index. The disk may have corrupted a copy since.
+    /// Whether a member's row matches this filter. It can differ from the index if the disk has
+    /// since corrupted a replica.
     fn has(&self, row: &Row) -> bool {
         match self {
             Self::Role(role) => Entry::of(row).is_some_and(|entry| entry.role == *role),
@@ -48,8 +51,8 @@ impl Sorted {
     }
 }
 
-/// A page of members' rows, and where the next page begins (empty after the last page).
-/// `after` is that value from the previous page. A page of a search can be short or empty although
+/// Returns a page of members' rows, and the cursor for the next page (empty after the last page).
+/// `after` is the cursor from the previous page. A page of a search can be short or empty although
 /// more follow: it looks at no more than [`limits::MEMBERS_SEARCHED`] nicks.
 ///
 /// # Errors
@@ -97,7 +100,8 @@ fn bans(
     Ok((rows, next.unwrap_or_default()))
 }
 
-/// A page of the members who are next to each other in the index.
+/// A page of the members in one contiguous range of the index: those with a role, or with a prefix
+/// of the nick.
 fn in_range(
     read: &dyn Read,
     place: &Place,

@@ -1,6 +1,6 @@
-//! Mentions: for each user and group the last entries that mention or answer the user. Every
-//! write of an entry updates them, so a count of mentions is a single read, however long the
-//! log is. The same holds for the recalled messages, which unread counts leave out.
+//! The index of mentions: for each user and group, the last entries that mention or answer the
+//! user. Every write of an entry updates it, so a count of mentions is a single read, however long
+//! the log is. Recalled messages, which unread counts leave out, are indexed in the same way.
 
 mod archived;
 mod check;
@@ -27,8 +27,8 @@ use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, value};
 /// Number of records or entries that are read at once.
 const PAGE: usize = 256;
 
-/// The number of entries after `seq` that mention a user by name and are not recalled,
-/// for each group. At most [`MENTIONS_KEPT`](folkmoot_wire::limits::MENTIONS_KEPT).
+/// For each group and seq in `behind`, the number of entries after that seq that mention a user by
+/// name and are not recalled. At most [`MENTIONS_KEPT`](folkmoot_wire::limits::MENTIONS_KEPT).
 pub fn mentions(
     read: &dyn Read,
     user: &UserId,
@@ -77,7 +77,7 @@ pub(super) struct Mentions<'a> {
     read: &'a dyn Read,
     /// The records by key, after the changes of the batch so far.
     records: BTreeMap<Bytes, Record>,
-    /// The same for the runs of recalled messages.
+    /// The runs of recalled messages by key, after the changes of the batch so far.
     runs: BTreeMap<Bytes, Recalls>,
     /// The entries of the batch with their keys. Only recalls and edits search them.
     entries: Vec<(Bytes, Bytes)>,
@@ -170,7 +170,7 @@ impl<'a> Mentions<'a> {
         Ok(())
     }
 
-    /// Whether an earlier processed entry recalls this one.
+    /// Whether an entry that was processed earlier recalls the entry `seq`.
     fn is_recalled(&self, place: &[u8], seq: u64) -> Result<bool, StoreError> {
         let key = keys::mentions::recalled(place, seq);
         if self.recalls.contains(&key) {
@@ -179,7 +179,8 @@ impl<'a> Mentions<'a> {
         Ok(!self.is_cleared(&key) && self.read.get(Table::Mentions, &key)?.is_some())
     }
 
-    /// `None` also for an unreadable entry: reads of the entry itself report the error.
+    /// The header of an entry, from the batch or the store. `None` if the entry is missing or
+    /// unreadable: reads of the entry itself report the error.
     fn header(&self, place: &[u8], seq: u64) -> Result<Option<MentionHeader>, StoreError> {
         let key = [place, &seq.to_be_bytes()].concat();
         let stored = match self.entries.iter().rfind(|(held, _)| *held == key) {
@@ -234,8 +235,8 @@ impl<'a> Mentions<'a> {
         Ok(())
     }
 
-    /// Deletes a part of one group's log. Searches the records of the mentioned users and
-    /// not the entries, which may be many more.
+    /// Updates the index for the deletion of a part of one group's log. Scans the records of the
+    /// mentioned users and not the entries, which may be many more.
     fn part(&mut self, from: &Bytes, to: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
         let Ok((_, rest)) = Place::split(from) else {
             return Ok(());
@@ -274,7 +275,7 @@ impl<'a> Mentions<'a> {
         Ok(())
     }
 
-    /// Adds the changed records.
+    /// Adds the changed records to `out`.
     pub(super) fn finish(self, out: &mut Batch) {
         for key in self.recalls {
             out.put(Table::Mentions, key, Bytes::new());

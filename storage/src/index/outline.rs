@@ -23,7 +23,8 @@ pub(super) struct Outline {
 }
 
 impl Outline {
-    /// `None` for an unreadable entry: reads of the entry itself report the error.
+    /// Decodes a stored entry. Returns `None` if it is unreadable: reads of the entry itself report
+    /// the error.
     pub(super) fn of(stored: &Bytes) -> Option<Self> {
         let sealed: Sealed = value::decode_value(stored.clone()).ok()?;
         Some(Self {
@@ -33,14 +34,14 @@ impl Outline {
     }
 }
 
-/// The place and the seq of a key of table Log.
+/// Splits a key of table Log into its place (the key prefix of its group) and its seq.
 pub(super) fn entry_of(key: &[u8]) -> Option<(&[u8], u64)> {
     let (_, rest) = Place::split(key).ok()?;
     let seq = u64::from_be_bytes(rest.try_into().ok()?);
     Some((&key[..key.len() - rest.len()], seq))
 }
 
-/// The first seq of a place at or after a bound.
+/// The lowest seq whose key, in the group with the prefix `place`, is at or after `bound`.
 pub(super) fn seq_at(place: &[u8], bound: &[u8]) -> u64 {
     let Some(rest) = bound.strip_prefix(place) else {
         return u64::MAX;

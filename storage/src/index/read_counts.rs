@@ -18,12 +18,14 @@ use crate::{Batch, Direction, Read, StoreError, Table, keys, value};
 const SPAN: u64 = 1_024;
 const SEQS: u8 = 0;
 const SPANS: u8 = 1;
-/// The level of the key that marks a group with read counts.
+/// The level of the key that marks a group as having read counts. The other levels are `SEQS` and
+/// `SPANS`.
 const MARK: u8 = u8::MAX;
 /// Number of keys that are read at once.
 const PAGE: usize = 1_024;
 
-/// Numbers of cursors by level and span, or changes of these numbers.
+/// Numbers of cursors, or changes of these numbers. The key is a level (`SEQS` or `SPANS`), and a
+/// seq or a span's number.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(super) struct ReadCounts(BTreeMap<(u8, u64), i64>);
 
@@ -52,7 +54,7 @@ impl ReadCounts {
         }
     }
 
-    /// Computes the counts from all rows of a place.
+    /// Computes the counts from all rows of the group with the key prefix `place`.
     pub(super) fn from_rows(read: &dyn Read, place: &[u8]) -> Result<Self, StoreError> {
         let mut counts = Self::default();
         each_counted(read, place, |_, stored| counts.stored(stored, 1))?;
@@ -115,7 +117,7 @@ impl ReadCounts {
         u64::try_from(sum).unwrap_or(0)
     }
 
-    /// Stores the counts of a place that has none yet.
+    /// Stores the counts of a group that has none yet.
     pub(super) fn put(&self, batch: &mut Batch, place: &[u8]) {
         batch.put(
             Table::Index,
@@ -168,7 +170,7 @@ fn put_one(batch: &mut Batch, place: &[u8], level: u8, span: u64, cursors: i64) 
     }
 }
 
-/// Whether a place has read counts.
+/// Whether the group with the key prefix `place` has stored read counts.
 pub(super) fn is_counted(read: &dyn Read, place: &[u8]) -> Result<bool, StoreError> {
     let mark = keys::index::read_count(place, MARK, 0);
     Ok(read.get(Table::Index, &mark)?.is_some())
@@ -183,7 +185,7 @@ pub(super) fn readers(read: &dyn Read, place: &[u8], seqs: &[u64]) -> Result<Vec
     Ok(seqs.iter().map(|seq| counts.from(*seq)).collect())
 }
 
-/// Calls `visit` for each row of a place that affects the counts.
+/// Calls `visit` for each row of a group that affects the counts.
 pub(super) fn each_counted(
     read: &dyn Read,
     place: &[u8],

@@ -12,9 +12,10 @@ use crate::{Direction, Place, Read, StoreError, Table, keys, value};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ReadersOf {
     pub seq: u64,
-    /// Members who have not read the entry and may see it.
+    /// Whether to find the members who may see the entry and have not read it, instead of those who
+    /// have.
     pub unread: bool,
-    /// What members read with receipts turned off counts as unread.
+    /// Whether reading with read receipts turned off counts as not having read.
     pub as_shown: bool,
 }
 
@@ -37,9 +38,9 @@ pub fn readers(read: &dyn Read, place: &Place, seqs: &[u64]) -> Result<Vec<u64>,
     read_counts::readers(read, &place.key(), seqs)
 }
 
-/// Checks up to `limit` members after a user. Returns the matching rows, and the member after
-/// whom the next page begins (empty after the last page). That is never a user who has left or is
-/// banned, because all members can read it.
+/// Checks up to `limit` members after the user `after`. Returns the matching rows, and the cursor
+/// for the next page (empty after the last page). The cursor is a member's id, and never that of a
+/// user who has left or is banned, because all members can read it.
 ///
 /// # Errors
 /// If the store fails.

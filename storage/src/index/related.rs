@@ -96,8 +96,8 @@ fn repliers(read: &dyn Read, place: &[u8], replies: &[u64]) -> Result<Vec<Bytes>
     Ok(users)
 }
 
-/// The seqs of the last replies in a thread before the entry `before` (0: of all), in order,
-/// and whether there are earlier ones.
+/// Returns the seqs of up to `limit` last replies in a thread before the entry `before` (0: no
+/// bound), in order, and whether there are earlier ones.
 ///
 /// # Errors
 /// If the store fails.
@@ -142,9 +142,9 @@ pub fn latest_change(
         }))
 }
 
-/// What an entry says about another one.
+/// How an entry refers to another one.
 enum Refers {
-    /// It is a reply in the thread that begins with this message.
+    /// The entry is a reply in the thread that begins with the message at this seq.
     ToThread(u64),
     Changes {
         target: u64,
@@ -174,7 +174,7 @@ pub(super) fn concerns(outline: &Outline) -> bool {
     Refers::by(outline).is_some()
 }
 
-/// The changes that a batch makes to the table.
+/// The changes that a batch makes to table Related.
 pub(super) struct RelatedEntries<'a> {
     /// The store before the batch.
     read: &'a dyn Read,
@@ -186,9 +186,10 @@ pub(super) struct RelatedEntries<'a> {
     cleared: Vec<(Bytes, Bytes)>,
     /// The keys of the entries that lose their text.
     withdrawn: BTreeSet<Bytes>,
-    /// Those of them that lose their nick too.
+    /// The keys in `withdrawn` whose entries also lose their sender's nick.
     forgotten: BTreeSet<Bytes>,
-    /// For each place, the edits whose message the batch deletes: their seq, and that of the message.
+    /// For each group, the edits whose message the batch deletes, as a map from the edit's seq to
+    /// the message's seq.
     orphans: BTreeMap<Bytes, BTreeMap<u64, u64>>,
 }
 
@@ -369,8 +370,8 @@ impl<'a> RelatedEntries<'a> {
         Ok(())
     }
 
-    /// Deletes a part of one group's log. An entry refers only to earlier ones, so a cut at the
-    /// beginning of a long log reads few records.
+    /// Updates the index for the deletion of a part of one group's log. An entry refers only to
+    /// earlier ones, so a cut at the beginning of a long log reads few records.
     fn part(&mut self, from: &Bytes, to: &Bytes) -> Result<(), StoreError> {
         let Ok((_, rest)) = Place::split(from) else {
             return Ok(());
@@ -442,8 +443,9 @@ impl<'a> RelatedEntries<'a> {
         }
     }
 
-    /// An edit has the whole text of its message, and loses it when a cut deletes that. Only the floor
-    /// shows a cut: a snapshot also deletes the beginning of a log, and then writes it again.
+    /// Marks for erasure the edits whose message a cut has deleted, because an edit contains the
+    /// whole text of its message. Only the floor identifies a cut: installing a snapshot also
+    /// deletes the beginning of a log, but then writes it again.
     fn withdraw_orphans(&mut self, after: &After) -> Result<(), StoreError> {
         for (place, edits) in &self.orphans {
             let head = after.get(Table::Heads, place)?;
@@ -453,7 +455,8 @@ impl<'a> RelatedEntries<'a> {
                 let key = Bytes::from([&place[..], &seq.to_be_bytes()].concat());
                 let stored = self.read.get(Table::Log, &key)?;
                 let outline = stored.as_ref().and_then(Outline::of);
-                // Each later cut meets the edit again, and must not cause another rewrite of its file.
+                // Skips an edit that is already erased: each later cut meets it again, and must not
+                // cause another rewrite of its file.
                 if outline.is_none_or(|edit| !edit.erased) {
                     self.withdrawn.insert(key);
                 }
@@ -462,7 +465,8 @@ impl<'a> RelatedEntries<'a> {
         Ok(())
     }
 
-    /// The text of a message and of all its edits has to go. With `forgets`, also their nicks.
+    /// Marks a message and all its edits for the erasure of their text. With `forgets`, they also
+    /// lose their nicks.
     fn withdraw_text(
         &mut self,
         place: &[u8],

@@ -37,7 +37,8 @@ fn locks_of(op: &Op) -> Locks {
         Op::DeleteRange { table, from, to } => (*table, from, to),
     };
     if !table.is_derived() && !keys::slots::TABLES.contains(&table) {
-        // Such writes also note which texts have to leave the files.
+        // Writes to groups also add notes about the texts that must leave the files, so a direct
+        // change of these notes takes all locks.
         let has_notes = |(from, to): (Bytes, Bytes)| *first < to && from <= *last;
         let notes = || [keys::node::all_cut(), keys::node::all_erased()];
         return match table == Table::Node && notes().into_iter().any(has_notes) {

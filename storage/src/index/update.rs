@@ -54,8 +54,8 @@ fn keys_of(place: &[u8], user: &UserId, entry: &Entry) -> (Bytes, Bytes) {
     )
 }
 
-/// Returns the batch with the changes of the indexes, and whether the batch makes a group
-/// large or small: with more or fewer than `small` members.
+/// Returns the batch with the changes of the indexes added, and whether it takes a group across the
+/// limit of `small` members, in either direction.
 pub(super) fn with_index(
     read: &dyn Read,
     batch: Batch,
@@ -97,7 +97,7 @@ struct Pass<'a> {
     out: Batch,
     /// The members that the batch has changed so far, by the keys of their rows.
     entries: HashMap<Bytes, Standing>,
-    /// The member counts of the changed places so far.
+    /// The member counts of the groups that the batch has changed so far, by key prefix.
     counts: BTreeMap<Bytes, Counts>,
     /// The rows with a cursor that the batch has changed so far, by key.
     rows: BTreeMap<Bytes, Option<Bytes>>,
@@ -214,7 +214,7 @@ impl Pass<'_> {
         Ok(crossed)
     }
 
-    /// The changed rows of a place.
+    /// The changed rows of the group with the key prefix `place`.
     fn rows_of(&self, place: &Bytes) -> impl Iterator<Item = (&Bytes, &Option<Bytes>)> {
         let (from, to) = keys::prefix_range(place);
         self.rows.range(from..to)
@@ -261,7 +261,7 @@ impl Pass<'_> {
         Ok(())
     }
 
-    /// Deletes complete groups.
+    /// Updates the index for the deletion of a range of complete groups.
     fn clear(&mut self, whole: (Bytes, Bytes)) {
         let within = |key: &Bytes| whole.0 <= *key && *key < whole.1;
         self.entries.retain(|key, _| !within(key));
@@ -272,7 +272,7 @@ impl Pass<'_> {
         self.cleared.push(whole);
     }
 
-    /// Deletes a part of one group's rows.
+    /// Updates the index for the deletion of a part of one group's rows.
     fn part(&mut self, from: &Bytes, to: &Bytes) -> Result<(), StoreError> {
         let written = self.rows.range(from.clone()..to.clone());
         let doomed: Vec<Bytes> = written.map(|(key, _)| key.clone()).collect();

@@ -1,5 +1,6 @@
-//! Frees the space of dead values. Only the oldest file can go, because its deletions may hide
-//! values of older files. Its live values are first written again at the end of the journal.
+//! Frees the space of dead values, which were replaced or deleted. Only the oldest file can be
+//! freed, because the deletions in a newer one may hide values in older files. Its live values are
+//! first written again at the end of the journal.
 
 use std::sync::Arc;
 use std::thread;
@@ -8,7 +9,8 @@ use super::Shared;
 use super::index::Located;
 use crate::{Batch, StoreError, Table};
 
-/// The keys that the cleaner looks at while writers wait.
+/// Maximum number of keys that the cleaner scans at a time, while its lock on the index blocks
+/// writers.
 const KEYS: usize = 4_096;
 /// The cleaner syncs after it has copied this many bytes, so that no commit has to sync more.
 const COPY_BYTES: usize = 1024 * 1024;
@@ -59,7 +61,7 @@ impl Shared {
             writer.first = first;
             self.append(writer, &Batch::new())
         })?;
-        // Also the writes that made the other values of the file dead.
+        // The sync also makes durable the writes that replaced or deleted the file's other values.
         self.sync()?;
         let oldest = Arc::make_mut(&mut self.index.write()).remove_oldest();
         let oldest = oldest.ok_or_else(|| StoreError::Failed {

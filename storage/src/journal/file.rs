@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use super::record::{self, Header, Salt};
 use crate::{Batch, StoreError, page_cache};
 
-/// The name of a file until its first record is durable.
+/// The temporary name of a new file, until its first record is durable.
 const NEW: &str = "new";
 
 /// An open file of the journal.
@@ -22,7 +22,7 @@ pub(super) struct JournalFile {
 }
 
 impl JournalFile {
-    /// The starts of all files in `folder`, in order.
+    /// The start positions of all files in `folder`, in order.
     pub(super) fn list(folder: &Path) -> Result<Vec<u64>, StoreError> {
         let unreadable = |error| failed("read", folder, &error);
         let mut starts = Vec::new();
@@ -47,7 +47,8 @@ impl JournalFile {
         start: u64,
         first: u64,
     ) -> Result<(Self, Salt), StoreError> {
-        // The standard library takes the keys of this hash from the operating system.
+        // The salt is random, because the standard library seeds this hash from the operating
+        // system.
         let salt = RandomState::new().hash_one(start).to_be_bytes();
         let header = Header {
             salt,
@@ -96,7 +97,7 @@ impl JournalFile {
         }
     }
 
-    /// Removes everything from `end` on, and makes the rest durable, with the name of the file.
+    /// Removes everything from `end` on, and syncs the file and its folder.
     pub(super) fn truncate(&self, folder: &Path, end: u64) -> Result<(), StoreError> {
         let truncate = || {
             self.file.set_len(end - self.start)?;

@@ -10,7 +10,8 @@ use super::file::JournalFile;
 use super::record::{self, Change, HEADER};
 use crate::{Direction, Pair, StoreError, Table};
 
-/// A file is freed early if at most this part of it is live: copying that costs little.
+/// A file is freed early if at most 1 / `LIVE_PART` of its bytes are live, because copying so few
+/// costs little.
 const LIVE_PART: u64 = 8;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,18 +59,19 @@ struct FileUse {
     live: u64,
 }
 
-/// The content of the journal. It needs about 100 bytes of memory for each key.
+/// The in-memory index of the journal: the location of each key's current value. It needs about 100
+/// bytes of memory for each key.
 #[derive(Clone, Default)]
 pub(super) struct Index {
     tables: BTreeMap<Table, BTreeMap<Box<[u8]>, Location>>,
-    /// In the order of their positions.
+    /// The files of the journal, in the order of their positions.
     files: Vec<FileUse>,
     /// The position after the last record.
     end: u64,
 }
 
-/// The number of the file that contains `position`. An empty value can be at the very end of its
-/// file, but nothing is at the very start.
+/// The index in `files` of the file that contains `position`. An empty value can be at the very end
+/// of its file, but no value is at the very start.
 fn file_of(files: &[FileUse], position: u64) -> usize {
     files.partition_point(|used| used.file.start < position) - 1
 }
@@ -100,7 +102,7 @@ impl Index {
         self.files.push(FileUse { file, live: 0 });
     }
 
-    /// Adds the next record of the newest file. `None`: its body is malformed.
+    /// Indexes the next record of the newest file. Returns `None` if its body is malformed.
     pub(super) fn add_record(&mut self, mut body: &[u8]) -> Option<()> {
         self.end += (HEADER + body.len()) as u64;
         let files = &mut self.files;
@@ -175,8 +177,8 @@ impl Index {
         }
     }
 
-    /// Looks at up to `limit` keys from `from` on. Returns their values in the oldest file, and the
-    /// key at which to continue.
+    /// Scans up to `limit` keys from `from` on. Returns those of their values that are in the
+    /// oldest file, and the key at which to continue.
     pub(super) fn in_oldest_file(
         &self,
         table: Table,

@@ -28,24 +28,27 @@ use record::{HEADER, Header, Salt};
 pub(crate) const FILE_BYTES: u64 = 32 * 1024 * 1024;
 /// The largest buffer that stays allocated between writes.
 const BUFFER_BYTES: usize = 4 * 1024 * 1024;
-/// A sync that grows a file also writes the file's size and its new blocks, which takes about twice
-/// as long. So this many zeros follow a small record, for the next ones to overwrite.
+/// Number of zero bytes that are written after a small record, for the next records to overwrite. A
+/// sync that grows a file also writes the file's size and its new blocks, which takes about twice
+/// as long.
 const ZEROS_BYTES: usize = 64 * 1024;
-/// Behind larger records, zeros would double the written bytes and save few such syncs.
+/// Maximum size of a record after which zeros are written ahead. After larger records, zeros would
+/// double the written bytes and save few syncs that grow the file.
 const SMALL_RECORD_BYTES: usize = ZEROS_BYTES / 8;
-/// The end of the journal that stays in the page cache, for voters that lag a little.
+/// Number of bytes at the end of the journal that stay in the page cache, for voters that lag a
+/// little.
 const CACHED_BYTES: u64 = 16 * 1024 * 1024;
 /// Older records leave the page cache in steps of at least this size.
 const EVICTION_BYTES: u64 = 4 * 1024 * 1024;
 
-/// The end of the journal.
+/// The state for appending to the newest file.
 struct Writer {
     file: Arc<JournalFile>,
     salt: Salt,
-    /// See [`Header::first`].
+    /// The position of the oldest file that the journal needs, for [`Header::first`].
     first: u64,
     end: u64,
-    /// The position up to which zeros were written ahead. To recovery, they are a torn end.
+    /// The position up to which zeros were written ahead. Recovery treats them as a torn write.
     zeros_end: u64,
     /// The position up to which new records have left the page cache.
     evicted_end: u64,
@@ -65,15 +68,16 @@ impl Writer {
     }
 }
 
-/// Locks are taken in the order of the fields.
+/// The state that the journal shares with its cleaner and its snapshots. Locks are taken in the
+/// order of the fields.
 struct Shared {
     /// Locked while files are freed.
     cleaning: Mutex<()>,
-    /// `None`: the journal was opened read-only.
+    /// The writer; `None` if the journal was opened read-only.
     writer: Option<Mutex<Writer>>,
     /// Locked during a sync: the system reports a failure to only one of several callers.
     syncing: Mutex<()>,
-    /// A write copies an index that a snapshot still shares.
+    /// The current index. It is copied on write while a snapshot still shares it.
     index: RwLock<Arc<Index>>,
     /// The position up to which the journal is durable.
     synced: Arc<AtomicU64>,
@@ -104,7 +108,7 @@ impl Journal {
     pub(crate) fn open(folder: &Path, synced: u64, file_bytes: u64) -> Result<Self, StoreError> {
         let recovered = recovery::recover(folder, synced, true)?;
         let end = recovered.index.end();
-        // After the end of a process, records can be readable without being durable.
+        // After a process has died, its records can be readable without being durable.
         recovered.make_durable(folder)?;
         let writer = Writer {
             file: recovered.newest,
@@ -152,7 +156,7 @@ impl Journal {
         }
     }
 
-    /// The position up to which the journal is durable, now and later.
+    /// A shared counter that always has the position up to which the journal is durable.
     pub(crate) fn synced(&self) -> Arc<AtomicU64> {
         Arc::clone(&self.view.shared.synced)
     }
@@ -251,7 +255,7 @@ impl Shared {
         Ok(())
     }
 
-    /// Others can write meanwhile.
+    /// Makes all earlier writes durable. Other threads can write during the sync.
     fn sync(&self) -> Result<(), StoreError> {
         let (file, end) = self.with_writer(|writer| Ok((Arc::clone(&writer.file), writer.end)))?;
         self.sync_file(&file, end)
@@ -347,7 +351,8 @@ impl Store for Journal {
         }
     }
 
-    /// Rewrites all files, because each one has values of all keys.
+    /// Rewrites all files, whatever the table and the ranges, because any file can have values of
+    /// any key.
     fn rewrite(&self, _: Table, _: &[(Bytes, Bytes)]) -> Result<(), StoreError> {
         self.view.shared.free_all_files()
     }

@@ -21,7 +21,8 @@ const PUT: u8 = 1;
 const DELETE: u8 = 2;
 const DELETE_RANGE: u8 = 3;
 
-/// Begins each record of a file. Random and secret, so that no message can look like a record.
+/// The bytes that begin each record of a file. They are random and secret, so that no chat message
+/// can look like a record.
 pub(super) type Salt = [u8; 8];
 
 /// What a record says about the journal.

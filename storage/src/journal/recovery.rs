@@ -1,10 +1,10 @@
-//! Reads the files of a journal at the start.
+//! Reads the files of a journal at startup.
 //!
 //! After a power failure, any unsynced part of the newest file can be missing or full of zeros, so
 //! the journal ends at its first gap. A gap in the synced part looks the same, but there the disk
-//! has lost acknowledged data. Two witnesses tell the cases apart: each record says how far the
-//! journal was synced before it, and so does the state store at each of its own syncs. Only damage
-//! to the last sync can go unnoticed, if the machine fails before either has reached the disk.
+//! has lost acknowledged data. To tell the cases apart, each record says how far the journal was
+//! synced before it, and so does the state store at each of its own syncs. Only damage to the last
+//! sync can go unnoticed, if the machine fails before either of these notes has reached the disk.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -27,10 +27,11 @@ pub(super) struct Recovered {
 }
 
 impl Recovered {
-    /// Removes the torn end, and brings all that was read to the disk.
+    /// Removes the torn end, and makes all records that were read durable, by writing the unsynced
+    /// ones again.
     ///
-    /// A sync alone is not enough. After a failed one, Linux keeps the pages readable but marks them
-    /// as clean, so the next sync succeeds without writing them.
+    /// A sync alone is not enough. After a failed one, Linux keeps the pages readable but marks
+    /// them as clean, so the next sync succeeds without writing them.
     pub(super) fn make_durable(&self, folder: &Path) -> Result<(), StoreError> {
         let end = self.index.end();
         let from = end - self.unsynced.len() as u64;

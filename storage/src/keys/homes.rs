@@ -1,5 +1,5 @@
-//! Table Shards, after the key of the shard: shard (4), group (16). The value is a
-//! `StoredHome`.
+//! The records about groups' homes in table Shards, which sort after their shard's own key: shard
+//! (4), group (16). The value is a `StoredHome`.
 
 use bytes::Bytes;
 use folkmoot_wire::{GroupId, ShardId};
@@ -13,7 +13,7 @@ pub fn key(shard: ShardId, group: &GroupId) -> Bytes {
     Bytes::from([&shard.0.to_be_bytes()[..], group.as_bytes()].concat())
 }
 
-/// The keys of all such records of a shard, without the shard's own key.
+/// The keys of all of a shard's records about homes, without the shard's own key.
 #[must_use]
 pub fn shard_range(shard: ShardId) -> (Bytes, Bytes) {
     let (own, end) = super::shards::range(shard);

@@ -86,12 +86,12 @@ pub fn nick_range(place: &[u8], prefix: &str) -> (Bytes, Bytes) {
     super::prefix_range(&key(place, &[&[NICK], prefix.as_bytes()]))
 }
 
-/// The folded nick in a key by nick, if the key has all of it.
+/// The folded nick in a key that `by_nick` has made; `None` if the nick may have been truncated.
 #[must_use]
 pub fn whole_nick<'a>(place: &[u8], key: &'a [u8]) -> Option<&'a str> {
     let end = key.len().checked_sub(1 + UserId::LEN)?;
     let nick = key.get(place.len() + 1..end)?;
-    // With less room, a character of four bytes may have been cut off.
+    // A nick within four bytes of the limit may have lost a character.
     (nick.len() + 4 <= FOLDED)
         .then(|| std::str::from_utf8(nick).ok())
         .flatten()

@@ -9,11 +9,12 @@ use std::borrow::Cow;
 use bytes::Bytes;
 use folkmoot_wire::RegionId;
 
-/// Takes the place of an id's class. No class has this value.
+/// The last byte of the prefix. It stands where a group's id has its class, and no class has this
+/// value.
 pub const MARK: u8 = 0xff;
 /// Length of the prefix.
 const LEN: usize = 5;
-/// Length of region and slot.
+/// Length of the region and the slot at the start of a key, in bytes.
 const PLACE: usize = 4;
 
 /// The key under which a shard of `region` stores `key`. `key` begins with a group, or is
@@ -33,7 +34,7 @@ pub fn stored_key(region: RegionId, key: &[u8]) -> Cow<'_, [u8]> {
     Cow::Owned(stored_key)
 }
 
-/// Whether a key has the prefix.
+/// Whether a key has the prefix of a migrated group.
 #[must_use]
 pub fn is_migrated(key: &[u8]) -> bool {
     key.len() > LEN && key[PLACE] == MARK

@@ -10,7 +10,7 @@ use folkmoot_wire::row::RowKey;
 use super::runs;
 use crate::{Direction, Place, Read, StoreError, Table, archive, keys, value};
 
-/// What the archive of a group has for one member.
+/// The unread mentions of one member in the archive of a group.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct ArchivedUnread {
     /// The head of the group, if it has an archive.

@@ -9,8 +9,9 @@ use folkmoot_wire::proto::StoredMentions;
 
 use crate::{Batch, Read, StoreError, Table, value};
 
-/// The seqs of entries, and whether a recall or an edit has withdrawn each. Those stay in the
-/// record, so that its content does not depend on the order of the changes.
+/// The seqs of the entries that mention one user, and whether a recall or an edit has withdrawn
+/// each. Withdrawn ones stay in the record, so that its content does not depend on the order of the
+/// changes.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(super) struct Record(BTreeMap<u64, bool>);
 

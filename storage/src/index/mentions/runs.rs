@@ -1,5 +1,5 @@
-//! The recalled messages of a group, as runs in its running counts. Messages whose timers end one
-//! after the other make a single run.
+//! The recalled messages of a group, stored as runs: ranges of consecutive values of the group's
+//! running message counts. Messages that expire one after the other make a single run.
 
 use std::ops::Range;
 
@@ -9,7 +9,7 @@ use folkmoot_wire::{MentionHeader, limits};
 
 use crate::{Place, Read, StoreError, Table, keys, value};
 
-/// For each group, the runs that end after a seq.
+/// For each group and seq in `behind`, the runs of recalled messages that end after that seq.
 pub fn recalls(read: &dyn Read, behind: &[(Place, u64)]) -> Vec<Result<Recalls, StoreError>> {
     let key = |(place, _): &(Place, u64)| keys::mentions::recalls(&place.key());
     let keys: Vec<Bytes> = behind.iter().map(key).collect();
@@ -26,8 +26,9 @@ pub(super) fn decode(stored: Option<Bytes>) -> Result<Recalls, StoreError> {
     stored.map_or(Ok(Recalls::default()), value::decode_value)
 }
 
-/// Adds a recalled message. One from before apply version 16, which lacks `hlc_in_event_id`, keeps
-/// counting: an upgrade changes no count.
+/// Adds a recalled message to the runs. A message from before apply version 16, which lacks
+/// `hlc_in_event_id`, is skipped and so keeps counting as unread: an upgrade must not change any
+/// count.
 pub(super) fn add_message(recalls: &mut Recalls, message: &MentionHeader) {
     if message.hlc_in_event_id {
         add_counts(recalls, message);
@@ -42,7 +43,7 @@ pub(super) fn add_counts(recalls: &mut Recalls, message: &MentionHeader) {
     add_mention_of_all(recalls, message);
 }
 
-/// Adds a message that no longer mentions all.
+/// If a message mentioned everybody, adds it to the runs of such mentions that no longer count.
 pub(super) fn add_mention_of_all(recalls: &mut Recalls, message: &MentionHeader) {
     if message.mentions_all {
         add(&mut recalls.at_all, message.at_all, message.seq);
@@ -73,7 +74,8 @@ fn add(runs: &mut Vec<CountRun>, count: u64, seq: u64) {
     }
 }
 
-/// Removes the runs within these seqs. One that a cut divides stays whole: counts begin at the floor.
+/// Removes the runs that lie entirely within these seqs. A run that a cut divides stays whole,
+/// because counts begin at the floor.
 pub(super) fn remove(recalls: &mut Recalls, seqs: &Range<u64>) {
     for runs in [&mut recalls.messages, &mut recalls.at_all] {
         runs.retain(|run| !(seqs.contains(&run.first_seq) && seqs.contains(&run.last_seq)));

@@ -49,7 +49,8 @@ struct Expected {
     replies: BTreeMap<u64, u64>,
     changes: BTreeSet<Related>,
     recalled: BTreeSet<u64>,
-    /// The entries with a text. An edit is listed with its message.
+    /// The entries that still have a text, each as the seq of its message and its own seq. The two
+    /// differ for an edit.
     texts: BTreeSet<(u64, u64)>,
 }
 

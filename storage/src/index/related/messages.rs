@@ -24,7 +24,7 @@ pub fn messages(
     messages_from(read, (place, &head), wanted, visible_from, |_| Ok(None))
 }
 
-/// The same with the entries of the archive, which `archived` returns.
+/// Like [`messages`], but also reads archived entries, through the callback `archived`.
 ///
 /// # Errors
 /// If the store fails.
@@ -67,7 +67,8 @@ pub fn messages_from(
         false => log::read_entry(&keyspace, &place.group, seq),
     };
     let mut bytes = 0;
-    // Of too many bytes, the newest messages remain.
+    // Goes from newest to oldest, so that a page that reaches its size limit has the newest
+    // messages.
     for seq in seqs.into_iter().rev().filter(|seq| *seq >= visible_from) {
         let change = match current_change(read, (place, head), seq)? {
             Some(change) => entry_at(change)?,
@@ -76,7 +77,8 @@ pub fn messages_from(
         let Some(entry) = entry_at(seq)? else {
             continue;
         };
-        // As in pages of the log: an edit has the whole text of its message.
+        // As in pages of the log, an edit of a message that the reader may not see is erased: it
+        // has the message's whole text.
         let entry = match entry.edits_before(visible_from) {
             true => entry.erased(),
             false => entry,
@@ -98,7 +100,7 @@ pub fn messages_from(
     Ok(found)
 }
 
-/// As [`replies`], with those in the archive.
+/// Like [`replies`], but also finds archived replies.
 fn all_replies(
     read: &dyn Read,
     (place, head): (&Place, &Head),
@@ -116,7 +118,8 @@ fn all_replies(
         .flat_map(|(_, links)| links.replies.iter().rev());
     let mut earlier = earlier.filter(|seq| before == 0 || **seq < before);
     if !seqs.is_empty() {
-        // The newest replies must not depend on the bucket.
+        // Archived replies wait for the next page, so that the newest ones do not depend on the
+        // bucket being reachable.
         return Ok((seqs, earlier.next().is_some()));
     }
     seqs.extend(earlier.by_ref().take(limit));
@@ -124,7 +127,7 @@ fn all_replies(
     Ok((seqs, earlier.next().is_some()))
 }
 
-/// As [`latest_change`], with those in the archive.
+/// Like [`latest_change`], but also finds archived changes.
 fn current_change(
     read: &dyn Read,
     (place, head): (&Place, &Head),

@@ -1,8 +1,8 @@
 //! Removes the text of recalled messages. The write that adds a recall to a log also erases the
-//! message and its edits, so no copy of the log keeps them, whichever node it is on.
+//! message and its edits, so no replica of the log keeps them, whichever node it is on.
 //!
-//! The deduplication record of an entry has a hash without a salt, from which somebody could
-//! guess a short text. It is overwritten with zeros, which match every repetition.
+//! The deduplication record of an entry has a hash without a salt, from which somebody could guess
+//! a short text. The hash is overwritten with zeros, which match every repetition of the message.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -18,13 +18,14 @@ use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, value};
 /// Length of the hash in a deduplication record.
 const HASH_LEN: usize = 16;
 
-/// Erases an entry, and notes that the files of the store may still have its former text: also of
-/// an entry that arrives without text, because a copy from before the recall may have been here.
+/// Erases an entry, and notes that the files of the store may still have its former text. The note
+/// is made even for an entry that arrives without text, because a version from before the recall
+/// may have been stored here.
 pub(super) fn erase(after: &mut After, key: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
     let Some(stored) = after.get(Table::Log, key)? else {
         return Ok(());
     };
-    // Reads of an unreadable entry report the error.
+    // An unreadable entry is skipped: reads of the entry itself report the error.
     let Ok(sealed) = value::decode_value::<SealedEntry>(stored) else {
         return Ok(());
     };
@@ -59,7 +60,8 @@ pub(super) fn blank(after: &After, key: &Bytes, out: &mut Batch) -> Result<(), S
     };
     let (table, key) = (Table::Log, key.clone());
     out.put(table, key.clone(), value::encode_value(&sealed.blanked()));
-    // A running purge may be about to delete the note of an earlier recall, so this needs its own.
+    // A running purge may be about to delete the note of an earlier recall, so this change needs
+    // its own note.
     match after.read.get(Table::Node, &keys::node::erased(&key))? {
         Some(_) => deleted::note(after.read, &Op::Delete { table, key }, out),
         None => Ok(()),
@@ -76,8 +78,8 @@ pub(super) fn dedup_key(key: &[u8], sealed: &SealedEntry) -> Option<Bytes> {
     Some(Bytes::from(parts.concat()))
 }
 
-/// The store as it will be after a batch. A message can have thousands of edits, so finding one
-/// must not search the batch.
+/// A view of the store as it will be after a batch. The batch is indexed by key, because a message
+/// can have thousands of edits, and looking up each must not scan the batch.
 pub(super) struct After<'a> {
     read: &'a dyn Read,
     /// The last change of each key, with its position in the batch. `None`: deleted.
@@ -124,7 +126,7 @@ impl<'a> After<'a> {
     }
 }
 
-/// An entry from another node, without what the recalls in this copy have removed.
+/// Returns an entry from another node, erased if this replica has a recall for it.
 ///
 /// # Errors
 /// If the store fails.
@@ -171,7 +173,8 @@ pub fn recalled_entries(read: &dyn Read, limit: usize) -> Result<Vec<Recalled>, 
 /// An entry whose former text may still be in the files of the store.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recalled {
-    /// Key in table Node. Delete it once the text is gone.
+    /// The key of the note about this entry, in table Node. Delete it once the text is gone from
+    /// the files.
     pub note: Bytes,
     /// Key in table Log.
     pub log: Bytes,
