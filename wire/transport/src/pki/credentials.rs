@@ -1,4 +1,4 @@
-//! //REMOVE
+//! The certificate that a node presents, and the CAs that it trusts, in handshakes between nodes.
 
 use std::sync::Arc;
 
