@@ -8,7 +8,7 @@ use prost::Message;
 use crate::proto::{Content, GroupDataBody};
 use crate::{Code, Fault, limits};
 
-/// The new data of a group, if this body of an entry of the kind `Profile` changes it.
+/// Returns the group's new application data, if the body of this `Profile` entry changes it.
 #[must_use]
 pub fn of_profile_entry(body: &[u8]) -> Option<String> {
     GroupDataBody::decode(body).ok()?.data
@@ -26,10 +26,10 @@ pub fn check_size(field: &str, text: &str, max: usize) -> Result<(), Fault> {
     Ok(())
 }
 
-/// Checks the kind and the size of the data of a message or an edit.
+/// Checks `kind` and the size of `data` in a message or an edit.
 ///
 /// # Errors
-/// `too_large` or `invalid`, also if the message has either but no text.
+/// `too_large` or `invalid`. A message that has `kind` or `data` but no text is invalid.
 pub fn check_content(content: &Content) -> Result<(), Fault> {
     if content.kind.is_empty() && content.data.is_empty() {
         return Ok(());

@@ -16,10 +16,11 @@ use crate::proto::{
     Replier, SealedEntry, StalePartValue,
 };
 
-/// The detail with which apply asks for `HoldCheck.archived_headers`.
+/// The error detail with which applying a command asks the proposer to supply
+/// `HoldCheck.archived_headers`.
 pub const NEEDS_HEADERS: &str = "the message is in the archive, which does not answer: try again";
 
-/// The bits of a step, below its time.
+/// The flag bits of a value in `PartValue.steps`. The bits above them hold the time.
 const COUNTABLE: u64 = 1;
 const MENTIONS_ALL: u64 = 2;
 const BEGINS_THREAD: u64 = 4;
@@ -27,20 +28,21 @@ const IMPORTED: u64 = 8;
 const TIME_SHIFT: u32 = 4;
 
 impl Head {
-    /// The last entry that no store has, because it is deleted or archived; 0 if there is none.
+    /// The seq of the last entry that is deleted or archived, and so in no node's store; 0 if there
+    /// is none.
     #[must_use]
     pub fn seq_before_stored(&self) -> u64 {
         let archived = self.archived.as_ref().map_or(0, |last| last.seq);
         archived.max(self.floor_seq())
     }
 
-    /// Whether this entry exists, and only in the archive.
+    /// Whether the entry `seq` exists only in the archive.
     #[must_use]
     pub fn is_archived(&self, seq: u64) -> bool {
         self.floor_seq() < seq && seq <= self.seq_before_stored()
     }
 
-    /// Whether any entry does.
+    /// Whether any entry exists only in the archive.
     #[must_use]
     pub fn has_archive(&self) -> bool {
         self.floor_seq() < self.seq_before_stored()
@@ -73,13 +75,13 @@ impl Part {
         }
     }
 
-    /// As [`EntryHeader::can_begin_thread`].
+    /// Like [`EntryHeader::can_begin_thread`], for the archived entry `seq`.
     #[must_use]
     pub fn can_begin_thread(&self, seq: u64) -> bool {
         self.has_bit(seq, BEGINS_THREAD)
     }
 
-    /// As [`EntryHeader::is_imported_message`].
+    /// Like [`EntryHeader::is_imported_message`], for the archived entry `seq`.
     #[must_use]
     pub fn is_imported_message(&self, seq: u64) -> bool {
         self.has_bit(seq, IMPORTED)
@@ -91,7 +93,8 @@ impl Part {
         step.is_some_and(|step| step & bit != 0)
     }
 
-    /// A header with only the seq, the millisecond and the running counts of an entry.
+    /// Returns a header with only the seq, the time in milliseconds and the running counts of the
+    /// entry `seq`, if it is in this part.
     #[must_use]
     pub fn position(&self, seq: u64) -> Option<EntryHeader> {
         let length = seq.checked_sub(self.after()).filter(|length| *length > 0)?;
@@ -128,7 +131,8 @@ impl Part {
         entries
     }
 
-    /// Adds the messages that the next object loses to `PartValue.recalled`.
+    /// Adds to `PartValue.recalled` the messages in `stale`, whose texts the part's next object
+    /// will lack.
     pub fn note_recalls(&mut self, stale: &StalePartValue) {
         let seqs = self.after() + 1..=self.last;
         let lost = stale.recalled.iter().chain(&stale.forgotten);
@@ -138,8 +142,9 @@ impl Part {
         recalled.dedup();
     }
 
-    /// The seq and the running counts of each recalled entry, the newest first. `before` has the
-    /// counts of the entry before the part: the first step does not tell whether its entry raised them.
+    /// Returns the seq and the running counts of each recalled entry, newest first. `before` has
+    /// the counts of the entry before the part, because the first step does not tell whether its
+    /// entry raised them.
     pub fn recalled_entries(&self, before: &Floor) -> impl Iterator<Item = MentionHeader> {
         let (mut count, mut at_all) = (self.value.count, self.value.at_all);
         let newest_first = (1..=self.last).rev().zip(self.value.steps.iter().rev());
@@ -161,7 +166,7 @@ impl Part {
         })
     }
 
-    /// Forgets what the row says about the entries up to this one.
+    /// Removes the entries up to and including `seq` from the part's row.
     pub fn begin_after(&mut self, seq: u64) {
         self.value.recalled.retain(|recalled| *recalled > seq);
         self.value.mentions.retain(|mention| mention.seq > seq);
@@ -211,7 +216,8 @@ fn mentions_of(headers: &[EntryHeader]) -> Vec<ArchivedMention> {
 }
 
 impl AddPart {
-    /// The rows for consecutive entries, without their object.
+    /// Builds the command that archives these consecutive entries. The fields that describe the
+    /// object are left empty.
     ///
     /// # Errors
     /// If a header is invalid.
@@ -282,14 +288,15 @@ impl LinksValue {
 }
 
 impl StalePartValue {
-    /// Takes the files of its messages out of `PartValue.files`.
+    /// Removes the files of recalled and forgotten messages from `files`, a `PartValue.files`.
     pub fn drop_files(&self, files: &mut Vec<EntryFiles>) {
         files.retain(|EntryFiles { message, .. }| {
             !self.recalled.contains(message) && !self.forgotten.contains(message)
         });
     }
 
-    /// An entry of the object as readers may get it.
+    /// Returns an entry of the archived object as readers may see it: erased if its message was
+    /// recalled, and blank if it was forgotten.
     #[must_use]
     pub fn current(&self, seq: u64, entry: &SealedEntry) -> SealedEntry {
         let message = entry.edited_message().unwrap_or(seq);

@@ -1,4 +1,4 @@
-//! Many small, short-lived values from one allocation.
+//! An arena, which allocates many small, short-lived values from one buffer.
 
 use bytes::{Bytes, BytesMut};
 use prost::Message;
@@ -12,7 +12,7 @@ const CHUNK: usize = 16 * 1024;
 pub struct Arena {
     /// The unused end of the newest allocation.
     free: BytesMut,
-    /// A value whose length is not known yet.
+    /// A reusable buffer for writing a value whose length is not known yet.
     draft: Vec<u8>,
 }
 
@@ -29,7 +29,7 @@ impl Arena {
         self.free.split().freeze()
     }
 
-    /// The bytes that `write` appends to an empty vector.
+    /// Returns the bytes that the callback `write` appends to an empty vector.
     pub fn write(&mut self, write: impl FnOnce(&mut Vec<u8>)) -> Bytes {
         let mut draft = std::mem::take(&mut self.draft);
         write(&mut draft);
@@ -42,7 +42,7 @@ impl Arena {
         bytes
     }
 
-    /// An encoded message.
+    /// Encodes a Protobuf message into the arena.
     pub fn encode(&mut self, message: &impl Message) -> Bytes {
         self.write(|bytes| message.encode_raw(bytes))
     }

@@ -1,4 +1,5 @@
-//! Bans with an end. Nothing writes a row when a ban ends, so each reader compares the time.
+//! Temporary bans. No row is written when a ban ends, so each reader compares its end with the
+//! current time.
 
 use crate::proto::{MemberAuthority, MemberStatus};
 

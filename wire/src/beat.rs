@@ -1,13 +1,15 @@
-//! The times at which the regular timers of all nodes fire.
+//! Aligns the periodic timers of all nodes to common times.
 //!
 //! Waking an idle process costs more than most of its work. Timers therefore count from a full
-//! second of the wall clock: they wake a node together, their messages share packets, and those of
-//! other nodes arrive while it is awake. A wrong clock only loses the last of these gains.
+//! second of the wall clock: they wake a node together, their messages share packets, and the
+//! messages of other nodes arrive while it is awake. A wrong clock loses only the last of these
+//! benefits.
 
 use std::ops::{Add, Sub};
 use std::time::Duration;
 
-/// Regular intervals should be multiples of this, which divides a second.
+/// The base interval of timers, which divides a second. Periodic intervals should be multiples of
+/// it.
 pub const BEAT: Duration = Duration::from_millis(125);
 
 /// The first multiple of `interval` since `origin` that is later than `after`. `T` is the instant of

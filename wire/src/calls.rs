@@ -1,4 +1,4 @@
-//! The names of calls and their participants, which the edge and the forwarder share.
+//! Types that identify a call and list its participants, shared by the edge and the forwarder.
 
 use std::collections::BTreeMap;
 
@@ -6,12 +6,12 @@ use crate::proto::change_call::Change;
 use crate::proto::{CallPerson, CallRequest, ChangeCall, DescribeCall, call_request, command};
 use crate::{GroupId, NodeId, UserId};
 
-/// Names a call.
+/// Identifies a call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct CallId {
     /// Its conversation.
     pub group: GroupId,
-    /// The message that began it.
+    /// The seq of the message that started the call.
     pub seq: u64,
 }
 
@@ -47,14 +47,14 @@ impl CallId {
 pub struct Roster {
     /// The seats at all nodes, in the order of their arrival.
     pub people: Vec<CallPerson>,
-    /// The nodes of those that are not here.
+    /// The node of each seat that is not on this node, by seat id.
     pub elsewhere: BTreeMap<u64, NodeId>,
-    /// The other nodes with the call that were heard in the last seconds.
+    /// The call's other nodes that this node has heard from in the last few seconds.
     pub nodes: Vec<NodeId>,
     /// Whether any seat has the right to send.
     pub has_talker: bool,
     /// The users whom admins have removed.
     pub removed: Vec<UserId>,
-    /// An admin has ended it, and nobody can join.
+    /// Whether an admin has ended the call, so that nobody can join.
     pub is_ended_by_admin: bool,
 }

@@ -1,5 +1,5 @@
-//! Reads an encoded `CommandBatch` in parts. Decoded together, its commands would need an
-//! allocation, and would not fit into the processor's cache.
+//! Decodes a `CommandBatch` one command at a time. Decoding all commands at once would need an
+//! allocation, and they would not fit into the processor's cache.
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
@@ -21,15 +21,16 @@ struct Stamp {
 /// The time at which the leader proposed the batch.
 ///
 /// # Errors
-/// If the bytes are no batch.
+/// If the bytes are not a valid batch.
 pub fn proposed(batch: &[u8]) -> Result<Hlc, DecodeError> {
     Stamp::decode(batch).map(|stamp| Hlc::from_u64(stamp.proposed_hlc))
 }
 
-/// Takes the next command from the rest of a batch. The command shares its memory.
+/// Decodes the next command of a batch and advances `rest` past it. The command shares the batch's
+/// memory.
 ///
 /// # Errors
-/// If the bytes are no batch.
+/// If the bytes are not a valid batch.
 pub fn next_command(rest: &mut Bytes) -> Result<Option<Command>, DecodeError> {
     while !rest.is_empty() {
         let (field, wire_type) = decode_key(rest)?;

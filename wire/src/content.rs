@@ -3,7 +3,7 @@
 use crate::entry::holds;
 use crate::proto::{Attachment, Content};
 
-/// What a message contains, for its header.
+/// Computes `EntryHeader.holds`, the bits that say what a message contains.
 #[must_use]
 pub fn holds(content: &Content) -> u32 {
     let kind = |file: &Attachment| {
@@ -30,7 +30,7 @@ pub fn holds(content: &Content) -> u32 {
     files | link | poll
 }
 
-/// What clients show that do not know attachments.
+/// Returns a fallback text, such as "[photo]", for clients that do not support attachments.
 #[must_use]
 pub fn files_in_words(files: &[Attachment]) -> String {
     let words = |file: &Attachment| match file.r#type.split('/').next() {

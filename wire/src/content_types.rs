@@ -14,10 +14,10 @@
 use crate::limits::NOTE_WRITERS;
 use crate::proto::{EntryHeader, NoteValue, Sticker};
 
-/// Writes the enum with the list of its values, so that the list cannot lack one.
+/// Defines `ContentType` together with `ContentType::ALL`, so that the list cannot miss a variant.
 macro_rules! content_types {
     ($($(#[$doc:meta])* $kind:ident,)+) => {
-        /// A kind of thing that a person makes.
+        /// A kind of content that a person creates.
         #[derive(Debug, Clone, Copy, PartialEq, Eq)]
         pub enum ContentType {
             $($(#[$doc])* $kind,)+
@@ -35,13 +35,13 @@ content_types! {
     Message,
     /// A message that another system has posted through a webhook.
     WebhookPost,
-    /// A message that waits for its time.
+    /// A message that is scheduled for a later time.
     Scheduled,
     /// A page that members write together.
     Note,
-    /// A picture of the group that is sent alone.
+    /// A group's custom picture that is sent as a message of its own.
     Sticker,
-    /// A picture of the group that stands in texts and reactions.
+    /// A group's custom picture that is used in texts and reactions.
     Emoji,
     /// The name, picture, topic and announcement of a group.
     GroupProfile,
@@ -75,7 +75,7 @@ impl EntryHeader {
         match ContentType::of_message(self) {
             ContentType::Message | ContentType::Scheduled => &self.sender,
             ContentType::WebhookPost => &self.webhook_by,
-            // Their rows name the author: `creator`, `by` and `owner`.
+            // These are not messages. Their rows name the author, in `creator`, `by` or `owner`.
             ContentType::Note
             | ContentType::Sticker
             | ContentType::Emoji
@@ -97,7 +97,8 @@ impl NoteValue {
         self.creator == user || self.writers.iter().any(|writer| writer.user == user)
     }
 
-    /// The same, or the note may have had more writers than it names.
+    /// Like `is_also_by`, but also true if the list of writers is full, and so may have dropped
+    /// this user.
     #[must_use]
     pub fn may_be_also_by(&self, user: &[u8]) -> bool {
         self.is_also_by(user) || self.writers.len() >= NOTE_WRITERS

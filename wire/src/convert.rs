@@ -47,8 +47,8 @@ impl proto::EntryHeader {
 }
 
 impl proto::Head {
-    /// The last entry before this copy of the log: the group's floor, the end of its archive, or the
-    /// beginning of a copy that starts later. `None` if the copy begins with the first entry.
+    /// The last entry before this replica of the log: the group's floor, the end of its archive, or
+    /// the start of a partial replica. `None` if the replica begins with the first entry.
     #[must_use]
     pub fn before_first(&self) -> Option<&proto::Floor> {
         let all = [
@@ -59,13 +59,14 @@ impl proto::Head {
         all.into_iter().flatten().max_by_key(|entry| entry.seq)
     }
 
-    /// The seq of that entry; 0 if there is none.
+    /// The seq of the entry that `before_first` returns; 0 if there is none.
     #[must_use]
     pub fn seq_before_first(&self) -> u64 {
         self.before_first().map_or(0, |begins| begins.seq)
     }
 
-    /// The head for other nodes, without the beginning of this copy.
+    /// Returns the head to send to other nodes: without `start`, which applies only to this
+    /// replica.
     #[must_use]
     pub fn for_others(self) -> Self {
         Self {
@@ -76,9 +77,9 @@ impl proto::Head {
 }
 
 impl proto::MemberAuthority {
-    /// Whether only the time of the member's last message changed, for readers who know
-    /// all entries before `from`. This concerns only the member itself. `from` is 0 if
-    /// nothing is known of the readers.
+    /// Whether the time of the member's last message is the only change for readers who know all
+    /// entries before `from`. Such a change concerns only that member. Pass 0 if it is unknown what
+    /// the readers have.
     #[must_use]
     pub fn only_posted(&self, from: u64) -> bool {
         let spoke = self.changed_seq > 0 && self.quiet == 0 && self.seq >= from;
@@ -87,8 +88,8 @@ impl proto::MemberAuthority {
 }
 
 impl proto::ListedValue {
-    /// The seq after which the user is a member. `None` if the user is none, or if the row is from
-    /// before apply version 16 and a request to join may have moved it.
+    /// The seq after which the user is a member. `None` if the user is not a member, or if the row
+    /// is from before apply version 16 and a request to join may have changed its seq.
     #[must_use]
     pub fn joined(&self) -> Option<u64> {
         match (self.listed, self.joined_seq, self.source_quiet) {
@@ -100,7 +101,7 @@ impl proto::ListedValue {
 }
 
 impl proto::CursorValue {
-    /// The last entry of which other members may know that this member has read it.
+    /// The seq of the last entry that other members may see as read by this member.
     #[must_use]
     pub fn shown_seq(&self) -> u64 {
         self.seq.saturating_sub(self.hidden)

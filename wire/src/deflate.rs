@@ -14,9 +14,11 @@ use prost::Message;
 use crate::proto::{ServerFrame, server_frame};
 use crate::{Code, Fault, limits};
 
-/// Higher levels take longer, and make pages of a chat hardly smaller.
+/// The compression level. Higher levels take longer, and hardly shrink pages of chat history
+/// further.
 const LEVEL: u8 = 4;
-/// The header of zlib for this level, and that of a stored block that is not the last one.
+/// The two-byte zlib header for `LEVEL`, then the header of an uncompressed block that is not the
+/// last one.
 const HEADERS: [u8; 3] = [0x78, 0x5e, 0];
 
 /// The field `deflated` of a [`ServerFrame`]. The other fields are not decoded.
@@ -26,14 +28,15 @@ struct Envelope {
     deflated: Option<Bytes>,
 }
 
-/// The blocks of DEFLATE (RFC 1951) for these bytes.
+/// Compresses bytes into raw DEFLATE blocks (RFC 1951).
 #[must_use]
 pub fn blocks(bytes: &[u8]) -> Bytes {
     compress_to_vec(bytes, LEVEL).into()
 }
 
 /// Compresses the encoded answer to request `id`. `compress` gets the frame without its id, so that
-/// equal answers can share their [`blocks`]. Returns `frame` itself without blocks, or if it is shorter.
+/// equal answers can share their [`blocks`]. Returns `frame` unchanged if `compress` returns
+/// `None`, or if compression does not make it shorter.
 #[must_use]
 pub fn deflate(id: u64, frame: Bytes, compress: impl FnOnce(&[u8]) -> Option<Bytes>) -> Bytes {
     let id_len = ServerFrame { id, body: None }.encoded_len();
@@ -75,7 +78,8 @@ pub fn inflate(frame: Bytes) -> Result<Bytes, Fault> {
     };
     let mut inflated = decompress_to_vec_zlib_with_limit(&deflated, limits::CLIENT_FRAME_MAX)
         .map_err(|error| malformed(format!("cannot inflate an answer: {error}")))?;
-    // The entries of a page keep the whole buffer alive.
+    // Free the spare capacity, because the entries decoded from the frame keep the whole buffer
+    // alive.
     inflated.shrink_to_fit();
     Ok(inflated.into())
 }

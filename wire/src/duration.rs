@@ -1,8 +1,9 @@
-//! Durations in messages for people.
+//! Formats durations for human-readable messages.
 
 use std::time::Duration;
 
-/// A duration in its largest unit that gives at least two, such as "90 s", "3 min" or "16 h".
+/// Formats a duration, rounded to the largest unit that fits at least twice, such as "90 s", "3
+/// min" or "16 h".
 #[must_use]
 pub fn rounded(duration: Duration) -> String {
     let seconds = duration.as_secs();

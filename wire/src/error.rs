@@ -19,7 +19,7 @@ macro_rules! codes {
             /// All codes, in the order of their numbers.
             pub const ALL: &[Self] = &[$(Self::$name,)+];
 
-            /// Reads a number.
+            /// Returns the code with this number, if there is one.
             #[must_use]
             pub fn from_u32(code: u32) -> Option<Self> {
                 match code { $($code => Some(Self::$name),)+ _ => None }
@@ -43,7 +43,7 @@ macro_rules! codes {
                 match self { $(Self::$name => $temporary,)+ }
             }
 
-            /// The comment of the code, which the manual prints after the message.
+            /// The code's doc comment, which the manual prints after the message.
             #[cfg(test)]
             fn remark(self) -> &'static str {
                 match self { $(Self::$name => concat!($($doc),*),)+ }

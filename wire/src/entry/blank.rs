@@ -1,9 +1,9 @@
-//! Blank entries: those of an erased person, without body and without nick.
+//! Blank entries: the entries of an erased person, without body and without nick.
 //!
-//! The chain covers the nick, so nobody can compute it again. A blank entry keeps its chain value,
-//! and readers continue from that. It loses the hash of its body, with which somebody could try
-//! names until the chain fits. A checksum of header and chain takes that place: it shows damage,
-//! but proves nothing.
+//! The chain covers the nick, so the chain value can no longer be computed. A blank entry keeps its
+//! old chain value, and readers continue from that. The hash of the body is removed too, because
+//! with it somebody could guess names until the chain matches. A checksum of header and chain
+//! replaces that hash: it reveals damage, but proves nothing.
 
 #[cfg(test)]
 mod tests;
@@ -14,7 +14,7 @@ use prost::encoding::{self, DecodeContext, decode_key, skip_field};
 use super::{Chain, chain_from, link};
 use crate::proto::SealedEntry;
 
-/// The numbers of two fields of a header.
+/// The Protobuf field numbers of `nick` and `blank` in an entry's header.
 const NICK_FIELD: u32 = 7;
 const BLANK_FIELD: u32 = 461;
 
@@ -28,7 +28,8 @@ impl SealedEntry {
             && checksum(&self.header, &self.chain).is_some_and(|sum| self.body_hash == sum[..])
     }
 
-    /// The same entry without nick, salt and body. An unreadable one is only erased.
+    /// Returns a copy of the entry without nick, salt and body. An entry that cannot be parsed is
+    /// only erased.
     #[must_use]
     pub fn blanked(&self) -> Self {
         let blank = blank_header(&self.header).and_then(|header| {
@@ -47,7 +48,8 @@ fn checksum(header: &[u8], chain: &[u8]) -> Option<Chain> {
     Some(link(&chain_from(chain).ok()?, header, &[0; 32]))
 }
 
-/// Copies field by field, so that nodes of all versions get the same bytes.
+/// Removes the nick from an encoded header and sets `blank`. Copies field by field, so that nodes
+/// of all versions get the same bytes.
 fn blank_header(mut rest: &[u8]) -> Option<Vec<u8>> {
     let mut blank = Vec::with_capacity(rest.len());
     while !rest.is_empty() {

@@ -1,7 +1,7 @@
-//! The files that an entry names.
+//! Finds the files that an entry refers to.
 //!
-//! Apply reads them too, so all versions must read each body alike. The messages here therefore have
-//! only the fields with ids, and never gain another.
+//! This also runs when commands are applied, so all versions must decode each body in the same way.
+//! The Protobuf messages here therefore have only the fields with ids, and must never gain another.
 
 use std::ops::RangeInclusive;
 
@@ -63,7 +63,7 @@ pub fn named_by(header: &EntryHeader, body: &[u8]) -> Vec<ObjectId> {
     ids.filter_map(|id| ObjectId::from_slice(id).ok()).collect()
 }
 
-/// The day in the key of a row `SentFile`.
+/// The number of days since 1970, as used in the key of a `SentFile` row.
 #[must_use]
 pub fn day_of(ms: u64) -> u64 {
     ms / DAY_MS
@@ -76,8 +76,8 @@ pub fn days_since(made_ms: u64, now_ms: u64) -> RangeInclusive<u64> {
     day_of(first.saturating_sub(CLOCK_MARGIN_MS))..=day_of(last)
 }
 
-/// The first day whose rows `SentFile` are still needed. A file that is older than [`MEDIA_UNUSED`]
-/// needs none: it has ended unless something names it.
+/// The first day whose `SentFile` rows are still needed. A file older than [`MEDIA_UNUSED`] needs
+/// no such row, because it has expired unless something refers to it.
 #[must_use]
 pub fn oldest_needed_day(now_ms: u64) -> u64 {
     day_of(now_ms.saturating_sub(MEDIA_UNUSED.as_millis() as u64 + 2 * CLOCK_MARGIN_MS))
