@@ -11,25 +11,25 @@ use folkmoot_wire::{NodeId, limits};
 use crate::error::{Result, TransportError};
 use crate::pki::Fingerprint;
 
-/// The peer of a connection, as far as the transport has proof.
+/// Who the peer of a connection is, as far as the transport has authenticated it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PeerKind {
     /// A client. Its token identifies the user.
     Client,
     /// A node, identified by a certificate of this cluster.
     Node {
-        /// Its number.
+        /// The id of the node.
         node: NodeId,
-        /// Its region's name.
+        /// The name of the node's region.
         region: String,
     },
     /// A joining node, which has no certificate yet.
     Joiner,
-    /// At a client: the edge to which it connected.
+    /// The edge to which a client has connected. Occurs only on the client's side.
     Edge,
 }
 
-/// The carrier of a connection.
+/// The transport protocol of a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Carrier {
     /// QUIC over UDP.
@@ -55,9 +55,9 @@ impl Carrier {
 /// Maximum size of sent and received frames, in bytes, by kind of peer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct FrameLimits {
-    /// For clients, edges and joining nodes.
+    /// The limit if the peer is a client, an edge or a joining node.
     pub client: usize,
-    /// For nodes.
+    /// The limit if the peer is a node.
     pub node: usize,
 }
 
@@ -71,7 +71,7 @@ impl Default for FrameLimits {
 }
 
 impl FrameLimits {
-    /// The limit for `peer`. A joining node is unknown, so it gets the limit of a client.
+    /// The limit for `peer`. A joining node is not authenticated, so it gets the limit of a client.
     #[must_use]
     pub fn of(&self, peer: &PeerKind) -> usize {
         match peer {
@@ -143,7 +143,8 @@ impl std::fmt::Debug for FramedStream {
 pub trait Connection: Send + Sync + std::fmt::Debug {
     /// The peer.
     fn peer(&self) -> &PeerKind;
-    /// The fingerprint of the public key that the peer has proved, if the carrier has keys.
+    /// The fingerprint of the public key with which the peer has authenticated, if the carrier uses
+    /// keys.
     fn peer_key(&self) -> Option<Fingerprint> {
         None
     }
@@ -158,10 +159,10 @@ pub trait Connection: Send + Sync + std::fmt::Debug {
     /// # Errors
     /// If the connection has ended or cannot open another stream.
     async fn open(&self) -> Result<FramedStream>;
-    /// Like [`Connection::open`], for a stream that lives long and carries many frames. Between
-    /// nodes of one region it moves from QUIC to TCP in the background. It can then break while
-    /// the connection lives, also if the peer reads nothing for a second although the buffers are
-    /// full. The caller then opens another.
+    /// Like [`Connection::open`], but for a long-lived stream that carries many frames. Between
+    /// nodes of one region, the stream moves from QUIC to TCP in the background. It can then break
+    /// although the connection stays open, for example if the buffers are full and the peer reads
+    /// nothing for a second. The caller then opens another stream.
     ///
     /// # Errors
     /// As for [`Connection::open`].
@@ -191,8 +192,9 @@ pub trait Connection: Send + Sync + std::fmt::Debug {
     async fn accept_one_way(&self) -> Result<Option<Box<dyn FrameRecv>>> {
         std::future::pending().await
     }
-    /// Sends small frames on the only stream of a WebSocket, without waiting. No other send may be
-    /// under way. False: none was sent, so use the stream.
+    /// Tries to send small frames on the only stream of a WebSocket, without waiting. No other send
+    /// may be in progress. Returns false if no frame was sent; the caller then sends them through
+    /// the stream.
     fn try_send(&self, _frames: &[Bytes]) -> bool {
         false
     }
@@ -202,16 +204,16 @@ pub trait Connection: Send + Sync + std::fmt::Debug {
     /// Waits until the connection has ended, and returns the reason. On a WebSocket this
     /// is only detected while a task receives or sends.
     async fn closed(&self) -> TransportError;
-    /// The traffic so far. Cheap.
+    /// Returns the traffic counters of this connection. The call is cheap.
     fn stats(&self) -> ConnectionStats;
-    /// The measured round trip, if the carrier measures it.
+    /// The round-trip time, if the carrier measures it.
     fn round_trip(&self) -> Option<Duration> {
         None
     }
 }
 
-/// Closes a connection after everything that was sent has arrived, for example the error
-/// that explains the close. Takes a limited time.
+/// Closes a connection after everything that was sent has arrived, for example the error that
+/// explains the close. The wait has a timeout.
 pub async fn finish_and_close(
     connection: &dyn Connection,
     mut tx: Box<dyn FrameSend>,
@@ -233,7 +235,7 @@ pub trait Listener: Send + Sync {
     async fn accept(&self) -> Option<Arc<dyn Connection>>;
     /// The local address.
     fn local(&self) -> SocketAddr;
-    /// Stops listening, and closes all connections with `draining`.
+    /// Stops listening, and closes all connections with the code `draining`.
     async fn close(&self);
 }
 
@@ -255,10 +257,11 @@ pub trait Dial: Send + Sync {
     async fn dial_client(&self, addr: SocketAddr, server_name: &str)
     -> Result<Arc<dyn Connection>>;
 
-    /// Returns to an edge with the TLS ticket of an earlier connection, without waiting for an
-    /// answer. The first frame of the first stream travels with the handshake, and must do no
-    /// harm if it arrives late. If the edge has forgotten the ticket, that stream fails, and the
-    /// caller opens another. If the edge does not answer within `patience`, the connection ends.
+    /// Reconnects to an edge with the TLS ticket of an earlier connection, without waiting for a
+    /// response (0-RTT). The first frame of the first stream travels with the handshake, and must
+    /// do no harm if it arrives late. If the edge has forgotten the ticket, that stream fails, and
+    /// the caller opens another. If the edge does not respond within `patience`, the connection
+    /// ends.
     ///
     /// # Errors
     /// If there is no ticket. Use [`Dial::dial_client`] then.
@@ -271,8 +274,8 @@ pub trait Dial: Send + Sync {
         Err(TransportError::Unsupported("this carrier has no tickets"))
     }
 
-    /// Connects as a joining node, without a certificate, to any node of the cluster
-    /// whose CA certificate has this fingerprint.
+    /// Connects as a joining node, which has no certificate. Accepts any node of the cluster whose
+    /// CA certificate has the fingerprint `ca`.
     ///
     /// # Errors
     /// If the peer is not a node of that cluster.
@@ -295,7 +298,7 @@ pub struct ConnectionStats {
     /// their lengths. WebSocket: frames with their WebSocket headers, without TLS and TCP.
     /// Sim: frames with their lengths.
     pub wire_sent: u64,
-    /// Bytes received, counted the same way.
+    /// Bytes received on the wire, counted like `wire_sent`.
     pub wire_received: u64,
 }
 

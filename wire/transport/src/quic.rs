@@ -39,9 +39,10 @@ use crate::pki::{NodeIdentity, PkiError};
 use crate::port::{Connection, Listener};
 use crate::tls::{self, EdgeCertificate, Trust};
 
-/// Number of connections with a completed handshake that wait to be accepted.
+/// Maximum number of connections that have completed their handshake and wait to be accepted.
 const ACCEPTED_QUEUE: usize = 64;
-/// How long closing waits until the peers have learned of it.
+/// Maximum time that closing the endpoint waits for the peers to learn that their connections are
+/// closed.
 const CLOSE_WAIT: Duration = Duration::from_secs(3);
 
 /// The address, certificates and settings of an endpoint.
@@ -54,7 +55,7 @@ pub struct QuicConfig {
     /// The identity of this node. `None`: the endpoint neither accepts nor contacts
     /// nodes, and accepts no joining nodes.
     pub identity: Option<Arc<NodeIdentity>>,
-    /// The certificates that `dial_client` trusts. `None` if it is not used.
+    /// The certificates that `dial_client` trusts. `None` if the endpoint does not dial edges.
     pub trust: Option<Trust>,
     /// All other settings.
     pub options: QuicOptions,
@@ -107,7 +108,7 @@ impl QuicEndpoint {
         Self::on(socket, config)
     }
 
-    /// Uses a bound socket instead of [`QuicConfig::bind`].
+    /// Like `bind`, but uses an already bound socket instead of the address [`QuicConfig::bind`].
     ///
     /// # Errors
     /// If a certificate is unusable, or the system refuses further sockets.
@@ -168,8 +169,8 @@ impl QuicEndpoint {
         }))
     }
 
-    /// Binds another endpoint that only dials edges, with the trust and the TLS tickets of this
-    /// one. That also works after the socket of this one has failed.
+    /// Binds another endpoint that only dials edges, and shares the trusted certificates and TLS
+    /// tickets of this one. Works even after the socket of this endpoint has failed.
     ///
     /// # Errors
     /// If the address cannot be bound.
@@ -201,7 +202,7 @@ impl QuicEndpoint {
         self.tcp.clone()
     }
 
-    /// Number of open connections in both directions.
+    /// Number of open connections, both incoming and outgoing.
     #[must_use]
     pub fn open_connections(&self) -> usize {
         self.endpoints.open_connections()
@@ -230,7 +231,7 @@ impl Listener for QuicEndpoint {
             endpoint.close(code, Code::Draining.message().as_bytes());
         }
         self.accepting.iter().for_each(AbortHandle::abort);
-        // Unreachable peers do not delay this any longer.
+        // The timeout keeps unreachable peers from delaying the close.
         let _ = tokio::time::timeout(CLOSE_WAIT, sockets::wait_idle(self.endpoints.all())).await;
     }
 }
@@ -249,7 +250,7 @@ fn server_config(
     let mut config = quinn::ServerConfig::with_crypto(Arc::new(tls));
     config
         .transport_config(Arc::new(options::server(options)))
-        // quinn counts these for each socket.
+        // quinn applies these limits to each socket, so the totals are divided among the sockets.
         .max_incoming(options.handshakes.div_ceil(options.sockets))
         .incoming_buffer_size(64 * 1024)
         .incoming_buffer_size_total(8 * 1024 * 1024 / options.sockets as u64);

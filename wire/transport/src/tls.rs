@@ -27,9 +27,10 @@ use crate::pki::{self, Fingerprint, PkiError};
 /// The certificates of edges that a client trusts.
 #[derive(Debug, Clone)]
 pub enum Trust {
-    /// Certificates of public authorities, from the system or else from Mozilla.
+    /// Certificates that a public authority has signed. The roots are those of the operating
+    /// system, or Mozilla's if it has none.
     Public,
-    /// Certificates that one of these has signed.
+    /// Certificates that one of these CAs has signed.
     Ca(Vec<CertificateDer<'static>>),
     /// Only the certificate with this fingerprint, whatever its names and dates. For
     /// development and demonstrations.
@@ -37,10 +38,7 @@ pub enum Trust {
 }
 
 impl Trust {
-    /// Trusts the certificates in this PEM.
-    ///
-    /// If it contains none.
-    /// When there are none.
+    /// Trusts the CA certificates in this PEM. Fails if it contains no certificate.
     pub fn ca_pem(pem: &str) -> Result<Self, PkiError> {
         Ok(Self::Ca(read_chain("CA certificate", pem)?))
     }
@@ -103,7 +101,7 @@ impl EdgeCertificate {
         *held.unwrap_or_else(PoisonError::into_inner) = certified;
     }
 
-    /// The fingerprint, which a client can trust.
+    /// The fingerprint of the certificate, which a client can pin.
     #[must_use]
     pub fn fingerprint(&self) -> Fingerprint {
         Fingerprint::of(&self.certificate())
@@ -115,7 +113,7 @@ impl EdgeCertificate {
         self.certified().cert[0].clone()
     }
 
-    /// The end of its validity, as time since 1970.
+    /// The time at which the certificate expires, since 1970.
     ///
     /// # Errors
     /// If the certificate cannot be read.

@@ -45,9 +45,9 @@ pub struct WsOptions {
     pub frames: FrameLimits,
     /// Deadline for opening a connection.
     pub dial_deadline: Duration,
-    /// Time after which a client probes a silent edge.
+    /// Time without data from the edge after which a client sends a TCP keepalive probe.
     pub keep_alive: Duration,
-    /// Counts the connections.
+    /// Collects the statistics of the connections.
     pub counters: Arc<Counters>,
 }
 

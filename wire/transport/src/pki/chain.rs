@@ -53,7 +53,7 @@ pub(crate) fn roots(
     Ok(roots)
 }
 
-/// Checks a certificate that a root has signed directly.
+/// Verifies that one of `roots` has signed the certificate directly, and that it is valid at `now`.
 pub(crate) fn signed_by(
     roots: &RootCertStore,
     certificate: &CertificateDer<'_>,

@@ -53,7 +53,7 @@ impl NodeKey {
         Zeroizing::new(self.key.serialize_pem())
     }
 
-    /// A request to sign this key (PKCS#10, DER).
+    /// Creates a certificate signing request for this key (PKCS#10, DER).
     ///
     /// # Errors
     /// If the key cannot sign.
@@ -65,8 +65,8 @@ impl NodeKey {
     }
 }
 
-/// A node's key with its certificate and that of the CA. The node uses it as a server and
-/// when it connects to other nodes.
+/// A node's private key, its certificate and the CA's certificate. The node uses them both as a
+/// server and when it connects to other nodes.
 pub struct NodeIdentity {
     name: NodeName,
     key_fingerprint: Fingerprint,
@@ -113,8 +113,8 @@ impl NodeIdentity {
         })
     }
 
-    /// From now on, endpoints with this identity show the certificate of `renewed`, and trust only
-    /// its CA and `other_cas`. Existing connections continue.
+    /// Makes endpoints with this identity present the certificate of `renewed`, and trust only the
+    /// CA of `renewed` and `other_cas`. Existing connections continue.
     ///
     /// # Errors
     /// If `renewed` has another key or name, or a certificate cannot be read.
@@ -137,13 +137,13 @@ impl NodeIdentity {
         &self.name
     }
 
-    /// The fingerprint of its public key.
+    /// The fingerprint of the node's public key.
     #[must_use]
     pub fn key_fingerprint(&self) -> Fingerprint {
         self.key_fingerprint
     }
 
-    /// Its cluster.
+    /// The id of the node's cluster.
     #[must_use]
     pub fn cluster(&self) -> ClusterId {
         self.name.cluster
@@ -155,14 +155,14 @@ impl NodeIdentity {
         &self.ca
     }
 
-    /// The secret with which this node tells the peers of its previous process that this
-    /// process has ended. Derived from the key, so it survives a restart.
+    /// The secret for QUIC stateless resets, with which a restarted node tells its peers that their
+    /// connections are gone. It is derived from the private key, so it survives a restart.
     pub(crate) fn reset_secret(&self) -> &[u8; 32] {
         &self.reset_secret
     }
 
-    /// The seed of the Ed25519 key with which this node signs the tokens of accounts. Derived from
-    /// the key, so it needs no file of its own.
+    /// The seed of the Ed25519 key with which this node signs the tokens of accounts. It is derived
+    /// from the node's private key, so it needs no file of its own.
     #[must_use]
     pub fn token_seed(&self) -> &[u8; 32] {
         &self.token_seed

@@ -30,7 +30,7 @@ macro_rules! hex_bytes {
 
         impl FromStr for $name {
             type Err = PkiError;
-            /// Hexadecimal digits; colons between bytes are allowed.
+            /// Parses hexadecimal digits. Colons between bytes are allowed.
             fn from_str(text: &str) -> Result<Self, PkiError> {
                 let bad = || PkiError::Name(format!(
                     concat!("{:?} is not a ", $what, " of ", $len, " bytes in hexadecimal"), text));
@@ -92,16 +92,16 @@ const REGION_MAX: usize = 64;
 /// `folkmoot://<cluster>/node/<number>/region/<name>`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NodeName {
-    /// Its cluster.
+    /// The id of the node's cluster.
     pub cluster: ClusterId,
-    /// Its number.
+    /// The id of the node.
     pub node: NodeId,
-    /// Its region's name.
+    /// The name of the node's region.
     pub region: String,
 }
 
 impl NodeName {
-    /// Creates a name, and checks that it can be written and read again.
+    /// Creates a name, and checks that it can be formatted as a URI and parsed again.
     ///
     /// # Errors
     /// If the node is 0, or the region does not consist of 1 to 64 ASCII letters, digits,
@@ -122,7 +122,7 @@ impl NodeName {
         })
     }
 
-    /// Whether a certificate can name this region.
+    /// Whether `region` is valid as a region name in a certificate.
     #[must_use]
     pub fn is_region(region: &str) -> bool {
         let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');

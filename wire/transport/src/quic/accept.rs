@@ -22,7 +22,8 @@ use crate::origin::Origins;
 use crate::pki::{NodeName, PkiError};
 use crate::port::{Connection, PeerKind};
 
-/// Starts a task for each endpoint. The limits hold for all of them together.
+/// Starts a task that accepts connections for each endpoint. The limits on connections and
+/// handshakes are shared by all endpoints.
 pub(super) fn start(
     endpoints: &Arc<Endpoints>,
     options: &QuicOptions,
@@ -69,8 +70,9 @@ async fn run(
             let _ = incoming.retry();
             continue;
         }
-        // In a crowd, addresses are validated before they count. So a peer that falls
-        // silent during its handshake blocks neither nodes nor other clients.
+        // Limit the handshakes of each address. Under load, the address has been validated above,
+        // before it is counted. So a peer that stalls its handshakes blocks neither nodes nor other
+        // clients.
         let most = origins.most(options.handshakes, crowded);
         let Some(coming) = origins.enter(incoming.remote_address().ip(), most) else {
             incoming.refuse();
@@ -82,8 +84,8 @@ async fn run(
             let deadline = Instant::now() + options.handshake_deadline;
             let handshake = handshake(incoming, &options, tcp.as_ref());
             match timeout_at(deadline, handshake).await {
-                // The permit is held until the connection is taken from the queue, so a
-                // slow receiver gets no further connections.
+                // The permit is held until the queue has taken the connection, so new connections
+                // are refused while the receiver is slow.
                 Ok(Ok((connection, unfinished))) => {
                     let queued = accepted.send(connection);
                     let finished = OptionFuture::from(unfinished.map(|it| it.finish(deadline)));
@@ -97,7 +99,7 @@ async fn run(
     }
 }
 
-/// The handshake of a client that has sent early data.
+/// The unfinished handshake of a client that has sent early data (0-RTT).
 struct Unfinished {
     quic: quinn::Connection,
     ended: ZeroRttAccepted,
@@ -133,8 +135,8 @@ async fn handshake(
     Ok((identify(quic, options, tcp).await?, None))
 }
 
-/// Waits for the end of the handshake, or for early data. Only the holder of a ticket can send
-/// that, so forged packets never reach the edge.
+/// Waits until the handshake completes or early data arrives. Only a client with a TLS ticket can
+/// send early data, so forged packets never reach the edge.
 async fn client_handshake(
     connecting: Connecting,
     options: &QuicOptions,
@@ -206,7 +208,8 @@ async fn identify(
 /// already checked against the CA.
 fn peer_kind(quic: &quinn::Connection) -> Result<PeerKind, String> {
     match protocol(quic).as_slice() {
-        // After a `HelloRetryRequest`, the protocol was not known in time for early data.
+        // A client gets here only after a `HelloRetryRequest`, when its protocol was not known in
+        // time for early data.
         ALPN_CLIENT => Ok(PeerKind::Client),
         ALPN_JOIN => Ok(PeerKind::Joiner),
         ALPN_NODE => match certificate_name(quic) {

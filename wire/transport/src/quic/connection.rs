@@ -23,9 +23,9 @@ use crate::port::{
 
 pub(super) struct QuicConnection {
     inner: Arc<Inner>,
-    /// `None` unless the peer is a node of this region.
+    /// Moves busy streams to TCP. `None` unless the peer is a node of this region.
     tcp: Option<Arc<TcpPeer>>,
-    /// A stream that arrived during the handshake, until it is accepted.
+    /// Holds a stream that arrived during the handshake, until `accept` returns it.
     early: Mutex<Option<FramedStream>>,
 }
 
@@ -63,7 +63,7 @@ impl QuicConnection {
         }
     }
 
-    /// Takes a stream that arrived during the handshake.
+    /// Stores a stream that arrived during the handshake, for the next call of `accept`.
     pub(super) fn add_early(
         &self,
         (tx, rx): (quinn::SendStream, quinn::RecvStream),

@@ -1,5 +1,5 @@
-//! Shares the UDP socket of QUIC with calls. The first byte of a datagram says whose it is
-//! (RFC 9443), as long as no peer clears the fixed bit of QUIC.
+//! Shares the UDP socket of QUIC with voice and video calls. The first byte of a datagram
+//! identifies its protocol (RFC 9443), as long as no peer clears the fixed bit of QUIC.
 
 use std::fmt::Debug;
 use std::io::{self, IoSliceMut};
@@ -11,25 +11,27 @@ use std::task::{Context, Poll, ready};
 use quinn::udp::{RecvMeta, Transmit};
 use quinn::{AsyncUdpSocket, UdpPoller};
 
-/// The second bit of each packet of QUIC. STUN, DTLS and RTP never have it.
+/// The second-highest bit of the first byte, which is set in every QUIC packet and never in STUN,
+/// DTLS or RTP.
 const FIXED_BIT: u8 = 0x40;
 
-/// Takes the datagrams on the socket of QUIC that belong to other protocols.
+/// Receives the datagrams that arrive on the QUIC socket but belong to other protocols.
 pub trait OtherDatagrams: Debug + Send + Sync + 'static {
-    /// Must not wait: all QUIC of a socket passes the same task. Several sockets may call it at once.
-    /// `to`: the address of this machine at which the datagram has arrived, if the system tells it.
+    /// Handles one datagram. Must not block, because the calling task also receives all QUIC
+    /// traffic of the socket. Several sockets may call it concurrently. `to` is the local address
+    /// at which the datagram arrived, if the operating system reports it.
     fn receive(&self, from: SocketAddr, to: Option<IpAddr>, datagram: &[u8]);
 }
 
-/// A socket from which quinn gets only QUIC.
+/// Wraps a socket so that quinn receives only QUIC datagrams, and `others` the rest.
 #[derive(Debug)]
 pub(super) struct SharedSocket {
     pub(super) socket: Arc<dyn AsyncUdpSocket>,
     pub(super) others: Arc<dyn OtherDatagrams>,
 }
 
-/// Passes the datagrams of other protocols to `other`, and moves those of QUIC to the front. Returns
-/// their length.
+/// Passes the datagrams of other protocols to `other`, and moves the QUIC datagrams to the front of
+/// `joined`. Returns the total length of the QUIC datagrams.
 fn keep_quic(joined: &mut [u8], stride: usize, mut other: impl FnMut(&[u8])) -> usize {
     retain(joined, stride, |datagram| {
         let is_quic = datagram[0] & FIXED_BIT != 0;
@@ -40,8 +42,9 @@ fn keep_quic(joined: &mut [u8], stride: usize, mut other: impl FnMut(&[u8])) -> 
     })
 }
 
-/// Moves the datagrams to keep to the front, and returns their length. The system joins the
-/// datagrams of one sender: all but the last have `stride` bytes. `keep` gets no empty one.
+/// Moves the datagrams for which `keep` returns true to the front of `joined`, and returns their
+/// total length. `joined` holds datagrams of one sender that the operating system has concatenated:
+/// all but the last have `stride` bytes. `keep` is never called with an empty datagram.
 pub(super) fn retain(
     joined: &mut [u8],
     stride: usize,
@@ -72,7 +75,8 @@ impl AsyncUdpSocket for SharedSocket {
         for (buffer, meta) in buffers.iter_mut().zip(metas).take(count) {
             let (from, to) = (meta.addr, meta.dst_ip);
             let other = |datagram: &[u8]| self.others.receive(from, to, datagram);
-            // quinn skips an empty buffer, and still counts it as work, after which it yields.
+            // The length may become 0. quinn skips an empty buffer but counts it as work, so its
+            // task still yields.
             meta.len = keep_quic(&mut buffer[..meta.len], meta.stride, other);
         }
         Poll::Ready(Ok(count))

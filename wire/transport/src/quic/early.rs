@@ -1,7 +1,8 @@
-//! A client with a TLS ticket opens its stream before the handshake is complete.
+//! Early data (0-RTT): a client with a TLS ticket opens its stream before the handshake is
+//! complete.
 //!
-//! An attacker can hold these packets back, and deliver them after the client has tried again.
-//! The edge therefore gets only the first frame early: `Hello`, which may happen twice.
+//! An attacker can hold these packets back, and deliver them after the client has retried. The edge
+//! therefore gets only the first frame early: `Hello`, which is safe to process twice.
 
 #[cfg(test)]
 mod tests;
@@ -17,7 +18,7 @@ use crate::port::FrameRecv;
 pub(super) struct EarlyRecv {
     rx: Box<dyn FrameRecv>,
     has_first_frame: bool,
-    /// Becomes true when the handshake is complete. Its sender ends if the handshake fails.
+    /// Becomes true when the handshake is complete. The sender is dropped if the handshake fails.
     is_established: watch::Receiver<bool>,
 }
 

@@ -12,19 +12,22 @@ use super::demux::OtherDatagrams;
 use crate::counters::Counters;
 use crate::port::FrameLimits;
 
-/// Received and unread bytes of all streams of a client.
+/// Receive window for a connection with a client: the maximum number of unread bytes in all of its
+/// streams.
 const CLIENT_WINDOW: u32 = 512 * 1024;
-/// The same for a node. A transfer with a round trip of 200 ms can still reach 80 MB/s.
+/// Receive window for a connection with a node, in bytes. A transfer with a round trip of 200 ms
+/// can still reach 80 MB/s.
 const NODE_WINDOW: u32 = 16 * 1024 * 1024;
-/// The same for one stream. The connection's window limits it further.
+/// Receive window for one stream, in bytes. The connection's window limits it further.
 const STREAM_WINDOW: u32 = 4 * 1024 * 1024;
-/// The same at a client, for all streams of its edge...
+/// A client's receive window for its connection with an edge, in bytes.
 const EDGE_WINDOW: u32 = 1024 * 1024;
-/// ...and for one of them, so that an unread stream leaves room for others.
+/// A client's receive window for one stream, in bytes. It is smaller than `EDGE_WINDOW`, so that an
+/// unread stream leaves room for others.
 const EDGE_STREAM_WINDOW: u32 = 512 * 1024;
-/// Sent and unacknowledged bytes to a client.
+/// Maximum number of bytes that are sent to a client and not yet acknowledged.
 const CLIENT_SEND_WINDOW: u64 = 512 * 1024;
-/// The same to a node.
+/// Maximum number of bytes that are sent to a node and not yet acknowledged.
 const NODE_SEND_WINDOW: u64 = 16 * 1024 * 1024;
 /// How long a peer may delay its acknowledgements, up to one round trip (RFC
 /// draft-ietf-quic-ack-frequency). Over long distances most of them then travel with
@@ -32,21 +35,21 @@ const NODE_SEND_WINDOW: u64 = 16 * 1024 * 1024;
 const ACK_DELAY: Duration = Duration::from_millis(100);
 /// The number of packets after which a peer acknowledges without delay.
 const ACK_PACKETS: u32 = 10;
-/// Streams that a client may have open at the same time.
+/// Maximum number of concurrent bidirectional streams that a client lets its peer open.
 const CLIENT_STREAMS: u32 = 16;
-/// Streams that a server may open at a client at the same time. An edge opens one. QUIC
+/// Maximum number of concurrent bidirectional streams that a server lets a client open. QUIC
 /// reserves memory for each, and three fit into its smallest table.
 const SERVED_STREAMS: u32 = 3;
-/// Streams that a node may have open at the same time.
+/// Maximum number of concurrent bidirectional streams that a node may open on a connection.
 const NODE_STREAMS: u32 = 1_024;
-/// One-way streams that a client may open: those of HTTP/3, for browsers.
+/// Maximum number of one-way streams that a client may open. Browsers need them for HTTP/3.
 const HTTP3_STREAMS: u32 = 3;
-/// Received and unread datagrams, in bytes. Browsers use WebTransport only with servers that accept
-/// datagrams. No client sends any.
+/// Size of the receive buffer for QUIC datagrams, in bytes. No client sends any, but browsers use
+/// WebTransport only with servers that accept datagrams.
 const DATAGRAMS: usize = 4 * 1024;
-/// The size of UDP payloads that every path of QUIC carries, in bytes.
+/// The UDP payload size that every network path must support for QUIC, in bytes.
 const SMALLEST_MTU: u16 = 1_200;
-/// The default of [`QuicOptions::tcp_stall`]. TCP repeats a lost packet twice within it.
+/// The default of [`QuicOptions::tcp_stall`]. TCP retransmits a lost packet twice within this time.
 pub const TCP_STALL: Duration = Duration::from_secs(1);
 
 /// Settings of a QUIC endpoint.
@@ -54,9 +57,9 @@ pub const TCP_STALL: Duration = Duration::from_secs(1);
 pub struct QuicOptions {
     /// Maximum size of frames.
     pub frames: FrameLimits,
-    /// Maximum number of concurrent handshakes; further ones are rejected. From half of
-    /// it on, addresses are validated first (QUIC Retry), so that forged addresses take
-    /// no resources.
+    /// Maximum number of concurrent handshakes; further ones are rejected. Above half of this
+    /// number, addresses are validated first (QUIC Retry), so that forged addresses take no
+    /// resources.
     pub handshakes: usize,
     /// Maximum number of connections; further ones are rejected.
     pub connections: usize,
@@ -74,14 +77,14 @@ pub struct QuicOptions {
     pub segmentation_offload: bool,
     /// Time between two keepalive packets on a connection to an edge.
     pub keep_alive: Duration,
-    /// Whether the endpoint serves one user's device, which saves bytes and round trips. It
-    /// resumes TLS sessions, and neither side probes for larger packets: that would cost 5 kB in
-    /// each direction of each connection.
+    /// Whether the endpoint runs on one user's device, and should save bytes and round trips. If
+    /// so, it resumes TLS sessions, and neither side probes for larger packets (MTU discovery),
+    /// which would cost 5 kB in each direction of each connection.
     pub is_device: bool,
-    /// Gets the datagrams that are not QUIC. Only for a node: others let their peers clear the bit
-    /// that tells them apart.
+    /// Receives the datagrams that are not QUIC. Set it only on a node: other endpoints let their
+    /// peers clear QUIC's fixed bit, which tells the protocols apart.
     pub other_datagrams: Option<Arc<dyn OtherDatagrams>>,
-    /// Counts the connections.
+    /// Collects the statistics of the endpoint's connections.
     pub counters: Arc<Counters>,
 }
 
@@ -109,9 +112,9 @@ impl Default for QuicOptions {
 /// connections.
 const RESET_EVERY: Duration = Duration::from_millis(1);
 
-/// The settings of packets outside of connections. With a secret that survives a restart,
-/// the peers of the previous process learn from the answer to their next packet that it
-/// has ended (RFC 9000, section 10.3), and need not wait for a timeout.
+/// Returns quinn's settings for the endpoint as a whole. `secret` is the key for stateless resets
+/// (RFC 9000, section 10.3). It survives a restart, so peers learn from the response to their next
+/// packet that their connection is gone, and need not wait for a timeout.
 pub(super) fn endpoint(secret: Option<&[u8; 32]>, options: &QuicOptions) -> EndpointConfig {
     let Some(secret) = secret else {
         let mut config = EndpointConfig::default();
@@ -127,13 +130,14 @@ pub(super) fn endpoint(secret: Option<&[u8; 32]>, options: &QuicOptions) -> Endp
     config
         .cid_generator(move || Box::new(HashedConnectionIdGenerator::from_key(ids)))
         .min_reset_interval(RESET_EVERY)
-        // Calls share the socket.
+        // Voice and video calls share the socket, and the fixed bit tells their datagrams from
+        // QUIC.
         .grease_quic_bit(false);
     config
 }
 
-/// Packets of earlier connections are recognized by their connection ids. These contain a hash,
-/// so its key must survive a restart too.
+/// Derives the key for the hash in connection ids from `secret`. A restarted node recognizes
+/// packets of earlier connections by this hash, so the key must survive a restart too.
 pub(super) fn id_key(secret: &[u8; 32]) -> u64 {
     let key = hmac::Key::new(hmac::HMAC_SHA256, secret);
     let tag = hmac::sign(&key, b"connection ids");
@@ -164,8 +168,9 @@ fn base(options: &QuicOptions) -> TransportConfig {
     transport
 }
 
-/// Every incoming connection has the limits of a client until the peer has proven to be a
-/// node; see [`raise_to_node`]. The side that dials keeps it alive, so an edge never wakes a phone.
+/// Returns the settings for incoming connections. Each has the limits of a client until the peer
+/// has proven to be a node; see [`raise_to_node`]. Only the dialling side sends keepalive packets,
+/// so an edge never wakes a phone.
 pub(super) fn server(options: &QuicOptions) -> TransportConfig {
     let mut transport = base(options);
     transport
@@ -176,8 +181,8 @@ pub(super) fn server(options: &QuicOptions) -> TransportConfig {
     transport
 }
 
-/// For a client or a joining node. One-way streams carry the groups of a client, and tell
-/// a joining node that it is accepted.
+/// Returns the settings for connections that a client or a joining node opens. One-way streams
+/// carry the groups of a client, and tell a joining node that it is accepted.
 pub(super) fn client_dial(options: &QuicOptions) -> TransportConfig {
     let mut transport = base(options);
     transport
@@ -193,7 +198,7 @@ pub(super) fn client_dial(options: &QuicOptions) -> TransportConfig {
     transport
 }
 
-/// For a node that connects to another node.
+/// Returns the settings for connections that a node opens to another node.
 pub(super) fn node_dial(options: &QuicOptions) -> TransportConfig {
     let mut transport = base(options);
     transport
@@ -206,7 +211,8 @@ pub(super) fn node_dial(options: &QuicOptions) -> TransportConfig {
     transport
 }
 
-/// Raises the limits, because the peer has proven to be a node.
+/// Raises the windows and the stream limit of an incoming connection whose peer has proven to be a
+/// node.
 pub(super) fn raise_to_node(connection: &quinn::Connection) {
     connection.set_receive_window(VarInt::from_u32(NODE_WINDOW));
     connection.set_send_window(NODE_SEND_WINDOW);

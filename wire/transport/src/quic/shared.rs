@@ -10,13 +10,14 @@ use crate::counters::{Counters, Measured, Meter};
 use crate::error::TransportError;
 use crate::port::{ConnectionStats, PeerKind};
 
-/// The first byte for a node or joining node: the server has accepted it.
+/// The byte that a server sends first to a node or joining node, to confirm that it has accepted
+/// the connection.
 pub(super) const ACCEPTED: u8 = 1;
-/// TLS requires a server name, although nodes are identified by number.
+/// The TLS server name of every node. TLS requires one, although nodes are identified by their ids.
 pub(super) const NODE_SERVER_NAME: &str = "folkmoot-node";
 
-/// The state that a connection shares with its streams. The connection is counted until
-/// all are dropped.
+/// The state that a connection shares with its streams. The connection counts as open in `counters`
+/// until it and all of its streams are dropped.
 pub(super) struct Inner {
     pub(super) quic: quinn::Connection,
     pub(super) peer: PeerKind,
@@ -73,7 +74,8 @@ pub(super) fn lost(error: ConnectionError) -> TransportError {
     }
 }
 
-/// Converts mapped IPv4 addresses, which a socket on `[::]` reports for IPv4 peers.
+/// Converts an IPv4-mapped IPv6 address to IPv4. A socket on `[::]` reports IPv4 peers in the
+/// mapped form.
 pub(super) fn canonical(addr: SocketAddr) -> SocketAddr {
     SocketAddr::new(addr.ip().to_canonical(), addr.port())
 }

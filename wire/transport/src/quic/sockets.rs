@@ -42,8 +42,9 @@ impl Endpoints {
         Arc::new(Self { all, dials })
     }
 
-    /// Starts an endpoint on `first`. A node, which has a `secret`, may get further ones. They share
-    /// the keys in `server`, so each accepts the tokens and tickets of the others.
+    /// Starts an endpoint on the socket `first`. A node, which passes a `secret`, gets further
+    /// sockets and endpoints up to `options.sockets`. The endpoints share the keys in `server`, so
+    /// each accepts the tokens and tickets of the others.
     pub(super) fn on(
         first: UdpSocket,
         secret: Option<&[u8; 32]>,
@@ -77,7 +78,8 @@ impl Endpoints {
         &self.all
     }
 
-    /// The endpoints take turns: the system does not tell which socket will get the answers.
+    /// Selects the endpoint for an outgoing connection, round-robin, because the operating system
+    /// does not tell which socket will get the responses.
     pub(super) fn for_dial(&self) -> &Endpoint {
         &self.all[self.dials.fetch_add(1, Relaxed) % self.all.len()]
     }
@@ -88,8 +90,9 @@ impl Endpoints {
 }
 
 impl Drop for Endpoints {
-    /// Keeps all endpoints until the last connection ends. An idle one would stop reading, while a
-    /// clone of its socket stays open and still gets the packets of other endpoints.
+    /// Keeps all endpoints alive until the last connection ends. Otherwise an idle endpoint would
+    /// stop reading, while a clone of its socket stays open and still gets the packets of other
+    /// endpoints.
     fn drop(&mut self) {
         if let (2.., Ok(runtime)) = (self.all.len(), Handle::try_current()) {
             let all = std::mem::take(&mut self.all);
@@ -105,8 +108,9 @@ pub(super) async fn wait_idle(endpoints: &[Endpoint]) {
     }
 }
 
-/// Binds another socket to the address of `first`. That one shares its port only from now on: a
-/// second node also binds its first socket without the option, and so finds the address in use.
+/// Binds another socket to the address of `first`. `SO_REUSEPORT` is set on `first` only here,
+/// after it is bound. So a second node on the same port, which also binds its first socket without
+/// the option, finds the address in use.
 fn bind_beside(first: &UdpSocket) -> io::Result<UdpSocket> {
     let (address, first) = (first.local_addr()?, SockRef::from(first));
     let socket = Socket::new(Domain::for_address(address), Type::DGRAM, None)?;
@@ -137,7 +141,7 @@ fn wrap(
     Ok(socket)
 }
 
-/// Enlarges the receive buffer as far as the system allows.
+/// Enlarges the receive buffer to `SOCKET_BYTES`, as far as the operating system allows.
 fn make_room(socket: &UdpSocket) {
     let socket = SockRef::from(socket);
     let bytes = socket.recv_buffer_size();

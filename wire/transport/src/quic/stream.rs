@@ -17,14 +17,14 @@ use crate::port::{FrameRecv, FrameSend};
 pub(super) const FINISH_WAIT: Duration = Duration::from_secs(5);
 /// Maximum number of bytes that are taken from a stream at once.
 const CHUNK: usize = 256 * 1024;
-/// Frames up to this size are copied into one chunk with their neighbours.
+/// Frames up to this size, in bytes, are copied into one chunk with the adjacent frames.
 const COPIED: usize = 1_024;
 
 pub(super) struct QuicSend {
     pub(super) stream: SendStream,
     pub(super) inner: Arc<Inner>,
     pub(super) max: usize,
-    /// A send has begun and is not complete.
+    /// Whether a send has begun and is not complete.
     pub(super) midway: bool,
 }
 
@@ -62,8 +62,9 @@ impl QuicSend {
     }
 }
 
-/// Adds the lengths of frames. Large frames are passed on without a copy. Small ones are
-/// copied into one chunk, because a chunk costs the stream more than the copy.
+/// Converts frames to chunks for writing, with a length prefix before each frame. Large frames are
+/// not copied. Small ones are copied into one chunk, because an extra chunk costs the stream more
+/// than the copy.
 pub(super) fn chunks(frames: &[Bytes]) -> Vec<Bytes> {
     let small = |frame: &Bytes| frame.len() <= COPIED;
     let copied: usize = frames
@@ -117,7 +118,8 @@ impl FrameSend for QuicSend {
 
 impl Drop for QuicSend {
     fn drop(&mut self) {
-        // The end of a partial frame must not look like the end of the stream.
+        // Reset the stream after an interrupted send, so that the peer does not mistake it for a
+        // normal end.
         if self.midway {
             let code = VarInt::from_u32(Code::Internal as u32);
             let _ = self.stream.reset(code);

@@ -46,7 +46,7 @@ const READ_BUFFER: usize = 64 * 1024;
 /// The label with which both ends export a ticket from the keys of QUIC (RFC 8446, section 7.5).
 const TICKET_LABEL: &[u8] = b"EXPORTER-folkmoot-tcp";
 
-/// Names one stream of one QUIC connection.
+/// Identifies one stream of one QUIC connection.
 type Ticket = [u8; 32];
 type Tls = tokio_rustls::TlsStream<BufReader<TcpStream>>;
 
@@ -57,7 +57,7 @@ pub struct NodeTcp {
     acceptor: TlsAcceptor,
     dial_deadline: Duration,
     stall: Duration,
-    /// The streams that other nodes have opened and may still move.
+    /// The streams that other nodes have opened and may still move to TCP.
     expected: watch::Sender<HashMap<Ticket, Expected>>,
     streams: AtomicU64,
     meter: Meter,
@@ -83,7 +83,7 @@ impl NodeTcp {
         }))
     }
 
-    /// Number of streams that have a TCP connection now, whichever node opened them.
+    /// Number of streams that currently have a TCP connection, whichever node opened them.
     #[must_use]
     pub fn streams(&self) -> u64 {
         self.streams.load(Relaxed)
@@ -95,7 +95,8 @@ impl NodeTcp {
         self.meter.read()
     }
 
-    /// `None` unless the peer of this connection is a node of the same region.
+    /// Creates the TCP state for a QUIC connection. Returns `None` unless the peer is a node of the
+    /// same region.
     pub(super) fn peer(
         self: &Arc<Self>,
         quic: &quinn::Connection,
@@ -119,13 +120,15 @@ impl NodeTcp {
         Ok(BufReader::with_capacity(READ_BUFFER, socket))
     }
 
-    /// Gives an incoming connection to the stream that it names. The caller limits the time.
+    /// Hands an incoming TCP connection to the stream whose ticket it presents. The caller sets the
+    /// timeout.
     async fn accept(&self, socket: TcpStream) -> io::Result<()> {
         let mut tls = Tls::from(self.acceptor.accept(self.prepare(socket)?).await?);
         let shown = shown_key(tls.get_ref().1)?;
         let mut ticket = Ticket::default();
         tls.read_exact(&mut ticket).await?;
-        // TCP may be faster than the first frame of the stream.
+        // The TCP connection may arrive before the stream's first frame on QUIC, so wait for the
+        // stream.
         let mut expected = self.expected.subscribe();
         let is_owner = expected
             .wait_for(|all| all.contains_key(&ticket))
@@ -152,9 +155,9 @@ impl NodeTcp {
     }
 }
 
-/// Makes a socket between nodes send at once. On Linux, the connection also ends when the peer
-/// has accepted no data for `stall`. TCP itself would double its pauses for minutes, and stay
-/// silent long after a partition has healed.
+/// Configures a TCP socket between nodes to send without delay (`TCP_NODELAY`). On Linux, the
+/// connection also ends when the peer has accepted no data for `stall`. Otherwise TCP would double
+/// its retransmission timeout for minutes, and stay silent long after a partition has healed.
 ///
 /// # Errors
 /// If the system refuses an option.
@@ -166,7 +169,9 @@ pub fn prepare_socket(socket: &TcpStream, stall: Duration) -> io::Result<()> {
     socket.set_nodelay(true)
 }
 
-/// Not the certificate: a node gets a new one when the CA changes, and its QUIC connections last.
+/// Returns the fingerprint of the peer's public key. Peers are compared by key and not by
+/// certificate, because a node gets a new certificate when the CA changes, while its QUIC
+/// connections stay open.
 fn shown_key(session: &CommonState) -> io::Result<Fingerprint> {
     let first = session.peer_certificates().and_then(<[_]>::first);
     let first = first.ok_or_else(|| io::Error::other("the peer presented no certificate"))?;
@@ -179,20 +184,21 @@ pub(super) struct TcpPeer {
     node: NodeId,
     key: Fingerprint,
     quic: quinn::Connection,
-    /// One stream dials at a time, so that the others learn from its failure.
+    /// A lock that lets only one stream dial at a time, so that the others back off if it fails.
     turn: AsyncMutex<()>,
     backoff: Mutex<Backoff>,
 }
 
 impl TcpPeer {
-    /// Takes a stream that this node has opened, and moves it to TCP as soon as that works.
+    /// Wraps a stream that this node has opened, and moves it to TCP as soon as a connection
+    /// succeeds.
     pub(super) fn opened(self: &Arc<Self>, tx: QuicSend, rx: QuicRecv) -> Result<FramedStream> {
         let (ticket, peer) = (self.ticket(&tx)?, Arc::clone(self));
         let connect = async move { Some(peer.dial_until_connected(ticket).await) };
         Ok(stream::movable(Arc::clone(self), tx, rx, connect))
     }
 
-    /// Takes a stream that the peer has opened, and lets the peer move it.
+    /// Wraps a stream that the peer has opened, and lets the peer move it to TCP.
     pub(super) fn accepted(self: &Arc<Self>, tx: QuicSend, rx: QuicRecv) -> Result<FramedStream> {
         let ticket = self.ticket(&tx)?;
         let (connected, connection) = oneshot::channel();
@@ -261,13 +267,13 @@ impl TcpPeer {
         }
     }
 
-    /// Delays the next dial, because a dial has failed or a connection has broken.
+    /// Records that a dial has failed or a TCP connection has broken, which delays the next dial.
     fn failed(&self, why: &dyn std::fmt::Display) {
         self.backoff.lock().failed(Instant::now(), why.to_string());
     }
 }
 
-/// Dropping this ends the wait of a stream for its TCP connection.
+/// A guard that removes a stream from `NodeTcp::expected` when it is dropped.
 struct Forget(Arc<NodeTcp>, Ticket);
 
 impl Drop for Forget {

@@ -1,4 +1,4 @@
-//! Browsers over WebTransport, on the QUIC port.
+//! Accepts browsers over WebTransport, on the QUIC port.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,7 +15,7 @@ use crate::error::TransportError;
 use crate::port::Connection;
 use crate::ws::{PING, WsOptions, accept_bytes};
 
-/// Bytes to take from the stream at once.
+/// Maximum number of bytes that are read from the stream at once.
 const CHUNK: usize = 64 * 1024;
 /// Time without data after which the edge sends an empty frame. Browsers send no keepalive
 /// packets, and end a connection after 30 quiet seconds.

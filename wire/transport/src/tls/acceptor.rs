@@ -15,7 +15,8 @@ use tokio::time::timeout;
 use super::{EdgeCertificate, TlsStream, https_server};
 use crate::pki::PkiError;
 
-/// The protocol that a certificate authority asks for when it checks a name (RFC 8737).
+/// The ALPN protocol that a certificate authority requests when it validates a domain name (RFC
+/// 8737).
 const ALPN_ACME: &[u8] = b"acme-tls/1";
 
 /// Performs the TLS handshake of incoming connections.
@@ -36,7 +37,8 @@ impl TlsAcceptor {
         Ok(Self { config, within })
     }
 
-    /// Lets `challenges` choose the certificate for authorities that check a name.
+    /// Lets `challenges` choose the certificate when a certificate authority validates a domain
+    /// name (ACME).
     #[must_use]
     pub fn with_challenges(mut self, challenges: Arc<dyn ResolvesServerCert>) -> Self {
         let config = Arc::make_mut(&mut self.config);

@@ -44,7 +44,8 @@ impl ResolvesServerCert for ByAlpn {
     }
 }
 
-/// For the QUIC port of clients, nodes and joining nodes. Without `edge`, also for nodes over TCP.
+/// Creates the server configuration for the QUIC port, which serves clients, nodes and joining
+/// nodes. Without `edge`, it also serves for TCP connections between nodes.
 pub(crate) fn quic_server(
     edge: Option<&EdgeCertificate>,
     identity: Option<&NodeIdentity>,
@@ -80,7 +81,8 @@ pub(crate) fn quic_server(
     Ok(config)
 }
 
-/// For HTTPS on the same port number: the API, the web app and WebSocket.
+/// Creates the server configuration for HTTPS, which serves the API, the web app and WebSocket on
+/// the same port number as QUIC.
 ///
 /// # Errors
 /// If TLS rejects the configuration.
@@ -90,8 +92,8 @@ pub fn https_server(edge: &EdgeCertificate) -> Result<ServerConfig, PkiError> {
         .map_err(make)?
         .with_no_client_auth()
         .with_cert_resolver(Arc::new(edge.clone()));
-    // Not HTTP/2, in which a connection could stay open without requests for an unlimited
-    // time. The second protocol carries calls (RFC 7443).
+    // HTTP/2 is not offered, because its connections could stay open without requests for an
+    // unlimited time. `stun.turn` carries voice and video calls (RFC 7443).
     config.alpn_protocols = vec![b"http/1.1".to_vec(), b"stun.turn".to_vec()];
     Ok(config)
 }
@@ -137,12 +139,12 @@ fn finish(mut config: ClientConfig, alpn: &[u8]) -> ClientConfig {
     config
 }
 
-/// For a native client over QUIC.
+/// Creates the configuration for a native client that connects over QUIC.
 pub(crate) fn quic_client(trust: &Trust) -> Result<ClientConfig, PkiError> {
     Ok(finish(trusting(trust)?.with_no_client_auth(), ALPN_CLIENT))
 }
 
-/// For a client over HTTPS and WebSocket.
+/// Creates the configuration for a client that connects over HTTPS or WebSocket.
 ///
 /// # Errors
 /// If a trusted certificate cannot be read.
@@ -150,7 +152,7 @@ pub fn web_client(trust: &Trust) -> Result<ClientConfig, PkiError> {
     Ok(finish(trusting(trust)?.with_no_client_auth(), b"http/1.1"))
 }
 
-/// For a node that connects to other nodes.
+/// Creates the configuration for a node that connects to other nodes.
 pub(crate) fn node_client(identity: &NodeIdentity) -> Result<ClientConfig, PkiError> {
     let verifier = ServerVerifier::new(Accepts::Node {
         credentials: identity.credentials(),
@@ -162,7 +164,7 @@ pub(crate) fn node_client(identity: &NodeIdentity) -> Result<ClientConfig, PkiEr
     ))
 }
 
-/// For a joining node, which has no certificate yet.
+/// Creates the configuration for a joining node, which has no certificate yet.
 pub(crate) fn join_client(ca: Fingerprint) -> Result<ClientConfig, PkiError> {
     let verifier = ServerVerifier::new(Accepts::NodeOfCa(ca));
     Ok(finish(

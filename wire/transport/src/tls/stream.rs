@@ -1,6 +1,5 @@
-//! The server side of TLS over TCP. Most clients of an edge are idle most of the time. So
-//! a stream has no buffer of its own while it is idle: data passes through the buffers of
-//! the thread.
+//! The server side of TLS over TCP. Most clients of an edge are idle most of the time, so an idle
+//! stream has no buffer of its own: data passes through thread-local buffers.
 
 #[cfg(test)]
 mod tests;
@@ -27,10 +26,10 @@ const RECORD: usize = 5 + 16 * 1024 + 2048;
 /// Maximum size of an incomplete message. Only a handshake message can be longer than a
 /// record, and Folkmoot's are much shorter than this.
 const BEGUN: usize = 64 * 1024;
-/// Number of bytes that are encrypted at once and written together.
+/// Maximum number of bytes that are encrypted at once and written together.
 const WRITE: usize = 64 * 1024;
-/// Maximum number of bytes that encryption adds to that: 29 bytes for each record, and a
-/// change of keys.
+/// Maximum number of bytes that encryption adds to one write: 29 bytes for each record, and a key
+/// update.
 const SEALS: usize = 1024;
 
 thread_local! {
@@ -42,17 +41,17 @@ thread_local! {
 pub struct TlsStream {
     tcp: TcpStream,
     session: UnbufferedServerConnection,
-    /// An incomplete record or handshake message.
+    /// The received bytes of an incomplete record or handshake message.
     begun: Vec<u8>,
     /// Decrypted data, and the number of its bytes that were already read.
     plain: (Vec<u8>, usize),
     /// Encrypted data, and the number of its bytes that were already written.
     sealed: (Vec<u8>, usize),
-    /// The client has ended its side.
+    /// Whether the client has closed its sending direction.
     ended: bool,
-    /// This side has ended its side.
+    /// Whether the server has closed its sending direction.
     closed: bool,
-    /// The session has failed and must not be used any more.
+    /// Whether the TLS session has failed. It must not be used after that.
     failed: bool,
 }
 
@@ -88,7 +87,8 @@ impl TlsStream {
         }
     }
 
-    /// Reads once; `into` receives as much as fits.
+    /// Reads from the socket once and decrypts. `into` receives as much plaintext as fits, and
+    /// `plain` keeps the rest.
     fn poll_incoming(
         &mut self,
         cx: &mut Context<'_>,
@@ -134,9 +134,9 @@ impl TlsStream {
         processed
     }
 
-    /// Sends the client an alert with the reason of the failure, if that is possible at
-    /// once. Uses the session for nothing else: it may refer to a message in bytes that
-    /// are no longer in the buffer, and panics if it reads them.
+    /// Sends the client a TLS alert with the reason of the failure, if that is possible without
+    /// waiting. The failed session must be used for nothing else: it may refer to bytes that are no
+    /// longer in the buffer, and would panic on reading them.
     fn send_alert(&mut self) {
         while self.session.wants_write() {
             let state = self.session.process_tls_records(&mut []).state;
@@ -220,7 +220,7 @@ impl TlsStream {
     /// Writes as much of `buffer` as possible now, and keeps the rest.
     fn write_now(&mut self, cx: &mut Context<'_>, buffer: &[u8]) -> io::Result<()> {
         let mut written = 0;
-        // Otherwise earlier data must be written first.
+        // Write directly only if no earlier data is waiting, to keep the order.
         if self.sealed.0.is_empty()
             && let Poll::Ready(now) = Pin::new(&mut self.tcp).poll_write(cx, buffer)?
         {

@@ -1,7 +1,7 @@
 //! TLS tickets, with which a returning client sends its `Hello` in the first packet.
 //!
-//! A ticket names a secret in the memory of one edge, which forgets it at the first use. Nobody
-//! can therefore replay early data (RFC 8446, section 8.1).
+//! A ticket refers to a secret in the memory of one edge, which deletes the secret at its first
+//! use. Nobody can therefore replay early data (RFC 8446, section 8.1).
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -12,18 +12,19 @@ use rustls::client::Resumption;
 use rustls::server::StoresServerSessions;
 use rustls::{ClientConfig, ServerConfig};
 
-/// The largest session to keep, in bytes. One needs about 90 and the name of the server. No
-/// certificate fits beside that, so a ticket never makes its holder a node.
+/// Maximum size of a stored TLS session, in bytes. A session needs about 90 bytes plus the server
+/// name. A session with a certificate does not fit, so a ticket never authenticates its holder as a
+/// node.
 const SESSION_BYTES: usize = 256;
-/// The tickets that a client keeps: eight for each of eight names.
+/// Maximum number of tickets that a client keeps: eight for each of eight server names.
 const CLIENT_TICKETS: usize = 64;
 
 /// Makes an edge give each native client a ticket, and accept early data with it. Beyond `max`
-/// tickets, the older half goes, and their clients need a full handshake.
+/// tickets, the older half is evicted, and those clients need a full handshake.
 pub(super) fn issue_tickets(config: &mut ServerConfig, max: usize) {
     config.session_storage = Arc::new(Tickets::new(max));
     config.send_tls13_tickets = 1;
-    // QUIC allows no other limit. Its flow control limits the data.
+    // QUIC allows only this value to enable early data. Its flow control limits the amount.
     config.max_early_data_size = u32::MAX;
 }
 
@@ -33,8 +34,8 @@ pub(crate) fn use_tickets(config: &mut ClientConfig) {
     config.enable_early_data = true;
 }
 
-/// The sessions of an edge by their tickets. The cache of rustls searches all of its keys at each
-/// removal.
+/// Stores the TLS sessions of an edge by their tickets. It replaces the cache of rustls, which
+/// searches all of its keys at each removal.
 struct Tickets {
     max: usize,
     generations: Mutex<Generations>,
@@ -63,7 +64,8 @@ impl std::fmt::Debug for Tickets {
 
 impl StoresServerSessions for Tickets {
     fn put(&self, ticket: Vec<u8>, mut session: Vec<u8>) -> bool {
-        // rustls passes only the encoded session, which contains the protocol as text.
+        // Store only the sessions of native clients. rustls passes just the encoded session, so
+        // search it for the name of their ALPN protocol.
         let mut parts = session.windows(ALPN_CLIENT.len());
         if session.len() > SESSION_BYTES || !parts.any(|part| part == ALPN_CLIENT) {
             return false;
@@ -77,7 +79,7 @@ impl StoresServerSessions for Tickets {
         true
     }
 
-    /// Only TLS 1.2 reads a session without removing it.
+    /// Always returns `None`, because only TLS 1.2 reads a session without removing it.
     fn get(&self, _: &[u8]) -> Option<Vec<u8>> {
         None
     }

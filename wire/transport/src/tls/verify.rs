@@ -31,14 +31,15 @@ fn check_cluster(certificate: &CertificateDer<'_>, expected: ClusterId) -> Resul
 /// The servers that a client accepts.
 #[derive(Debug)]
 pub(super) enum Accepts {
-    /// Any node that a trusted CA has signed. The number of the node is checked later.
+    /// Any node of `cluster` whose certificate a trusted CA has signed. The id of the node is
+    /// checked later.
     Node {
         credentials: Arc<Credentials>,
         cluster: ClusterId,
     },
     /// Any node whose chain contains the CA with this fingerprint.
     NodeOfCa(Fingerprint),
-    /// Only this certificate.
+    /// Only the certificate with this fingerprint.
     Exactly(Fingerprint),
 }
 
@@ -118,11 +119,13 @@ impl ServerCertVerifier for ServerVerifier {
     }
 }
 
-/// A node requests a certificate of the cluster from each peer, but accepts peers without
-/// one. These are not nodes; this is checked once the protocol is known.
+/// Verifies the certificates of peers that connect to a node. It requests a certificate of the
+/// cluster from each peer, but also accepts peers without one. Such a peer is not a node, which is
+/// enforced later, once its ALPN protocol is known.
 #[derive(Debug)]
 pub(super) struct NodeClientVerifier {
-    /// For what does not depend on the CA's key. All CAs of a cluster have the same subject.
+    /// The verifier for everything that does not depend on the CA's key, which can change. All CAs
+    /// of a cluster have the same subject.
     inner: Arc<dyn ClientCertVerifier>,
     credentials: Arc<Credentials>,
     cluster: ClusterId,

@@ -7,14 +7,15 @@ use std::time::Duration;
 use folkmoot_wire::limits;
 use socket2::{SockRef, TcpKeepalive};
 
-/// Number of unanswered probes after which the connection ends, and the time between
-/// them. Together this is at most [`limits::KEEP_ALIVE_ANSWER`].
+/// Number of unanswered probes after which the connection ends. `PROBES` times the interval
+/// `PROBE_EVERY` is at most [`limits::KEEP_ALIVE_ANSWER`].
 const PROBES: u32 = 3;
 const PROBE_EVERY: Duration = Duration::from_secs(3);
-/// An edge probes only clients whose heartbeat is late, because a probe wakes a phone.
+/// Idle time after which an edge probes a client. A probe wakes a phone, so it is sent only when
+/// the client's heartbeat is late.
 const EDGE_PROBES_AFTER: Duration = Duration::from_secs(limits::HEARTBEAT.as_secs() + 3);
 
-/// Makes the system probe the silent peers that a listener has accepted.
+/// Enables TCP keepalive for the connections that a listener accepts.
 ///
 /// # Errors
 /// If the system does not support this.
@@ -31,8 +32,9 @@ fn probe(socket: &SockRef<'_>, after: Duration) -> io::Result<()> {
     socket.set_tcp_keepalive(&keep_alive)
 }
 
-/// The same for a client, with a deadline for the acknowledgement of sent data. An edge
-/// uses its own deadlines for clients instead.
+/// Enables TCP keepalive on a client's socket, after an idle time of `every`. On Linux, also sets a
+/// deadline for the acknowledgement of sent data. An edge uses its own deadlines for clients
+/// instead.
 ///
 /// # Errors
 /// If the system does not support this.

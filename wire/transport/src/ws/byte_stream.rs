@@ -1,7 +1,7 @@
-//! Sessions of browsers that cannot use a WebSocket: the same messages as frames on two streams of
-//! bytes, over WebTransport or HTTP.
+//! Connections of browsers that cannot use a WebSocket. The WebSocket messages travel as frames on
+//! two byte streams, over WebTransport or HTTP.
 //!
-//! Each frame has its length as 4 bytes before it. An empty one is a ping. A length with the highest
+//! Each frame has a length prefix of 4 bytes. An empty frame is a ping. A length with the highest
 //! bit set begins the close frame: a code (2 bytes) and a reason, as in a WebSocket.
 
 use std::future::ready;
@@ -21,15 +21,16 @@ use crate::deframe::Deframer;
 use crate::error::{Result, TransportError};
 use crate::port::{Connection, PeerKind};
 
-/// Messages that wait to be written to the client. Beyond it, the edge waits.
+/// Maximum number of messages that are queued for the client. When the queue is full, the edge
+/// waits.
 const OUT_QUEUE: usize = 8;
-/// Marks the length of the close frame.
+/// The bit in a length prefix that marks the close frame.
 const CLOSE: u32 = 1 << 31;
-/// A ping.
+/// An encoded ping: a frame of length 0.
 pub const PING: Bytes = Bytes::from_static(&[0; 4]);
 
-/// Creates the connection of a client that sends the bytes `incoming`. The caller sends the returned
-/// bytes to the client. Dropping them ends the connection.
+/// Creates the connection of a client that sends the bytes `incoming`. Also returns the stream of
+/// bytes that the caller must send to the client. Dropping that stream ends the connection.
 pub fn accept_bytes(
     incoming: impl Stream<Item = Result<Bytes>> + Send + 'static,
     remote: SocketAddr,
@@ -37,7 +38,7 @@ pub fn accept_bytes(
 ) -> (Arc<dyn Connection>, BoxStream<'static, Bytes>) {
     let max = options.frames.client;
     let (queue, waiting) = mpsc::channel(OUT_QUEUE);
-    // Not `sink_map_err`, which panics at the second error.
+    // Convert errors with `with`, because `sink_map_err` panics at the second error.
     let sink = PollSender::new(queue).with(|out| ready(Ok::<Out, TransportError>(out)));
     let connection = WsConnection::new(
         PeerKind::Client,
@@ -59,7 +60,7 @@ impl<T> From<PollSendError<T>> for TransportError {
     }
 }
 
-/// One frame, as the client receives it.
+/// Encodes one frame for the client by adding its length prefix.
 #[must_use]
 pub fn frame(bytes: &[u8]) -> Bytes {
     let mut out = BytesMut::with_capacity(4 + bytes.len());
@@ -83,7 +84,7 @@ fn encode(out: &Out) -> Bytes {
     }
 }
 
-/// The messages in the bytes of a client. The end of the bytes closes the connection.
+/// Decodes the messages in a client's byte stream. The end of that stream closes the connection.
 fn messages(chunks: impl Stream<Item = Result<Bytes>> + Send + 'static, max: usize) -> InStream {
     let state = Some((chunks.boxed(), Deframer::new(max)));
     let messages = stream::unfold(state, |state| async move {
@@ -104,7 +105,8 @@ fn messages(chunks: impl Stream<Item = Result<Bytes>> + Send + 'static, max: usi
         };
         Some((message, Some((chunks, deframer))))
     });
-    // Each step of closing reads to the end, and `unfold` panics if it is read after that.
+    // Closing reads to the end of the stream several times, and without `fuse`, `unfold` would
+    // panic when it is polled after its end.
     Box::pin(messages.fuse())
 }
 

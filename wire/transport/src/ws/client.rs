@@ -1,4 +1,4 @@
-//! The client side.
+//! The client side of WebSocket connections.
 
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
@@ -35,7 +35,7 @@ pub struct WsDialer {
 }
 
 impl WsDialer {
-    /// Connects with `wss`.
+    /// Creates a dialer that connects with TLS (`wss`).
     ///
     /// # Errors
     /// If a trusted certificate cannot be read.
@@ -47,7 +47,8 @@ impl WsDialer {
         })
     }
 
-    /// Connects with plain `ws`: for tests, and behind a proxy that terminates TLS.
+    /// Creates a dialer that connects without TLS (`ws`): for tests, and behind a proxy that
+    /// terminates TLS.
     #[must_use]
     pub fn plain(options: WsOptions) -> Self {
         Self {

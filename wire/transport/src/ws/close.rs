@@ -4,16 +4,17 @@ use folkmoot_wire::Code;
 
 use crate::error::TransportError;
 
-/// Finished without an error.
+/// The WebSocket close code for a connection that has finished without an error.
 pub(super) const NORMAL: u16 = 1000;
 const GOING_AWAY: u16 = 1001;
 const TOO_BIG: u16 = 1009;
 const BASE: u16 = 4000;
 const LAST: u16 = 4999;
-/// The payload of a close frame has at most 125 bytes, and the code takes two of them.
+/// Maximum length of the reason in a close frame, in bytes. The payload has at most 125 bytes, and
+/// the code takes two of them.
 const REASON_MAX: usize = 123;
 
-/// The close frame for a code.
+/// Converts a Folkmoot code and its reason to the code and text of a WebSocket close frame.
 pub(super) fn encode(code: u32, reason: &str) -> (u16, String) {
     let close = u16::try_from(code)
         .ok()
@@ -28,7 +29,7 @@ pub(super) fn encode(code: u32, reason: &str) -> (u16, String) {
     (close, text)
 }
 
-/// Converts a close frame; `None` if the stream was simply finished.
+/// Converts a close frame to an error; `None` if the stream has finished normally.
 pub(super) fn decode(frame: Option<(u16, &str)>) -> Option<TransportError> {
     let (close, text) = frame?;
     match close {

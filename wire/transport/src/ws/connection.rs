@@ -18,7 +18,7 @@ use crate::port::{Carrier, Connection, ConnectionStats, FramedStream, PeerKind};
 
 pub(super) struct WsConnection {
     shared: Arc<Shared>,
-    /// The stream below the WebSocket.
+    /// The TLS or TCP stream below the WebSocket, to which `try_send` writes directly.
     direct: Option<Arc<dyn WriteNow>>,
 }
 

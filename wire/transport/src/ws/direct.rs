@@ -1,8 +1,8 @@
 //! Writes small frames straight into the TLS or TCP stream below a WebSocket.
 //!
-//! In a large group, the data of a connection has left the processor's caches before the next
-//! message comes. A write through the session's task and the WebSocket library then costs nearly as
-//! much as the system call.
+//! In a large group, the state of a connection has left the processor's caches before the next
+//! message comes. Passing through the session's task and the WebSocket library would then cost
+//! nearly as much as the system call itself.
 
 use std::io::{self, IoSlice};
 use std::pin::Pin;
@@ -18,12 +18,12 @@ use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tower_layer::Layer;
 
-/// The first byte of a whole binary message (RFC 6455, section 5.2).
+/// The first byte of an unfragmented binary message (RFC 6455, section 5.2).
 const BINARY: u8 = 0x82;
 /// The longest header of an unmasked frame.
 const HEADER_MAX: usize = 10;
 
-/// Gives each request the extension [`DirectWriter`].
+/// Wraps an acceptor, and adds a [`DirectWriter`] to the extensions of each HTTP request.
 #[derive(Clone)]
 pub struct DirectAcceptor<A>(pub A);
 
@@ -48,7 +48,8 @@ where
     }
 }
 
-/// The stream on which a request has arrived. Over HTTP/2, a WebSocket must not use it.
+/// A handle for writing directly to the stream on which a request has arrived. A WebSocket over
+/// HTTP/2 must not use it.
 #[derive(Clone)]
 pub struct DirectWriter(pub(super) Weak<dyn WriteNow>);
 
@@ -56,7 +57,7 @@ pub struct DirectWriter(pub(super) Weak<dyn WriteNow>);
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Written {
     Nothing,
-    /// The stream keeps the rest until it is flushed.
+    /// The write is incomplete. The stream buffers the rest until it is flushed.
     Part,
     All,
 }
@@ -65,7 +66,7 @@ pub(super) trait WriteNow: Send + Sync {
     fn write_now(&self, bytes: &[u8]) -> Written;
 }
 
-/// The frames as WebSocket messages of a server.
+/// Encodes the frames as a server's WebSocket messages, which are unmasked.
 pub(super) fn messages(frames: &[Bytes]) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(frames.iter().map(|frame| HEADER_MAX + frame.len()).sum());
     for frame in frames {
@@ -90,10 +91,10 @@ pub struct SharedStream<S>(Arc<Mutex<State<S>>>);
 
 struct State<S> {
     stream: S,
-    /// What the stream did not take of a direct write.
+    /// The bytes of the last direct write that the stream has not accepted yet.
     rest: Bytes,
-    /// No write has begun since the last flush. So the stream is between two messages, and no task
-    /// waits for room: a direct write would replace its waker.
+    /// Whether no write has begun since the last flush. Only then is a direct write safe: the
+    /// stream is between two messages, and there is no waiting writer whose waker it would replace.
     is_flushed: bool,
 }
 
@@ -131,7 +132,7 @@ impl<S: AsyncWrite + Unpin + Send> WriteNow for Mutex<State<S>> {
 }
 
 impl<S: AsyncWrite + Unpin> State<S> {
-    /// The stream, once it has taken the rest of the last direct write.
+    /// Writes the rest of the last direct write, and then returns the stream.
     fn poll_stream(&mut self, cx: &mut Context<'_>) -> Poll<io::Result<Pin<&mut S>>> {
         self.is_flushed = false;
         while !self.rest.is_empty() {

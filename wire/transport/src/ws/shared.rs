@@ -42,12 +42,13 @@ pub(super) struct Shared {
     pub(super) peer: PeerKind,
     pub(super) remote: SocketAddr,
     pub(super) max: usize,
-    /// Whether this side masks what it sends (RFC 6455, section 5.3).
+    /// Whether this side opened the connection. If so, it masks what it sends (RFC 6455, section
+    /// 5.3).
     pub(super) dialled: bool,
     pub(super) meter: Meter,
     pub(super) counters: Arc<Counters>,
     pub(super) counted: OnceLock<u64>,
-    /// Why the connection ended. The first reason stays.
+    /// Why the connection ended. Only the first reason is kept.
     pub(super) ended: OnceLock<TransportError>,
     pub(super) over: Notify,
     pub(super) stream_taken: AtomicBool,
@@ -90,16 +91,17 @@ impl Shared {
 
     /// Pings the peer, so that proxies do not end a quiet connection.
     pub(super) fn ping(&self) {
-        // A connection that is being written to is not quiet.
+        // If the lock is taken, a write is in progress, so no ping is needed.
         if let Ok(mut sink) = self.sink.try_lock() {
-            // If the socket has no room now, the ping leaves before the next frame. The reader
-            // notices errors.
+            // If the socket's buffer is full, the ping is sent before the next frame. Errors are
+            // left to the reader to detect.
             let _ = sink.send(Out::Ping).now_or_never();
         }
     }
 
-    /// Writes the rest of a direct write when there is room. After the deadline, the next ping or
-    /// frame does that. Whoever writes next notices errors.
+    /// Spawns a task that writes the rest of a direct write once the socket has room. If the task
+    /// times out, the next ping or frame writes the rest. Errors are left to the next writer to
+    /// detect.
     pub(super) fn flush_later(self: &Arc<Self>) {
         let shared = self.clone();
         tokio::spawn(tokio::time::timeout(super::PING_AFTER, async move {

@@ -133,7 +133,8 @@ impl WsRecv {
                 },
             };
             match received {
-                // Each ping is answered, but is not counted as a frame.
+                // The library answers each ping, but pings do not count as frames, so they need a
+                // limit of their own.
                 Some(Ok(In::Control)) if controls == limits::WS_CONTROLS => {
                     return Err(TransportError::Protocol {
                         reason: format!("received more than {controls} pings between two frames"),

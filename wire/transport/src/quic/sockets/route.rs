@@ -1,5 +1,6 @@
-//! Brings each datagram to the endpoint of its connection. The system selects a socket by the
-//! sender's address, which is often the wrong one if that has changed, or if this node has dialled.
+//! Routes each datagram to the endpoint that owns its connection. The operating system selects a
+//! socket by the sender's address. That is often the wrong socket if the address has changed, or if
+//! this node opened the connection.
 
 use std::io::{self, IoSliceMut};
 use std::net::SocketAddr;
@@ -17,11 +18,12 @@ use tokio::sync::mpsc;
 
 use crate::quic::demux::retain;
 
-/// The first bit of the packets of a handshake.
+/// The highest bit of the first byte, which is set in handshake packets (QUIC's long header).
 const LONG_HEADER: u8 = 0x80;
 
-/// The connection ids of one endpoint: those of the node whose first byte, modulo `count`, is
-/// `number`. Their hash depends on neither, so a node recognizes them after any restart.
+/// Generates and recognizes the connection ids of one endpoint. An id of this node belongs to the
+/// endpoint if its first byte, modulo `count`, is `number`. The hash in an id depends on neither
+/// value, so a node recognizes its ids after any restart.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Ids {
     key: u64,
@@ -38,7 +40,8 @@ impl Ids {
         usize::from(id[0]) % self.count
     }
 
-    /// The endpoint that a datagram names. `None` if it has no id of this node.
+    /// Returns the number of the endpoint that issued the datagram's connection id. `None` if the
+    /// datagram has no id of this node.
     fn owner(&self, datagram: &[u8]) -> Option<usize> {
         let rest = match datagram {
             [first, rest @ ..] if first & LONG_HEADER == 0 => rest,
@@ -77,17 +80,19 @@ impl ConnectionIdGenerator for Ids {
 
 type Passed = (RecvMeta, Vec<u8>);
 
-/// A socket from which quinn gets the datagrams of one endpoint, wherever they have arrived.
+/// A socket from which quinn gets the datagrams of one endpoint, whichever of the port's sockets
+/// received them.
 #[derive(Debug)]
 pub(super) struct RoutedSocket {
     pub(super) ids: Ids,
     socket: Arc<dyn AsyncUdpSocket>,
     inbox: Mutex<mpsc::Receiver<Passed>>,
-    /// To the inboxes of all endpoints, by number.
+    /// Senders to the inboxes of all endpoints, indexed by the endpoint's number.
     queues: Vec<mpsc::Sender<Passed>>,
 }
 
-/// Links the sockets with each other. `key` is that of the node's connection ids.
+/// Wraps the sockets so that they forward datagrams to each other. `key` is the key for the hash in
+/// the node's connection ids.
 pub(super) fn link(sockets: Vec<Arc<dyn AsyncUdpSocket>>, key: u64) -> Vec<RoutedSocket> {
     let count = sockets.len();
     let channels = (0..count).map(|_| mpsc::channel(QUIC_PASSED_QUEUE));
@@ -104,15 +109,17 @@ pub(super) fn link(sockets: Vec<Arc<dyn AsyncUdpSocket>>, key: u64) -> Vec<Route
 }
 
 impl RoutedSocket {
-    /// Passes the datagram to the other endpoints that need it. Returns whether this one does.
+    /// Forwards the datagram to the other endpoints that need it. Returns whether this endpoint
+    /// should process it.
     pub(super) fn route(&self, meta: &RecvMeta, datagram: &[u8]) -> bool {
         match self.ids.owner(datagram) {
             Some(owner) if owner != self.ids.number => {
                 pass(&self.queues[owner], meta, datagram);
                 return false;
             }
-            // Perhaps a stateless reset, which only its endpoint can recognize; the others ignore
-            // it. Noise looks the same, and must leave room for the packets of connections.
+            // This may be a stateless reset, which only the endpoint of its connection can
+            // recognize; the others ignore it. Garbage looks the same, so half of each queue stays
+            // free for the packets of connections.
             None if datagram.first().is_some_and(|byte| byte & LONG_HEADER == 0) => {
                 for (number, queue) in self.queues.iter().enumerate() {
                     if number != self.ids.number && queue.capacity() > QUIC_PASSED_QUEUE / 2 {
@@ -120,8 +127,9 @@ impl RoutedSocket {
                     }
                 }
             }
-            // Ours, or an Initial or 0-RTT packet with an id that the client has chosen. Its
-            // connection begins here, where its later packets will arrive too.
+            // The datagram belongs to this endpoint, or is an Initial or 0-RTT packet with an id
+            // that the client has chosen. Such a connection begins here, where its later packets
+            // will arrive too.
             _ => {}
         }
         true
@@ -144,7 +152,7 @@ impl AsyncUdpSocket for RoutedSocket {
         buffers: &mut [IoSliceMut<'_>],
         metas: &mut [RecvMeta],
     ) -> Poll<io::Result<usize>> {
-        // A busy socket leaves half of the buffers to the inbox.
+        // Read into only half of the buffers, so that a busy socket does not starve the inbox.
         let half = buffers.len().div_ceil(2);
         let received = self
             .socket

@@ -1,5 +1,6 @@
-//! Takes the connections of nodes from the HTTPS port. They get a TLS configuration of their own,
-//! because browsers would ask their users for a certificate if the port requested one from all.
+//! Separates the connections of nodes from other connections on the HTTPS port. Nodes get a TLS
+//! configuration of their own, because browsers would ask their users for a certificate if the port
+//! requested one from every peer.
 
 use std::io;
 use std::sync::Arc;
@@ -14,11 +15,11 @@ use tokio::time::timeout;
 
 use super::NodeTcp;
 
-/// Number of bytes in which a node's first message must be complete. It has about 250, and
+/// Maximum size of a node's TLS `ClientHello`, in bytes. The message has about 250 bytes, and
 /// arrives in one packet.
 const HELLO: usize = 512;
 
-/// An acceptor that keeps the connections of nodes, and passes all others to `clients`.
+/// An acceptor that handles the connections of nodes, and passes all others to `clients`.
 #[derive(Clone)]
 pub struct NodeAcceptor<A> {
     nodes: Arc<NodeTcp>,
@@ -49,16 +50,17 @@ where
             if !is_node(&socket).await? {
                 return clients.accept(socket, service).await;
             }
-            // In a box, so that the task of each client does not have the size of this future.
+            // The future is boxed, so that its size does not add to the task of every client.
             Box::pin(timeout(limits::HANDSHAKE_TIME, nodes.accept(socket))).await??;
-            // After an error, the HTTP server leaves the connection alone.
+            // Return an error, so that the HTTP server leaves the connection alone.
             Err(io::Error::other("the connection belongs to a node"))
         }
         .boxed()
     }
 }
 
-/// Whether the peer asks for the protocol of nodes. Leaves its bytes in the socket.
+/// Whether the peer requests the ALPN protocol of nodes. Only peeks, so the bytes stay in the
+/// socket.
 async fn is_node(socket: &TcpStream) -> io::Result<bool> {
     let mut first = [0; HELLO];
     let len = socket.peek(&mut first).await?;

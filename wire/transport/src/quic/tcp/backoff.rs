@@ -8,16 +8,16 @@ use std::time::Duration;
 use folkmoot_wire::limits;
 use tokio::time::Instant;
 
-/// The pause after the first failure...
+/// The pause before the next dial after the first failure.
 const FIRST_PAUSE: Duration = Duration::from_secs(2);
-/// ...the factor by which each further failure multiplies it...
+/// The factor by which each further failure multiplies the pause.
 const GROWTH: u32 = 4;
-/// ...and the longest pause.
+/// The maximum pause between two dials.
 const LONGEST_PAUSE: Duration = Duration::from_secs(300);
-/// Time after the end of a pause from which a failure counts as the first again.
+/// The backoff is reset if this much time has passed without a failure since the last pause ended.
 const FORGET_AFTER: Duration = Duration::from_secs(600);
 
-/// The failures of TCP to one node.
+/// The exponential backoff for TCP connections to one node.
 #[derive(Default)]
 pub(super) struct Backoff {
     pause: Duration,
@@ -32,7 +32,8 @@ impl Backoff {
         self.next_dial
     }
 
-    /// Begins a pause. Failures during a pause do not count, because streams break together.
+    /// Records a failure and begins a pause. Failures during a pause are ignored, because several
+    /// streams usually break at the same time.
     pub(super) fn failed(&mut self, now: Instant, why: String) {
         match self.next_dial {
             Some(at) if now < at => return,
@@ -44,8 +45,9 @@ impl Backoff {
         self.why = why;
     }
 
-    /// Call this after a pause. Returns the reason of the failure, once, if the pause was longer
-    /// than QUIC waits for a dead node: then the node lives, and only TCP has failed.
+    /// Returns the reason of the failure if it should be logged; call this after a pause. The
+    /// reason is returned only once, and only after a pause longer than QUIC's idle timeout: by
+    /// then the node is known to be alive, so only TCP has failed.
     pub(super) fn take_report(&mut self) -> Option<String> {
         let is_due = self.pause > limits::NODE_IDLE && !self.is_reported;
         self.is_reported |= is_due;

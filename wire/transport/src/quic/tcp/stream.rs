@@ -1,8 +1,9 @@
 //! A stream that begins on QUIC and continues on TCP.
 //!
-//! Each direction moves by itself: the sender writes [`MOVED`] on QUIC, and its next frames on
-//! TCP. The QUIC stream stays open, and tells each end at once when the other has given up. A
-//! stream never moves back, because frames may be lost: it breaks, and its owner opens another.
+//! Each direction moves independently: the sender writes [`MOVED`] on QUIC, and its next frames on
+//! TCP. The QUIC stream stays open, and tells each side at once when the other has given up. If TCP
+//! fails, frames may be lost, so the stream never moves back to QUIC: it breaks, and its owner
+//! opens another.
 
 use std::io::{self, IoSlice};
 use std::sync::Arc;
@@ -26,9 +27,9 @@ use crate::port::{FrameRecv, FrameSend, FramedStream};
 use crate::quic::shared::lost;
 use crate::quic::stream::{FINISH_WAIT, QuicRecv, QuicSend, chunks, read_error, stream_reset};
 
-/// In the place of a frame's length: the next frames come over TCP.
+/// A marker that is sent in place of a frame's length. It means that the next frames come over TCP.
 const MOVED: u32 = u32::MAX;
-/// The most bytes in one record of TLS.
+/// Maximum number of payload bytes in one TLS record.
 const RECORD: usize = 16 * 1024;
 
 /// Makes a stream that moves to the connection which `connect` returns. `connect` runs in a task
@@ -72,7 +73,7 @@ pub(super) fn movable(
     }
 }
 
-/// Counts a TCP connection until both of its halves are dropped.
+/// A guard that counts a TCP connection in `NodeTcp::streams` until both of its halves are dropped.
 struct Counted {
     peer: Arc<TcpPeer>,
 }
@@ -105,7 +106,7 @@ struct TcpSend {
     counted: Arc<Counted>,
     /// Completes when the peer no longer reads the stream, or the QUIC connection has ended.
     stopped: BoxFuture<'static, std::result::Result<Option<VarInt>, StoppedError>>,
-    /// Why no further frame can be sent.
+    /// The error that has ended sending; `None` while frames can still be sent.
     end: Option<TransportError>,
 }
 
@@ -157,7 +158,8 @@ impl TcpSend {
             }))
     }
 
-    /// Tells the peer over QUIC that TCP has failed, because TCP itself may tell it nothing.
+    /// Handles a TCP error by resetting the QUIC stream, because the peer may learn nothing from
+    /// TCP itself. Also delays the next dial.
     fn broken(&self, quic: &mut QuicSend, error: &io::Error) -> TransportError {
         let _ = quic.stream.reset(quic_code(Code::Unavailable));
         self.counted.peer.failed(error);
@@ -229,7 +231,7 @@ struct MovableRecv {
     offered: oneshot::Receiver<(ReadHalf<Tls>, Arc<Counted>)>,
     stall: Duration,
     tcp: Option<TcpRecv>,
-    /// How the stream has ended.
+    /// The result with which the stream has ended; `None` while it is open.
     end: Option<Result<()>>,
 }
 
@@ -247,7 +249,8 @@ impl MovableRecv {
                 let next = tcp.next(&mut self.quic).await;
                 return next.inspect_err(|error| tcp.counted.peer.failed(error));
             }
-            // The deframer repeats its error, so a cancelled call sees the marker again.
+            // The marker `MOVED` appears as a frame that is too large. The deframer repeats that
+            // error, so the marker is not lost if this call is cancelled.
             match self.quic.next().await {
                 Err(TransportError::FrameTooLarge { len, .. }) if len == MOVED as usize => {}
                 other => return other,
@@ -276,7 +279,8 @@ impl TcpRecv {
                 tcp.meter.received(frame.len(), PREFIX);
                 return Ok(Some(frame));
             }
-            // QUIC comes first: a refused peer must not keep its stream by sending without pause.
+            // Check QUIC first, so that a peer whose connection was closed cannot keep its stream
+            // by sending on TCP without pause.
             let read = tokio::select! {
                 biased;
                 error = failure(quic, tcp.stall) => return Err(error),
@@ -285,7 +289,8 @@ impl TcpRecv {
             match read {
                 0 if self.deframer.between_frames() => return Ok(None),
                 0 => return Err(TransportError::Truncated),
-                // A copy, so that a small frame which lives long does not keep a whole buffer.
+                // Copy the bytes, so that a small long-lived frame does not keep a whole buffer
+                // allocated.
                 _ => self
                     .deframer
                     .push(Bytes::copy_from_slice(&self.buffer[..read])),
