@@ -152,7 +152,7 @@ impl Message {
         Some(self.entry.header.thread).filter(|seq| *seq > 0)
     }
 
-    /// Applies an edit or a recall. Returns what users notice.
+    /// Applies the edit or recall `by` to this message. Returns the change that users see, if any.
     pub(crate) fn change(&mut self, by: &Entry) -> Option<Change> {
         if by.header.forgets && !self.entry.header.blank {
             self.entry.blank();
@@ -186,7 +186,8 @@ impl Message {
         }
         self.text = by.shown_text();
         self.unreadable = by.unreadable();
-        // Files and poll stay from earlier versions, and so does the weakest mark.
+        // Attachments and the poll carry over from earlier versions, so keep the least certain
+        // `signed_with` of all versions.
         self.signed_with = self.signed_with.max(by.signed_with());
         let content = by.content().unwrap_or_default();
         self.content_kind = Some(content.kind).filter(|kind| !kind.is_empty());
@@ -211,35 +212,36 @@ impl Message {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Change {
-    /// There is a new message at the end.
+    /// A new message was appended to the view.
     Added(u64),
-    /// The message has another text.
+    /// The message's text was edited.
     Edited(u64),
-    /// The message has no text anymore. Applications with a store of their own
+    /// The message was recalled, and its text is gone. Applications with a store of their own
     /// delete it there too.
     Recalled(u64),
-    /// The view begins again with other messages: read all of them.
+    /// The view's messages were replaced. Read all of them again.
     Restarted,
-    /// The message has other reactions, votes or shares, or another number of replies.
+    /// The message's reactions, votes, red packet shares or number of replies have changed.
     Responses(u64),
-    /// There are other unsent messages.
+    /// The unsent messages have changed.
     Unsent,
     /// This user has deleted messages, on any device: the view no longer has
     /// them.
     Hidden,
-    /// Messages have expired, by their timers or the period of the group: the view no longer has
-    /// them. Applications with a store of their own delete them there too.
+    /// Messages have expired, by their own timers or the group's retention period, and were removed
+    /// from the view. Applications with a store of their own delete them there too.
     Expired,
-    /// There are other private notices.
+    /// The private notices have changed.
     Notices,
-    /// An unreadable message can be read now, or has another reason.
+    /// An unreadable message has been decrypted, or is now unreadable for a different reason.
     Opened(u64),
-    /// Pieces have changed the text of a message that is being written. Only for a client with
+    /// The text of a message that is still being streamed has changed. Only for a client with
     /// [`signals`](crate::ClientBuilder::signals).
     Streamed(u64),
 }
 
-/// A view skips a run of at least this many edits and replies.
+/// Minimum number of consecutive edits and thread replies that a view skips when it loads older
+/// pages.
 const SKIPPED_MIN: u64 = 200;
 
 /// Why a page of the log was not added.
@@ -254,25 +256,25 @@ pub(crate) struct BadPage {
 #[derive(Debug)]
 pub(crate) struct Messages {
     group: GroupId,
-    /// The entry before the first one.
+    /// The position of the entry just before the first loaded one.
     base: Point,
-    /// The number of edits and replies right before the first entry.
+    /// The number of consecutive edits and thread replies just before the first loaded entry.
     skippable: u64,
-    /// The newest entry that was skipped.
+    /// The seq of the newest entry that was skipped.
     skipped_to: u64,
     pub(super) messages: VecDeque<Message>,
-    /// What the edge told about reactions and threads, by message.
+    /// The reactions and thread summaries that the edge has reported, by the seq of the message.
     pub(super) responses: BTreeMap<u64, KnownResponses>,
-    /// The number of answers and pushes about them until now.
+    /// A logical clock that counts the responses and pushes about reactions and threads.
     pub(crate) moment: u64,
     /// The edits and recalls, by the seq of the message that they change. Some
     /// of these messages may be on older pages.
     changes: BTreeMap<u64, Vec<Entry>>,
     /// The maximum number of messages.
     limit: usize,
-    /// The entries that the user has deleted.
+    /// The ranges of entries that the user has deleted for themselves.
     hidden: Vec<HiddenRange>,
-    /// Those of an encrypted conversation.
+    /// The keys that decrypt reactions and votes in an encrypted conversation.
     pub(crate) keys: Option<Arc<dyn ResponseKeys>>,
 }
 
@@ -294,8 +296,8 @@ impl Messages {
         }
     }
 
-    /// Leaves out the messages that the user has deleted. Returns whether these
-    /// are others than before.
+    /// Sets the ranges of messages that the user has deleted for themselves. Returns whether the
+    /// ranges have changed.
     pub(crate) fn hide(&mut self, hidden: Vec<HiddenRange>) -> bool {
         let is_new = self.hidden != hidden;
         self.hidden = hidden;
@@ -329,7 +331,8 @@ impl Messages {
                 .min()
         };
         let stays = |entry: &Entry| deadline(entry).is_none_or(|ms| ms > now_ms);
-        // The recall at the end of a timer may arrive before this clock gets there.
+        // When a message's timer expires, its recall may arrive before the local clock reaches the
+        // deadline. Drop such a message too.
         self.messages.retain(|message| {
             stays(&message.entry)
                 && !(message.recalled && message.entry.disappears_at_ms().is_some())
@@ -371,7 +374,7 @@ impl Messages {
         changes.find(|by| by.kind() == Kind::Recall).map(Entry::seq)
     }
 
-    /// The messages and edits that this device has not opened.
+    /// The messages and edits that this device has not been able to decrypt.
     pub(crate) fn unreadable(&self) -> impl Iterator<Item = &Entry> {
         let messages = self.messages.iter().filter(|message| !message.recalled);
         let entries = messages
@@ -380,8 +383,8 @@ impl Messages {
         entries.filter(|entry| entry.unreadable().is_some())
     }
 
-    /// Replaces an unreadable entry with the result of another attempt. Returns the seq of its
-    /// message, unless nothing has changed.
+    /// Replaces an unreadable entry with the result of another attempt to decrypt it. Returns the
+    /// seq of the affected message, or `None` if nothing has changed.
     pub(crate) fn reopen(&mut self, entry: &Entry) -> Option<u64> {
         let (seq, known) = if entry.kind() == Kind::Edit {
             let mut changes = self.changes.get_mut(&entry.header.target)?.iter_mut();
@@ -414,7 +417,7 @@ impl Messages {
         Some(seq)
     }
 
-    /// Adds the next entry of the log. Returns what users notice.
+    /// Appends the next entry of the log. Returns the changes that users see.
     pub(crate) fn append(&mut self, entry: Entry) -> Vec<Change> {
         if !entry.follows {
             let base = Point {
@@ -440,7 +443,8 @@ impl Messages {
         if let Some(root) = root.filter(|root| self.refresh(*root)) {
             changes.push(Change::Responses(root));
         }
-        // Reactions can arrive before their message, and a recalled one has none.
+        // Reactions can arrive before their message, and a recall removes them, so refresh the
+        // message.
         self.refresh(changed);
         self.drop_oldest();
         changes
@@ -457,7 +461,7 @@ impl Messages {
                 changes.push(entry);
                 change
             }
-            // Kinds of a newer version, and those for programs.
+            // Kinds that only a newer version knows, and kinds meant for programs, are not shown.
             Kind::Unspecified | Kind::Listed | Kind::Rekey => None,
             _ => {
                 let seq = entry.seq();
@@ -491,8 +495,8 @@ impl Messages {
         Ok(entries)
     }
 
-    /// The entry before which the next older page ends: the first one, or the beginning of a long
-    /// run of edits and replies.
+    /// The seq before which the next older page should end: that of the first loaded entry, or the
+    /// start of a long run of edits and thread replies, which is then skipped.
     pub(crate) fn older_before(&self) -> u64 {
         match self.skippable {
             run @ SKIPPED_MIN.. => self.first().saturating_sub(run).max(2).min(self.first()),
@@ -505,7 +509,8 @@ impl Messages {
         self.skipped_to >= self.first()
     }
 
-    /// Continues with the page that ends before this entry. `latest`: the latest changes of its messages.
+    /// Skips the entries from `before` up to the first loaded one, so that the next older page ends
+    /// just before `before`. `latest` holds the latest edits and recalls of that page's messages.
     pub(crate) fn skip_to(&mut self, before: u64, latest: Vec<Entry>) {
         if before < self.first() {
             self.skipped_to = self.skipped_to.max(self.base.seq);
@@ -524,15 +529,15 @@ impl Messages {
         }
     }
 
-    /// Whether these entries end right before the first one, in the same history.
+    /// Whether `entries` end just before the first loaded entry, and belong to the same hash chain.
     pub(crate) fn fits(&self, entries: &[Entry]) -> bool {
         entries.last().is_some_and(|last| {
             last.seq() == self.base.seq && self.base.chain.is_none_or(|base| base == last.chain)
         })
     }
 
-    /// Adds entries that [fit](Self::fits), and were checked when the client
-    /// received them.
+    /// Prepends entries that [fit](Self::fits). They were already verified when the client received
+    /// them.
     pub(crate) fn prepend_entries(&mut self, entries: Vec<Entry>) {
         let Some(first) = entries.first() else {
             return;
@@ -566,8 +571,8 @@ impl Messages {
         }
     }
 
-    /// Above the limit, forgets the oldest quarter of the messages and all
-    /// entries up to them.
+    /// If there are more messages than `limit`, drops the oldest until three quarters of `limit`
+    /// remain, together with all entries up to the last dropped message.
     fn drop_oldest(&mut self) {
         if self.messages.len() <= self.limit {
             return;
@@ -582,8 +587,8 @@ impl Messages {
         };
         self.skippable = 0;
         self.responses = self.responses.split_off(&(last.seq() + 1));
-        // Later changes of forgotten messages stay: the application can load
-        // these messages again.
+        // Keep newer edits and recalls of dropped messages, because the application can load these
+        // messages again.
         self.changes.retain(|_, changes| {
             changes.retain(|entry| entry.seq() > last.seq());
             !changes.is_empty()
@@ -597,7 +602,8 @@ pub(crate) fn fills_page(header: &EntryHeader) -> bool {
     matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice) && is_in_timeline(header)
 }
 
-/// Tells the pager of a view about the entries of a fetch.
+/// Reports to the pager how many entries a fetch has returned, and how many of them count towards
+/// filling the page.
 pub(crate) fn count_page<'a>(
     pager: &mut Pager,
     headers: impl ExactSizeIterator<Item = &'a EntryHeader>,
@@ -614,8 +620,9 @@ pub(crate) fn count_page<'a>(
     pager.fetched(entries, messages + FIRST_PAGE_EVENTS.min(events));
 }
 
-/// Whether an edit leaves nothing of an earlier one. The limit of a view counts messages, so their
-/// edits must not pile up. In an encrypted conversation, each version adds to the message.
+/// Whether `edit` fully replaces the edit `earlier`, which can then be dropped. A view's limit
+/// counts only messages, so their edits must not pile up. In an encrypted conversation, every
+/// version is kept, because each adds to the message.
 fn supersedes(edit: &Entry, earlier: &Entry) -> bool {
     let has_files = |entry: &Entry| entry.content().is_some_and(|it| !it.attachments.is_empty());
     (edit.kind(), earlier.kind()) == (Kind::Edit, Kind::Edit)
@@ -625,7 +632,7 @@ fn supersedes(edit: &Entry, earlier: &Entry) -> bool {
         && (!has_files(earlier) || has_files(edit))
 }
 
-/// Decodes the entries of a page, which continue the chain `before`.
+/// Decodes the entries of a page, and verifies that they continue the hash chain `before`.
 pub(super) fn verify(group: GroupId, page: &LogSlice, before: Chain) -> Result<Vec<Entry>, String> {
     let from = page.covers.unwrap_or_default().from;
     let mut chain = before;

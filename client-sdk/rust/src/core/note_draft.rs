@@ -1,32 +1,35 @@
-//! A note as one device has it: what the home has confirmed, and the edits that it has not.
+//! One device's state of a note: the changes that the group's home region has confirmed, and the
+//! local edits that it has not confirmed yet.
 
 use bytes::Bytes;
 use folkmoot_crdt::note::{Note, NoteError};
 use folkmoot_wire::proto::{GetNote, NoteState, NoteValue, WriteNote};
 use folkmoot_wire::{Code, limits};
 
-/// Keeps the edits of one writer through lost answers and new generations of the note.
+/// One writer's draft of a note. Its edits survive lost responses and new generations of the note.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct NoteDraft {
-    /// Random, and different for each draft.
+    /// A random number, unique to this draft, from which its actor ids and write ids are derived.
     seed: u64,
-    /// Number of authors and writes that the draft has derived from the seed.
+    /// Number of actor ids and write ids that were derived from `seed` so far.
     drawn: u64,
     actor: Vec<u8>,
-    /// 0: the home does not have the note yet.
+    /// The generation of the note that the draft is based on; 0 if the home region does not have
+    /// the note yet.
     generation: u64,
-    /// Number of changes that were read from the list of this generation.
+    /// Number of this generation's changes that the draft has already read.
     known: u32,
     confirmed: Note,
-    /// The changes that make `confirmed`.
+    /// The changes from which `confirmed` is built.
     history: Vec<Bytes>,
-    /// With the unconfirmed changes.
+    /// The note as the user sees it: `confirmed` plus the unconfirmed changes.
     local: Note,
-    /// The write whose answer is open.
+    /// The write that was sent and still awaits its response.
     sent: Option<WriteNote>,
     previous: u64,
     unsent: Vec<Bytes>,
-    /// The unsent changes must be made again, on the whole note as the home has it.
+    /// Whether the whole note must be read again from the home region, and the unsent changes
+    /// rebased onto it.
     must_reload: bool,
 }
 
@@ -80,11 +83,13 @@ impl NoteDraft {
         }
     }
 
-    /// Continues a stored draft. It repeats its open write unchanged, so the home recognizes it.
+    /// Restores a stored draft. Its pending write is retried unchanged, so that the home region
+    /// recognizes a duplicate.
     pub(crate) fn from_stored(stored: StoredDraft) -> Result<Self, NoteError> {
         let confirmed = Note::load(&stored.history)?;
         let mut local = confirmed.clone();
-        // One by one, because together they can be larger than a note may load at once.
+        // Apply the changes one by one, because together they can exceed the size that a note may
+        // load at once.
         let sent = stored.sent.iter().flat_map(|write| &write.changes);
         for change in sent.chain(&stored.unsent) {
             local.apply(&[change])?;
@@ -135,12 +140,14 @@ impl NoteDraft {
         let change = edit(&mut self.local, &self.actor)?;
         self.unsent.extend(change.map(Bytes::from));
         let bytes: usize = self.unsent.iter().map(Bytes::len).sum();
-        // One change for all edits is much smaller.
+        // If the unsent changes grow large, force a rebase, which merges them into one much smaller
+        // change.
         self.must_reload |= self.unsent.len() > 1 && bytes > limits::NOTE.write / 2;
         Ok(())
     }
 
-    /// The next write, without its group and id. `None`: read the note instead.
+    /// Returns the next write request, without its group and note id. `None` means that the caller
+    /// should read the note instead.
     pub(crate) fn next_write(&mut self) -> Result<Option<WriteNote>, NoteError> {
         if self.sent.is_none() && self.must_reload && self.generation == 0 {
             self.rebase(&[])?;
@@ -158,7 +165,7 @@ impl NoteDraft {
         Ok(self.sent.clone())
     }
 
-    /// The home has accepted the write.
+    /// Records that the home region has accepted the pending write.
     pub(crate) fn accepted(&mut self) -> Result<(), NoteError> {
         if let Some(sent) = self.sent.take() {
             self.previous = sent.write;
@@ -168,7 +175,8 @@ impl NoteDraft {
         Ok(())
     }
 
-    /// The home has refused the write permanently. Its edits stay.
+    /// Records that the home region has permanently refused the pending write. Its changes become
+    /// unsent again.
     pub(crate) fn refused(&mut self, code: Code) {
         if let Some(sent) = self.sent.take() {
             self.unsent.splice(0..0, sent.changes);
@@ -176,7 +184,7 @@ impl NoteDraft {
         self.must_reload |= matches!(code, Code::Conflict | Code::TooLarge);
     }
 
-    /// The request for what the draft lacks, without its group and id.
+    /// Returns the request for the changes that the draft lacks, without its group and note id.
     pub(crate) fn next_read(&self) -> GetNote {
         GetNote {
             generation: if self.must_reload { 0 } else { self.generation },
@@ -185,7 +193,7 @@ impl NoteDraft {
         }
     }
 
-    /// Takes the answer to [`NoteDraft::next_read`]. No write may be open.
+    /// Applies the response to [`NoteDraft::next_read`]. No write may be pending.
     pub(crate) fn read(&mut self, state: &NoteState, value: &NoteValue) -> Result<(), NoteError> {
         let count = state.skipped + value.changes.len() as u32;
         if self.must_reload || value.generation > self.generation {
@@ -199,8 +207,9 @@ impl NoteDraft {
         Ok(())
     }
 
-    /// Continues on another history. What the others have written meanwhile becomes a change of the
-    /// old one, where automerge merges it with the unsent edits. The result is one new edit.
+    /// Rebases the draft onto another history. The text that others have written meanwhile is
+    /// turned into a change of the old history, where automerge merges it with the unsent edits.
+    /// The merged text becomes a single unsent change of the new history.
     fn rebase(&mut self, history: &[Bytes]) -> Result<(), NoteError> {
         let theirs = Note::load(history)?;
         let mut local = theirs.clone();

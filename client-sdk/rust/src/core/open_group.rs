@@ -1,6 +1,6 @@
-//! What the pushes of a group with a view say about its settings, and about its row in the list of
-//! conversations. All viewers get the same pushes, so a request after each would multiply the work
-//! of the edge.
+//! Derives the settings of a group with an open view, and its row in the chat list, from the
+//! group's pushes. All viewers get the same pushes, so a request after each push would multiply the
+//! work of the edge.
 
 #[cfg(test)]
 mod tests;
@@ -15,17 +15,18 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, limits};
 use prost::Message;
 
-/// The longest text of a row, in bytes, as at the edge.
+/// Maximum length of the message text in a chat list row, in bytes. The edge uses the same limit.
 const TEXT_MAX: usize = 200;
-/// The newest entries whose running count is kept. After a mark of an earlier one, the list asks.
+/// Maximum number of newest entries whose running message count is kept. After a read mark on an
+/// older entry, the chat list requests its row from the edge.
 const COUNTS_MAX: usize = 256;
 
-/// Whether the settings are those of the edge.
+/// Whether the cached settings match those at the edge.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Freshness {
     Current,
     Outdated,
-    /// The answer to the call with this number will be current.
+    /// The settings were requested in the call with this number, whose response will be current.
     Asked(u64),
 }
 
@@ -37,22 +38,26 @@ pub(crate) struct OpenGroup {
     profile: GroupProfile,
     freshness: Freshness,
     me: MemberValue,
-    /// The age at which messages expire, in milliseconds; 0: at none.
+    /// The age at which messages expire, in milliseconds; 0 if they never expire.
     keep_ms: u64,
     head: Head,
-    /// The client knows what each entry after this one does to the row.
+    /// For every entry after this seq, the client knows how it changes the group's row in the chat
+    /// list.
     known_after: u64,
-    /// The running counts of the newest entries, that of the head first.
+    /// The running message counts at the newest entries, newest first.
     counts: VecDeque<u64>,
-    /// The newest message. `None`: the client does not know it.
+    /// The newest message; `None` if the client does not know it.
     last: Option<LastMessage>,
     read: CursorValue,
-    /// Whether the user may follow a thread here. Only the edge counts its unread replies.
+    /// Whether the user might be following a thread in this group. Only the edge can count a
+    /// thread's unread replies.
     follows_threads: bool,
 }
 
 impl OpenGroup {
-    /// `before` has the profile whose version the request named. `None` without an opening.
+    /// Creates the state from the response to an activation. `before` is the previous state, and
+    /// supplies the profile if the response omits it because the request named its version. Returns
+    /// `None` if the response has no `opening`.
     pub(crate) fn new(
         group: GroupId,
         user: UserId,
@@ -88,7 +93,8 @@ impl OpenGroup {
         &self.profile
     }
 
-    /// `None`: only the edge knows them.
+    /// Returns the cached settings, or `None` if they are outdated and must be requested from the
+    /// edge.
     pub(crate) fn settings(&self) -> Option<Settings> {
         (self.freshness == Freshness::Current).then(|| Settings {
             value: Some(self.value.clone()),
@@ -96,14 +102,15 @@ impl OpenGroup {
         })
     }
 
-    /// Notes that the call with this number asks for the settings now.
+    /// Records that the call with this number is requesting the settings.
     pub(crate) fn ask_settings(&mut self, call: u64) {
         if self.freshness != Freshness::Current {
             self.freshness = Freshness::Asked(call);
         }
     }
 
-    /// Takes the answer to a call, unless the settings have changed since it was sent.
+    /// Stores the settings from the response to a call, unless they have changed since the call was
+    /// sent.
     pub(crate) fn take_settings(&mut self, call: u64, settings: &Settings) {
         if self.freshness == Freshness::Asked(call)
             && let Some(value) = &settings.value
@@ -114,7 +121,8 @@ impl OpenGroup {
         }
     }
 
-    /// Notes the push of a profile. It can be older than the one here, so it replaces nothing.
+    /// Marks the settings as outdated if a pushed profile has another version. The pushed profile
+    /// can be older than the cached one, so it is not stored.
     pub(crate) fn profile_changed(&mut self, profile: &GroupProfile) {
         if profile.version != self.profile.version {
             self.freshness = Freshness::Outdated;
@@ -131,7 +139,8 @@ impl OpenGroup {
         }
     }
 
-    /// Takes changed rows. Returns whether the list has to ask for its row.
+    /// Applies changed rows of the group's state. Returns whether the chat list must request the
+    /// group's summary from the edge again.
     pub(crate) fn take_rows(&mut self, rows: &[Row]) -> bool {
         let before = self.listed();
         for row in rows {
@@ -151,15 +160,15 @@ impl OpenGroup {
         self.listed() != before
     }
 
-    /// What can change in the row without an entry: the user's settings, which have a time, and the
-    /// applicants of an admin.
+    /// Returns the values that can change the group's row in the chat list without a new entry: the
+    /// timestamp of the user's own settings and, for an admin, the number of applicants.
     fn listed(&self) -> (u64, u32) {
         let is_admin = self.me.authority.unwrap_or_default().role >= Role::Admin as i32;
         let changed = self.me.self_.as_ref().map_or(0, |own| own.hlc);
         (changed, if is_admin { self.value.applicants } else { 0 })
     }
 
-    /// Notes that the pushes up to `head` were lost.
+    /// Records that the pushes up to `head` were lost.
     pub(crate) fn gap(&mut self, head: &Head) {
         self.missed(head.seq);
         self.threads_changed();
