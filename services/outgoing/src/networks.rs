@@ -50,8 +50,8 @@ impl FromStr for Networks {
 }
 
 impl Networks {
-    /// Excludes the sockets on which this node listens. A call to one of them would come from
-    /// inside, past the firewall that protects the admin API.
+    /// Forbids calls to `own`, the sockets on which this node listens. Such a call would come from
+    /// inside, bypassing the firewall that protects the admin API.
     #[must_use]
     pub fn without(mut self, own: impl IntoIterator<Item = SocketAddr>) -> Self {
         self.own.extend(own);
@@ -73,7 +73,8 @@ impl Networks {
         is_public(ip.to_canonical()) || self.lists(ip)
     }
 
-    /// Whether the target is on the internet, and neither listed nor this node.
+    /// Whether the target is a public address that is neither in a listed network nor this node's
+    /// own.
     pub(crate) fn is_outside(&self, target: SocketAddr) -> bool {
         is_public(target.ip()) && !self.lists(target.ip()) && !self.is_own(target)
     }
@@ -81,14 +82,15 @@ impl Networks {
     fn is_own(&self, target: SocketAddr) -> bool {
         let ip = target.ip().to_canonical();
         let is_reached = |own: IpAddr| {
-            // The system takes an unspecified target for this machine.
+            // The operating system routes an unspecified target, such as `0.0.0.0`, to this
+            // machine.
             own == ip || ip.is_unspecified() || (own.is_unspecified() && is_this_machine(ip))
         };
         let mut own = self.own.iter();
         own.any(|own| own.port() == target.port() && is_reached(own.ip().to_canonical()))
     }
 
-    /// Checks one of the addresses of `host`.
+    /// Checks that a call may reach `target`, one of the addresses to which `host` resolves.
     fn check(&self, host: &str, target: SocketAddr) -> Result<(), CallError> {
         if self.is_own(target) {
             return Err(CallError::OwnSocket(host.to_owned()));
@@ -124,7 +126,8 @@ impl Networks {
 /// Whether this machine has the address. Asks the system, and sends no packet.
 fn is_this_machine(ip: IpAddr) -> bool {
     match UdpSocket::bind((ip, 0)) {
-        // A system may let programs bind foreign addresses, but has no route from them.
+        // A system may let programs bind addresses that it does not own, but `connect` then finds
+        // no route.
         Ok(socket) => socket
             .local_addr()
             .and_then(|own| socket.connect(own))
@@ -163,9 +166,9 @@ fn is_public_v4(ip: Ipv4Addr) -> bool {
         || ip.is_documentation()
         || ip.is_multicast()
         || a == 0
-        // Between providers and their customers.
+        // Shared address space for carrier-grade NAT (100.64.0.0/10).
         || (a == 100 && (64..128).contains(&b))
-        // Protocols, benchmarks, and reserved addresses.
+        // IETF protocol assignments, benchmarking, and reserved addresses.
         || (a, b, c) == (192, 0, 0)
         || (a == 198 && (18..20).contains(&b))
         || a >= 240)
@@ -181,18 +184,19 @@ fn is_public_v6(ip: Ipv6Addr) -> bool {
     match parts {
         // Addresses that contain an IPv4 address: NAT64 and 6to4.
         [0x64, 0xff9b, 0, 0, 0, 0, high, low] | [0x2002, high, low, ..] => v4(high, low),
-        // Protocols such as Teredo, and documentation.
+        // IETF protocol assignments such as Teredo, and the ranges for documentation.
         [0x2001, second, ..] if second < 0x200 || second == 0xdb8 => false,
         [0x3fff, second, ..] if second < 0x1000 => false,
-        // All others that are in use.
+        // Of the rest, only global unicast (2000::/3) is public.
         [first, ..] => first & 0xe000 == 0x2000,
     }
 }
 
-/// Resolves names, without the addresses that a call may not reach.
+/// A DNS resolver that filters out the addresses that a call may not reach.
 pub(crate) struct Resolver {
     pub(crate) allowed: Networks,
-    /// The port of all calls; 0: any port on which this node does not listen.
+    /// The target port of all calls that use this resolver. 0 stands for any port on which this
+    /// node does not listen.
     pub(crate) port: u16,
 }
 

@@ -11,19 +11,21 @@ use tokio::time::timeout;
 
 use crate::networks::Networks;
 
-/// Where a proxy is the only way out, the name server may never answer for a public name.
+/// Timeout for the DNS lookup. Where a proxy is the only way out, the name server may never answer
+/// for a public name.
 const LOOKUP_WAIT: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Clone)]
 pub(crate) struct Proxy {
-    /// Says which addresses `client` sends to the proxy. It would call all others without a guard.
+    /// Tells which URLs `client` sends through the proxy. It would call all others directly,
+    /// without any check of the address.
     pub(crate) rules: Arc<Matcher>,
     pub(crate) client: Client,
 }
 
 impl Proxy {
-    /// Whether this call goes through the proxy. An address that this machine knows as not public
-    /// never does: the guard decides about it, as without a proxy.
+    /// Whether a call to `url` goes through the proxy. It never does if the host resolves to a
+    /// non-public address here: that address is then checked as it is without a proxy.
     pub(crate) async fn takes(&self, url: &Url, networks: &Networks) -> bool {
         let uri = url.as_str().parse().ok();
         if uri.and_then(|uri| self.rules.intercept(&uri)).is_none() {

@@ -10,7 +10,7 @@ use ring::hmac;
 const SECRET_LEN: std::ops::RangeInclusive<usize> = 24..=64;
 const PREFIX: &str = "whsec_";
 
-/// The text is not a secret.
+/// The text is not a valid webhook secret.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the secret must be `whsec_` and the base64 form of 24 to 64 bytes")]
 pub struct InvalidSecret;
@@ -38,13 +38,13 @@ impl SigningKey {
         Ok(Self(hmac::Key::new(hmac::HMAC_SHA256, &bytes)))
     }
 
-    /// The text of a new secret, from random bytes.
+    /// Formats random bytes as a new secret.
     #[must_use]
     pub fn secret(random: &[u8; 32]) -> String {
         format!("{PREFIX}{}", BASE64_STANDARD.encode(random))
     }
 
-    /// The content of the header `webhook-signature`. `seconds`: the time since 1970.
+    /// Returns the value of the header `webhook-signature`. `seconds` is the time since 1970.
     #[must_use]
     pub fn sign(&self, id: &str, seconds: u64, body: &str) -> String {
         let signed = hmac::sign(&self.0, format!("{id}.{seconds}.{body}").as_bytes());

@@ -1,5 +1,5 @@
-//! One configuration of TLS for all callers. A node has dozens of HTTP clients, and each would
-//! read and keep all certificates of the system.
+//! One TLS configuration that all HTTP clients share. A node has dozens of them, and otherwise each
+//! would load its own copy of the system's certificates.
 
 use std::sync::{Arc, OnceLock};
 
@@ -13,7 +13,7 @@ pub(crate) fn builder() -> ClientBuilder {
     static SHARED: OnceLock<Option<ClientConfig>> = OnceLock::new();
     match SHARED.get_or_init(|| configuration().ok()) {
         Some(shared) => Client::builder().tls_backend_preconfigured(shared.clone()),
-        // It fails for the same reason, and reports it.
+        // The default builder fails for the same reason, and reports the error.
         None => Client::builder(),
     }
 }

@@ -1,7 +1,7 @@
 //! Makes the preview of a link: reads the beginning of the page, and shrinks its picture.
 //!
-//! Users choose these addresses. Every call therefore passes the guard of `folkmoot-outgoing`: that
-//! for the page, each redirect, and that for the picture.
+//! Users choose these URLs. So the address check of `folkmoot-outgoing` applies to every request:
+//! for the page, for each redirect, and for the picture.
 
 mod page;
 mod picture;
@@ -23,10 +23,11 @@ use tokio::sync::Semaphore;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-/// Many sites show their description only to programs that call themselves bots.
+/// The `User-Agent` of requests. Many sites show their description only to programs that call
+/// themselves bots.
 const AGENT: &str = "Mozilla/5.0 (compatible; FolkmootBot/1.0; link preview)";
 
-/// The previews of one node.
+/// The service that makes link previews on one node.
 #[derive(Debug)]
 pub struct Previews {
     caller: Caller,
@@ -37,7 +38,7 @@ pub struct Previews {
 }
 
 impl Previews {
-    /// Calls public addresses, and those in `networks`.
+    /// Creates the service. It may call public addresses, and those in `networks`.
     ///
     /// # Errors
     /// When TLS cannot be set up.
@@ -49,11 +50,11 @@ impl Previews {
         })
     }
 
-    /// Follows redirects up to a successful answer. Returns it with its address.
+    /// Fetches `url`, following redirects. Returns the final URL and its successful response.
     async fn get(&self, mut url: Url, accept: &str) -> Result<(Url, Answer), CallError> {
         let failed = |why: &str| CallError::Http(why.to_owned());
         for _ in 0..=previews::REDIRECTS {
-            // A node signs in nowhere for its users.
+            // A node never signs in to a site on behalf of its users.
             if !url.username().is_empty() || url.password().is_some() {
                 return Err(failed("the address contains a user name"));
             }
@@ -75,7 +76,8 @@ impl Previews {
         Err(failed("too many redirects"))
     }
 
-    /// As [`Previews::get`], within the time for one page. Logs why there is no answer.
+    /// Like [`Previews::get`], but with a timeout for all redirects together. Logs the error of a
+    /// failed request.
     async fn get_in_time(&self, url: Url, accept: &str) -> Option<(Url, Answer)> {
         let answer = timeout(previews::WAIT, self.get(url, accept)).await.ok()?;
         answer
@@ -88,7 +90,7 @@ impl Previews {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Option<T> {
         let turn = Arc::clone(&self.decoding).acquire_owned().await.ok()?;
-        // The thread keeps the turn, because it continues when the session ends.
+        // The blocking thread holds the permit, because it keeps running even if the session ends.
         let work = spawn_blocking(move || {
             let _turn = turn;
             work()
@@ -143,7 +145,7 @@ impl PreviewService for Previews {
     async fn preview(&self, url: &str) -> Result<Option<LinkPreview>, Fault> {
         let busy = |_| Fault::from(Code::Busy).retry_after(limits::BUSY_RETRY_MS);
         let _running = self.running.try_acquire().map_err(busy)?;
-        // Clients give up a request after 15 seconds.
+        // Stay within the 15 seconds after which clients give up a request.
         let preview = timeout(previews::WAIT * 2, self.read(url)).await;
         Ok(preview.ok().flatten())
     }

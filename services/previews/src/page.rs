@@ -7,7 +7,8 @@ use folkmoot_wire::limits::previews::{DESCRIPTION_MAX, TITLE_MAX};
 use folkmoot_wire::text;
 use html5gum::{DefaultEmitter, StartTag, Token, Tokenizer};
 
-/// A page names its charset within this many bytes. The standard says 1,024, and pages exceed it.
+/// Number of bytes at the start of a page that are searched for its charset. The standard says
+/// 1,024, but real pages exceed that.
 const CHARSET_WITHIN: usize = 8 * 1024;
 /// The names of the tags for each part of a preview, the best one first.
 const TITLES: [&str; 2] = ["og:title", "twitter:title"];
@@ -19,13 +20,13 @@ const PICTURES: [&str; 2] = ["og:image", "twitter:image"];
 pub(crate) struct Page {
     pub(crate) title: String,
     pub(crate) description: String,
-    /// An address, which may be relative to that of the page.
+    /// The URL of the picture, which may be relative to that of the page.
     pub(crate) picture: Option<String>,
 }
 
 /// Reads the beginning of a page. `None` if it has no title.
 pub(crate) fn read(bytes: &[u8], content_type: &str) -> Option<Page> {
-    // A mark of the byte order overrules the encoding.
+    // A byte order mark overrides the encoding.
     let (html, _, _) = encoding_of(bytes, content_type).decode(bytes);
     let mut tags: BTreeMap<String, String> = BTreeMap::new();
     let (mut title, mut is_in_title, mut has_body) = (String::new(), false, false);
@@ -44,7 +45,7 @@ pub(crate) fn read(bytes: &[u8], content_type: &str) -> Option<Page> {
                 }
             }
             Token::StartTag(tag) => {
-                // Drawings in the body have titles of their own.
+                // SVG drawings in the body have their own `title` elements.
                 has_body |= tag.name.as_slice() == b"body";
                 is_in_title = tag.name.as_slice() == b"title" && title.is_empty() && !has_body;
             }
@@ -79,7 +80,8 @@ fn attribute(tag: &StartTag<()>, name: &str) -> Option<String> {
     Some(value.trim().to_owned()).filter(|value| !value.is_empty())
 }
 
-/// The encoding that the header names, or else the page. Otherwise it is a guess.
+/// The encoding that the `Content-Type` header names, or else a `meta` tag of the page. Without
+/// either, guesses UTF-8 or Windows-1252.
 fn encoding_of(bytes: &[u8], content_type: &str) -> &'static Encoding {
     let in_page = || {
         tokens(&bytes[..bytes.len().min(CHARSET_WITHIN)]).find_map(|token| match token {
@@ -95,7 +97,8 @@ fn encoding_of(bytes: &[u8], content_type: &str) -> &'static Encoding {
     // A page that was readable as ASCII is not in UTF-16, whatever it says.
     let named = charset_in(content_type).or_else(|| in_page().map(Encoding::output_encoding));
     named.unwrap_or_else(|| match std::str::from_utf8(bytes) {
-        // The limit may have cut the last character.
+        // An incomplete last character still counts as UTF-8, because the size limit may have cut
+        // it.
         Err(error) if error.error_len().is_some() => WINDOWS_1252,
         _ => UTF_8,
     })

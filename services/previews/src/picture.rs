@@ -10,9 +10,10 @@ use image::codecs::jpeg::JpegEncoder;
 use image::imageops::overlay;
 use image::{DynamicImage, ImageDecoder, ImageReader, Limits, Rgba, RgbaImage};
 
-/// The longest side in pixels and the quality from 1 to 100, in the order of the attempts.
+/// The settings to try in turn until the picture is small enough: the longest side in pixels, and
+/// the JPEG quality from 1 to 100.
 const ATTEMPTS: [(u32, u8); 3] = [(256, 70), (192, 55), (112, 45)];
-/// Smaller pictures count visitors, and show nothing.
+/// Minimum width and height, in pixels. Smaller pictures are tracking pixels, and show nothing.
 const SIDE_MIN: u32 = 16;
 
 /// A small JPEG without the metadata of the original. `None` if the bytes are no picture, or one

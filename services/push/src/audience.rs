@@ -1,4 +1,4 @@
-//! Decides which members learn of a message.
+//! Decides which members are notified of a message.
 
 use folkmoot_wire::proto::{
     FollowedValue, GroupValue, MemberSelf, MemberValue, NewMessage, NotifyAbout,
@@ -7,7 +7,8 @@ use folkmoot_wire::{UserId, limits};
 
 use crate::gathered::Message;
 
-/// Whether only mentions notify in this group, unless a member wants more.
+/// Whether the group is so large that by default only mentions notify. Members can still ask for
+/// more.
 fn is_large(group: &GroupValue) -> bool {
     group.member_count > limits::SMALL_GROUP
 }
@@ -18,8 +19,8 @@ pub(crate) fn needs_mention(group: &GroupValue) -> bool {
     group.member_count > limits::LARGE_GROUP
 }
 
-/// The messages that notify a member who has not muted the group, by its choice and the size of the group.
-/// Never `Default`.
+/// Which messages notify a member who has not muted the group, given the member's choice and the
+/// size of the group. Never returns `Default`.
 #[must_use]
 pub fn notifies_about(group: &GroupValue, own: &MemberSelf) -> NotifyAbout {
     match own.notify() {
@@ -30,8 +31,8 @@ pub fn notifies_about(group: &GroupValue, own: &MemberSelf) -> NotifyAbout {
     }
 }
 
-/// The messages of which a member should learn, as positions in `messages`. With `followed`: as a
-/// follower of their threads. Without it: as a reader of the timeline.
+/// Returns the indexes of the `messages` that should notify a member. With `followed`, judges them
+/// as replies in threads that the member follows; without it, as messages in the timeline.
 pub(crate) fn wanted(
     group: &GroupValue,
     user: &UserId,
@@ -61,8 +62,9 @@ pub(crate) fn wanted(
         .collect()
 }
 
-/// The messages that may have notified a member, who may have chosen otherwise since, or whom an
-/// edit may have mentioned. The user's home knows which texts the devices really show.
+/// Returns the indexes of the `messages` that may have notified a member earlier. It assumes the
+/// broadest settings, because the member may have changed them since, or an edit may have mentioned
+/// the member. The user's home knows which texts the devices really show.
 pub(crate) fn possibly_shown(
     group: &GroupValue,
     user: &UserId,
@@ -79,7 +81,8 @@ pub(crate) fn possibly_shown(
     wanted(group, user, (&wants_all, followed), messages)
 }
 
-/// As in the app: a muted conversation still notifies about mentions by name.
+/// Whether a message in the timeline notifies this member. As in the app, a mention by name does
+/// even in a muted conversation.
 fn wants(own: &MemberSelf, needs_mention: bool, user: &UserId, message: &Message) -> bool {
     if message.mentions.contains(user) {
         return true;
@@ -87,7 +90,8 @@ fn wants(own: &MemberSelf, needs_mention: bool, user: &UserId, message: &Message
     !own.muted && !message.is_edited && (message.mentions_all || !needs_mention)
 }
 
-/// Whether a follower has not read a reply. This notifies in a muted conversation too.
+/// Whether `reply` notifies the user as an unread reply in a followed thread. It does so even in a
+/// muted conversation.
 fn awaits(followed: &FollowedValue, user: &UserId, reply: &Message) -> bool {
     let is_named = reply.mentions.contains(user);
     match followed
@@ -96,14 +100,15 @@ fn awaits(followed: &FollowedValue, user: &UserId, reply: &Message) -> bool {
         .find(|held| held.root == reply.thread)
     {
         Some(thread) => !thread.off && thread.read < reply.seq && (is_named || !reply.is_edited),
-        // Other threads have taken its place in the row.
+        // The thread is not in the row, for example because other threads have displaced it.
         None => is_named && reply.in_thread,
     }
 }
 
-/// What a user has chosen in private. Only the user's home knows it, so it has the last word.
+/// A user's private notification settings. Only the user's home knows them, so it makes the final
+/// decision.
 pub(crate) struct OwnChoices {
-    /// The user has muted the conversation for some time.
+    /// The user has muted the conversation until a time that is still in the future.
     pub mutes_for_now: bool,
     pub blocks_sender: bool,
 }
@@ -111,7 +116,7 @@ pub(crate) struct OwnChoices {
 impl OwnChoices {
     pub fn allow(&self, user: &UserId, message: &NewMessage) -> bool {
         let is_named = message.mentions.contains(&user.to_bytes());
-        // Only the followers of its thread get a reply that does not count in the group.
+        // A reply that is only in its thread reaches only followers, so muting does not stop it.
         !self.blocks_sender && (is_named || message.in_thread || !self.mutes_for_now)
     }
 }

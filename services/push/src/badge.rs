@@ -1,5 +1,6 @@
-//! The number on the icon of an app: the user's unread messages, of conversations in which not all
-//! of them notify only the mentions, and the followed threads with unread replies.
+//! Computes the badge, the number on an app's icon. It counts the user's unread messages, plus the
+//! followed threads with unread replies. In a conversation where not every message notifies, only
+//! the mentions count.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,9 +18,9 @@ use tokio::time::timeout;
 use crate::Push;
 use crate::audience::notifies_about;
 
-/// How long a notification waits for the homes of the user's groups, which can be down.
+/// Timeout for requests to the homes of the user's groups, which can be down.
 pub(crate) const HOMES_WAIT: Duration = Duration::from_secs(3);
-/// Conversations whose settings are read at the same time.
+/// Number of conversations whose settings are read concurrently.
 const AT_ONCE: usize = 32;
 
 /// What a user has not read.
@@ -28,8 +29,8 @@ pub(crate) struct Unread {
     pub badge: u64,
     /// The part of `badge` that is in encrypted conversations.
     pub encrypted: u64,
-    /// The seq up to which the user has read all of each listed group that may have unread messages,
-    /// with its followed threads.
+    /// For each of the user's groups that may have unread messages, the seq up to which the user
+    /// has read everything, including followed threads.
     pub cursors: BTreeMap<GroupId, u64>,
 }
 
@@ -40,15 +41,16 @@ impl Unread {
     }
 }
 
-/// The followed threads with an unread reply beyond the cursor. An app that knows no followed threads
-/// moves only the cursor, and its icon must get clear too.
+/// The followed threads that have an unread reply after the group's read cursor. An app that does
+/// not support followed threads moves only that cursor, and its badge must clear too.
 fn new_threads(state: &ReadState) -> impl Iterator<Item = &ThreadState> {
     let cursor = state.cursor.map_or(0, |cursor| cursor.seq);
     let threads = state.unread_threads();
     threads.filter(move |thread| thread.last > cursor)
 }
 
-/// What a group adds to the number. `count`: its unread messages that the user has not deleted.
+/// What a group adds to the badge. `count` is the number of its unread messages that the user has
+/// not deleted.
 fn badge_of(state: &ReadState, count: u64, about: NotifyAbout) -> u64 {
     let messages = match about {
         NotifyAbout::Nothing => state.mentions.min(count),
@@ -59,8 +61,8 @@ fn badge_of(state: &ReadState, count: u64, about: NotifyAbout) -> u64 {
 }
 
 impl Push {
-    /// Counts as `ListGroups` does. Nothing is kept for the next time: this node does not learn when
-    /// the user reads, or when a message notifies nobody.
+    /// Counts what a user has not read, in the same way as `ListGroups`. The result is not cached,
+    /// because this node does not learn when the user reads, or when a message notifies nobody.
     pub(crate) async fn unread(&self, user: UserId) -> Result<Unread, Fault> {
         let counted = timeout(HOMES_WAIT, self.count_unread(user)).await;
         counted.unwrap_or_else(|_| Err(Code::Deadline.into()))
@@ -76,7 +78,8 @@ impl Push {
                     with_unread.push((group, state))
                 }
                 Some(_) => {}
-                // Its home is unreachable: it adds nothing to the number, but its notification stays.
+                // The group's home is unreachable: it adds nothing to the badge, but its
+                // notification stays.
                 None => _ = unread.cursors.insert(group, 0),
             }
         }
@@ -127,8 +130,8 @@ impl Push {
         }
     }
 
-    /// The unread messages of a group that the user has not deleted, and which of them notify.
-    /// A muted group is like one with `Nothing`.
+    /// Returns the number of a group's unread messages that the user has not deleted, and which
+    /// messages notify the user there. A muted group gives `Nothing`.
     async fn count_in(
         &self,
         user: UserId,
@@ -153,7 +156,7 @@ impl Push {
         Ok((count, notifies_about(&value, &settings)))
     }
 
-    /// What the user keeps in private about a group.
+    /// Reads the user's private settings for a group.
     pub(crate) async fn own_value(&self, user: UserId, group: GroupId) -> Result<OwnValue, Fault> {
         let row = self.cluster_port.row(user.self_group(), RowKey::Own(group));
         Ok(match row.await?.and_then(|row| row.value) {

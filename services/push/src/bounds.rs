@@ -1,25 +1,27 @@
-//! How many notifications can wait or be under way. A node for more sessions is also the home of
-//! more groups and users.
+//! Limits on the notifications that are queued or in flight. They grow with the node's maximum of
+//! sessions, because a larger node is also the home of more groups and users.
 
 use crate::unseen::PEOPLE;
 
-/// The bounds grow in proportion between these numbers of sessions.
+/// The bounds grow in proportion to the node's maximum of sessions, within this range.
 const SESSIONS: (usize, usize) = (100_000, 100_000_000);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Bounds {
-    /// Groups whose messages wait.
+    /// Maximum number of groups with queued messages.
     pub groups: usize,
     pub groups_at_once: usize,
-    /// News on the way to the homes of users, or waiting there. Further ones are sent later.
+    /// Maximum number of `AbsentNews` requests that are on their way to the homes of users, or
+    /// pending there. Further ones are sent later.
     pub telling: usize,
-    /// Groups whose messages wait for one unreachable home.
+    /// Maximum number of groups with messages that are queued for one unreachable home.
     pub unreached_groups: usize,
-    /// Users whose messages wait.
+    /// Maximum number of users with queued messages.
     pub users: usize,
-    /// Users whose notifications are prepared, or wait for a place at their service.
+    /// Maximum number of users whose notifications are being prepared, or wait for a permit to call
+    /// their push service.
     pub users_at_once: usize,
-    /// Calls under way to one push service.
+    /// Maximum number of concurrent calls to one push service.
     pub calls: usize,
 }
 

@@ -1,6 +1,6 @@
-//! Rebuilds the notifications that waited in the memory of a former leader: for a session in use, a
-//! quiet time or a push service. Only the start of the wait is stored with the user. The messages come
-//! from the read cursors and the logs of the user's groups.
+//! Rebuilds the notifications that were pending in the memory of a former leader, because of a
+//! session in use, a quiet time or a failing push service. Only the time at which the wait began is
+//! stored with the user. The messages come from the read cursors and the logs of the user's groups.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
@@ -25,14 +25,15 @@ use crate::audience::{needs_mention, wanted};
 use crate::gathered::Message;
 use crate::unseen::{MESSAGES, Unseen};
 
-/// How often to look for shards that this node has begun to lead.
+/// Interval between checks for shards that this node has begun to lead.
 const LOOK: Duration = Duration::from_secs(2);
-/// The longest pause before a search for waiting users. During it, the replicas of a node that has
-/// just started become current.
+/// Maximum random delay before a search for users with pending notifications. It gives the replicas
+/// of a node that has just started time to catch up.
 const PAUSE: Duration = Duration::from_secs(10);
 
 impl Push {
-    /// Searches for waiting users once for each shard and term in which this node leads.
+    /// Searches for users with pending notifications, once for each shard and term in which this
+    /// node leads.
     pub(crate) async fn look_after_shards(self: &Arc<Self>) {
         let mut searches = BTreeMap::new();
         loop {
@@ -58,7 +59,8 @@ impl Push {
         }
     }
 
-    /// Reads one row of each user from this node's store.
+    /// Queues the shard's users who have pending notifications. Reads one row per user from the
+    /// local store.
     async fn find_waiting_users(&self, shard: ShardId) -> Result<(), Fault> {
         self.cluster.confirm_leader(shard).await?;
         let mut from = Bytes::new();
@@ -78,8 +80,8 @@ impl Push {
         }
     }
 
-    /// Adds the messages of a stored wait, unless `unseen` has them. Returns false if some of them
-    /// cannot be read now.
+    /// Adds the messages that have been pending since `stored_ms` to `unseen`, unless it already
+    /// covers that time. Returns false if some of them cannot be read now.
     pub(crate) async fn catch_up(&self, user: UserId, stored_ms: u64, unseen: &mut Unseen) -> bool {
         if stored_ms == 0 || !unseen.begins_after(stored_ms) {
             return true;
@@ -95,7 +97,8 @@ impl Push {
         true
     }
 
-    /// A group that fails does not stop the others.
+    /// Adds the user's unread messages since `since_ms` to `unseen`. A group that fails does not
+    /// stop the others.
     async fn catch_up_user(
         &self,
         user: UserId,
@@ -112,7 +115,8 @@ impl Push {
             };
             match found {
                 Ok(Some(news)) => {
-                    // A replaced conversation would be news again at each further attempt.
+                    // Do not evict a conversation to make room: it would count as new again at each
+                    // further attempt.
                     if unseen.has_room_for(&group)
                         && let Some(news) = self.rings.without_followed(user, group, &news)
                     {
@@ -177,8 +181,8 @@ fn read_seq(state: &ReadState) -> u64 {
     state.cursor.as_ref().map_or(0, |cursor| cursor.seq)
 }
 
-/// The unread entries that may notify, ascending: mentions, the last replies in followed threads,
-/// and `with_newest` as many of the newest entries as a notification counts.
+/// The seqs of the unread entries that may notify, ascending: mentions, and the last replies in
+/// followed threads. With `with_newest`, also the newest [`MESSAGES`] entries.
 fn candidates(state: &ReadState, with_newest: bool) -> Vec<u64> {
     let last = state.head.as_ref().map_or(0, |head| head.seq);
     let newest = (1..=last)
@@ -194,7 +198,8 @@ fn candidates(state: &ReadState, with_newest: bool) -> Vec<u64> {
     seqs.into_iter().collect()
 }
 
-/// The messages that these entries announced from `since_ms` on, unless the cursor `read` covers them.
+/// Returns the messages among `entries` from the time `since_ms` on, except those that the read
+/// cursor `read` covers.
 fn unread_messages(
     group: GroupId,
     entries: Vec<SealedEntry>,

@@ -1,7 +1,7 @@
 //! The devices that a user's notifications may reach.
 //!
-//! A token belongs to the user who registered it last. The user directory names this owner, so that
-//! the next one can remove the token from the owner's devices.
+//! A push token belongs to the user who registered it last. The user directory records this owner,
+//! so that the token can be removed from their devices when another user registers it.
 
 use std::time::Duration;
 
@@ -18,20 +18,21 @@ use tokio::time::timeout;
 
 use crate::Push;
 
-/// Attempts to claim a token. The second one succeeds unless a third user claims it at that moment.
+/// Maximum number of attempts to claim a token. The second one succeeds unless a third user claims
+/// the token at that moment.
 const CLAIMS: usize = 3;
-/// How long a notification waits for the directory, which can be in a region that is down.
+/// Timeout for a lookup in the user directory, which can be in a region that is down.
 const DIRECTORY_WAIT: Duration = Duration::from_secs(1);
 
 impl Push {
-    /// Sets the keys of the configuration whose addresses are paused. The notifications for these
-    /// services wait.
+    /// Sets the configuration keys, such as `fcm_url`, whose URLs must not be called for now.
+    /// Notifications for these services wait.
     pub fn set_paused_addresses(&self, keys: Vec<&'static str>) {
         *self.services.paused.lock() = keys;
     }
 
-    /// The devices to notify: none of a disabled user or of a session that is over, and none that
-    /// another user has taken over.
+    /// The user's devices that may be notified. Leaves out all if the user is disabled, those whose
+    /// session is over, and those whose token another user has taken over.
     pub(crate) async fn devices(&self, user: UserId) -> Result<Vec<PushDevice>, Fault> {
         let registered = self.push_value(user).await?.devices;
         let registered = notified_devices(&*self.cluster_port, user, registered).await?;
@@ -45,8 +46,8 @@ impl Push {
         Ok(devices)
     }
 
-    /// The next owner of a token does not find a device that registered before the directory knew
-    /// owners. Such a device has to ask.
+    /// Whether another user now owns this device's token. Needed for devices that registered before
+    /// the directory recorded owners, because a new owner cannot find and remove those.
     async fn has_other_owner(&self, user: UserId, device: &PushDevice) -> bool {
         let Some(token_hash) = device.target.as_ref().and_then(token_hash) else {
             return false;
@@ -64,8 +65,9 @@ impl Push {
         self.take_by_hash(user, target, token_hash).await
     }
 
-    /// The former owner stays in the directory until its devices are clean, so that a repetition
-    /// after a failure finds it again.
+    /// Makes `user` the owner of one token, and removes it from the former owner's devices. The
+    /// former owner stays in the directory until that is done, so that a retry after a failure
+    /// finds them again.
     async fn take_by_hash(
         &self,
         user: UserId,
@@ -99,7 +101,8 @@ impl Push {
         }
     }
 
-    /// Tries to remove only the token for calls. After a failure, the next ring tries again.
+    /// Tries to remove only a device's VoIP token. After a failure, the next incoming call tries
+    /// again.
     pub(crate) async fn forget_call_token(&self, user: UserId, device: &PushDevice) {
         let change = command::Op::ChangePushWithCall(end_of(device));
         if let Err(fault) = self.cluster_port.propose(user.self_group(), change).await {
@@ -107,13 +110,14 @@ impl Push {
         }
     }
 
-    /// The registered devices, and the stored wait for their notifications.
+    /// Reads the user's registered devices, and the time since which notifications are pending.
     pub(crate) async fn push_value(&self, user: UserId) -> Result<PushValue, Fault> {
         let row = self.cluster_port.row(user.self_group(), RowKey::Push);
         Ok(value_in(row.await?))
     }
 
-    /// Stores the time of the oldest message that a device may lack; 0: none.
+    /// Stores the time of the oldest message of which a device may not have been notified; 0 if
+    /// there is none.
     pub(crate) async fn store_wait(&self, user: UserId, since_ms: u64) -> Result<(), Fault> {
         // A shard before apply version 18 finds no device with this target, and changes nothing.
         let change = command::Op::ChangePush(ChangePush {
@@ -150,7 +154,8 @@ fn value_in(row: Option<Row>) -> PushValue {
     }
 }
 
-/// Identifies where the notifications of a target arrive, whatever its settings and keys are.
+/// A hash of the target's push service and token. It identifies the destination, regardless of the
+/// target's settings and keys.
 fn token_hash(target: &PushTarget) -> Option<String> {
     let token = match target.service.as_ref()? {
         Service::Web(web) => format!("web {}", web.endpoint),
@@ -164,7 +169,7 @@ fn token_hash(target: &PushTarget) -> Option<String> {
     Some(hashed(&token))
 }
 
-/// The same for its rings.
+/// A hash of the target's VoIP token, which receives incoming calls. `None` if it has none.
 fn call_token_hash(target: &PushTarget) -> Option<String> {
     let token = target.call.to_ascii_lowercase();
     (!token.is_empty()).then(|| hashed(&format!("voip {token}")))

@@ -1,5 +1,5 @@
-//! Only devices with the user's own keys learn of encrypted conversations. Others could not open them,
-//! and released apps fail on their ids.
+//! Notifications about encrypted conversations go only to devices that hold the user's encryption
+//! keys. Other devices could not open them, and apps that are already released fail on their ids.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -19,7 +19,7 @@ use crate::badge::{HOMES_WAIT, Unread};
 use crate::notification::Notification;
 use crate::unseen::Conversation;
 
-/// Bytes of JSON that every service for Web Push accepts (RFC 8291).
+/// Maximum size of a JSON payload that every Web Push service accepts (RFC 8291), in bytes.
 const WEB_PUSH_MAX: usize = 3_993;
 
 /// The devices of a user that read encrypted conversations.
@@ -49,7 +49,7 @@ impl Readers {
         shown
     }
 
-    /// The number on the icon of a device, which counts only what the user can read there.
+    /// The badge for a device, which counts only the messages that the user can read on it.
     pub fn badge(&self, device: &PushDevice, unread: &Unread) -> u64 {
         match self.has(device) {
             true => unread.badge,
@@ -59,7 +59,8 @@ impl Readers {
 }
 
 impl Push {
-    /// Reads nothing unless `are_needed`, so that users without encrypted conversations cost no more.
+    /// Returns the user's devices that can read encrypted conversations. Unless `are_needed`,
+    /// returns none without a read, so that users without such conversations cost nothing extra.
     pub(crate) async fn readers(&self, user: UserId, are_needed: bool) -> Result<Readers, Fault> {
         if !are_needed {
             return Ok(Readers::default());
@@ -71,8 +72,8 @@ impl Push {
         })
     }
 
-    /// The user's copy of the key of the newest message. A closed app lacks the keys that were made
-    /// since it last ran.
+    /// Returns the user's copy of the key that encrypts the newest message. A closed app needs it,
+    /// because it lacks the keys that were made since it last ran.
     pub(crate) async fn key_copy(
         &self,
         user: UserId,
@@ -88,7 +89,8 @@ impl Push {
         }
     }
 
-    /// What the user has not read, and the devices that count all of it.
+    /// Returns what the user has not read, and the devices whose badge includes encrypted
+    /// conversations.
     pub(crate) async fn badges(&self, user: UserId) -> Result<(Unread, Readers), Fault> {
         let unread = self.unread(user).await?;
         let readers = self.readers(user, unread.encrypted > 0).await?;
@@ -96,8 +98,9 @@ impl Push {
     }
 }
 
-/// The notification about a single encrypted message, with this message for the worker of a browser.
-/// `None`: the device gets only the notification.
+/// Attaches the encrypted message to a notification about that one message, so that a browser's
+/// service worker can decrypt it. `None` if that does not apply or does not fit; the device then
+/// gets the notification alone.
 pub(crate) fn with_message(
     notification: &Notification,
     target: &PushTarget,
@@ -113,14 +116,15 @@ pub(crate) fn with_message(
             "header": BASE64_STANDARD.encode(&message.header),
             "body": BASE64_STANDARD.encode(&message.body),
         })),
-        // So a recall removes the text from the screen.
+        // Record the quoted message, so that a recall removes its text from the screen.
         quotes: Some(*seq),
         ..notification.clone()
     };
     (complete.to_json().to_string().len() <= WEB_PUSH_MAX).then_some(complete)
 }
 
-/// Adds the copy of its key to the result of [`with_message`], if both fit.
+/// Adds the user's copy of the message's key to a result of [`with_message`], if the payload still
+/// fits.
 pub(crate) fn with_copy(notification: Notification, copy: Option<&OwnKeyCopy>) -> Notification {
     let mut complete = notification.clone();
     if let (Some(message), Some(copy)) = (&mut complete.encrypted, copy) {

@@ -1,5 +1,5 @@
-//! New messages of groups that this node leads. They wait a few seconds, so that members who are
-//! reading get no notification, and several messages become one.
+//! Buffers the new messages of groups that this node leads for a few seconds, so that members who
+//! are reading get no notification, and several messages cause only one.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -9,34 +9,37 @@ use folkmoot_wire::proto::{EntryHeader, Kind};
 use folkmoot_wire::{GroupId, UserId, limits};
 use tokio::time::{Duration, Instant};
 
-/// How long the first message of a group waits.
+/// How long a group's messages are buffered, counted from the first one.
 pub(crate) const GATHER: Duration = Duration::from_secs(4);
-/// Messages of a group that can wait. A further one replaces the oldest without a mention.
+/// Maximum number of buffered messages per group. A further one replaces the oldest without a
+/// mention.
 const MESSAGES: usize = 100;
-/// Users whom a waiting message and its edits can mention. Further ones get no notification.
+/// Maximum number of users whom a buffered message and its edits can mention. Further ones get no
+/// notification.
 const EDITED_MENTIONS: usize = 4 * limits::MENTIONS_MAX;
 
 /// The part of a message that decides which members it notifies.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Message {
     pub seq: u64,
-    /// Of its entry, in milliseconds since 1970.
+    /// The time of the message's entry, in milliseconds since 1970.
     pub time_ms: u64,
     pub sender: Option<UserId>,
     pub mentions: Vec<UserId>,
     pub mentions_all: bool,
     pub is_scheduled: bool,
-    /// These two: as in `EntryHeader`.
+    /// The seq of the root of the message's thread, or 0. This and `in_thread` are copied from
+    /// [`EntryHeader`].
     pub thread: u64,
     pub in_thread: bool,
-    /// An edit has added `mentions`, and notifies nobody else.
+    /// Whether this stands for an edit that added `mentions`. It notifies only those users.
     pub is_edited: bool,
-    /// While it exists, the next leader of the group gets this message again.
+    /// A guard: as long as it exists, a new leader of the group would get this message again.
     pub hold: Option<Arc<()>>,
 }
 
 impl Message {
-    /// The message of an entry; `None` if the entry is none that notifies.
+    /// Returns the message of an entry, or `None` if the entry notifies nobody.
     pub fn of(header: &EntryHeader) -> Option<Self> {
         let is_message = matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice);
         let is_news = is_message && (header.countable || header.in_thread);
@@ -72,12 +75,13 @@ impl Message {
 /// The messages that wait, by group.
 #[derive(Debug)]
 pub(crate) struct Gathered {
-    /// Groups that can wait. Messages of further ones cause no notification.
+    /// Maximum number of groups with buffered messages. Messages of further groups cause no
+    /// notification.
     most: usize,
-    /// Number of such messages.
+    /// Number of messages that were dropped because too many groups had buffered messages.
     pub dropped: u64,
     groups: BTreeMap<GroupId, Vec<Message>>,
-    /// When the wait of each group ends, the first one first.
+    /// The deadline of each group in `groups`, the earliest first.
     ends: VecDeque<(Instant, GroupId)>,
 }
 
@@ -113,7 +117,7 @@ impl Gathered {
         }
     }
 
-    /// Takes the mentions that an edit removes from its message, if that still waits.
+    /// Removes the mentions that `edit` deletes from the edited message, if that is still buffered.
     pub fn remove_mentions(&mut self, group: &GroupId, edit: &EntryHeader) {
         let mut waiting = self.groups.get_mut(group).into_iter().flatten();
         if let Some(message) = waiting.find(|one| one.seq == edit.target) {
@@ -122,7 +126,7 @@ impl Gathered {
         }
     }
 
-    /// Removes and returns the group whose wait has ended for the longest time.
+    /// Removes and returns the group with the earliest deadline, if that has passed.
     pub fn take(&mut self, now: Instant) -> Option<(GroupId, Vec<Message>)> {
         self.ends.front().filter(|(end, _)| *end <= now)?;
         let (_, group) = self.ends.pop_front()?;

@@ -1,12 +1,14 @@
 //! Push notifications for users who are not connected.
 //!
-//! The home of a group waits some seconds after a new message. Then it tells the homes of those
-//! members who have not read it. The home of a user keeps what the user has not seen, and sends one
-//! notification for all of it to each device, when the user has no session in use, or reads
-//! nothing in it for some minutes. A phone with a key gets a sealed one for each conversation.
+//! The home of a group waits a few seconds after a new message. Then it sends *news* (`AbsentNews`)
+//! to the homes of the members who have not read it. The home of a user collects what the user has
+//! not seen. It sends each device one notification for all of it, once the user has no session in
+//! use, or has read nothing in it for some minutes. A phone that has registered a key gets an
+//! encrypted (*sealed*) notification for each conversation instead.
 //!
-//! All of this waits in memory. So that no change of a leader loses it, the home of a group stores no
-//! position after a message until the homes of the users have notified them, or stored that they wait.
+//! All of this is only in memory. So that a change of leader loses nothing, the home of a group
+//! does not advance its stored position past a message until the homes of the users have notified
+//! them, or have stored that notifications are pending.
 
 mod audience;
 mod badge;
@@ -69,17 +71,18 @@ pub use services::{
     ApnsOptions, FcmOptions, MAKERS, OtherOptions, PushOptions, SettingsError, service_of,
 };
 
-/// The setting of the cluster with the key for browsers.
+/// The name of the cluster setting that holds the key for Web Push.
 const KEY: &str = "push_key";
-/// How often to look for groups and users whose wait has ended.
+/// Interval between checks for groups and users whose notifications are due.
 const LOOK: Duration = Duration::from_millis(250);
-/// Users whose silent pushes are prepared at the same time; the same for recalls.
+/// Maximum number of users whose silent pushes are prepared concurrently. Recalls have the same
+/// limit.
 const CHECKS_AT_ONCE: usize = 128;
-/// How often to ask the homes that news did not reach whether they are back.
+/// Interval between probes of the homes that were unreachable when news was sent to them.
 const PROBE: Duration = Duration::from_secs(5);
-/// A shard that has no position for notifications yet begins with the messages of this time.
+/// How far back a shard begins if it has no stored position for notifications yet, in milliseconds.
 const FIRST_MS: u64 = 600_000;
-/// How long a new key may take to reach this node, and how often to look for it.
+/// The timeout and the polling interval for waiting until a new key has reached this node.
 const KEY_WAIT: (Duration, Duration) = (Duration::from_secs(5), Duration::from_millis(50));
 
 /// The push notifications of a node.
@@ -88,25 +91,26 @@ pub struct Push {
     cluster: Arc<dyn PushPort>,
     services: Services,
     bounds: Bounds,
-    /// The key of the cluster, with its text.
+    /// Caches the cluster's key for Web Push, with the text of the setting from which it was
+    /// parsed.
     key: Mutex<Option<(String, Arc<ClusterKey>)>>,
     gathered: Mutex<Gathered>,
-    /// The same for recalled messages, of which only the seqs are known.
+    /// Buffers recalled messages, as `gathered` does new ones. Only their seqs are known.
     recalled: Mutex<Gathered>,
     texts: Mutex<Texts>,
     inbox: Mutex<Inbox>,
-    /// The users whom a task has taken out of the inbox.
+    /// The users whom a task has taken out of `inbox`, and is currently notifying.
     looked_after: Mutex<BTreeSet<UserId>>,
     shown: Mutex<Shown>,
     rings: Rings,
-    /// Limits the news that are sent to the homes of users at the same time.
+    /// Limits the concurrent `AbsentNews` requests to the homes of users.
     telling: Arc<Semaphore>,
     service_calls: CallLog<&'static str>,
     device_calls: CallLog<(UserId, u64)>,
     attempts: Mutex<BTreeMap<&'static str, Attempts>>,
-    /// Number of users whose news did not reach their home.
+    /// Number of users whose home could not be told about new messages.
     untold: AtomicU64,
-    /// The messages of these news, by home.
+    /// The messages that are queued for unreachable homes of users, by home.
     unreached: Mutex<BTreeMap<ShardId, Gathered>>,
     holds: Mutex<Holds>,
     tickets: Mutex<Tickets>,
@@ -119,7 +123,7 @@ impl fmt::Debug for Push {
     }
 }
 
-/// Checks settings, without calling any service.
+/// Validates the settings, without calling any push service.
 ///
 /// # Errors
 /// As [`Push::open`].
@@ -163,16 +167,18 @@ impl Push {
         }))
     }
 
-    /// While `is_paused`, notifications wait.
+    /// Pauses or resumes sending. During a pause, notifications are queued.
     pub fn set_paused(&self, is_paused: bool) {
         self.is_paused.send_replace(is_paused);
     }
 
-    /// Sends notifications until the handle is dropped. Becomes one of the `consumers` of events.
+    /// Sends notifications until the handle is dropped. Registers itself with `consumers` to
+    /// receive events.
     pub fn run(self: &Arc<Self>, consumers: &Arc<Consumers>) -> AbortOnDropHandle<()> {
         let (push, consumers) = (Arc::clone(self), Arc::clone(consumers));
         AbortOnDropHandle::new(tokio::spawn(async move {
-            // Until a device asks for notifications, messages cost nothing.
+            // Stay idle until the first device has asked for notifications, so that messages cost
+            // nothing.
             loop {
                 let state = Arc::clone(push.cluster_port.placement().state());
                 let version = state.version;
@@ -204,7 +210,8 @@ impl Push {
         }
     }
 
-    /// Gives the homes that answer again what their users still have not read.
+    /// Probes the unreachable homes. When one answers again, sends it the queued messages that its
+    /// users still have not read.
     async fn look_after_unreached(self: &Arc<Self>) {
         let mut running = JoinSet::new();
         loop {
@@ -295,8 +302,9 @@ impl Push {
         }
     }
 
-    /// As [`make_room`], with one more task for each call under way: those have their own bounds,
-    /// and services that hang must not take the room of the others.
+    /// Like [`make_room`], but also waits while sending is paused, and allows one more task for
+    /// each call in flight. Calls have their own limits, and a push service that hangs must not
+    /// block the others.
     async fn make_room_to_send(&self, running: &mut JoinSet<()>, at_once: usize) {
         while running.try_join_next().is_some() {}
         let mut pause = self.is_paused.subscribe();
@@ -307,7 +315,8 @@ impl Push {
         }
     }
 
-    /// Older messages cause no notification.
+    /// The time of the oldest message that may still cause a notification, in milliseconds since
+    /// 1970.
     fn oldest_ms(&self) -> u64 {
         let keep_ms = unseen::KEEP.as_millis() as u64;
         self.cluster_port.wall_ms().saturating_sub(keep_ms)
@@ -327,7 +336,7 @@ impl Push {
         self.inbox.lock().take(Instant::now())
     }
 
-    /// The key of the cluster; `None`: no device has asked for notifications yet.
+    /// The cluster's key for Web Push; `None` if no device has asked for notifications yet.
     fn key(&self) -> Option<Arc<ClusterKey>> {
         let placement = self.cluster_port.placement();
         let mut settings = placement.state().settings.iter();
@@ -343,8 +352,8 @@ impl Push {
         Some(key)
     }
 
-    /// Creates the key of the cluster. If two nodes do it at the same moment, the later one counts,
-    /// and the browsers with the former one subscribe again when the user opens the app.
+    /// Creates the cluster's key for Web Push. If two nodes do it at the same moment, the later one
+    /// wins, and browsers that got the earlier key subscribe again when the user opens the app.
     async fn create_key(&self) -> Result<Arc<ClusterKey>, Fault> {
         let created = ClusterKey::create().map_err(|_| {
             Fault::new(Code::Internal, "cannot create a key for push notifications")

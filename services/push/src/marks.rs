@@ -1,11 +1,12 @@
-//! Removes the Markdown from the text of a notification, because phones show it as it is. A sign
-//! that can mean something else stays. So does `~~`: without it, the words would say the opposite.
+//! Removes Markdown from the text of a notification, because phones would show it literally. A
+//! character that can mean something else stays. So does `~~`: struck-out words would otherwise say
+//! the opposite.
 
 const CODE: &str = "`";
-/// The longer ones first.
+/// The delimiters of inline formatting. Each comes before those that are a prefix of it.
 const PAIRS: [&str; 5] = [CODE, "***", "**", "*", "_"];
 
-/// The text without its marks. The time grows with the square of its length, which is at most
+/// Returns the text without its Markdown. The time is quadratic in its length, which is at most
 /// `TEXT_MAX`.
 pub(crate) fn plain(text: &str) -> String {
     let (mut lines, mut is_code) = (Vec::new(), false);
@@ -43,7 +44,8 @@ fn inline(text: &str) -> String {
     shown
 }
 
-/// The label of a link at the start of the text, and the rest. The address may be cut off.
+/// Parses a link at the start of the text, and returns its label and the text after it. The URL may
+/// be truncated.
 fn link(text: &str) -> Option<(String, &str)> {
     let (label, rest) = text.strip_prefix('[')?.split_once(']')?;
     let address = rest.strip_prefix('(')?.trim_start_matches('<');
@@ -62,7 +64,8 @@ fn link(text: &str) -> Option<(String, &str)> {
     }
 }
 
-/// The words between a pair of marks at the start of the text, and the rest.
+/// Parses a formatted span at the start of the text, and returns its content and the text after it.
+/// `before` is the preceding character.
 fn marked(before: char, text: &str) -> Option<(String, &str)> {
     let mark = PAIRS.into_iter().find(|mark| text.starts_with(mark))?;
     let (inside, after) = text[mark.len()..].split_once(mark)?;

@@ -1,4 +1,5 @@
-//! Finds the members of a group who have not read new messages, and tells their homes.
+//! Finds the members of a group who have not read new messages, and sends *news* of those messages
+//! (`AbsentNews`) to the members' homes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -24,34 +25,37 @@ use crate::unseen::KEEP;
 
 /// Longest text in a notification, in bytes.
 pub(crate) const TEXT_MAX: usize = 300;
-/// Users for whom news are collected before they are sent.
+/// Once this many recipients are collected, their news is sent.
 const USERS: usize = 10_000;
-/// Longest pauses before news are sent again to a home that is unreachable.
+/// Maximum delay before each retry of sending news to an unreachable home.
 const AGAIN: [Duration; 4] = [
     Duration::from_secs(2),
     Duration::from_secs(6),
     Duration::from_secs(20),
     Duration::from_secs(60),
 ];
-/// The first and the longest pause before news are repeated to a home that has them only in memory.
+/// Minimum and maximum delay before news is sent again to a home that has it only in memory.
 const REPEAT: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(30));
 
-/// The news for members of one group.
+/// New or recalled messages of one group, with the recipients that have been found so far.
 struct News {
     group: GroupId,
     value: GroupValue,
     messages: Vec<Message>,
-    /// The same messages for the notifications. Empty: they were recalled.
+    /// The content of each of the `messages`, for the notifications. Empty if the messages were
+    /// recalled.
     contents: Vec<NewMessage>,
-    /// Users by home, and by the messages that they should see.
+    /// The ids of the recipients, grouped by their home and by the indexes of the messages that
+    /// they should see.
     users: BTreeMap<(ShardId, Vec<usize>), Vec<Bytes>>,
     count: usize,
-    /// If set, other homes have got these news already.
+    /// If set, only this home gets the news, because the others have it already.
     only_for: Option<ShardId>,
 }
 
 impl Push {
-    /// Tells the members who have not read these messages, or only those with one home.
+    /// Sends news to the homes of the members who have not read these messages. With `only_for`,
+    /// only to that home.
     pub(crate) async fn tell_members(
         self: &Arc<Self>,
         group: GroupId,
@@ -71,7 +75,7 @@ impl Push {
         let seqs = messages.iter().map(|message| message.seq).collect();
         let contents = self.contents(group, seqs).await?;
         messages.retain(|message| contents.contains_key(&message.seq));
-        // An edit does not say where its message is.
+        // Take the thread from the message itself, because the entry of an edit does not name it.
         for (message, content) in messages.iter_mut().zip(contents.values()) {
             (message.thread, message.in_thread) = (content.thread, content.in_thread);
         }
@@ -91,7 +95,8 @@ impl Push {
         };
         let seqs = recalled.iter().map(|message| message.seq).collect();
         let found = all_messages(&*self.cluster_port, group, seqs).await?;
-        // A notification can wait this long, and its text is then remembered as long again.
+        // A notification can be pending for `KEEP`, and its text is then remembered for another
+        // `KEEP`.
         let since_ms = (self.cluster_port.wall_ms()).saturating_sub(2 * KEEP.as_millis() as u64);
         let headers = found
             .entries
@@ -232,8 +237,8 @@ impl Push {
         Ok(())
     }
 
-    /// Finds the members who follow the threads of the replies. The row of a thread is only a hint,
-    /// and that of the member decides.
+    /// Finds the members who follow the threads of the replies. A thread's list of followers is
+    /// only a hint; each member's own row decides.
     async fn find_followers(&self, news: &mut News) -> Result<(), Fault> {
         let group = news.group;
         let value = |key| async move {
@@ -280,7 +285,7 @@ impl Push {
         }
     }
 
-    /// Sends the collected news. Does not wait.
+    /// Sends the collected news to the homes of its recipients, in the background.
     fn send(self: &Arc<Self>, news: &mut News) {
         news.count = 0;
         for ((home, chosen), users) in std::mem::take(&mut news.users) {
@@ -324,7 +329,8 @@ impl Push {
         }
     }
 
-    /// Repeats news until the home has sent their notifications, or has stored that they wait.
+    /// Sends news to a home repeatedly, until that home has sent the notifications or has stored
+    /// that they are pending.
     async fn tell_home(&self, group: GroupId, mut news: AbsentNews, messages: Vec<Message>) {
         let (mut pauses, start) = (AGAIN.iter(), Instant::now());
         while start.elapsed() < KEEP {
@@ -346,7 +352,7 @@ impl Push {
             if is_recent || !news.recalled.is_empty() {
                 continue;
             }
-            // The senders may have recalled or edited the messages in this time.
+            // The senders may have recalled or edited the messages during the pause.
             let seqs = news.messages.iter().map(|message| message.seq).collect();
             match self.contents(group, seqs).await {
                 Ok(current) if current.is_empty() => return,
@@ -356,7 +362,7 @@ impl Push {
         }
     }
 
-    /// Keeps the messages of news that did not reach their home, until it answers again.
+    /// Queues the messages of news that did not reach its home, until that home answers again.
     fn note_unreached(&self, group: GroupId, news: &AbsentNews, messages: Vec<Message>) {
         self.note_untold(news.users.len());
         if news.recalled.is_empty() {
@@ -374,7 +380,8 @@ fn decoded(entry: &SealedEntry) -> Option<(EntryHeader, &SealedEntry)> {
     Some((entry.decode_header().ok()?, entry))
 }
 
-/// `current`: the message, or its latest edit.
+/// Builds the content of a notification. `header` is that of the original message, and `current` is
+/// its entry or that of its latest edit.
 fn content(header: &EntryHeader, current: &SealedEntry) -> NewMessage {
     let fits = current.header.len() + current.body.len() <= limits::keys::PUSHED_MAX;
     // A copy, because a slice would keep its page of the log in memory for a day.

@@ -9,9 +9,10 @@ use serde_json::{Value, json};
 use crate::marks;
 use crate::unseen::{Conversation, MESSAGES};
 
-/// Names of conversations in a notification about several.
+/// Maximum number of conversations that a notification about several of them names.
 const NAMES: usize = 3;
-/// Longest of these names, in bytes: a notification may have 4 KB, and APNs gets its texts twice.
+/// Maximum length of a name in a notification, in bytes. A notification may have 4 KB, and the
+/// payload for APNs contains its texts twice.
 const NAME_BYTES: usize = 256;
 
 /// A notification, as the device shows it.
@@ -19,15 +20,16 @@ const NAME_BYTES: usize = 256;
 pub(crate) struct Notification {
     pub title: String,
     pub body: String,
-    /// The conversation to open; `None`: there are several.
+    /// The conversation to open; `None` if the notification covers several.
     pub group: Option<GroupId>,
-    /// The thread to open there; 0: none.
+    /// The root of the thread to open in `group`; 0 if there is none.
     pub thread: u64,
     pub messages: usize,
     pub conversations: usize,
-    /// The message of `group` whose text it shows.
+    /// The seq of the message in `group` whose text the notification shows.
     pub quotes: Option<u64>,
-    /// It only replaces the text of a recalled message, and should not alert.
+    /// Whether the notification only replaces the text of a recalled message, and so should not
+    /// alert.
     pub is_recall: bool,
     /// The message of an encrypted conversation, for a browser that can open it.
     pub encrypted: Option<Value>,
@@ -43,7 +45,7 @@ pub(crate) struct Ringing {
 }
 
 impl Notification {
-    /// The form for phones. The worker of a browser removes the Markdown itself.
+    /// Removes the Markdown from the body, for phones. A browser's service worker does that itself.
     pub fn without_marks(mut self) -> Self {
         let plain = marks::plain(&self.body);
         if self.quotes.is_some() && !plain.trim().is_empty() {
@@ -52,7 +54,7 @@ impl Notification {
         self
     }
 
-    /// The form for programs: browsers and the application's own push service.
+    /// The notification as JSON, for browsers and the application's own push service.
     pub fn to_json(&self) -> Value {
         let mut json = json!({
             "title": self.title,
@@ -81,7 +83,7 @@ impl Notification {
     }
 }
 
-/// The words of a language.
+/// The fixed texts of notifications in one language.
 struct Words {
     message: &'static str,
     messages: fn(&str) -> String,
@@ -112,7 +114,7 @@ const CHINESE: Words = Words {
     messages: |count| format!("{count} 条新消息"),
     of_many: |count, conversations| format!("{conversations} 个会话中有 {count} 条新消息"),
     between: "、",
-    // vivo refuses a text without Chinese, and the word for "test".
+    // vivo refuses texts that contain no Chinese, and texts with the word for "test".
     test_title: "Folkmoot 通知",
     test: "此设备可以收到通知。",
     recalled: "消息已撤回",
@@ -136,7 +138,7 @@ pub(crate) fn test_notification(language: &str) -> Notification {
     }
 }
 
-/// What takes the place of a notification with the text of a recalled message.
+/// Builds the notification that replaces one with the text of a recalled message.
 pub(crate) fn describe_recall(group: GroupId, language: &str) -> Notification {
     Notification {
         title: words(language).recalled.to_owned(),
@@ -146,7 +148,7 @@ pub(crate) fn describe_recall(group: GroupId, language: &str) -> Notification {
     }
 }
 
-/// The notification that rings. `name`: that of the group, or empty.
+/// Builds the notification for an incoming call. `name` is the group's name, or empty.
 pub(crate) fn describe_ring(
     group: GroupId,
     name: &str,
@@ -174,7 +176,7 @@ pub(crate) fn describe_ring(
     }
 }
 
-/// What a device shows instead of a text that it does not know.
+/// The text that a device shows in place of a message whose text it does not get.
 pub(crate) fn placeholder(language: &str) -> &'static str {
     words(language).message
 }
@@ -213,7 +215,8 @@ pub(crate) fn describe_newest(
     })
 }
 
-/// Describes these messages. `hides`: without what others have written. `None` if there are none.
+/// Builds one notification about all `unseen` messages. With `hides`, it leaves out their text.
+/// `None` if there are no messages.
 pub(crate) fn describe(
     unseen: &BTreeMap<GroupId, Conversation>,
     language: &str,
@@ -251,14 +254,14 @@ pub(crate) fn describe(
     })
 }
 
-/// The thread of the newest message, if only that shows it.
+/// The thread of the newest message, if that message appears only in its thread; otherwise 0.
 fn thread_of(conversation: &Conversation) -> u64 {
     let last = conversation.messages.values().next_back();
     last.filter(|last| last.in_thread)
         .map_or(0, |last| last.thread)
 }
 
-/// The name of a conversation. A direct one has that of the other user.
+/// The name of a conversation. For a direct chat, this is the other user's name.
 fn name(conversation: &Conversation) -> Option<String> {
     let (_, last) = conversation.messages.last_key_value()?;
     let names = [&conversation.name, &last.nick];

@@ -1,4 +1,4 @@
-//! Notifies the devices of a user who is not connected, or does not look at any session.
+//! Notifies the devices of a user who is not connected, or is not looking at any session.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -24,23 +24,23 @@ use crate::sealed::Payload;
 use crate::services::Sent;
 use crate::unseen::{Conversation, Failure, KEEP, Unseen};
 
-/// How often to check whether the user is still connected.
+/// Interval between checks whether the user is still connected.
 const LOOK_AGAIN: Duration = Duration::from_secs(5);
-/// How often to check whether a quiet time still lasts: the user may end it early.
+/// Interval between checks whether a quiet time still lasts, because the user may end it early.
 pub(crate) const QUIET_CHECK: Duration = Duration::from_mins(5);
-/// How often to look for waiting messages again while the home of a group is unreachable.
+/// Interval between attempts to read the pending messages while the home of a group is unreachable.
 const CATCH_UP_AGAIN: Duration = Duration::from_mins(1);
-/// News that arrived within this time come from the home of the group, which knows that the user
-/// has not read them.
+/// A message that arrived within this time needs no check of the read cursor: the group's home has
+/// just found that the user has not read it.
 const FRESH: Duration = Duration::from_secs(3);
-/// First and longest pause after a failure of a push service, and the time after which a device gets
-/// no further attempt.
+/// `PAUSE` is the first and the maximum delay before a retry after a push service has failed. After
+/// `GIVE_UP`, a device gets no further attempt.
 const PAUSE: (Duration, Duration) = (Duration::from_secs(5), Duration::from_hours(1));
 const GIVE_UP: Duration = Duration::from_hours(24);
 
 impl Push {
-    /// Notifies a user, unless they use a session or have read everything. Puts back what counts
-    /// for later notifications.
+    /// Notifies a user, unless they are using a session or have read everything. Puts the messages
+    /// that still count for later notifications back into the inbox.
     pub(crate) async fn look_after(&self, user: UserId, mut unseen: Unseen) {
         let now = Instant::now();
         let is_connected = match self.cluster.connected(&user) {
@@ -68,8 +68,9 @@ impl Push {
         }
     }
 
-    /// As [`Push::notify`]. Continues the wait that a former leader has stored, and stores when a wait
-    /// begins or ends. A notification that leaves at once costs no write.
+    /// Like [`Push::notify`], but also recovers the pending notifications of a former leader, and
+    /// stores when notifications begin or cease to be pending. A notification that is sent at once
+    /// costs no write.
     async fn notify_or_store(
         &self,
         user: UserId,
@@ -80,7 +81,7 @@ impl Push {
         unseen.is_stored = false;
         let stored = self.push_value(user).await?;
         if !is_alone && stored.waiting_since_ms > 0 {
-            // Another task has the messages of this wait, and may be sending them.
+            // Another task has the pending messages of this user, and may be sending them.
             return Ok(Some(Instant::now() + LOOK_AGAIN));
         }
         let is_complete = self.catch_up(user, stored.waiting_since_ms, unseen).await;
@@ -98,7 +99,7 @@ impl Push {
         unseen.waiting_since_ms = unseen.waiting_since_ms.filter(|_| unseen.is_waiting());
         let since_ms = unseen.waiting_since_ms.unwrap_or(0);
         if !is_complete {
-            // The stored wait stays, and it includes all later messages.
+            // Keep the stored start of the wait, which also covers all later messages.
             again = again.into_iter().chain([now + CATCH_UP_AGAIN]).min();
         } else if since_ms != stored.waiting_since_ms && !stored.devices.is_empty() {
             self.store_wait(user, since_ms).await?;
@@ -108,7 +109,8 @@ impl Push {
         Ok(again)
     }
 
-    /// Returns when to look after the user again. `None`: there is nothing to tell.
+    /// Notifies the user's devices of the `unseen` messages. Returns when to process the user
+    /// again, or `None` if there is nothing to notify about.
     async fn notify(
         &self,
         user: UserId,
@@ -131,12 +133,13 @@ impl Push {
         }
         let has_read = self.forget_read(user, unseen).await;
         if is_connected && has_read && !unseen.conversations.is_empty() {
-            // Somebody looks at the session.
+            // The user has read some messages, so somebody is looking at the session: wait again.
             unseen.held_since = None;
             return Ok(Some(Instant::now()));
         }
         let is_late = unseen.held_since.is_some() || !unseen.failures.is_empty();
-        // A phone keeps the text of each conversation on its screen, so the last second counts too.
+        // A phone keeps the text of each conversation on its screen, so reread even fresh messages
+        // for recalls and edits.
         let has_phone = devices.iter().any(has_key);
         let rereads = |one: &Conversation| is_late || (has_phone && one.has_news());
         self.refresh(user, unseen, rereads).await;
@@ -203,9 +206,10 @@ impl Push {
         remaining
     }
 
-    /// Follows what happened while the messages waited: the end of the user's membership, and
-    /// recalls and edits in the conversations that it `rereads`. If a home is unreachable, or this
-    /// node's copy is behind, its messages stay as they are.
+    /// Updates `unseen` with what happened while the messages waited: the end of the user's
+    /// membership, and recalls and edits in the conversations for which `rereads` is true. If a
+    /// home is unreachable, or this node's replica lags behind, the group's messages stay as they
+    /// are.
     async fn refresh(
         &self,
         user: UserId,
@@ -215,7 +219,7 @@ impl Push {
         let all = unseen.conversations.iter_mut();
         let all = all.filter(|(_, one)| rereads(one) || !one.has_news());
         let refreshed = join_all(all.map(async |(group, conversation)| {
-            // An older copy lacks the messages, and perhaps the join of the user.
+            // Skip a lagging replica: it lacks the messages, and perhaps the user's join.
             let head = self.cluster_port.head(*group).await.ok().flatten();
             if head.is_none_or(|head| head.seq < conversation.newest()) {
                 return;
@@ -268,7 +272,8 @@ impl Push {
         has_read
     }
 
-    /// The messages of which the user wants to learn, by the choices that only the user's home has.
+    /// Filters `unseen` by the user's private settings, which only the user's home has: mutes,
+    /// blocked senders and hidden messages.
     async fn wanted(
         &self,
         user: UserId,
@@ -304,7 +309,7 @@ impl Push {
         Ok(wanted)
     }
 
-    /// Sends a device without a key one notification about everything.
+    /// Sends one notification about all conversations, to a device that has not registered a key.
     async fn notify_plainly(
         &self,
         user: UserId,
@@ -356,7 +361,8 @@ impl Push {
     }
 }
 
-/// Whether the user has read a message. The cursor says nothing about a reply that counts apart.
+/// Whether the user has read a message. The group's read cursor does not cover replies that are
+/// only in a thread.
 fn is_read(message: &NewMessage, state: &ReadState) -> bool {
     let mut threads = state.inbox.iter().flat_map(|inbox| &inbox.threads);
     let thread = threads.find(|thread| thread.root == message.thread);
@@ -364,13 +370,15 @@ fn is_read(message: &NewMessage, state: &ReadState) -> bool {
         return true;
     }
     match message.in_thread {
-        // An older copy may have missed that this reply makes the user follow again.
+        // Check `thread.last`, because a lagging replica may not know yet that this reply makes the
+        // user follow again.
         true => thread.is_some_and(|thread| thread.off && thread.last >= message.seq),
         false => state.cursor.is_some_and(|cursor| cursor.seq >= message.seq),
     }
 }
 
-/// When to try again; `None`: the device needs no further attempt.
+/// Returns the retry state after an attempt, with exponential backoff. `None` if the device needs
+/// no further attempt.
 pub(crate) fn failed(
     sent: &Sent,
     before: Option<Failure>,

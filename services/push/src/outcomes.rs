@@ -1,4 +1,4 @@
-//! Tells operators how the last notifications have ended, and sends tests.
+//! Reports the outcomes of recent notifications to operators, and sends test notifications.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
@@ -17,7 +17,8 @@ use crate::services::Sent;
 /// The names of the push services, without those of phone makers.
 pub const SERVICES: [&str; 4] = ["web", "apns", "fcm", "other"];
 
-/// The attempts to push through one service. The report of a removed app counts as neither.
+/// Counts the attempts to push through one service. A response that the app was uninstalled counts
+/// as neither sent nor failed.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Attempts {
     pub sent: u64,
@@ -27,11 +28,12 @@ pub struct Attempts {
 /// What this node has counted since its start.
 #[derive(Debug)]
 pub struct PushStats {
-    /// By service.
+    /// The counts of attempts, by the name of the push service.
     pub attempts: BTreeMap<&'static str, Attempts>,
-    /// By reason: messages for `too_many_groups`, otherwise users.
+    /// What was dropped, by reason. `too_many_groups` counts messages, and the other reasons count
+    /// users.
     pub dropped: [(&'static str, u64); 3],
-    /// Calls that wait for an answer now.
+    /// Number of calls to push services that are in flight.
     pub under_way: usize,
 }
 
@@ -41,7 +43,7 @@ impl Push {
         let error = sent.error();
         self.device_calls.note((user, device.device), now_ms, error);
         if let Some(target) = &device.target {
-            // A service that reports a removed app works.
+            // A service that reports an uninstalled app is working correctly.
             let error = error.filter(|_| *sent != Sent::Ended);
             let service = self.service_of(target);
             self.service_calls.note(service, now_ms, error);
@@ -89,13 +91,13 @@ impl Push {
         self.services.names()
     }
 
-    /// How the last calls of this node to each push service have ended.
+    /// The outcomes of this node's latest calls to each push service.
     #[must_use]
     pub fn last_calls(&self) -> Vec<(&'static str, LastCalls)> {
         self.service_calls.range(..)
     }
 
-    /// How the last notifications of this node to the devices of a user have ended, also to those
+    /// The outcomes of this node's latest notifications to each device of a user, including devices
     /// that the user no longer has.
     #[must_use]
     pub fn last_calls_for(&self, user: UserId) -> Vec<(u64, LastCalls)> {
@@ -111,8 +113,8 @@ impl Push {
         self.inbox.lock().retrying()
     }
 
-    /// Sends each device of a user a notification that says that it is a test. Returns the devices,
-    /// each with the reason if it has failed.
+    /// Sends a test notification to each device of a user. Returns each device's id, with the
+    /// reason if it failed.
     ///
     /// # Errors
     /// When the home of the user cannot be reached.

@@ -1,5 +1,5 @@
-//! Notifies devices with a key: one notification for each conversation, and a silent push when the
-//! user has read them elsewhere.
+//! Notifies the devices that have registered an encryption key. They get one notification for each
+//! conversation, and a silent push when the user has read the messages elsewhere.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,8 @@ use crate::services::Sent;
 use crate::shown::Checked;
 use crate::unseen::Conversation;
 
-/// Conversations that get their own notifications at the same time. More get one together.
+/// Maximum number of separate notifications that a phone gets at once. With more conversations, it
+/// gets one summary.
 const SEPARATE: usize = 5;
 
 /// Whether the device has registered a key.
@@ -25,8 +26,9 @@ pub(crate) fn has_key(device: &PushDevice) -> bool {
     target.is_some_and(|target| !target.key.is_empty())
 }
 
-/// The notifications that a phone lacks, the oldest first. Each comes with the arrival of its
-/// oldest conversation. `missed`: see [`crate::unseen::Failure::missed`].
+/// Builds the notifications that a phone lacks, the oldest first. Each comes with the arrival time
+/// of its conversation, or of the oldest one for a summary. For `missed`, see
+/// [`crate::unseen::Failure::missed`].
 fn lacking(
     sealer: &Sealer,
     unseen: &BTreeMap<GroupId, Conversation>,
@@ -50,8 +52,8 @@ fn lacking(
 }
 
 impl Push {
-    /// Sends the notifications that a phone lacks, up to the first that fails. Also returns from
-    /// which arrival on the phone still lacks conversations.
+    /// Sends the notifications that a phone lacks, and stops at the first that fails. Also returns
+    /// the arrival time of the oldest conversation that the phone then still lacks.
     pub(crate) async fn notify_phone(
         &self,
         user: UserId,
@@ -78,7 +80,8 @@ impl Push {
         (Sent::Done, None)
     }
 
-    /// Sends the phones of a user a silent push if they show what the user has read.
+    /// Sends a silent push to a user's phones if they still show notifications that the user has
+    /// read.
     pub(crate) async fn clear_phones(&self, user: UserId) {
         let started = Instant::now();
         let checked = self.try_to_clear(user, started).await;

@@ -9,8 +9,8 @@ use folkmoot_wire::proto::QuietTime;
 const MINUTE_MS: i64 = 60_000;
 const DAY_MS: i64 = 24 * 60 * MINUTE_MS;
 
-/// How long the user still wants quiet at the time `now_ms`, as far as the clocks stay as they are.
-/// `None`: not now.
+/// How much of the user's quiet time is left at `now_ms`, assuming that the UTC offset does not
+/// change. `None` if it is not a quiet time.
 pub(crate) fn remaining(time: &QuietTime, now_ms: u64) -> Option<Duration> {
     let paused_ms = time.until_ms.saturating_sub(now_ms);
     let now_ms = i64::try_from(now_ms).ok()?;

@@ -1,5 +1,5 @@
-//! Removes the text of a recalled message from the devices that show it. No other device gets a push
-//! for this: a browser has to show something for each.
+//! Removes the text of a recalled message from the devices that show it. No other device gets a
+//! push for this, because a browser has to show a notification for every push.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
@@ -16,23 +16,25 @@ use crate::services::Sent;
 use crate::unseen::{Failure, KEEP, PEOPLE};
 use crate::{Push, quiet};
 
-/// How long a recall waits for a notification that is just leaving.
+/// Delay before a recall is processed, so that a notification that is being sent is recorded first.
 const SETTLE: Duration = Duration::from_secs(4);
-/// A text is remembered so much longer than [`KEEP`], which covers the end of a timer of one day.
+/// How much longer than [`KEEP`] a text is remembered, so that a message with a one-day timer is
+/// still covered when it expires.
 const GRACE: Duration = Duration::from_hours(1);
-/// Texts that are remembered, and recalls that wait. Further texts stay on their devices.
+/// Maximum number of remembered texts, and of queued recalls. Further texts stay on their devices.
 const TEXTS: usize = 2 * PEOPLE;
 
 /// Where a notification is: the user, the device and the tag.
 pub(crate) type Place = (UserId, u64, String);
 
-/// The text of a message on a device.
+/// A record that a device shows the text of a message.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Text {
     group: GroupId,
     seq: u64,
     sent_at: Instant,
-    /// When the next attempt to remove it begins.
+    /// The time of the next attempt to remove the text from the device; `None` if none is
+    /// scheduled.
     remove_at: Option<Instant>,
     failure: Option<Failure>,
 }
@@ -49,7 +51,7 @@ impl Texts {
     pub fn sent(&mut self, user: UserId, device: u64, payload: &Payload, now: Instant) {
         let (tag, quotes) = match payload {
             Payload::Plain(plain) => (plain.tag(), plain.group.zip(plain.quotes)),
-            // It may expire before it replaces anything.
+            // A notification for a call may expire before it replaces anything.
             Payload::Sealed {
                 ring_ms: Some(_), ..
             } => return,
@@ -79,7 +81,8 @@ impl Texts {
         }
     }
 
-    /// The texts to remove now. Each comes once, unless [`Texts::try_again`] follows.
+    /// Returns the texts to remove now. Each is returned only once, unless [`Texts::try_again`] is
+    /// called for it.
     pub fn due(&mut self, now: Instant) -> Vec<(Place, Text)> {
         let settled = self.recalls.partition_point(|(at, ..)| *at <= now);
         for (_, user, group, seqs) in self.recalls.drain(..settled) {
@@ -100,7 +103,7 @@ impl Texts {
         due
     }
 
-    /// The text, unless a later notification has replaced it.
+    /// Returns the stored record of `text`, unless a later notification has replaced it.
     fn still_shown(&mut self, place: &Place, text: &Text) -> Option<&mut Text> {
         let shown = self.shown.get_mut(place);
         shown.filter(|shown| (shown.group, shown.seq) == (text.group, text.seq))
@@ -114,7 +117,7 @@ impl Texts {
 }
 
 impl Push {
-    /// Makes one attempt, and plans the next one if it fails.
+    /// Makes one attempt to remove a text from a device, and schedules a retry if it fails.
     pub(crate) async fn remove_text(&self, place: Place, text: Text) {
         let sent = self.send_recall(&place, &text).await;
         let sent = sent.unwrap_or(Sent::Later(None));
@@ -131,13 +134,15 @@ impl Push {
         };
         let payload = if has_key(device) {
             if !self.services.pushes_silently(device) {
-                // Such a device has shown only the placeholder.
+                // A device without silent pushes has shown only the placeholder, so there is no
+                // text to remove.
                 return Ok(Sent::Done);
             }
             let (unread, readers) = self.badges(user).await?;
             sealer.recall(text.group, readers.badge(device, &unread))
         } else {
-            // Some of these devices make a sound for every notification.
+            // Wait for the end of a quiet time, because some devices make a sound for every
+            // notification.
             let time = kinds::person(&*self.cluster_port, user).await?.quiet_time;
             if let Some(left) = time.and_then(|time| quiet::remaining(&time, sealer.now_ms)) {
                 return Ok(Sent::Later(Some(left.min(QUIET_CHECK))));

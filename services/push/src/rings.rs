@@ -1,8 +1,8 @@
-//! Rings devices for a call, without the waits of other notifications.
+//! Rings devices for a call, without the delays of other notifications.
 //!
-//! The home of the group tells the homes of those whom the call mentions. Each of these sends one push
-//! to each device, and follows the ring. The notification about the call's message comes afterwards,
-//! and only if the user has not answered.
+//! The home of the group tells the homes of the users whom the call mentions. Each of those sends
+//! one push to each of its user's devices, and then monitors the call while it rings. The ordinary
+//! notification about the call's message comes afterwards, and only if the user has not answered.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,24 +34,28 @@ use crate::sealed::Payload;
 use crate::services::Sent;
 use crate::{Push, make_room, quiet};
 
-/// Rings that wait, and rings that are followed. Beyond it, users get only the later notification.
+/// Maximum number of queued rings, and of monitored ones. Beyond it, users get only the later,
+/// ordinary notification.
 const RINGS: usize = 10_000;
-/// How often to look whether this node's copy of a group has its new call, and how many times.
+/// The polling interval and the maximum number of attempts for waiting until this node's replica of
+/// a group has the new call.
 const COPY_WAIT: (Duration, usize) = (Duration::from_millis(100), 30);
-/// How often to look whether a call still rings.
+/// Interval between checks whether a call is still ringing.
 const LOOK: Duration = Duration::from_secs(2);
 
 enum Step {
-    /// At the home of the group: the seq and the time of its message, and whom it mentions.
+    /// At the home of the group: a call has started. Has the seq and the time of its message, and
+    /// the users whom it mentions.
     Started(GroupId, (u64, u64), Vec<Bytes>),
-    /// At the home of the user.
+    /// At the home of the user: ring this user's devices.
     Rung(UserId, GroupId, AbsentNews),
 }
 
 pub(crate) struct Rings {
     steps: mpsc::Sender<Step>,
     waiting: tokio::sync::Mutex<mpsc::Receiver<Step>>,
-    /// The messages of the calls that are followed.
+    /// The rings that this node monitors, each as the user, the group and the seq of the call's
+    /// message.
     followed: Mutex<BTreeSet<(UserId, GroupId, u64)>>,
 }
 
@@ -65,7 +69,8 @@ impl Rings {
         }
     }
 
-    /// Takes each new entry of the groups that this node leads.
+    /// Queues a ring if the entry is the message of a call. Gets each new entry of the groups that
+    /// this node leads.
     pub fn note_entry(&self, group: GroupId, header: &EntryHeader) {
         if header.kind() == Kind::Message && header.holds & holds::CALL != 0 {
             let started = Step::Started(
@@ -87,7 +92,8 @@ impl Rings {
         _ = self.steps.try_send(Step::Rung(user, group, news));
     }
 
-    /// The news without the message of a call that rings. `None`: nothing else is in it.
+    /// Returns `news` without the messages of calls that are ringing for this user. `None` if
+    /// nothing else is left.
     pub fn without_followed<'a>(
         &self,
         user: UserId,
@@ -179,7 +185,7 @@ impl Push {
             return Ok(());
         }
         for _ in 0..COPY_WAIT.1 {
-            // The rows of a copy can arrive after its entries.
+            // A replica can receive a group's rows later than its entries.
             if group_of(self.cluster_port.row(group, RowKey::Group).await?).seq >= seq {
                 break;
             }
@@ -201,7 +207,8 @@ impl Push {
         let send = |device| self.send_ring(user, device, group, (&news.name, &ring), ringing);
         join_all(devices.iter().map(send)).await;
         if devices.iter().any(has_key) {
-            // They remove the notification when the user has read the conversation elsewhere.
+            // Record the notification, so that phones remove it once the user has read the
+            // conversation elsewhere.
             self.shown
                 .lock()
                 .notified(user, [(group, seq)], None, since);
@@ -211,10 +218,10 @@ impl Push {
         {
             sleep(LOOK).await;
         }
-        // The ordinary news about the message must have come.
+        // Wait until the ordinary news about the call's message has arrived and been filtered out.
         sleep_until(since + 2 * GATHER).await;
         self.rings.followed.lock().remove(&(user, group, seq));
-        // Without an answer, the call counts as missed.
+        // If the check fails, treat the call as missed.
         if self.is_missed(user, group, call.seq).await.unwrap_or(true) {
             self.inbox.lock().tell(user, group, &news, Instant::now());
         }
@@ -237,7 +244,8 @@ impl Push {
         Ok(ring.filter(|ring| ring.seq == seq).map(|ring| (call, ring)))
     }
 
-    /// Makes one attempt: a later one would ring for a call that is over.
+    /// Sends the push for a call to one device. There is no retry, which would ring for a call that
+    /// is over.
     async fn send_ring(
         &self,
         user: UserId,
@@ -265,7 +273,8 @@ impl Push {
                 .await;
             self.note(user, device, &sent);
             match sent {
-                // A push without an answer may have arrived.
+                // Do not fall back to an ordinary push: one that got no response may still have
+                // arrived.
                 Sent::Done | Sent::Later(_) => return,
                 Sent::Ended => self.forget_call_token(user, device).await,
                 Sent::Refused(_) => {}
@@ -287,7 +296,8 @@ impl Push {
     }
 }
 
-/// Phone apps cannot join sealed calls, so their call screen must not offer them.
+/// Whether to ring through the target's VoIP token. Not for encrypted calls: phone apps cannot join
+/// them, so their call screen must not offer them.
 fn rings_by_voip(target: &PushTarget, group: GroupId) -> bool {
     !target.call.is_empty() && !group.is_encrypted()
 }

@@ -1,4 +1,5 @@
-//! Notifications that only the device can read. `docs/operating/push.md` describes the format.
+//! Builds the payloads for push services, and encrypts (*seals*) those for devices with a key.
+//! `docs/operating/push.md` describes the format.
 
 use std::collections::BTreeMap;
 
@@ -16,38 +17,41 @@ use serde_json::{Value, json};
 use crate::notification::{Notification, describe, describe_newest, describe_recall, placeholder};
 use crate::unseen::Conversation;
 
-/// The tag of the notification about several conversations, and of all without a key.
+/// The tag of a summary of several conversations, and of every message notification for a device
+/// without a key.
 pub(crate) const COMMON_TAG: &str = "messages";
 /// The tag of a ring for a device without a key.
 const RING_TAG: &str = "call";
-/// How long a push service keeps other notifications for a device that is offline, in seconds.
+/// How long a push service keeps a notification for an offline device, in seconds. Rings expire
+/// sooner.
 const KEEP: u32 = 24 * 3600;
-/// Bytes of a hash in the tag of a conversation.
+/// Number of hash bytes in the tag of a conversation.
 const TAG_BYTES: usize = 12;
-/// Spaces fill the content up to a multiple of this size, so that it reveals less about the text.
+/// The content is padded with spaces to a multiple of this many bytes, so that its length reveals
+/// less about the text.
 const PADDING: usize = 128;
 
 /// What a push service gets for a device.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Payload {
-    /// For a device without a key.
+    /// An unencrypted notification, for a device without a key.
     Plain(Notification),
     Sealed {
         sealed: String,
         /// A notification replaces the one with the same tag.
         tag: String,
-        /// What the device shows if it cannot open `sealed`.
+        /// The text that the device shows if it cannot decrypt `sealed`.
         placeholder: &'static str,
         badge: Option<u64>,
-        /// The message whose text it shows.
+        /// The group and the seq of the message whose text the notification shows.
         quotes: Option<(GroupId, u64)>,
-        /// It rings for so many milliseconds.
+        /// For a call: how long the device rings, in milliseconds.
         ring_ms: Option<u32>,
     },
-    /// Shows nothing: corrects the number on the icon, and removes notifications.
+    /// A silent push, which corrects the badge and removes notifications.
     Clear { sealed: String, badge: u64 },
-    /// As `Clear`, for the notification of a recalled message. iOS starts no app for that, so there
-    /// `notice` replaces it.
+    /// Like `Clear`, but removes the notification of a recalled message. iOS does not start the app
+    /// for that, so there the text `notice` replaces the notification.
     Recall {
         sealed: String,
         badge: u64,
@@ -57,7 +61,7 @@ pub(crate) enum Payload {
 }
 
 impl Notification {
-    /// Without a key, a notification replaces the one with the same tag.
+    /// The tag for a device without a key. A notification replaces the one with the same tag.
     pub fn tag(&self) -> &'static str {
         self.ring.map_or(COMMON_TAG, |_| RING_TAG)
     }
@@ -69,7 +73,7 @@ impl Notification {
 }
 
 impl Payload {
-    /// How long a push service keeps it for a device that is offline.
+    /// How long a push service keeps this payload for an offline device, in seconds.
     pub fn keep_seconds(&self) -> u32 {
         match self {
             Self::Plain(notification) => notification.keep_seconds(),
@@ -107,7 +111,7 @@ impl Sealer<'_> {
         self.notification(content, self.tag(&group), badge, quotes)
     }
 
-    /// A ring. Apps that know no calls show it as a message.
+    /// The notification for an incoming call. Apps that do not support calls show it as a message.
     pub fn ring(&self, group: GroupId, ring: &Notification, caller: &[u8]) -> Option<Payload> {
         let (mut content, call) = (ring.to_json(), ring.ring?);
         let caller = UserId::from_slice(caller).ok();
@@ -135,12 +139,13 @@ impl Sealer<'_> {
         )
     }
 
-    /// A notification about no conversation.
+    /// Encrypts a notification that belongs to no conversation, such as a test.
     pub fn plain(&self, notification: &Notification) -> Option<Payload> {
         self.notification(notification.to_json(), COMMON_TAG.to_owned(), None, None)
     }
 
-    /// Removes the notifications of the groups in `read`, and with `is_all_read` also the summary.
+    /// A silent push that removes the notifications of the groups in `read`, and with `is_all_read`
+    /// also the summary.
     pub fn clear(&self, read: &[GroupId], is_all_read: bool, badge: u64) -> Option<Payload> {
         let tags = read.iter().map(|group| self.tag(group));
         let summary = is_all_read.then(|| COMMON_TAG.to_owned());
@@ -149,7 +154,7 @@ impl Sealer<'_> {
         Some(Payload::Clear { sealed, badge })
     }
 
-    /// Removes the notification of a conversation, because its message was recalled.
+    /// A push that removes the notification of a conversation, because its message was recalled.
     pub fn recall(&self, group: GroupId, badge: u64) -> Option<Payload> {
         let tag = self.tag(&group);
         Some(Payload::Recall {
@@ -180,7 +185,8 @@ impl Sealer<'_> {
         })
     }
 
-    /// Differs between devices, so that a push service cannot see who shares a conversation.
+    /// The tag of a conversation's notification. It differs between devices, so that a push service
+    /// cannot see who shares a conversation.
     fn tag(&self, group: &GroupId) -> String {
         let key = hmac::Key::new(hmac::HMAC_SHA256, &self.target.key);
         let hash = hmac::sign(&key, group.to_string().as_bytes());

@@ -34,7 +34,7 @@ pub use fcm::FcmOptions;
 pub use makers::MAKERS;
 pub use other::OtherOptions;
 
-/// How long a push service may take to answer.
+/// Timeout for a call to a push service.
 const DEADLINE: Duration = Duration::from_secs(10);
 
 /// Why the settings of the push notifications are invalid.
@@ -63,23 +63,25 @@ pub enum SettingsError {
 /// The settings of the push notifications.
 #[derive(Clone, Default)]
 pub struct PushOptions {
-    /// Where the operators of push services reach that of this cluster: `mailto:` or `https:`.
+    /// A `mailto:` or `https:` URL at which the operators of push services can contact this
+    /// cluster's operator.
     pub contact: String,
-    /// Networks without public addresses in which the push services of browsers may be.
+    /// Private networks in which the push services of browsers are allowed to be.
     pub networks: Networks,
-    /// Notifies Apple devices.
+    /// The settings for Apple devices.
     pub apns: Option<ApnsOptions>,
-    /// Notifies Android devices.
+    /// The settings for Android devices.
     pub fcm: Option<FcmOptions>,
-    /// Notifies through the channels of phone makers: their keys, as JSON.
+    /// The keys for the push channels of phone makers, as JSON.
     pub makers: Option<String>,
-    /// Notifies all other devices.
+    /// The settings for the application's own push service, which serves all other devices.
     pub other: Option<OtherOptions>,
-    /// The most sessions of this node, or 0. Above 100,000, more notifications can wait.
+    /// The node's maximum number of sessions, or 0. Above 100,000, the limits for queued
+    /// notifications grow with it.
     pub sessions: usize,
 }
 
-/// How an attempt to notify a device has ended.
+/// The outcome of one attempt to notify a device.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Sent {
     /// The service has taken the notification, or there was nothing to send.
@@ -88,7 +90,7 @@ pub(crate) enum Sent {
     Refused(String),
     /// The service no longer knows the device.
     Ended,
-    /// Try again, and not before this time has passed.
+    /// A temporary failure. Retry, but not before this delay if there is one.
     Later(Option<Duration>),
 }
 
@@ -104,7 +106,8 @@ impl Sent {
     }
 }
 
-/// The name of the push service of a device, on a node without keys of makers.
+/// The name of a device's push service. Devices of phone makers count as `other`, because this does
+/// not know the node's settings.
 #[must_use]
 pub fn service_of(target: &PushTarget) -> &'static str {
     match target.service {
@@ -118,14 +121,16 @@ pub fn service_of(target: &PushTarget) -> &'static str {
 /// The push services that this node can use.
 pub(crate) struct Services {
     contact: String,
-    /// Calls the push services of browsers, whose addresses come from clients.
+    /// The HTTP client for the push services of browsers. It restricts addresses, because clients
+    /// supply them.
     web: Caller,
     apns: Option<Apns>,
     fcm: Option<Fcm>,
     makers: Vec<Maker>,
     other: Option<Other>,
     lanes: Lanes,
-    /// The keys of the configuration whose addresses get no calls, because their creator has left.
+    /// The configuration keys whose URLs must not be called, because the person who set them has
+    /// left.
     pub paused: Mutex<Vec<&'static str>>,
 }
 
@@ -144,7 +149,7 @@ impl Services {
         })
     }
 
-    /// The services, without the key for browsers.
+    /// Tells clients which push services this node supports. The caller adds the key for Web Push.
     pub fn offer(&self) -> PushOffer {
         PushOffer {
             apns: self.apns.is_some(),
@@ -169,13 +174,13 @@ impl Services {
         self.maker(target).map_or(service_of(target), Maker::name)
     }
 
-    /// Whether the service of a device delivers pushes that show nothing.
+    /// Whether the push service of a device can deliver silent pushes, which show nothing.
     pub fn pushes_silently(&self, device: &PushDevice) -> bool {
         let target = device.target.as_ref();
         target.is_some_and(|target| self.maker(target).is_none())
     }
 
-    /// Number of calls that wait for an answer.
+    /// Number of calls to push services that are in flight.
     pub fn under_way(&self) -> usize {
         self.lanes.under_way()
     }
@@ -197,7 +202,8 @@ impl Services {
         self.paused.lock().iter().any(|key| keys.contains(key))
     }
 
-    /// Each maker of browsers has its own service.
+    /// The name of the lane that limits concurrent calls for this target. Each browser vendor runs
+    /// its own push service, so Web Push has a lane for each origin.
     fn lane_of(&self, target: &PushTarget) -> String {
         if let Some(Service::Web(web)) = &target.service
             && let Ok(url) = self.web.check(&web.endpoint)
@@ -255,7 +261,8 @@ impl Services {
         }
     }
 
-    /// Sends a notification. `key`: that of the cluster. `id`: identifies the notification.
+    /// Sends a notification. `key` is the cluster's key for Web Push, and `id` identifies the
+    /// notification.
     pub async fn send(
         &self,
         target: &PushTarget,
@@ -272,13 +279,15 @@ impl Services {
         if let (Some(maker), Some(Service::Other(device))) = (self.maker(target), &target.service) {
             return maker.send(&device.token, payload, id, now_ms).await;
         }
-        // All nodes should have the same settings. Another one may send the next notification.
+        // If this node lacks the service, the device is kept: all nodes should have the same
+        // settings, and another one may send the next notification.
         match (&target.service, key, &self.apns, &self.fcm, &self.other) {
             (Some(Service::Web(web)), Some(key), ..) => match payload {
                 Payload::Plain(notification) => {
                     self.send_web(web, notification, &key, now_ms).await
                 }
-                // `check` refuses the key of a browser.
+                // Browsers never get these, because `check` refuses a browser's target that has a
+                // key.
                 Payload::Sealed { .. } | Payload::Clear { .. } | Payload::Recall { .. } => {
                     Sent::Done
                 }
@@ -297,7 +306,7 @@ impl Services {
         }
     }
 
-    /// Sends a ring to the target's token for calls.
+    /// Sends the push for an incoming call to the target's VoIP token.
     pub async fn send_voip(&self, target: &PushTarget, ring: &Payload, now_ms: u64) -> Sent {
         let Some(apns) = &self.apns else {
             return not_set_up();
@@ -356,7 +365,7 @@ fn refusal(error: &CallError) -> String {
     }
 }
 
-/// Reads the answer of a service that says with 404 or 410 that a device is gone.
+/// Interprets the response of a push service for which 404 or 410 means that the device is gone.
 fn ended(service: &str, answer: Result<Answer, CallError>) -> Sent {
     match answer {
         Ok(answer) if matches!(answer.status(), StatusCode::NOT_FOUND | StatusCode::GONE) => {
@@ -382,12 +391,12 @@ fn unanswered(service: &str, error: &CallError) -> Sent {
     Sent::Refused(why)
 }
 
-/// The parts of an answer whose body explains a refusal.
+/// A response of a push service with its parsed body, which explains a refusal.
 struct Explained {
     status: StatusCode,
-    /// What the answer says about the next attempt.
+    /// The delay that `Retry-After` asks for.
     wait: Option<Duration>,
-    /// Null if it is no JSON.
+    /// The body as JSON; null if it is not valid JSON.
     body: Value,
 }
 
@@ -401,7 +410,8 @@ impl Explained {
     }
 }
 
-/// Judges an answer that does not end the device. `wait`: what it says about the next attempt.
+/// Classifies a response by its status, once it is clear that the device is not gone. `wait` is the
+/// retry delay that the response asks for.
 fn judged(service: &str, status: StatusCode, wait: Option<Duration>, reason: Option<&str>) -> Sent {
     let is_for_now = match status {
         StatusCode::REQUEST_TIMEOUT | StatusCode::TOO_MANY_REQUESTS => true,

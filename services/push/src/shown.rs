@@ -13,21 +13,24 @@ use tokio::time::Instant;
 use crate::badge::Unread;
 use crate::unseen::{CONVERSATIONS, KEEP, PEOPLE};
 
-/// How often to look for sessions in use.
+/// Interval between scans for users who have a session in use.
 pub(crate) const SCAN: Duration = Duration::from_secs(2);
-/// The shortest time between two silent pushes, and the longest between two checks in a session.
+/// Minimum interval between two silent pushes, and maximum interval between two checks during a
+/// session.
 const CLEAR_PAUSE: Duration = Duration::from_mins(1);
-/// The first check without a session in use, which finds what the user has read between two scans
-/// or in the background. Each further one comes when the notification is twice as old.
+/// Delay from a notification to the first check while no session is in use. Such checks find what
+/// the user has read between two scans or in the background. Each further one comes when the
+/// notification's age has doubled.
 const FIRST_RARE_CHECK: Duration = Duration::from_mins(5);
 
 /// What the phones of one user show.
 #[derive(Debug)]
 struct Phones {
     notified_at: Instant,
-    /// `None`: unknown, because counting failed.
+    /// The badge that the phones show; `None` if it is unknown, for example because counting
+    /// failed.
     badge: Option<u64>,
-    /// The newest message in the notification of each conversation.
+    /// For each conversation, the seq of the newest message that its notification covers.
     seqs: BTreeMap<GroupId, u64>,
     /// The user has used a session since the last check began.
     may_have_read: bool,
@@ -35,7 +38,8 @@ struct Phones {
     /// No check begins before this time.
     next_check: Instant,
     rare_check: Instant,
-    /// Grows while the checks of a session find nothing.
+    /// The interval until the next check. It doubles while the checks during a session find
+    /// nothing.
     pause: Duration,
 }
 
@@ -47,18 +51,19 @@ pub(crate) struct Clearing {
     pub badge: u64,
 }
 
-/// How a check has ended.
+/// The outcome of checking what a user has read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Checked {
     Unchanged,
     Cleared(Clearing),
-    /// A home or a push service failed, and may have asked for this pause.
+    /// A home or a push service failed. Holds the retry delay, if it asked for one.
     Failed(Option<Duration>),
     /// The user no longer has a device with a key.
     NoPhones,
 }
 
-/// The phones that show something. Beyond [`PEOPLE`], further users get no silent push.
+/// The users whose phones show notifications. Beyond [`PEOPLE`] users, further ones get no silent
+/// push.
 #[derive(Debug, Default)]
 pub(crate) struct Shown {
     users: BTreeMap<UserId, Phones>,
@@ -122,8 +127,8 @@ impl Shown {
         due
     }
 
-    /// What to clear, given a count that began at `started`. `None`: nothing, or a notification
-    /// with a newer number has left since.
+    /// Returns what to clear, given the `unread` that a check counted from the time `started` on.
+    /// `None` if there is nothing to clear, or a notification with a newer badge was sent since.
     pub fn clearing(&self, user: &UserId, unread: &Unread, started: Instant) -> Option<Clearing> {
         let phones = self.users.get(user)?;
         let seqs = phones.seqs.iter();
@@ -154,7 +159,8 @@ impl Shown {
                 phones.may_have_read = true;
                 wait.unwrap_or_default().clamp(CLEAR_PAUSE, KEEP)
             }
-            // It is unknown which of the two pushes came last, so the next check sets the number.
+            // A notification was sent during the check. It is unknown which push arrived last, so
+            // the next check sets the badge.
             _ if is_overtaken => {
                 phones.badge = None;
                 CLEAR_PAUSE

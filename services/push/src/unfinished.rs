@@ -1,5 +1,6 @@
-//! Tracks the work that is only in this node's memory. Each piece of it owns an `Arc`, so it is
-//! finished when the last one is dropped, for whatever reason.
+//! Tracks the work that exists only in this node's memory. Each piece of work holds an `Arc`,
+//! called a *hold* or a *ticket*. It counts as finished when the last clone is dropped, for
+//! whatever reason.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Weak};
@@ -9,12 +10,13 @@ use tokio::time::Instant;
 
 use crate::unseen::KEEP;
 
-/// Events that are taken within this time share a hold.
+/// Events that arrive within this time of each other share one hold.
 const SHARED: Duration = Duration::from_millis(500);
-/// A ticket is forgotten when its sender has not asked for this long.
+/// A ticket is forgotten when its sender has not asked about it for this long.
 const ABANDONED: Duration = Duration::from_mins(5);
 
-/// At the home of groups: when it took the events whose news are not finished, the oldest first.
+/// At the home of groups: the holds of the events whose notifications are unfinished, each with its
+/// time of arrival, the oldest first.
 #[derive(Debug, Default)]
 pub(crate) struct Holds(VecDeque<(Instant, Weak<()>)>);
 
@@ -45,8 +47,8 @@ impl Holds {
     }
 }
 
-/// At the home of users: the news that it has taken, by the tickets of their senders, each with the
-/// time at which its sender asked last.
+/// At the home of users: the `AbsentNews` that it has accepted, by the ticket number that the
+/// sender chose. Each has the time at which the sender last asked about it.
 #[derive(Debug, Default)]
 pub(crate) struct Tickets(BTreeMap<u64, (Instant, Weak<()>)>);
 
@@ -57,7 +59,8 @@ impl Tickets {
         ticket
     }
 
-    /// Whether the news are finished, in which case they are forgotten. `None`: they are unknown.
+    /// Whether the work for the ticket `id` is finished, in which case the ticket is forgotten.
+    /// `None` if it is unknown.
     pub fn ask(&mut self, id: u64, now: Instant) -> Option<bool> {
         let (asked, ticket) = self.0.get_mut(&id)?;
         *asked = now;

@@ -1,6 +1,5 @@
-//! Messages that users who are not connected have not seen. The leader of a user's home has them
-//! in memory. The next leader finds those again that may still wait for a notification, and counts
-//! from there.
+//! The messages that absent users have not seen. The leader of a user's home keeps them in memory.
+//! A new leader recovers only those that may still need a notification, and counts on from there.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -10,26 +9,28 @@ use folkmoot_wire::proto::{AbsentNews, NewMessage};
 use folkmoot_wire::{GroupId, UserId};
 use tokio::time::Instant;
 
-/// How long the first news for a user waits for that from other groups.
+/// How long the first message for a user waits for messages from other groups, so that they share a
+/// notification.
 const GATHER: Duration = Duration::from_secs(1);
-/// How long a session holds a notification back while its user reads none of the messages. Then
-/// nobody seems to look at it.
+/// How long a session in use delays a notification while its user reads none of the messages. After
+/// that, the session counts as unattended.
 const UNATTENDED: Duration = Duration::from_mins(3);
-/// How long the messages count for later notifications.
+/// How long an unseen message is kept, and counted in later notifications.
 pub(crate) const KEEP: Duration = Duration::from_hours(24);
-/// Users for whom every node has room.
+/// The limit on users with unseen messages on the smallest node. `Bounds` scales it up for larger
+/// nodes.
 pub(crate) const PEOPLE: usize = 200_000;
-/// Messages that count in a conversation, and conversations of a user. Further ones replace the
-/// oldest.
+/// Maximum number of messages kept per conversation (`MESSAGES`), and of conversations per user
+/// (`CONVERSATIONS`). Further ones replace the oldest.
 pub(crate) const MESSAGES: usize = 99;
 pub(crate) const CONVERSATIONS: usize = 50;
 
 /// The unseen messages of a conversation.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub(crate) struct Conversation {
-    /// Of the group; empty: a direct group.
+    /// The name of the group; empty for a direct chat.
     pub name: String,
-    /// By seq. Only the newest one has its text.
+    /// The messages by seq. Only the newest one keeps its text.
     pub messages: BTreeMap<u64, NewMessage>,
     /// When the newest message arrived here.
     pub at: Option<Instant>,
@@ -48,7 +49,8 @@ impl Conversation {
         self.newest() > self.notified
     }
 
-    /// Whether a device needs a notification about it. `missed`: see [`Failure::missed`].
+    /// Whether a device needs a notification about this conversation. For `missed`, see
+    /// [`Failure::missed`].
     pub fn is_due(&self, missed: Option<Instant>) -> bool {
         self.has_news() || (missed.is_some() && self.at >= missed)
     }
@@ -66,9 +68,10 @@ impl Conversation {
         }
     }
 
-    /// The first message that no notification has covered, here or in `other`. An edit that mentions
-    /// the user arrives under the seq of its message, which can be below `notified`. Without a
-    /// mention, an earlier message that arrives late or again is covered.
+    /// The seq of the first of these messages that no notification has covered, according to both
+    /// `self` and `other`. An edit that mentions the user arrives under the seq of its message,
+    /// which can be below `notified`, and still counts. Without a new mention, an earlier message
+    /// that arrives late or again is covered.
     fn first_news(&self, other: &Self) -> Option<u64> {
         let is_covered = |seq: u64, message: &NewMessage| {
             let has_new_mention = match other.messages.get(&seq) {
@@ -105,13 +108,14 @@ fn adds_mentions(message: &NewMessage, known: &NewMessage) -> bool {
     (message.mentions.iter()).any(|user| !known.mentions.contains(user))
 }
 
-/// An attempt to notify a device that has failed.
+/// The retry state of a device whose notification has failed.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Failure {
     pub first: Instant,
     pub count: u32,
     pub again: Instant,
-    /// A phone lacks the conversations whose newest message arrived at this time or later.
+    /// A phone still lacks the notifications of the conversations whose newest message arrived at
+    /// this time or later.
     pub missed: Option<Instant>,
 }
 

@@ -19,20 +19,21 @@ const NAME: &str = "APNs";
 /// Apple's services for released apps, and for apps in development.
 const PRODUCTION: &str = "https://api.push.apple.com/";
 const SANDBOX: &str = "https://api.sandbox.push.apple.com/";
-/// A token has the time of the last half hour: APNs refuses tokens that are older than an hour, and
-/// a new one within 20 minutes.
+/// Interval at which the provider token is renewed, in seconds. APNs refuses tokens that are older
+/// than an hour, and also a renewal within 20 minutes.
 const TOKEN_STEP: u64 = 30 * 60;
-/// APNs wants one connection that stays open. After this time of silence it gets a ping, and it
-/// ends if the answer takes longer than the second time.
+/// The interval and the timeout of HTTP/2 keep-alive pings. APNs wants one connection that stays
+/// open.
 const PING: (Duration, Duration) = (Duration::from_secs(15), Duration::from_secs(5));
 
 /// The settings for Apple devices.
 #[derive(Clone)]
 pub struct ApnsOptions {
     pub url: String,
-    /// The service for apps in development. `None`: Apple's if `url` is Apple's, otherwise `url`.
+    /// The URL for apps in development. If `None`, it is Apple's sandbox if `url` is Apple's, and
+    /// otherwise `url`.
     pub sandbox_url: Option<String>,
-    /// The content of the key file (`.p8`), and the id of the key.
+    /// The content of the key file (`.p8`). `key_id` is the id of this key.
     pub key: String,
     pub key_id: String,
     /// The id of the developer's team.
@@ -45,13 +46,14 @@ pub struct ApnsOptions {
 #[derive(Clone, Copy)]
 pub(super) enum Token<'a> {
     Alert(&'a str),
-    /// That of PushKit. iOS ends an app that shows no call for such a push, so it gets only rings.
+    /// The PushKit token. It is used only for calls, because iOS terminates an app that shows no
+    /// call after such a push.
     Voip(&'a str),
 }
 
 impl Token<'_> {
-    /// The meaning of an answer of APNs for this token. A ring has no later attempt, and after an
-    /// error it has not arrived.
+    /// Adjusts the outcome of a response for this kind of token. A VoIP push is never retried, and
+    /// after an error it has not arrived, so `Later` becomes `Refused`.
     fn answered(self, outcome: Sent) -> Sent {
         match (self, outcome) {
             (Self::Voip(_), Sent::Later(_)) => {
@@ -62,7 +64,8 @@ impl Token<'_> {
     }
 }
 
-/// A token becomes a part of the address.
+/// Whether `text` is a valid device token. Only hex digits are allowed, because it becomes part of
+/// the URL.
 pub(super) fn is_token(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|one| one.is_ascii_hexdigit())
 }
@@ -75,7 +78,7 @@ pub(super) struct Apns {
     apps: Vec<String>,
     key: EcdsaKeyPair,
     http: Client,
-    /// The current token, and its time.
+    /// The cached provider token, with its time of issue in seconds since 1970.
     token: Mutex<Option<(u64, String)>>,
 }
 
@@ -162,7 +165,8 @@ impl Apns {
         if answer.body["reason"] != "BadDeviceToken" || named == other {
             return device.answered(outcome(&answer));
         }
-        // Each service says this about the tokens of the other, and older apps cannot name theirs.
+        // Try the other environment: production and sandbox each reject the other's tokens with
+        // this error, and older apps cannot say which they use.
         match post(other).await {
             Some(answer) if answer.status.is_success() => Sent::Done,
             Some(answer) => match outcome(&answer) {
@@ -173,7 +177,7 @@ impl Apns {
         }
     }
 
-    /// `None`: there is no answer.
+    /// Posts one notification to APNs. `None` if there is no response.
     async fn post(
         &self,
         service: &Url,
@@ -195,7 +199,7 @@ impl Apns {
         let mut body = match payload {
             Payload::Plain(notification) => notification.to_json(),
             Payload::Sealed { sealed, .. } => json!({ "sealed": sealed }),
-            // iOS sets the number, and starts neither the app nor its extension.
+            // iOS only sets the badge, and starts neither the app nor its extension.
             Payload::Clear { .. } | Payload::Recall { .. } => json!({}),
         };
         body["aps"] = aps;
@@ -219,8 +223,8 @@ impl Apns {
     }
 }
 
-/// The services for released apps and for apps in development. An operator who has replaced the
-/// first does not expect calls to Apple.
+/// Returns the URLs for released apps and for apps in development. An operator who has replaced the
+/// first does not expect any calls to Apple, so it is then the default for both.
 pub(super) fn urls(url: &str, sandbox_url: Option<&str>) -> Result<(Url, Url), SettingsError> {
     let parse = |url: &str| url.parse::<Url>().map_err(|_| SettingsError::ApnsUrl);
     let url = parse(url)?;
@@ -257,7 +261,7 @@ pub(super) fn aps(payload: &Payload) -> Value {
             badge,
             ..
         } => {
-            // iOS starts the extension that opens the sealed text only for a visible one.
+            // iOS starts the extension that decrypts the text only for a visible notification.
             let mut aps = json!({
                 "alert": { "body": placeholder },
                 "sound": "default",
@@ -280,14 +284,15 @@ pub(super) fn headers(payload: &Payload, now: u64) -> Vec<(&'static str, String)
         Payload::Sealed { tag, .. } | Payload::Recall { tag, .. } => (10, Some(tag.as_str())),
         Payload::Clear { .. } => (5, None),
     };
-    // APNs keeps one notification for a phone that is offline. A number alone must not replace a
-    // message that is still unread: 0 means "deliver now or never".
+    // APNs keeps only one notification for an offline phone, so a badge update must not replace a
+    // message that is still unread. 0 means "deliver now or never".
     let expiration = match payload {
         Payload::Clear { badge: 1.., .. } => 0,
         _ => now + u64::from(payload.keep_seconds()),
     };
     let mut headers = vec![
-        // Also for a number alone: the type `background` must not have one.
+        // Use `alert` even for a badge update, because a push of the type `background` must not
+        // have a badge.
         ("apns-push-type", "alert".to_owned()),
         ("apns-priority", priority.to_string()),
         ("apns-expiration", expiration.to_string()),

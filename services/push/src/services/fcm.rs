@@ -22,9 +22,9 @@ const SCOPE: &str = "https://www.googleapis.com/auth/firebase.messaging";
 const GRANT: &str = "urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer";
 /// How long the signed request for a token is valid, in seconds.
 const REQUEST_LIFE: u64 = 3_600;
-/// A token is replaced this long before it ends, in seconds.
+/// An access token is renewed this long before it expires, in seconds.
 const MARGIN: u64 = 300;
-/// How long to wait after too many notifications, unless FCM says it.
+/// The retry delay after a 429 response, unless FCM names one.
 const TOO_MANY: Duration = Duration::from_mins(1);
 
 /// What the file of a service account contains, as far as it is needed.
@@ -82,7 +82,8 @@ impl Fcm {
         })
     }
 
-    /// The token of the service account, or how the attempt to get one ended.
+    /// Returns a valid access token for the service account, or the outcome of the failed attempt
+    /// to get one.
     async fn token(&self, now: u64) -> Result<String, Sent> {
         let mut token = self.token.lock().await;
         if let Some((until, token)) = &*token
@@ -152,8 +153,8 @@ impl Fcm {
     }
 }
 
-/// No message has a `collapse_key`: FCM delays such messages, and keeps only four keys for a device.
-/// All values of `data` must be texts.
+/// Builds the FCM message for a payload. It never has a `collapse_key`, because FCM delays such
+/// messages, and keeps only four keys per device. All values of `data` must be strings.
 fn message(device: &str, payload: &Payload, now: u64) -> Value {
     let ttl = format!("{}s", payload.keep_seconds());
     let (data, priority) = match payload {
@@ -179,7 +180,8 @@ fn message(device: &str, payload: &Payload, now: u64) -> Value {
             let data = json!({ "sealed": sealed, "tag": tag, "placeholder": placeholder });
             (data, "HIGH")
         }
-        // Android takes the high priority from an app that shows nothing for it.
+        // Android withdraws the high priority from an app that shows no notification for such a
+        // message.
         Payload::Clear { sealed, .. } | Payload::Recall { sealed, .. } => {
             (json!({ "sealed": sealed }), "NORMAL")
         }
@@ -202,7 +204,8 @@ fn details(answer: &Explained) -> impl Iterator<Item = &Value> {
     details.into_iter().flatten()
 }
 
-/// FCM's own reason. Without one, the answer comes from something in front of FCM.
+/// FCM's own error code. A response without one comes from something in front of FCM, such as a
+/// proxy.
 fn error_code(answer: &Explained) -> Option<&str> {
     details(answer).find_map(|detail| detail["errorCode"].as_str())
 }
@@ -216,7 +219,7 @@ fn refuses_sign_in(answer: &Explained) -> bool {
     answer.status == StatusCode::UNAUTHORIZED && !is_third_party
 }
 
-/// Whether an invalid argument is the token of the device, and no other part of the message.
+/// Whether a 400 response blames the device's token, rather than another part of the message.
 fn blames_device(answer: &Explained) -> bool {
     let violations = details(answer).filter_map(|detail| detail["fieldViolations"].as_array());
     let fields: Vec<&Value> = violations

@@ -1,4 +1,5 @@
-//! Bounds the calls to each push service, so that a slow one holds up no other.
+//! Limits the concurrent calls to each push service, so that a slow one holds up no other. Each
+//! service has a *lane* with a fixed number of permits (*places*).
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -9,11 +10,13 @@ use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, timeout};
 
-/// Longest wait for a place. Waiting paces a burst to a service that works.
+/// Maximum wait for a permit. Waiting spreads out a burst of calls to a healthy service.
 const WAIT: Duration = Duration::from_secs(1);
-/// Nothing waits for a service whose last call took longer.
+/// A service is slow if its last call took longer than this. Calls to it then do not wait for a
+/// permit.
 const SLOW: Duration = Duration::from_millis(500);
-/// Services that can be full at once. Browsers can name any number of services.
+/// Limits all calls together to the permits of this many lanes, because browsers can name any
+/// number of services.
 const FULL_LANES: usize = 16;
 
 struct Lane {
@@ -36,10 +39,10 @@ impl Drop for Place {
 }
 
 pub(crate) struct Lanes {
-    /// Places of each service.
+    /// Number of permits in each lane.
     places: usize,
     all: Arc<Semaphore>,
-    /// A lane ends with its last call.
+    /// The lanes by service. A lane is dropped when its last call ends.
     lanes: Mutex<BTreeMap<String, Weak<Lane>>>,
 }
 
@@ -52,12 +55,12 @@ impl Lanes {
         }
     }
 
-    /// Number of calls to all services.
+    /// Number of calls in flight, to all services together.
     pub fn under_way(&self) -> usize {
         self.places * FULL_LANES - self.all.available_permits()
     }
 
-    /// `None`: too many calls are under way.
+    /// Acquires a permit for one call to `service`. `None` if too many calls are in flight.
     pub async fn enter(&self, service: &str) -> Option<Place> {
         let lane = self.lane(service);
         let places = Arc::clone(&lane.places);

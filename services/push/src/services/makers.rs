@@ -19,7 +19,7 @@ use keys::Keys;
 use notice::Notice;
 use quota::Quota;
 
-/// The shortest time between two logins. Makers limit them, and a login that hangs must not be
+/// Minimum interval between two logins. Makers limit them, and a login that hangs must not be
 /// repeated for each notification that has waited for it.
 const LOGIN_PAUSE: Duration = Duration::from_secs(10);
 
@@ -48,7 +48,8 @@ impl Brand {
     }
 }
 
-/// Xiaomi and OPPO would read a separator as a list of devices.
+/// Whether `text` is a valid device token. It must not contain `,` or `;`, because Xiaomi and OPPO
+/// would read it as a list of devices.
 pub(super) fn is_token(text: &str) -> bool {
     let is_fine = |byte: u8| byte.is_ascii_graphic() && !b",;".contains(&byte);
     !text.is_empty() && text.bytes().all(is_fine)
@@ -71,7 +72,7 @@ pub(super) struct Maker {
 }
 
 impl Maker {
-    /// The makers in the text of `push_makers`.
+    /// Creates a client for each maker in `text`, the JSON of the setting `push_makers`.
     pub fn all(text: &str) -> Result<Vec<Self>, SettingsError> {
         let caller = Caller::new(Reach::Anywhere, DEADLINE)?;
         let all = keys::read(text, &caller).map_err(SettingsError::Makers)?;
@@ -92,9 +93,10 @@ impl Maker {
         self.brand.name()
     }
 
-    /// `id`: identifies the notification.
+    /// Sends one notification to the device with the token `device`. `id` identifies the
+    /// notification.
     pub async fn send(&self, device: &str, payload: &Payload, id: &str, now_ms: u64) -> Sent {
-        // The device may have registered while `push_url` served this maker.
+        // The token may be unchecked, if the device registered while `push_url` served this maker.
         if !is_token(device) {
             return Sent::Refused("the token of the device is not one of its maker".to_owned());
         }
@@ -107,7 +109,7 @@ impl Maker {
         let mut answer = self.submit(device, &notice, id, now_ms).await;
         if (answer.as_ref()).is_ok_and(|answer| answers::refuses_text(self.brand, answer)) {
             notice.replace_refused_texts();
-            // vivo refuses an id that it has seen.
+            // Use a new id, because vivo refuses one that it has seen.
             answer = self
                 .submit(device, &notice, &format!("{id}-2"), now_ms)
                 .await;
@@ -126,7 +128,8 @@ impl Maker {
         }
     }
 
-    /// The maker's answer to a notification, after a new login if it asks for one.
+    /// Sends a notification and returns the maker's response. If the maker refuses the access
+    /// token, logs in again and retries once.
     async fn submit(
         &self,
         device: &str,
@@ -153,7 +156,8 @@ impl Maker {
         Err(Sent::Later(None))
     }
 
-    /// An access token. `refused`: one that no longer works. `None`: there is none now.
+    /// Returns an access token, and logs in if necessary. `refused` is a token that the maker has
+    /// just rejected. `None` if none can be obtained now.
     async fn access(&self, refused: Option<&str>, now_ms: u64) -> Option<String> {
         let mut login = self.login.lock().await;
         if let Some((access, until)) = &login.access

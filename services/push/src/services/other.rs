@@ -33,7 +33,7 @@ impl Other {
         })
     }
 
-    /// `id`: identifies the call.
+    /// Posts one notification to the application as a signed CloudEvent with this `id`.
     pub async fn send(
         &self,
         device: &OtherPush,

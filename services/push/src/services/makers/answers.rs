@@ -1,5 +1,5 @@
-//! Reads the answers of makers. Most errors come with the status 200 and a code. Their texts are
-//! never passed on, because they can quote tokens.
+//! Interprets the responses of phone makers' push services. Most errors come with the status 200
+//! and a code. Their texts are never passed on, because they can quote tokens.
 
 use std::time::Duration;
 
@@ -9,14 +9,16 @@ use serde_json::Value;
 use super::Brand::{self, Honor, Huawei, Oppo, Vivo, Xiaomi};
 use crate::services::{Explained, Sent, judged};
 
-/// Longest use of an access token, in seconds. Those of OPPO and vivo last a day.
+/// Maximum time for which an access token is used, in seconds. Those of OPPO and vivo are valid for
+/// a day.
 const ACCESS_LIFE: i64 = 2 * 3_600;
 
 fn number(value: &Value) -> Option<i64> {
     value.as_i64().or_else(|| value.as_str()?.parse().ok())
 }
 
-/// The maker's own code. Without one, the answer comes from something in front of the maker.
+/// The maker's own result code. A response without one comes from something in front of the maker,
+/// such as a proxy.
 pub(super) fn code(answer: &Explained) -> Option<i64> {
     ["code", "result", "error"]
         .into_iter()
@@ -50,7 +52,7 @@ pub(super) fn refuses_login(brand: Brand, answer: &Explained) -> bool {
     }
 }
 
-/// Whether the notification may pass with other texts.
+/// Whether the maker refused the notification because of its text, so that another text may pass.
 pub(super) fn refuses_text(brand: Brand, answer: &Explained) -> bool {
     matches!((brand, code(answer)), (Vivo, Some(10_085 | 10_104)))
 }
@@ -63,7 +65,8 @@ pub(super) fn ends_quota(brand: Brand, answer: &Explained) -> bool {
     )
 }
 
-/// Each call names one device, so a list of bad tokens can only have that one.
+/// Whether the response says that the device's token is invalid. Each call names one device, so a
+/// list of bad tokens can only contain that one.
 fn ends_device(brand: Brand, code: i64, body: &Value) -> bool {
     let data = &body["data"];
     match (brand, code) {
@@ -84,7 +87,7 @@ fn ends_device(brand: Brand, code: i64, body: &Value) -> bool {
 pub(super) fn outcome(brand: Brand, answer: &Explained) -> Sent {
     let (service, status) = (brand.name(), answer.status);
     let Some(code) = code(answer) else {
-        // Without a code, a success is an answer that broke off, or the page of a proxy.
+        // A success without a code is a truncated response, or the page of a proxy.
         let status = if status.is_success() {
             StatusCode::BAD_GATEWAY
         } else {

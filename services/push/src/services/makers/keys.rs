@@ -1,4 +1,4 @@
-//! Reads `push_makers`. No error quotes it, because it is secret.
+//! Parses the setting `push_makers`. Errors never quote it, because it contains secrets.
 
 use std::collections::BTreeMap;
 
@@ -13,12 +13,12 @@ pub(super) struct Keys {
     texts: BTreeMap<&'static str, String>,
     pub url: Url,
     pub login_url: Url,
-    /// What the operator adds to each notification.
+    /// Extra fields that the operator adds to each notification.
     pub fields: Map<String, Value>,
 }
 
 impl Keys {
-    /// One of the keys that the maker needs.
+    /// The value of one of the maker's required settings, such as `app_id`; empty if there is none.
     pub fn text(&self, name: &str) -> &str {
         self.texts.get(name).map_or("", String::as_str)
     }
@@ -34,7 +34,8 @@ fn needed(brand: Brand) -> &'static [&'static str] {
     }
 }
 
-/// The server for notifications, and that for logins if it is another one.
+/// Returns the maker's server for notifications, and its server for logins if that is a different
+/// one.
 fn servers(brand: Brand) -> (&'static str, Option<&'static str>) {
     match brand {
         Brand::Huawei => (

@@ -7,11 +7,12 @@ use super::Brand;
 use crate::notification;
 use crate::sealed::Payload;
 
-/// What the system of a phone shows, and what the app gets when the user taps it.
+/// A notification for a maker's channel: what the phone's system shows, and the data that the app
+/// gets when the user taps it.
 pub(super) struct Notice {
     pub title: String,
     pub body: String,
-    /// An object of texts.
+    /// The data for the app: a JSON object whose values are all strings.
     pub data: Value,
     /// A notification replaces the one with the same number: 1 to `i32::MAX`.
     pub number: u32,
@@ -19,9 +20,10 @@ pub(super) struct Notice {
 }
 
 impl Notice {
-    /// `None`: the payload shows nothing, and these channels start no code of the app.
+    /// Converts a payload for this maker. `None` for a silent push, because these channels cannot
+    /// run the app's code.
     pub fn of(brand: Brand, payload: &Payload) -> Option<Self> {
-        // The data in bytes. Huawei and Honor allow 4,096 for the whole message.
+        // `data_max` is in bytes. Huawei and Honor allow 4,096 for the whole message.
         let (title_max, body_max, data_max) = match brand {
             Brand::Huawei | Brand::Honor => (40, 256, 3_000),
             Brand::Xiaomi => (49, 127, 3_000),
@@ -66,8 +68,8 @@ impl Notice {
         })
     }
 
-    /// Puts a Chinese placeholder in place of the texts that vivo has refused: of both, if neither
-    /// breaks a rule that we know.
+    /// After vivo has refused a notification, replaces the title or the body with a Chinese
+    /// placeholder if it breaks a known rule. If neither does, replaces both.
     pub fn replace_refused_texts(&mut self) {
         let is_cause_unknown = suits_vivo(&self.title) && suits_vivo(&self.body);
         for text in [&mut self.title, &mut self.body] {
@@ -77,7 +79,8 @@ impl Notice {
         }
     }
 
-    /// A value of the operator's `fields`, with the texts in place of `$title` and `$body`.
+    /// Returns a value of the operator's `fields`, with `$title` and `$body` replaced by this
+    /// notification's texts.
     pub fn fill(&self, value: &Value) -> Value {
         match value {
             Value::String(text) if text == "$title" => self.title.as_str().into(),
@@ -93,14 +96,16 @@ impl Notice {
     }
 }
 
-/// vivo refuses a text of only digits, English or symbols, with brackets, or with the word "test".
+/// Whether vivo accepts this text. It refuses one with only digits, English or symbols, one with
+/// brackets, and one with the Chinese word for "test".
 fn suits_vivo(text: &str) -> bool {
     text.contains(|letter: char| matches!(letter, '\u{4e00}'..='\u{9fff}'))
         && !text.contains(['[', ']', '{', '}', '【', '】'])
         && !text.contains("测试")
 }
 
-/// Counts units of UTF-16, the stricter reading of "characters". vivo counts Chinese ones twice.
+/// Truncates a text to `max` characters, with an ellipsis. Counts UTF-16 units, the stricter
+/// reading of "characters". vivo counts Chinese characters twice.
 fn shortened(brand: Brand, text: &str, max: usize) -> String {
     let width = |letter: char| match brand {
         Brand::Vivo if !letter.is_ascii() => 2 * letter.len_utf16(),

@@ -1,17 +1,18 @@
-//! Remembers that a maker takes no more notifications today. vivo lowers the quota of an app that
+//! Remembers that a maker's daily quota is used up, because vivo lowers the quota of an app that
 //! keeps sending requests.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 const DAY_MS: u64 = 86_400_000;
-/// Quotas begin at midnight in China, 8 hours ahead of UTC. Our day begins 5 minutes later, or a
-/// clock that is a little ahead would take yesterday's refusal for today's.
+/// The offset from UTC of the day that quotas use. They reset at midnight in China, 8 hours ahead
+/// of UTC. Here the day begins 5 minutes later, because otherwise a clock that is a little fast
+/// would take yesterday's refusal for today's.
 const AHEAD_MS: u64 = (8 * 60 - 5) * 60_000;
 
 #[derive(Default)]
 pub(super) struct Quota {
-    /// The last day whose quota was used up, since 1970.
+    /// The last day on which the quota was used up, in days since 1970.
     used_up_on: AtomicU64,
 }
 
@@ -24,7 +25,7 @@ impl Quota {
         self.used_up_on.store(day(now_ms), Ordering::Relaxed);
     }
 
-    /// The time until the next quota. `None`: that of today is not used up.
+    /// The time until the quota resets, or `None` if today's quota is not used up.
     pub fn wait(&self, now_ms: u64) -> Option<Duration> {
         let rest = Duration::from_millis(DAY_MS - (now_ms + AHEAD_MS) % DAY_MS);
         (self.used_up_on.load(Ordering::Relaxed) == day(now_ms)).then_some(rest)

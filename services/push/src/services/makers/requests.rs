@@ -1,4 +1,4 @@
-//! The login and the notification in the form of each maker.
+//! Builds the requests to log in and to send a notification, in each maker's format.
 
 use folkmoot_outgoing::reqwest::header::{AUTHORIZATION, CONTENT_TYPE};
 use folkmoot_outgoing::reqwest::{Method, RequestBuilder, Url};
@@ -9,11 +9,12 @@ use serde_json::{Value, json};
 use super::notice::Notice;
 use super::{Brand, Maker};
 
-/// vivo refuses to keep a notification for fewer seconds.
+/// The minimum time to live that vivo accepts for a notification, in seconds.
 const VIVO_KEEP: u32 = 60;
 
 impl Maker {
-    /// `None`: the maker has no login, and takes the secret with each notification.
+    /// Builds the login request. `None` if the maker has no login, and takes the secret with each
+    /// notification.
     pub(super) fn login_request(&self, now_ms: u64) -> Option<RequestBuilder> {
         let keys = &self.keys;
         let post = |path: &str| self.post(&keys.login_url, path);
@@ -103,7 +104,7 @@ impl Maker {
         }
     }
 
-    /// In each form, a tap starts the app.
+    /// Builds the notification object in the maker's format. With every maker, a tap opens the app.
     fn notification(&self, notice: &Notice) -> Value {
         let Notice {
             title,
@@ -141,7 +142,7 @@ impl Maker {
         }
     }
 
-    /// 0: the maker needs none.
+    /// The configured `app_id`; 0 for a maker that needs none.
     fn app_id(&self) -> u64 {
         self.keys.text("app_id").parse().unwrap_or_default()
     }
@@ -153,7 +154,8 @@ impl Maker {
     }
 }
 
-/// Adds an object as a form. Values other than texts become JSON.
+/// Sets a JSON object as the form-encoded body of a request. Values other than strings are written
+/// as JSON.
 fn form(request: RequestBuilder, fields: &Value) -> RequestBuilder {
     let mut form = form_urlencoded::Serializer::new(String::new());
     for (name, value) in fields.as_object().into_iter().flatten() {
