@@ -10,7 +10,8 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 
 use crate::cluster_port::NodePort;
 
-/// Most scans for one name. Each reads up to [`limits::GROUPS_SCANNED`] candidates of a shard.
+/// Maximum number of scans in a search for one name. Each scan reads up to
+/// [`limits::GROUPS_SCANNED`] candidates of a shard.
 const SCANS_PER_NAME: usize = 2_000;
 /// Maximum number of people that a search for one name returns.
 const NAMESAKES: usize = 10;

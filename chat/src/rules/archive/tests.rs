@@ -50,7 +50,7 @@ impl Chat {
         Self { home, entries }
     }
 
-    /// The same with parts that end at 6 and 9.
+    /// Like `new`, but with two archived parts, which end at the entries 6 and 9.
     fn archived() -> Self {
         let mut chat = Self::new();
         for part in [chat.part(0, 6), chat.part(6, 9)] {

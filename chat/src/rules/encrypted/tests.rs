@@ -50,7 +50,7 @@ impl Chat {
         Self { home, id }
     }
 
-    /// The same after the entry 4, which gives key 1 to device 1 of each member.
+    /// Like `without_keys`, but after entry 4, which gives key 1 to device 1 of each member.
     pub(crate) fn of_three() -> Self {
         let mut chat = Self::without_keys();
         assert_eq!(chat.rekey(1, &[(1, 1), (2, 1), (3, 1)], &[]), Got::Seq(4));

@@ -26,8 +26,9 @@ use crate::core::versions::{self, Version};
 use crate::entry::Entry;
 use crate::unreadable::{SignedWith, Unreadable};
 
-/// Maximum number of events, such as joins, for which the first page has room: half of it.
-/// Otherwise one leave would cost each viewer of a room a second, larger page.
+/// Maximum number of events, such as joins, that count towards filling the first page. This is half
+/// of the page. If events did not count, one leave would make each viewer of a room fetch a second,
+/// larger page.
 const FIRST_PAGE_EVENTS: usize = 25;
 
 /// A message, or another entry that users see, such as a join.

@@ -46,7 +46,7 @@ async fn sent_with(
     paced.map(content).collect().await
 }
 
-/// The same without a spare follower: each request has at most one entry.
+/// Like `sent_with`, but without a spare follower, so each request has at most one entry.
 async fn sent(requests: Vec<(Duration, Request)>) -> Vec<(u64, Option<u64>)> {
     let sent = sent_with(&SpareFollower::new(COMMIT_WAIT), requests).await;
     let first = |(commit, entries): (u64, Vec<u64>)| (commit, entries.first().copied());

@@ -54,7 +54,7 @@ fn ids(tentatives: &[Tentative]) -> Vec<u64> {
     tentatives.iter().map(|t| t.id().hlc.millis()).collect()
 }
 
-/// The same append with another kind and subject.
+/// Returns a copy of `good` with another kind and subject.
 fn of_kind(good: &Append, kind: Kind, subject: Option<u8>) -> Append {
     Append {
         kind: kind as i32,

@@ -69,7 +69,7 @@ impl Node {
         self.hear_both(&both);
     }
 
-    /// The same with the error of each peer's time, and that of its system clock.
+    /// Like `hear`, but with two errors for each peer: that of its time and of its system clock.
     fn hear_both(&self, off: &[(i64, i64)]) {
         self.clocks.know(off.len());
         let at = |off: i64| self.system.right_ms().saturating_add_signed(off);

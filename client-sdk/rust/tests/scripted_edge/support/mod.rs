@@ -89,7 +89,7 @@ pub struct State {
     pub aways: Vec<bool>,
     /// The errors that answer the next `SetAway`s.
     pub away_refusals: VecDeque<Code>,
-    /// How often the client deactivated the group.
+    /// Number of times that the client deactivated the group.
     pub given_up: usize,
     /// The `after` of each requested page.
     pub fetches: Vec<u64>,
@@ -104,7 +104,7 @@ pub struct State {
     pub archived: u64,
     /// The edges that the edge recommends.
     pub recommended: Option<Edges>,
-    /// How often clients asked for their conversations.
+    /// Number of times that clients requested their list of conversations.
     pub lists: usize,
     /// The round trips that clients reported.
     pub round_trips: Vec<RoundTrip>,

@@ -36,7 +36,7 @@ fn feed_of(store: &Arc<MemStore>, follower: &Follower) -> Feed {
 /// A follower with its store, its own feed, and the messages that wait for it.
 pub(crate) struct Tail {
     pub(crate) store: Arc<MemStore>,
-    /// The same store, for the writes of the follower.
+    /// Wraps `store` to keep the row sums up to date. The follower's writes go through it.
     writes: Arc<dyn Store>,
     pub(crate) follower: Follower,
     all_groups: bool,

@@ -11,7 +11,7 @@ use crate::core::timeline::{Entry, Fetch, Output};
 enum Event {
     /// This many entries from this seq: repeated, late or early.
     Deliver(u64, u64),
-    /// The same from a different history.
+    /// Like `Deliver`, but the entries come from a different history.
     Forged(u64, u64),
     /// A push that lacks an entry without reporting it.
     Torn(u64, u64),
