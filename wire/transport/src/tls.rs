@@ -38,7 +38,10 @@ pub enum Trust {
 }
 
 impl Trust {
-    /// Trusts the CA certificates in this PEM. Fails if it contains no certificate.
+    /// Trusts the CA certificates in this PEM.
+    ///
+    /// # Errors
+    /// If the PEM is invalid or contains no certificate.
     pub fn ca_pem(pem: &str) -> Result<Self, PkiError> {
         Ok(Self::Ca(read_chain("CA certificate", pem)?))
     }
