@@ -53,7 +53,12 @@ impl WebhookLedger {
 
 impl Debug for WebhookLedger {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "WebhookLedger({})", self.url)
+        // The rest of the URL may contain a secret.
+        write!(
+            f,
+            "WebhookLedger({})",
+            self.url.origin().ascii_serialization()
+        )
     }
 }
 
