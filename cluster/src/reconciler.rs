@@ -249,7 +249,7 @@ impl Reconciler {
         for group in &wanted {
             handle.want(*group).await;
         }
-        // Find out again from which version on the local replicas of these groups may answer reads.
+        // Find out again which version the local copy of each group needs before it answers reads.
         self.resubscriber.follow(wanted);
         Ok(())
     }

@@ -59,7 +59,7 @@ impl SteadyClock {
     }
 
     /// Returns the current time, given the readings of the system clock and the monotonic clock.
-    /// `belief` decides if the system clock was set.
+    /// If the system clock was set, `belief` decides which of the two clocks is right.
     pub fn read(&mut self, system_ms: u64, mono_ms: u64, belief: Belief) -> u64 {
         let now = self.at(mono_ms);
         let is_near = system_ms.abs_diff(now) <= SLEW_MS;

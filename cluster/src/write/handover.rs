@@ -277,8 +277,9 @@ const STORE_DEADLINE: Duration = Duration::from_secs(1);
 
 impl StoreAndForward {
     /// Stores a second copy of the messages on another node of the region that can vote, trying the
-    /// live ones in turn. If none answers, the client gets an error. The messages still stay on
-    /// this node and will be handed over; a retry of the client does no harm.
+    /// live ones in turn. Fails if none answers, unless there is none to try and this node can
+    /// vote. After a failure, the messages stay on this node and will be handed over; a retry of
+    /// the client does no harm.
     pub(crate) async fn second_copy(
         &self,
         group: GroupId,

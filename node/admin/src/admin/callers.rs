@@ -51,8 +51,9 @@ pub(super) fn check_page(admin: &Admin, port: Port, parts: &Parts) -> Result<(),
     Err(Fault::new(Code::Forbidden, refusal))
 }
 
-/// Whether a request comes from a web page: it has an `Origin` header, or uses a host name that
-/// resolves to this machine. The command line does neither.
+/// Whether a request comes from a web page: it has an `Origin` header, or its `Host` is a domain
+/// name with a dot, which the page's author may have pointed at this machine. The command line
+/// sends neither.
 fn is_from_a_page(headers: &HeaderMap) -> bool {
     let host = headers
         .get(header::HOST)

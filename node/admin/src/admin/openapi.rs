@@ -33,7 +33,7 @@ pub(super) fn document() -> Value {
     })
 }
 
-/// Returns the OpenAPI operation of a route, and adds the types that it refers to to `schemas`.
+/// Returns the OpenAPI operation of a route, and adds the referenced types to `schemas`.
 fn operation(rule: &Rule, schemas: &mut Map<String, Value>) -> Value {
     let mut refer = |named: Type| {
         let reference = named.reference();
