@@ -137,9 +137,9 @@ impl Stopped {
         Ok(found)
     }
 
-    /// Repairs a folder without damage. If the node had stopped because another process used its
-    /// node id, lets it start again. With `accept`, lets an outdated folder vote without asking the
-    /// other nodes.
+    /// Handles the repair of a folder that is not damaged. If the node had stopped because another
+    /// process used its node id, lets it start again. With `accept`, lets an outdated folder vote
+    /// without asking the other nodes.
     fn settle(&self, json: bool, accept: bool, placement: &Placement) -> anyhow::Result<()> {
         let store = RocksStore::open(self.folder.store(), &RocksOptions::default())?;
         let was_replaced = release(&store)?;

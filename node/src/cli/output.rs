@@ -1,7 +1,8 @@
 //! Writes to standard output and standard error.
 //!
-//! `println!` panics when nobody reads the output any longer, as after `folkmoot group ls | head
-//! -1`. [`out!`] returns an error instead, on which the program exits silently.
+//! `println!` panics when nobody reads the output any longer, as after
+//! `folkmoot group ls | head -1`. [`out!`] returns an error instead, on which the program exits
+//! silently.
 
 use std::fmt::{Arguments, Write as _};
 use std::io::{ErrorKind, IsTerminal, Write};

@@ -67,7 +67,7 @@ impl std::str::FromStr for Zone {
 }
 
 impl Zone {
-    /// Makes the `_acme-challenge` names of the zone and of every host in it a CNAME for `alias`.
+    /// Points the `_acme-challenge` names of the zone and of every host in it to `alias`, by CNAME.
     ///
     /// # Errors
     /// When the text is no domain name, or one in this zone, which has no TXT records.

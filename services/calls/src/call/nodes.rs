@@ -33,7 +33,7 @@ impl Call {
     }
 
     /// Ends all seats. If they are moving to other nodes, those nodes are not told and keep the
-    /// seats. Otherwise the call could end during the move.
+    /// seats, so that the call does not end during the move.
     pub fn end(&mut self, why: SeatEnd, now: Instant) {
         let are_moving = why == SeatEnd::Moved && self.seats() > 0;
         self.free(|_| true, Some(why), now);

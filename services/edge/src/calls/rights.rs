@@ -80,8 +80,8 @@ impl Holder {
         if now_ms >= self.until_ms.saturating_add(RENEWAL_MS) {
             return Err(Code::TokenExpired.into());
         }
-        // The token was valid at `signed_out_ms`, so only a later sign-out of all sessions revokes
-        // it.
+        // The token was accepted after the sign-out at `signed_out_ms`, so only a later sign-out of
+        // all sessions revokes it.
         let token = Credential::ApplicationToken {
             issued_ms: self.signed_out_ms,
         };

@@ -53,7 +53,7 @@ impl Session {
                 Code::Invalid,
                 "attachments: this node keeps no files",
             )),
-            // If this fails, the media service's daily scan finds the files.
+            // If this fails, the media service's hourly scan finds the files.
             (FileUse::Recalls(seq), Some(_)) => {
                 let found = files_of_message(&*self.core.cluster_port, group, *seq).await;
                 Ok(found.map(|(seqs, files)| FileNews::Recalled(seqs, files)))

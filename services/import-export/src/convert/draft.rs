@@ -339,8 +339,8 @@ impl Draft {
         }
     }
 
-    /// Finishes reading: sorts the messages, and sets each group's creation time to before its
-    /// first message, which would otherwise arrive late.
+    /// Finishes reading: sorts the messages, and ensures that each group's creation time is before
+    /// its first message, which would otherwise arrive late.
     pub(super) fn complete(&mut self, archive: Archive) {
         self.archive = archive;
         self.lines.sort_unstable();
