@@ -233,14 +233,14 @@ fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
     if group.id().is_record() && group.supports(version::APPLY_15) {
         return Err(Code::NotFound.into());
     }
-    streamed::take_kind(group, &mut append)?;
-    settings::take_version(group, &mut append)?;
-    timers::take_kind(group, &mut append)?;
+    streamed::normalize_kind(group, &mut append)?;
+    settings::normalize_version(group, &mut append)?;
+    timers::normalize_kind(group, &mut append)?;
     let poll = polls::take_rules(group, &mut append)?;
-    settings::take_kind(group, &mut append)?;
+    settings::normalize_kind(group, &mut append)?;
     packets::check_rules(group, &mut append)?;
-    calls::take_kind(group, &mut append, source)?;
-    encrypted::take_parts(group, &mut append, source)?;
+    calls::normalize_kind(group, &mut append, source)?;
+    encrypted::normalize_parts(group, &mut append, source)?;
     let mut request = Request::check(append, poll, source)?;
     let known = match source {
         Source::Application {

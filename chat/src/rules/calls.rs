@@ -63,7 +63,7 @@ pub fn may_talk(group: &GroupValue, member: &MemberAuthority, now_ms: u64) -> Re
 
 /// Converts an append that starts a call into an ordinary message. Removes `call` from any other
 /// append.
-pub(crate) fn take_kind(group: &Group, append: &mut Append, source: &Source) -> Checked<()> {
+pub(crate) fn normalize_kind(group: &Group, append: &mut Append, source: &Source) -> Checked<()> {
     if append.kind != APPEND_CALL {
         append.call = None;
         return Ok(());

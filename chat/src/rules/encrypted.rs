@@ -28,7 +28,7 @@ pub(crate) fn group_id(bytes: &[u8], has_encryption: bool) -> Result<GroupId, Fa
 
 /// Removes `encrypted` from an append, unless it is a user's message, action, edit or rekey in an
 /// encrypted group.
-pub(crate) fn take_parts(group: &Group, append: &mut Append, source: &Source) -> Checked<()> {
+pub(crate) fn normalize_parts(group: &Group, append: &mut Append, source: &Source) -> Checked<()> {
     let kind = append.kind();
     // Older builds refuse this kind too, with the same code.
     if kind == Kind::Rekey && !group.supports(version::APPLY_16) {

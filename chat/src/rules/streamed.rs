@@ -17,7 +17,7 @@ use crate::state::sequence::committed;
 
 /// Clears the `APPEND_STREAMED` flag of an append that begins or continues a streamed message, and
 /// checks that the append may be streamed.
-pub(crate) fn take_kind(group: &Group, append: &mut Append) -> Checked<()> {
+pub(crate) fn normalize_kind(group: &Group, append: &mut Append) -> Checked<()> {
     if append.kind < 0 || append.kind & APPEND_STREAMED == 0 {
         // Older replicas do not know this field.
         append.streaming = 0;

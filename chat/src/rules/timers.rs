@@ -13,7 +13,7 @@ use crate::state::group::Group;
 
 /// Clears the `APPEND_EXPIRING` flag of an append that sets a timer or a retention period, and
 /// validates the append.
-pub(crate) fn take_kind(group: &Group, append: &mut Append) -> Checked<()> {
+pub(crate) fn normalize_kind(group: &Group, append: &mut Append) -> Checked<()> {
     if append.kind < 0 || append.kind & APPEND_EXPIRING == 0 {
         // Older replicas do not know this field.
         append.keep_ms = 0;

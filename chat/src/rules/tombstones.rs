@@ -81,7 +81,7 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
             group.delete(RowKey::Cursor(user))?;
             group.delete(RowKey::Delivered(user))?;
             match leaves_trace {
-                true => leave_trace(group, user)?,
+                true => mark_former_member(group, user)?,
                 false => group.delete(RowKey::Followed(user))?,
             }
         }
@@ -89,7 +89,7 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
     done()
 }
 
-/// Marks these users as former members (see `leave_trace`), because an earlier apply version
+/// Marks these users as former members (see `mark_former_member`), because an earlier apply version
 /// deleted their rows without such a mark.
 fn remember(group: &mut Group, users: &[Bytes]) -> Answer {
     if !group.supports(version::APPLY_16) {
@@ -102,7 +102,7 @@ fn remember(group: &mut Group, users: &[Bytes]) -> Answer {
         if let Ok(user) = UserId::from_slice(id)
             && group.raw_row(RowKey::Followed(user))?.is_none()
         {
-            leave_trace(group, user)?;
+            mark_former_member(group, user)?;
         }
     }
     done()
@@ -142,7 +142,7 @@ fn needs_trace(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
 
 /// Marks a user as a former member. The mark is an empty row of followed threads, which gives no
 /// rights and is no tombstone.
-fn leave_trace(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
+fn mark_former_member(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
     let before: FollowedValue = group.row_or_default(RowKey::Followed(user))?;
     let empty = FollowedValue {
         changed: group.timestamp_after(before.changed),
