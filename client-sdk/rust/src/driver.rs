@@ -184,19 +184,19 @@ impl Run {
         let driver = &mut self.driver;
         let step = tokio::select! {
             biased;
-            moved = advance(&mut self.state) => match moved {
-                Moved::Due => {
+            event = advance(&mut self.state) => match event {
+                ConnectionEvent::Due => {
                     self.state = State::Dialing(self.dialing_any());
                     Step::Go
                 }
-                Moved::Dialed(Ok((dialed, token))) => {
+                ConnectionEvent::Dialed(Ok((dialed, token))) => {
                     self.begin_session(dialed, token);
                     Step::Go
                 }
-                Moved::Dialed(Err(reason)) => Step::Lost(End { retry_after_ms: 0, reason }),
-                Moved::Written => Step::Go,
-                Moved::Frame(frame) => self.frame(frame),
-                Moved::Broken(reason) => self.broken(reason),
+                ConnectionEvent::Dialed(Err(reason)) => Step::Lost(End { retry_after_ms: 0, reason }),
+                ConnectionEvent::Written => Step::Go,
+                ConnectionEvent::Frame(frame) => self.frame(frame),
+                ConnectionEvent::Broken(reason) => self.broken(reason),
             },
             found = self.failover.advance() => {
                 self.failover_dialed(found);
@@ -460,11 +460,11 @@ impl Run {
     /// known. A restarted application often begins with the token of its last run, or passes its
     /// server's error page as the token.
     fn may_get_better_token(&self, reason: &ClientError) -> bool {
-        let may_pass = matches!(
+        let is_transient = matches!(
             reason.code(),
             Some(Code::TokenExpired | Code::TokenMalformed | Code::TokenMissing)
         );
-        may_pass && self.driver.token.renews() && self.driver.engine.identity().is_some()
+        is_transient && self.driver.token.renews() && self.driver.engine.identity().is_some()
     }
 
     /// Whether every edge has refused the token and the provider cannot renew it. One refusal is
@@ -505,7 +505,7 @@ impl Run {
 }
 
 /// What happened to the connection in one call of `advance`.
-enum Moved {
+enum ConnectionEvent {
     Due,
     Dialed(Result<(Dialed, String)>),
     Written,
@@ -515,18 +515,18 @@ enum Moved {
 
 /// Waits for the next event of the connection. Can be cancelled at any time, because `state` keeps
 /// the progress.
-async fn advance(state: &mut State) -> Moved {
+async fn advance(state: &mut State) -> ConnectionEvent {
     match state {
         State::Waiting(until) => {
             tokio::time::sleep_until(*until).await;
-            Moved::Due
+            ConnectionEvent::Due
         }
         State::Paused => std::future::pending().await,
-        State::Dialing(dialing) => Moved::Dialed(dialing.await),
+        State::Dialing(dialing) => ConnectionEvent::Dialed(dialing.await),
         State::Connected(connection) => match connection.advance().await {
-            Ok(Some(frame)) => Moved::Frame(frame),
-            Ok(None) => Moved::Written,
-            Err(error) => Moved::Broken(error.into()),
+            Ok(Some(frame)) => ConnectionEvent::Frame(frame),
+            Ok(None) => ConnectionEvent::Written,
+            Err(error) => ConnectionEvent::Broken(error.into()),
         },
     }
 }

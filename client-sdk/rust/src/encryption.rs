@@ -14,7 +14,7 @@ use crate::error::{ClientError, Result};
 use crate::event::Events;
 use crate::group::{Group, NewGroup};
 use crate::keyring::values::{KeyAccess, KeyDevice, KeyState, KeyStatus, SafetyNumber};
-use crate::keyring::{ASK_FOR_KEYS_EVERY, Keyring, Wish, to_the_end};
+use crate::keyring::{ASK_FOR_KEYS_EVERY, Keyring, Wish, run_uncancellable};
 use crate::keys::{Keys, turned_off};
 use crate::receipt::Sent;
 
@@ -103,7 +103,7 @@ impl Encryption {
     pub async fn state(&self) -> Result<KeyState> {
         if self.keyring.is_online() || self.keyring.key_state() != KeyState::Ready {
             let keyring = self.keyring.clone();
-            to_the_end(async move { keyring.refresh().await }).await?;
+            run_uncancellable(async move { keyring.refresh().await }).await?;
         }
         Ok(self.keyring.key_state())
     }
@@ -115,7 +115,7 @@ impl Encryption {
     /// `already_exists` if the user has keys.
     pub async fn set_up(&self) -> Result<String> {
         let keyring = self.keyring.clone();
-        to_the_end(async move { keyring.set_up().await }).await
+        run_uncancellable(async move { keyring.set_up().await }).await
     }
 
     /// Generates a recovery key for [`Encryption::new_keys`] or [`Encryption::new_recovery_key`],
@@ -139,7 +139,7 @@ impl Encryption {
     /// [drawn](Encryption::draw_recovery_key) one.
     pub async fn new_keys(&self, recovery_key: &str) -> Result<()> {
         let (keyring, key) = (self.keyring.clone(), recovery_key.to_owned());
-        to_the_end(async move { keyring.new_keys(&key).await }).await
+        run_uncancellable(async move { keyring.new_keys(&key).await }).await
     }
 
     /// Replaces the recovery key with a [drawn](Encryption::draw_recovery_key) one.
@@ -148,7 +148,7 @@ impl Encryption {
     /// As [`Encryption::new_keys`], and `forbidden` if this device has no keys.
     pub async fn new_recovery_key(&self, recovery_key: &str) -> Result<()> {
         let (keyring, key) = (self.keyring.clone(), recovery_key.to_owned());
-        to_the_end(async move { keyring.new_recovery_key(&key).await }).await
+        run_uncancellable(async move { keyring.new_recovery_key(&key).await }).await
     }
 
     /// Whether this device has created a recovery key that the user may not have saved, for example
@@ -165,7 +165,7 @@ impl Encryption {
     /// When the store cannot write.
     pub async fn mark_recovery_key_saved(&self) -> Result<()> {
         let keyring = self.keyring.clone();
-        to_the_end(async move { keyring.mark_recovery_key_saved().await }).await
+        run_uncancellable(async move { keyring.mark_recovery_key_saved().await }).await
     }
 
     /// Restores the user's keys on this device from the recovery key. Case and spaces are ignored,
@@ -176,7 +176,7 @@ impl Encryption {
     /// `invalid` for a mistyped key, `forbidden` for a replaced one or that of another user.
     pub async fn recover(&self, recovery_key: &str) -> Result<()> {
         let (keyring, typed) = (self.keyring.clone(), recovery_key.to_owned());
-        to_the_end(async move {
+        run_uncancellable(async move {
             keyring
                 .change_own(|device, rows, about| Ok(device.recover(rows, &typed, about)?))
                 .await
@@ -192,7 +192,7 @@ impl Encryption {
     /// `already_exists` if this device has the keys.
     pub async fn request_link(&self) -> Result<String> {
         let keyring = self.keyring.clone();
-        to_the_end(async move { keyring.request_link().await }).await
+        run_uncancellable(async move { keyring.request_link().await }).await
     }
 
     /// Returns the name that the new device has given itself in a text from
@@ -215,7 +215,7 @@ impl Encryption {
     /// As [`Encryption::read_link`], when this device has no keys, or ten devices have.
     pub async fn approve_link(&self, link: &str) -> Result<()> {
         let (keyring, link) = (self.keyring.clone(), link.to_owned());
-        to_the_end(async move {
+        run_uncancellable(async move {
             keyring
                 .change_own(|device, _, about| Ok(device.approve_link(&link, about)?))
                 .await
@@ -254,7 +254,7 @@ impl Encryption {
     /// When the store cannot write.
     pub async fn mark_device_seen(&self, device: DeviceId) -> Result<()> {
         let keyring = self.keyring.clone();
-        to_the_end(async move { keyring.mark_device_seen(device).await }).await
+        run_uncancellable(async move { keyring.mark_device_seen(device).await }).await
     }
 
     /// Revokes a device's keys, and returns once it cannot read later messages in any conversation.
@@ -268,7 +268,7 @@ impl Encryption {
     /// also after a restart: call this again to learn when it is done.
     pub async fn end_device(&self, device: DeviceId) -> Result<()> {
         let (keyring, is_this) = (self.keyring.clone(), device == self.client.device());
-        to_the_end(async move {
+        run_uncancellable(async move {
             keyring.unlist(device).await?;
             if is_this {
                 Ok(())
@@ -286,7 +286,7 @@ impl Encryption {
     /// Names a conversation that is not done, with the reason.
     pub async fn finish_rekeys(&self) -> Result<()> {
         let keyring = self.keyring.clone();
-        to_the_end(async move { keyring.check_all().await }).await
+        run_uncancellable(async move { keyring.check_all().await }).await
     }
 
     /// Whether a user has a device with keys, and so can take part.
@@ -295,7 +295,7 @@ impl Encryption {
     /// When the home of that user does not answer.
     pub async fn has_keys(&self, user: UserId) -> Result<bool> {
         let keyring = self.keyring.clone();
-        to_the_end(async move { keyring.has_keys(user).await }).await
+        run_uncancellable(async move { keyring.has_keys(user).await }).await
     }
 
     /// Returns the safety number, which this user compares with the contact `user` to verify their
@@ -305,7 +305,7 @@ impl Encryption {
     /// `forbidden` if one of the two has no keys.
     pub async fn safety_number(&self, user: UserId) -> Result<SafetyNumber> {
         let keyring = self.keyring.clone();
-        to_the_end(async move { keyring.safety_number(user).await }).await
+        run_uncancellable(async move { keyring.safety_number(user).await }).await
     }
 
     /// Accepts the contact's keys whose safety number is `digits`, and records whether the two
@@ -316,7 +316,7 @@ impl Encryption {
     /// `conflict` if the number is another one.
     pub async fn set_compared(&self, user: UserId, digits: &str, compared: bool) -> Result<()> {
         let (keyring, digits) = (self.keyring.clone(), digits.to_owned());
-        to_the_end(async move { keyring.set_compared(user, &digits, compared).await }).await
+        run_uncancellable(async move { keyring.set_compared(user, &digits, compared).await }).await
     }
 
     /// Creates an encrypted group for up to 200 members. A member can read only the messages sent
@@ -413,7 +413,7 @@ impl Encryption {
 
     async fn settle(&self, group: GroupId, wish: Wish) -> Result<KeyStatus> {
         let keyring = self.keyring.clone();
-        to_the_end(async move { keyring.settle(group, wish).await }).await
+        run_uncancellable(async move { keyring.settle(group, wish).await }).await
     }
 
     /// Adds a user to the group by running `join`, and then lets them in, so that they can decrypt.

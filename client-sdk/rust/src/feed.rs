@@ -173,7 +173,7 @@ impl Entries {
                 let Some(entry) = opened.unwrap_or_default().pop() else {
                     return self.end();
                 };
-                if !(is_stream && entry.unreadable().is_some_and(Unreadable::may_pass)) {
+                if !(is_stream && entry.unreadable().is_some_and(Unreadable::is_transient)) {
                     break entry;
                 }
                 if self.rx.is_closed() {

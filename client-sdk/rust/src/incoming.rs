@@ -206,7 +206,7 @@ impl Incoming {
         };
         let groups = loop {
             match incoming.source.open().await {
-                Err(error) if may_pass(&error) => sleep(LIST_RETRY).await,
+                Err(error) if is_transient(&error) => sleep(LIST_RETRY).await,
                 groups => break groups?,
             }
         };
@@ -382,7 +382,11 @@ impl Incoming {
             Ok(groups) => groups,
             Err(error) => {
                 self.list_all_at = now + LIST_RETRY;
-                return if may_pass(&error) { Ok(()) } else { Err(error) };
+                return if is_transient(&error) {
+                    Ok(())
+                } else {
+                    Err(error)
+                };
             }
         };
         let mut missing = BTreeSet::from_iter(expected);
@@ -424,7 +428,7 @@ impl Incoming {
                 }
                 // If the user has lost one group of many, the list will say so.
                 let spares_others = error.code().is_some() && self.source.only.is_none();
-                if !may_pass(&error) && !spares_others {
+                if !is_transient(&error) && !spares_others {
                     return Err(error);
                 }
                 tracing::warn!(%group, %error, "cannot read the new messages of a group: trying again");
@@ -435,7 +439,7 @@ impl Incoming {
 }
 
 /// Whether the same request may succeed later.
-fn may_pass(error: &ClientError) -> bool {
+fn is_transient(error: &ClientError) -> bool {
     error.is_temporary() || matches!(error, ClientError::TooManyCalls { .. })
 }
 

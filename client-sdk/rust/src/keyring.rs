@@ -107,7 +107,7 @@ struct State {
     /// The groups whose keys may be outdated and must be read again before the next message, each
     /// with the number of the notification that said so. Here and in the following fields, the self
     /// group stands for the user's own keys.
-    doubted: BTreeMap<GroupId, u64>,
+    stale_marks: BTreeMap<GroupId, u64>,
     news: u64,
     /// When the background task next checks each group.
     due: BTreeMap<GroupId, Instant>,
@@ -154,7 +154,7 @@ impl Keyring {
             is_online: false,
             has_rows: false,
             is_tied: false,
-            doubted: BTreeMap::new(),
+            stale_marks: BTreeMap::new(),
             news: 0,
             due: BTreeMap::new(),
             locks: BTreeMap::new(),
@@ -229,22 +229,22 @@ impl Keyring {
         time.mul_f64(self.state().rng.random())
     }
 
-    fn doubt(&self, group: GroupId) {
+    fn mark_keys_stale(&self, group: GroupId) {
         let mut state = self.state();
         state.news += 1;
         let news = state.news;
-        state.doubted.insert(group, news);
+        state.stale_marks.insert(group, news);
     }
 
-    fn doubt_of(&self, group: GroupId) -> Option<u64> {
-        self.state().doubted.get(&group).copied()
+    fn stale_mark_of(&self, group: GroupId) -> Option<u64> {
+        self.state().stale_marks.get(&group).copied()
     }
 
-    /// Marks a group's keys as current, unless a notification newer than `doubt` has arrived.
-    fn end_doubt(&self, group: GroupId, doubt: Option<u64>) {
+    /// Marks a group's keys as current, unless a notification newer than `stale_mark` has arrived.
+    fn clear_stale_mark(&self, group: GroupId, stale_mark: Option<u64>) {
         let mut state = self.state();
-        if state.doubted.get(&group).copied() == doubt {
-            state.doubted.remove(&group);
+        if state.stale_marks.get(&group).copied() == stale_mark {
+            state.stale_marks.remove(&group);
         }
     }
 
@@ -281,7 +281,7 @@ impl Keyring {
 }
 
 /// Runs `work` to completion in its own task, even if the caller stops waiting.
-pub(crate) async fn to_the_end<T: Send + 'static>(
+pub(crate) async fn run_uncancellable<T: Send + 'static>(
     work: impl Future<Output = Result<T>> + Send + 'static,
 ) -> Result<T> {
     tokio::spawn(work).await.unwrap_or(Err(ClientError::Closed))
@@ -305,7 +305,7 @@ impl From<KeysError> for ClientError {
 }
 
 /// Whether a retry may succeed without any action by the user.
-fn may_pass(error: &ClientError) -> bool {
+fn is_transient(error: &ClientError) -> bool {
     error.is_temporary()
         || matches!(
             error,
@@ -360,19 +360,19 @@ impl Keys for Keyring {
             }
             KeyNews::Disconnected => self.state().is_online = false,
             KeyNews::Changed(group) if group.is_encrypted() => {
-                self.doubt(group);
+                self.mark_keys_stale(group);
                 // The push shows that the home is reachable again.
                 self.state().given_up_until.remove(&Wait::Writing(group));
                 self.schedule(group, self.random_up_to(SPREAD));
                 self.vault.announce();
             }
             KeyNews::Changed(group) => {
-                self.doubt(group);
+                self.mark_keys_stale(group);
                 self.schedule(group, Duration::ZERO);
                 self.vault.announce();
             }
             KeyNews::Ended(group) => {
-                self.doubt(group);
+                self.mark_keys_stale(group);
                 self.schedule(group, self.random_up_to(SPREAD));
             }
         }
@@ -421,7 +421,7 @@ impl Keys for Keyring {
     fn encrypt_draft(&self, group: GroupId, text: &str) -> Result<String> {
         // While the user's own keys may be outdated, a device that was just revoked may know the
         // history key that this one would use.
-        if self.doubt_of(self.user()?.self_group()).is_some() {
+        if self.stale_mark_of(self.user()?.self_group()).is_some() {
             return Err(KeysError::RefreshFirst.into());
         }
         let encrypted = self

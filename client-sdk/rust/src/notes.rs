@@ -185,9 +185,9 @@ impl Note {
 
     /// Whether the home has refused the edits for good, so that a retry does not help.
     fn is_refusal(&self, error: &ClientError) -> bool {
-        let may_pass = error.is_temporary() || error.is_about_the_token();
+        let is_transient = error.is_temporary() || error.is_about_the_token();
         let is_final = error.code().is_some_and(|code| code != Code::Conflict);
-        is_final && !may_pass && !self.group.client.has_ended()
+        is_final && !is_transient && !self.group.client.has_ended()
     }
 
     async fn exchange(&mut self) -> Result<()> {

@@ -290,7 +290,7 @@ impl FollowedRing {
     fn may_ring(&mut self, answer: Result<CallInfo>, now: Instant) -> bool {
         let info = match answer {
             Ok(info) => info,
-            Err(error) => return may_pass(&error),
+            Err(error) => return is_transient(&error),
         };
         match info.call {
             None => self.awaited_until.is_some_and(|until| now < until),
@@ -317,7 +317,7 @@ fn note_rung(rung: &mut BTreeMap<GroupId, RunningCall>, group: GroupId, call: Ru
     is_new
 }
 
-fn may_pass(error: &ClientError) -> bool {
+fn is_transient(error: &ClientError) -> bool {
     error.is_temporary() || matches!(error, ClientError::TooManyCalls { .. })
 }
 
@@ -329,7 +329,7 @@ async fn ask_with_retries<T, F: Future<Output = Result<T>>>(
     for _ in 0..RETRIES {
         match ask().await {
             Ok(answer) if is_final(&answer) => return Some(answer),
-            Err(error) if !may_pass(&error) => return None,
+            Err(error) if !is_transient(&error) => return None,
             _ => {}
         }
         sleep(ASK_AGAIN).await;

@@ -440,7 +440,7 @@ async fn send_pieces(group: &Group, seq: u64, draft: &watch::Sender<Draft>) {
         let answer = group.client.request::<Appended>(request).await;
         drop(permit);
         idle_pause = ASK_EVERY;
-        has_failed = answer.as_ref().is_err_and(may_pass);
+        has_failed = answer.as_ref().is_err_and(is_transient);
         match answer {
             // The message was marked as interrupted. Resending its text would count as writing, so
             // wait for new text.
@@ -461,7 +461,7 @@ fn asked_pause(error: &ClientError) -> Duration {
 /// Whether a retry of a piece may succeed before its message is marked as interrupted. That is not
 /// so after a long mute or at a daily limit. `TargetNotFound` is retried, because an edge may not
 /// have the message yet.
-fn may_pass(error: &ClientError) -> bool {
+fn is_transient(error: &ClientError) -> bool {
     (error.is_temporary() && asked_pause(error) < STREAM_SILENCE)
         || matches!(error, ClientError::TooManyCalls { .. })
         || error.code() == Some(Code::TargetNotFound)

@@ -29,7 +29,7 @@ pub enum Unreadable {
 impl Unreadable {
     /// Whether the message may still become readable. A stream delivers each message only once, so
     /// it waits in that case.
-    pub(crate) fn may_pass(self) -> bool {
+    pub(crate) fn is_transient(self) -> bool {
         matches!(self, Self::KeyPending | Self::NoKeys)
     }
 }

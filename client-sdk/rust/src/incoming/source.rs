@@ -143,7 +143,7 @@ impl Source {
         // The stream yields a message only once, so retry later if one may still become
         // decryptable.
         let mut reasons = turn.messages.iter().filter_map(Entry::unreadable);
-        if let Some(reason) = reasons.find(|reason| reason.may_pass()) {
+        if let Some(reason) = reasons.find(|reason| reason.is_transient()) {
             return Err(Fault::new(Code::Unavailable, reason.to_string()).into());
         }
         group.note_shown(turn.messages.iter().map(Showing::InStream));

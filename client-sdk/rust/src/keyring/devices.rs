@@ -99,10 +99,10 @@ impl Keyring {
     async fn refresh_locked(&self) -> Result<OwnKeys> {
         let group = self.user()?.self_group();
         for _ in 0..ATTEMPTS {
-            let doubt = self.doubt_of(group);
+            let stale_mark = self.stale_mark_of(group);
             let own = self.ask_for_own(Request::GetOwnKeys(GetOwnKeys {})).await?;
             let Some(repair) = self.take_rows(&rows_of(&own)).await? else {
-                self.end_doubt(group, doubt);
+                self.clear_stale_mark(group, stale_mark);
                 return Ok(own);
             };
             self.write_rows(&own, &repair).await?;

@@ -19,7 +19,7 @@ use super::rekeys::Wish;
 use super::requests::no_devices_yet;
 use super::values::KeyState;
 use super::vault::{KNOWN_READERS, name};
-use super::{ASK_FOR_KEYS_EVERY, Keyring, Wait, ids, may_pass, to_the_end};
+use super::{ASK_FOR_KEYS_EVERY, Keyring, Wait, ids, is_transient, run_uncancellable};
 use crate::entry::Entry;
 use crate::error::Result;
 use crate::keys::Patience;
@@ -148,7 +148,7 @@ impl Keyring {
             return Ok(());
         }
         match self.settle(group, Wish::default()).await {
-            Err(error) if (may_pass(&error) || error.code().is_none()) && !are_known() => {
+            Err(error) if (is_transient(&error) || error.code().is_none()) && !are_known() => {
                 Err(error)
             }
             _ => Ok(()),
@@ -173,7 +173,7 @@ impl Keyring {
         let entries = Arc::clone(&self).attempt(entries, patience).await;
         let mut reasons = entries.iter().filter_map(Entry::unreadable);
         if patience == Patience::Endless
-            && reasons.any(Unreadable::may_pass)
+            && reasons.any(Unreadable::is_transient)
             && timeout(ASK_FOR_KEYS_EVERY, changes.changed())
                 .await
                 .is_err()
@@ -201,7 +201,7 @@ impl Keyring {
         }
         if self.is_online() {
             let asking = Arc::clone(&self).open_with_nodes(group, entries.clone(), patience);
-            let asking = to_the_end(async move { Ok(asking.await) });
+            let asking = run_uncancellable(async move { Ok(asking.await) });
             if let Some(Ok(opened)) = self.briefly(Wait::Reading(group), asking).await {
                 return opened;
             }
@@ -219,7 +219,7 @@ impl Keyring {
         while let Err(error) = Box::pin(self.fetch_and_open(group, &mut entries)).await {
             self.log(&format!("{group}: cannot open yet: {error}"));
             if patience != Patience::Endless
-                || !may_pass(&error)
+                || !is_transient(&error)
                 || self.parts.commands.upgrade().is_none()
             {
                 return entries;
@@ -304,7 +304,7 @@ impl Keyring {
         {
             // The rekey entries in the log provide these keys too.
             if let Err(error) = self.settle(group, Wish::default()).await
-                && may_pass(&error)
+                && is_transient(&error)
             {
                 return Err(error);
             }

@@ -70,7 +70,7 @@ impl Keyring {
         if self.key_state() != KeyState::Ready {
             self.refresh().await?;
         }
-        let doubt = self.doubt_of(group);
+        let stale_mark = self.stale_mark_of(group);
         let view = View {
             direct: group.is_direct(),
             let_in: wish.let_in.iter().map(|user| *user.as_bytes()).collect(),
@@ -89,7 +89,9 @@ impl Keyring {
         };
         let status = Box::pin(run.take_steps()).await;
         match &status {
-            Ok(status) if status.access == KeyAccess::Ready => self.end_doubt(group, doubt),
+            Ok(status) if status.access == KeyAccess::Ready => {
+                self.clear_stale_mark(group, stale_mark)
+            }
             Ok(status) => self.log(&format!(
                 "{group} key {}: {:?}",
                 run.keys.number, status.access

@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep_until};
 use super::rekeys::Wish;
 use super::values::{KeyAccess, KeyState};
 use super::vault::{CHECKED, name};
-use super::{Keyring, SPREAD, may_pass};
+use super::{Keyring, SPREAD, is_transient};
 use crate::error::Result;
 use crate::event::{Event, Events};
 use crate::open_groups::RowChange;
@@ -95,7 +95,7 @@ impl Keyring {
     /// read future messages.
     async fn check(&self, group: GroupId, head: &[u8]) -> Result<()> {
         let _lock = self.lock(group).await;
-        let (mark, doubt) = (self.mark_of(head), self.doubt_of(group));
+        let (mark, stale_mark) = (self.mark_of(head), self.stale_mark_of(group));
         let mark = match self.settle_locked(group, Wish::default()).await {
             Ok(status) if status.access == KeyAccess::Waiting => Some(Vec::new()),
             Ok(status) if status.access == KeyAccess::Alone => Some(mark),
@@ -119,7 +119,7 @@ impl Keyring {
                 writes.set(name(group, CHECKED), mark);
             } else {
                 self.vault.forget(group, writes);
-                self.end_doubt(group, doubt);
+                self.clear_stale_mark(group, stale_mark);
             }
             Ok(())
         });
@@ -249,7 +249,7 @@ impl Upkeep {
                     let _ = self.keyring.parts.changed.send(RowChange::Other(group));
                 }
             }
-            Err(error) if may_pass(&error) => {
+            Err(error) if is_transient(&error) => {
                 self.failures.insert(group, SLOWEST.min(failures + 1));
                 self.keyring
                     .schedule(group, SPREAD * failures + self.keyring.random_up_to(SPREAD));

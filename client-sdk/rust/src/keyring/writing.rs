@@ -10,7 +10,7 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use prost::Message;
 
 use super::rekeys::Wish;
-use super::{Keyring, Wait, ids, to_the_end};
+use super::{Keyring, Wait, ids, run_uncancellable};
 use crate::commands::Command;
 use crate::core::encrypted_send::Encrypted;
 use crate::core::outbox::LocalId;
@@ -25,13 +25,13 @@ impl Keyring {
     ) {
         if self
             .user()
-            .is_ok_and(|user| self.doubt_of(user.self_group()).is_some())
+            .is_ok_and(|user| self.stale_mark_of(user.self_group()).is_some())
         {
             // Another device may have been revoked while this one was offline.
             let keyring = Arc::clone(&self);
             self.briefly(
                 Wait::OwnKeys,
-                to_the_end(async move { keyring.refresh().await }),
+                run_uncancellable(async move { keyring.refresh().await }),
             )
             .await;
         }
@@ -51,7 +51,7 @@ impl Keyring {
         send: &SendRequest,
     ) -> Result<Encrypted> {
         self.look_before_writing(group).await?;
-        if self.doubt_of(group).is_none()
+        if self.stale_mark_of(group).is_none()
             && let Ok(encrypted) = self.seal(group, send)
         {
             return Ok(encrypted);
@@ -70,7 +70,7 @@ impl Keyring {
     ///
     /// While the home does not answer, members keep writing with the key that they have.
     async fn look_before_writing(&self, group: GroupId) -> Result<()> {
-        if self.doubt_of(group).is_some() {
+        if self.stale_mark_of(group).is_some() {
             return Ok(());
         }
         let _turn = self.looks.acquire().await;
@@ -95,7 +95,7 @@ impl Keyring {
             .map(|key| (key.number, key.check));
         let peer_waits = group.is_direct() && !keys.waiting.is_empty();
         if own != Some((keys.number, keys.check)) || !keys.leaving.is_empty() || peer_waits {
-            self.doubt(group);
+            self.mark_keys_stale(group);
         }
         Ok(())
     }

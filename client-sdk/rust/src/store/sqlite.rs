@@ -52,12 +52,12 @@ struct Settings {
 #[derive(Debug)]
 pub struct SqliteStore {
     settings: Settings,
-    shelf: Arc<Shelf>,
+    worker: Arc<StoreWorker>,
 }
 
 /// The connection to the thread that owns the database.
 #[derive(Debug)]
-struct Shelf {
+struct StoreWorker {
     jobs: Sender<Job>,
     problem: Arc<Mutex<Option<StoreError>>>,
 }
@@ -92,7 +92,7 @@ impl SqliteStore {
                 max_bytes: MAX_BYTES,
                 max_age: MAX_AGE,
             },
-            shelf: Arc::new(Shelf {
+            worker: Arc::new(StoreWorker {
                 jobs,
                 problem: Arc::default(),
             }),
@@ -133,7 +133,7 @@ impl Drop for SqliteStore {
     /// Closes the file, so that another client can use it.
     fn drop(&mut self) {
         let (done, wait) = channel();
-        self.shelf.send(Box::new(move |database| {
+        self.worker.send(Box::new(move |database| {
             *database = None;
             let _ = done.send(());
         }));
@@ -146,7 +146,7 @@ impl Drop for SqliteStore {
 impl LocalStore for SqliteStore {
     async fn load(&mut self) -> Result<Saved, StoreError> {
         let settings = self.settings.clone();
-        let problem = self.shelf.problem.clone();
+        let problem = self.worker.problem.clone();
         let load = move |database: &mut Option<Database>| {
             *database = None;
             let (opened, trouble) = Database::open(settings)?;
@@ -156,78 +156,78 @@ impl LocalStore for SqliteStore {
             set(&problem, trouble);
             Ok(database.insert(opened).saved().clone())
         };
-        let loaded = self.shelf.run(load).await;
+        let loaded = self.worker.run(load).await;
         loaded.unwrap_or_else(|| Err(self.closed()))
     }
 
     async fn append(&mut self, records: Vec<Record>) -> Result<(), StoreError> {
-        let problem = self.shelf.problem.clone();
+        let problem = self.worker.problem.clone();
         let write = move |database: &mut Database| {
             if let Err(error) = database.write(records) {
                 warn!(%error, "the local store cannot write: unsent messages are only in memory");
                 set(&problem, Some(error));
             }
         };
-        let written = self.shelf.run_if_open(write).await;
+        let written = self.worker.run_if_open(write).await;
         written.ok_or_else(|| self.closed())
     }
 
     async fn edges(&mut self) -> Vec<String> {
-        self.shelf.read(|database| Ok(database.edges())).await
+        self.worker.read(|database| Ok(database.edges())).await
     }
 
     async fn remember_edges(&mut self, edges: &[String]) {
         let edges = edges.to_vec();
-        self.shelf
+        self.worker
             .post(move |database| database.remember_edges(&edges));
     }
 
     async fn pause(&mut self) {
         let pause = |database: &mut Database| database.is_paused = true;
-        self.shelf.run_if_open(pause).await;
+        self.worker.run_if_open(pause).await;
     }
 
     fn resume(&mut self) {
-        self.shelf.post(|database| database.is_paused = false);
+        self.worker.post(|database| database.is_paused = false);
     }
 
     fn archive(&self) -> Option<Arc<dyn Archive>> {
-        Some(self.shelf.clone())
+        Some(self.worker.clone())
     }
 
     fn keys(&self) -> Option<Arc<dyn KeyStore>> {
-        Some(Arc::new(KeyShelf {
-            shelf: self.shelf.clone(),
+        Some(Arc::new(SqliteKeyStore {
+            worker: self.worker.clone(),
             closed: self.closed(),
         }))
     }
 }
 
-struct KeyShelf {
-    shelf: Arc<Shelf>,
+struct SqliteKeyStore {
+    worker: Arc<StoreWorker>,
     /// The error to return once the store is closed.
     closed: StoreError,
 }
 
 #[async_trait]
-impl KeyStore for KeyShelf {
+impl KeyStore for SqliteKeyStore {
     async fn load(&self) -> Result<BTreeMap<String, Bytes>, StoreError> {
         let read = |database: &mut Database| {
             let keys = database.keys();
             keys.map_err(|error| database.failed("read its keys", &error))
         };
-        let read = self.shelf.run_if_open(read).await;
+        let read = self.worker.run_if_open(read).await;
         read.unwrap_or_else(|| Err(self.closed.clone()))
     }
 
     async fn write(&self, changes: Vec<(String, Option<Bytes>)>) -> Result<(), StoreError> {
         let write = move |database: &mut Database| database.write_keys(changes);
-        let written = self.shelf.run_if_open(write).await;
+        let written = self.worker.run_if_open(write).await;
         written.unwrap_or_else(|| Err(self.closed.clone()))
     }
 }
 
-impl Shelf {
+impl StoreWorker {
     /// Runs `work` on the thread of the store, without waiting for it. A closed store skips it.
     fn post(&self, work: impl FnOnce(&mut Database) + Send + 'static) {
         let problem = self.problem.clone();
@@ -282,7 +282,7 @@ impl Shelf {
 }
 
 #[async_trait]
-impl Archive for Shelf {
+impl Archive for StoreWorker {
     fn keep(&self, entries: Vec<Entry>) {
         let problem = self.problem.clone();
         self.post(move |database| {

@@ -43,7 +43,7 @@ impl Accepted {
     }
 
     /// Removes and returns the accepted messages of a group.
-    pub(super) fn of(&mut self, group: GroupId) -> VecDeque<Item> {
+    pub(super) fn take_group(&mut self, group: GroupId) -> VecDeque<Item> {
         self.0
             .remove(&group)
             .map(|kept| kept.items)
@@ -137,7 +137,7 @@ impl Outbox {
             let lane = self.lanes.entry(group).or_default();
             // Wait until no message of the group is in flight.
             if lane.sending == 0 {
-                lane.put_back(self.accepted.of(group));
+                lane.put_back(self.accepted.take_group(group));
             } else {
                 self.accepted.later(group, now);
             }
