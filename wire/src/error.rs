@@ -116,8 +116,9 @@ codes! {
 }
 
 impl Code {
-    /// Whether many parts use this code. Its message describes only the usual case, such as an
-    /// unreachable home, and would name the wrong part before the details of another case.
+    /// Whether this code is used for many different cases. Its standard message describes only the
+    /// usual case, such as an unreachable home, and would mislead in front of the details of
+    /// another case.
     fn is_general(self) -> bool {
         matches!(
             self,
@@ -135,7 +136,7 @@ impl Code {
     }
 }
 
-/// An error code with details about this case. Its display is for people, who have no
+/// An error code with details. `Display` is for people, so it omits the advice about
 /// `client_msg_id`; [`Fault::message`] is for clients.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}", self.message().replace(" with the same client_msg_id", ""))]
@@ -169,7 +170,7 @@ impl Fault {
         }
     }
 
-    /// The same error with a time to wait.
+    /// Sets how long the client should wait before a retry, in milliseconds.
     #[must_use]
     pub fn retry_after(mut self, ms: u64) -> Self {
         self.retry_after_ms = ms;
@@ -212,8 +213,8 @@ impl From<&proto::Error> for Fault {
                 .message
                 .strip_prefix(code.message())
                 .map_or(error.message.as_str(), |rest| {
-                    // Strips only one of each, because the details may end with a
-                    // parenthesis too.
+                    // Strips only one pair of parentheses, because the details may end with one
+                    // too.
                     rest.strip_prefix(" (")
                         .and_then(|detail| detail.strip_suffix(')'))
                         .unwrap_or(rest)

@@ -1,4 +1,5 @@
-//! When entries expire. Readers, the leader and apply all decide it here, so they agree.
+//! Decides when entries expire. Readers, the leader and the applying of commands all use this
+//! module, so that they agree.
 
 use folkmoot_crdt::hlc::Hlc;
 use prost::Message;
@@ -11,10 +12,11 @@ use crate::proto::{
 };
 use crate::{Code, Fault, GroupId, without};
 
-/// A cut may delete an imported message this much too late, in milliseconds. Readers hide it on time.
+/// Maximum delay with which a cut may delete an expired imported message, in milliseconds. Readers
+/// still hide it on time.
 const LATE_IMPORT_MS: u64 = 60_000;
 
-/// How long one group keeps its entries: its own settings within the limits of the operator.
+/// The retention period of one group: its own settings within the operator's limits.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Period {
     /// The age at which entries expire, in milliseconds.
@@ -24,22 +26,24 @@ pub struct Period {
     at_least_ms: u64,
     /// When the whole group expires, in milliseconds since 1970.
     ends_ms: Option<u64>,
-    /// What earlier periods and limits have hidden.
+    /// The entries that earlier periods and limits have already expired.
     past: Past,
-    /// Nothing expires below this age, in milliseconds, not even what is in `past`.
+    /// Minimum age at which the entries in `past` expire, in milliseconds. 0 for readers;
+    /// `for_deletion` sets it to the operator's minimum.
     stored_ms: u64,
 }
 
 /// The entries that stay expired, whatever the period is now. Times are in milliseconds since 1970.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 struct Past {
-    /// The entries up to this one, unless a cut has deleted them all.
+    /// Entries up to this seq have expired. `None` if a cut has already deleted them all.
     seq: Option<u64>,
-    /// The entries up to this time.
+    /// Entries up to this time have expired.
     until_ms: Option<u64>,
-    /// The imported messages that were said up to this time.
+    /// Imported messages that were originally sent up to this time have expired.
     said_ms: Option<u64>,
-    /// The entries up to this time expire by their number without the operator's minimum.
+    /// Entries up to this time can expire by `keep_messages`, regardless of the operator's minimum
+    /// age.
     minimum_until_ms: Option<u64>,
 }
 
@@ -92,8 +96,8 @@ impl Period {
         }
     }
 
-    /// The same period for deletions. They obey the operator's minimum also for the entries that
-    /// were hidden before it was set.
+    /// Returns the period to use for deleting rather than hiding. Deletions respect the operator's
+    /// minimum age even for entries that were hidden before it was set.
     #[must_use]
     pub fn for_deletion(self, head: &Head) -> Self {
         let last_ms = Hlc::from_u64(head.hlc).millis();
@@ -114,7 +118,7 @@ impl Period {
         }
     }
 
-    /// Whether entries of the group can expire as it is now.
+    /// Whether any entry of the group can expire under this period.
     #[must_use]
     pub fn is_limited(&self) -> bool {
         self.limits_age()
@@ -123,20 +127,20 @@ impl Period {
             || self.past.seq.is_some()
     }
 
-    /// Whether messages can expire by the time at which they were said.
+    /// Whether messages can expire by the time at which they were originally sent.
     #[must_use]
     pub fn limits_age(&self) -> bool {
         self.keep_ms.is_some() || self.past.said_ms.is_some()
     }
 
-    /// The messages that were said up to the returned time have expired at `now_ms`; 0: none has.
+    /// Returns the time up to which sent messages have expired at `now_ms`; 0 if none has.
     #[must_use]
     pub fn said_expired_until(&self, now_ms: u64) -> u64 {
         let by_age = self.keep_ms.map(|ms| now_ms.saturating_sub(ms));
         by_age.max(self.past.said_ms).unwrap_or(0)
     }
 
-    /// The age at which entries expire, in milliseconds; 0: at none.
+    /// The age at which entries expire, in milliseconds; 0 if there is no age limit.
     #[must_use]
     pub fn keep_ms(&self) -> u64 {
         self.keep_ms.unwrap_or(0)
@@ -170,7 +174,8 @@ impl Period {
         self.expires_at(header).is_some_and(|at| at <= now_ms)
     }
 
-    /// When a message expires that was said at this time; both in milliseconds since 1970.
+    /// When a message that was originally sent at `said_ms` expires. Both times are in milliseconds
+    /// since 1970.
     #[must_use]
     pub fn said_expires_at(&self, said_ms: u64) -> Option<u64> {
         let by_past = is_up_to(said_ms, self.past.said_ms).then_some(self.stored_ms);
@@ -179,8 +184,8 @@ impl Period {
             .map(|ms| said_ms.saturating_add(ms))
     }
 
-    /// When the text of a message expires, in milliseconds since 1970. That of an imported message
-    /// expires before its entry if the log already had later entries.
+    /// When the text of a message expires, in milliseconds since 1970. The text of an imported
+    /// message expires before its entry if the log already had later entries.
     #[must_use]
     pub fn text_expires_at(&self, message: &EntryHeader) -> Option<u64> {
         let said = self.said_expires_at(message.time_ms());
@@ -193,7 +198,7 @@ fn at_least_ms(limits: &RetentionLimits) -> u64 {
     limits.at_least_ms
 }
 
-/// Whether people write in this group. Self groups and records keep their entries.
+/// Whether the entries of this group can expire. Self groups and records keep their entries.
 #[must_use]
 pub fn can_expire(group: &GroupId) -> bool {
     group.self_user().is_none() && !group.is_record()
@@ -216,16 +221,17 @@ pub fn message_of(header: &EntryHeader) -> Option<u64> {
     }
 }
 
-/// Whether this is an imported message that is clearly older than its place in the log. A cut would
-/// delete it too late, so it has a row with its time.
+/// Whether this is an imported message that is much older than the time of its entry. A cut would
+/// delete it too late, so it gets a row with its original time.
 #[must_use]
 pub fn is_late_import(header: &EntryHeader) -> bool {
     let late_ms = (Hlc::from_u64(header.hlc).millis()).saturating_sub(header.time_ms());
     late_ms > LATE_IMPORT_MS && message_of(header) == Some(header.seq)
 }
 
-/// The last seq in `after + 1..=last` for which `has_expired` holds, or else `after`. It must hold
-/// for all earlier ones too. The search begins at the front, where the answer usually is.
+/// Returns the last seq in `after + 1..=last` for which `has_expired` is true, or else `after`. If
+/// it is true for one seq, it must be true for all earlier ones. The search begins at the low end,
+/// where the answer usually is.
 ///
 /// # Errors
 /// Those of `has_expired`.
@@ -257,7 +263,7 @@ pub fn check_length(what: &str, ms: u64) -> Result<(), Fault> {
     Err(Fault::new(Code::Invalid, detail))
 }
 
-/// The kind of an append with this timer.
+/// Returns the kind for an `Append`: `kind`, plus `APPEND_EXPIRING` if `keep_ms` sets a timer.
 #[must_use]
 pub fn kind_with_timer(kind: i32, keep_ms: u64) -> i32 {
     match keep_ms {
@@ -273,7 +279,8 @@ impl SettingsChange {
         self.keep_ms.is_some() || self.keep_messages.is_some()
     }
 
-    /// The kind of the append with this change.
+    /// Returns the kind for the `Append` that carries this change, with the bits that make older
+    /// nodes refuse it.
     #[must_use]
     pub fn append_kind(&self) -> i32 {
         let bit = |is_set, bit| if is_set { bit } else { 0 };
@@ -286,7 +293,8 @@ impl SettingsChange {
 }
 
 impl RetentionLimits {
-    /// What these limits and all earlier ones have hidden if they are replaced at `now_ms`.
+    /// Returns the times up to which these limits and all earlier ones have hidden entries, if
+    /// these are replaced at `now_ms`.
     #[must_use]
     pub fn ending_at(&self, now_ms: u64) -> FormerLimits {
         let former = self.former.unwrap_or_default();
@@ -305,7 +313,7 @@ impl RetentionLimits {
 }
 
 impl Retention {
-    /// Whether a hold stops the deletions in this group, whoever its members are.
+    /// Whether a legal hold stops the deletions in this group, regardless of who its members are.
     #[must_use]
     pub fn is_held(&self, group: &GroupId) -> bool {
         without!(HoldStopsCuts => { return false; });
@@ -329,7 +337,7 @@ impl Floor {
             seq: header.seq,
             count: header.count,
             at_all: header.at_all,
-            // A slice would keep the text of the entry in memory.
+            // Copy the chain, because a shared slice would keep the entry's text in memory.
             chain: bytes::Bytes::copy_from_slice(&sealed.chain),
         }
     }
@@ -343,8 +351,8 @@ struct TimerHeader {
 }
 
 impl SealedEntry {
-    /// The seq of the message whose new text this entry is. An edit has the whole text, so it is
-    /// only for those who may read that message.
+    /// If this entry is an edit, returns the seq of the edited message. An edit contains the whole
+    /// text, so only users who may read that message may get it.
     #[must_use]
     pub fn edited_message(&self) -> Option<u64> {
         let edit = (self.kind() == Kind::Edit).then(|| self.decode_header());

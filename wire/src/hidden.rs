@@ -1,4 +1,4 @@
-//! Messages whose content never gets into a log.
+//! `Debug` implementations that keep the content of sensitive messages out of logs.
 
 use std::fmt;
 

@@ -1,5 +1,5 @@
-//! The entries of a group that a user has deleted for themselves: ranges in order, which neither
-//! overlap nor touch each other.
+//! The entries of a group that a user has deleted for themselves, as sorted ranges that neither
+//! overlap nor touch.
 
 use crate::proto::HiddenRange;
 
@@ -19,7 +19,7 @@ impl HiddenRange {
         self.from <= other.to().saturating_add(1) && other.from <= self.to().saturating_add(1)
     }
 
-    /// The smallest range with both.
+    /// Returns the smallest range that contains both ranges.
     fn with(&self, other: &Self) -> Self {
         let (from, before) = (self.from, self.before).min((other.from, other.before));
         let (to, count) = (self.to(), self.count()).max((other.to(), other.count()));
@@ -52,14 +52,15 @@ pub fn is_hidden(hidden: &[HiddenRange], seq: u64) -> bool {
     hidden.get(place).is_some_and(|held| held.from <= seq)
 }
 
-/// The last entry before which the user has deleted everything; 0: none.
+/// The seq up to which the user has deleted all entries; 0 if the first entry is not deleted.
 #[must_use]
 pub fn cleared_to(hidden: &[HiddenRange]) -> u64 {
     let first = hidden.first().filter(|first| first.from <= 1);
     first.map_or(0, HiddenRange::to)
 }
 
-/// How many deleted entries a user has not read whose cursor has this `count`.
+/// Counts the deleted entries that are unread for a user whose read cursor has the running count
+/// `read`.
 #[must_use]
 pub fn unread(hidden: &[HiddenRange], read: u64) -> u64 {
     let after = |held: &HiddenRange| held.count().saturating_sub(held.before.max(read));

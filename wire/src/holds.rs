@@ -1,11 +1,13 @@
-//! What the operator's holds cover, and what a recall says about them.
+//! What the operator's legal holds cover, and the information about them that a recall carries.
 
 use crate::proto::{HoldCheck, MetaState, Retention, RetentionHold};
 use crate::{GroupId, UserId};
 
-/// The detail of the refusal after which a node copies a message. It must not reveal the hold.
+/// The error detail with which a recall is refused until a node has copied the held message. It
+/// must not reveal the hold.
 pub const NOT_COPIED: &str = "the server cannot recall this message now: try again";
-/// The detail with which an erasure waits, although no hold names its person. Only operators see it.
+/// The detail that explains why an erasure waits although no hold names its person. Only operators
+/// see it.
 pub const KEEPS_ITEMS: &str = "a hold keeps notes or stickers in a group of only this person";
 
 impl RetentionHold {
@@ -15,7 +17,7 @@ impl RetentionHold {
         self.groups.is_empty() && self.users.is_empty()
     }
 
-    /// Whether it covers a group, whoever its members are.
+    /// Whether this hold covers the group, regardless of who its members are.
     #[must_use]
     pub fn names(&self, group: &GroupId) -> bool {
         let mut ids = self.groups.iter().chain(&self.left_groups);
@@ -23,7 +25,7 @@ impl RetentionHold {
             || ids.any(|id| id[..] == group.as_bytes()[..])
     }
 
-    /// The people whom it holds.
+    /// The users whom this hold names.
     pub fn people(&self) -> impl Iterator<Item = UserId> {
         let ids = self.users.iter();
         ids.filter_map(|id| UserId::from_slice(id).ok())
@@ -31,7 +33,7 @@ impl RetentionHold {
 }
 
 impl Retention {
-    /// The people of all holds. Somebody with two holds comes twice.
+    /// The users whom any hold names. A user with two holds appears twice.
     pub fn held_people(&self) -> impl Iterator<Item = UserId> {
         self.holds.iter().flat_map(RetentionHold::people)
     }
@@ -44,7 +46,7 @@ impl Retention {
 }
 
 impl HoldCheck {
-    /// The check for a recall in this group, before anything is copied.
+    /// Builds the `HoldCheck` for a recall in this group, with nothing marked as copied yet.
     #[must_use]
     pub fn of(state: &MetaState, group: &GroupId) -> Self {
         let holds = || state.retention.iter().flat_map(|all| &all.holds);

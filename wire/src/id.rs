@@ -82,7 +82,8 @@ impl ShardId {
     pub const META: Self = Self(0);
 }
 
-/// What an id identifies. The byte is stored; the text begins with the letter.
+/// The type of thing that an id identifies. The binary form stores it as a byte, and the text form
+/// as its first letter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Class {
@@ -96,7 +97,7 @@ pub enum Class {
     User = 4,
     /// An ordinary group whose messages only the devices of its members can read.
     EncryptedGroup = 5,
-    /// The same for a direct group.
+    /// A direct group whose messages only the devices of its two users can read.
     EncryptedDirect = 6,
 }
 
@@ -140,7 +141,7 @@ impl Class {
 const CLASS_AT: usize = 4;
 const PLACED_LEN: usize = 16;
 /// The unique part of a record's id begins with these bytes, and ends with the kind of the record.
-/// Those of groups are random.
+/// The unique parts of ordinary groups are random.
 const RECORD: [u8; 10] = [0; 10];
 const RECORD_SLOT: Slot = Slot(0x0a0d);
 const AUDIT_LOG: u8 = 1;
@@ -194,25 +195,25 @@ macro_rules! placed_id {
                 Bytes::copy_from_slice(&self.0)
             }
 
-            /// The region in which it was created.
+            /// The region in which this id was created.
             #[must_use]
             pub fn region(&self) -> RegionId {
                 RegionId(u16::from_be_bytes([self.0[0], self.0[1]]))
             }
 
-            /// Its slot in that region.
+            /// The slot of this id within its region.
             #[must_use]
             pub fn slot(&self) -> Slot {
                 Slot(u16::from_be_bytes([self.0[2], self.0[3]]))
             }
 
-            /// What it identifies.
+            /// The type of thing that this id identifies.
             #[must_use]
             pub fn class(&self) -> Class {
                 Class::from_byte(self.0[CLASS_AT]).unwrap_or(Class::Group)
             }
 
-            /// What tells it from the others of its slot.
+            /// The bytes that distinguish this id from the others in its slot.
             #[must_use]
             pub fn unique(&self) -> [u8; 11] {
                 let mut unique = [0; 11];
@@ -308,7 +309,7 @@ impl GroupId {
         Self(placed(a.region(), a.slot(), Class::Direct, unique))
     }
 
-    /// As [`GroupId::new`], for an encrypted group.
+    /// Like [`GroupId::new`], for an encrypted group.
     #[must_use]
     pub fn new_encrypted(region: RegionId, slot: Slot, unique: [u8; 11]) -> Self {
         Self(placed(region, slot, Class::EncryptedGroup, unique))
@@ -334,7 +335,7 @@ impl GroupId {
         matches!(self.class(), Class::Direct | Class::EncryptedDirect)
     }
 
-    /// Whether this is one of the two direct groups of these users.
+    /// Whether this is the plain or the encrypted direct group of these two users.
     #[must_use]
     pub fn is_direct_of(&self, one: &UserId, other: &UserId) -> bool {
         *self == Self::direct(one, other) || *self == Self::encrypted_direct(one, other)
@@ -352,13 +353,13 @@ impl GroupId {
         Self::record(region, AUDIT_LOG)
     }
 
-    /// The record with the reports that a region has taken, and their cases.
+    /// The id of the record with the reports that a region has received, and their cases.
     #[must_use]
     pub fn reports(region: RegionId) -> Self {
         Self::record(region, REPORTS)
     }
 
-    /// The record with the recalled messages that holds keep in a region.
+    /// The id of a region's record with the recalled messages that legal holds keep.
     #[must_use]
     pub fn held_copies(region: RegionId) -> Self {
         Self::record(region, HELD_COPIES)

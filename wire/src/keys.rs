@@ -5,12 +5,12 @@ use crate::proto::{
 };
 use crate::{Code, DeviceId, UserId, safeguard};
 
-/// `visible_from` of a member whom nobody has let in yet. No log reaches it, and JavaScript can
-/// calculate with it.
+/// The `visible_from` of a member who is still waiting for the keys. No log reaches this seq, and
+/// JavaScript can represent it exactly.
 pub const WAITING: u64 = 1 << 52;
 
 impl MemberAuthority {
-    /// Whether the member has had no leaf since their join, and so sees no entries.
+    /// Whether the member has had no leaf in the MLS tree since joining, and so sees no entries.
     #[must_use]
     pub fn waits_for_keys(&self) -> bool {
         self.visible_from == WAITING
@@ -18,13 +18,13 @@ impl MemberAuthority {
 }
 
 impl GroupKeysValue {
-    /// The leaves of a user, also if they must go.
+    /// Returns a user's leaves in the MLS tree, even if they must be removed.
     #[must_use]
     pub fn holder(&self, user: &[u8]) -> Option<&KeyHolder> {
         self.holders.iter().find(|holder| holder.user == user)
     }
 
-    /// Whether the leaves of a user must go.
+    /// Whether a user's leaves must be removed from the MLS tree.
     #[must_use]
     pub fn is_leaving(&self, user: &[u8]) -> bool {
         self.leaving.iter().any(|leaving| *leaving == user)
@@ -44,7 +44,7 @@ impl GroupKeysValue {
         if self.number == 0 || safeguard!(RekeyAfterLeave, !self.leaving.is_empty()) {
             return Err(Code::RekeyFirst);
         }
-        // A higher number is from before a restored backup.
+        // A key newer than the current one dates from before a backup was restored.
         match key > self.number || safeguard!(OldKeyRefused, key < self.oldest) {
             true => Err(Code::OldKey),
             false => Ok(()),
@@ -53,7 +53,8 @@ impl GroupKeysValue {
 }
 
 impl KeyCopiesValue {
-    /// What a user gets of this row, whose key has `number`.
+    /// Returns the user's copy from this row, if there is one. `number` is the number of the row's
+    /// group key.
     #[must_use]
     pub fn copy_for(&self, number: u64, user: &UserId) -> Option<OwnKeyCopy> {
         let own = (self.copies.iter()).find(|copy| copy.user == user.as_bytes()[..])?;
@@ -68,13 +69,13 @@ impl KeyCopiesValue {
 }
 
 impl DevicesValue {
-    /// Whether a device has the own keys.
+    /// Whether this device is among the user's devices, which have the user's own keys.
     #[must_use]
     pub fn has(&self, device: DeviceId) -> bool {
         self.devices.iter().any(|held| held.device == device.0)
     }
 
-    /// What other users may see: no sessions, and only the day of each time.
+    /// Returns what other users may see: no sessions, and times rounded down to the day.
     #[must_use]
     pub fn for_others(mut self) -> Self {
         for device in &mut self.devices {

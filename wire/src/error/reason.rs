@@ -1,7 +1,7 @@
-//! Names for the cases of an error code that applications show in their own words.
+//! Names for the specific cases of an error code, which applications can show in their own words.
 //!
-//! The log and the answers of other nodes carry only a code and its details. So a case gets its
-//! details from its [`Reason`], and the edge finds the reason again by them.
+//! The log and the answers of other nodes carry only a code and a detail text. So each case builds
+//! its detail text from its [`Reason`], and the edge recognizes the reason by that text.
 
 use std::fmt::Display;
 
@@ -12,7 +12,7 @@ use crate::proto::ErrorReason;
 pub struct Reason {
     /// A stable name for programs.
     pub name: &'static str,
-    /// The details of the error. `{}` stands for a value.
+    /// The template of the error's detail text. `{}` stands for a value.
     pub detail: &'static str,
 }
 
@@ -20,7 +20,7 @@ macro_rules! reasons {
     ($($constant:ident = $name:literal, $detail:literal;)+) => {
         impl Reason {
             $(#[doc = $detail] pub const $constant: Self = Self { name: $name, detail: $detail };)+
-            /// All reasons. The first one that matches counts.
+            /// All reasons. If several match a text, the first one wins.
             pub const ALL: &[Self] = &[$(Self::$constant,)+];
         }
     };
@@ -42,13 +42,13 @@ reasons! {
 }
 
 impl Reason {
-    /// The details with their value.
+    /// Returns the detail text, with `value` in place of `{}`.
     #[must_use]
     pub fn with(self, value: impl Display) -> String {
         self.detail.replace("{}", &value.to_string())
     }
 
-    /// The reason that has made these details, and its value.
+    /// Finds the reason whose template matches `detail`, and extracts its value.
     #[must_use]
     pub fn find(detail: &str) -> Option<ErrorReason> {
         Self::ALL.iter().find_map(|reason| {

@@ -1,9 +1,9 @@
-//! The page about the error codes.
+//! Generates the manual's reference page of error codes.
 
 use super::{Code, Reason};
 use crate::reference_page::Page;
 
-/// The titles of the codes from 100 on, each for a hundred.
+/// The section titles, one for each block of a hundred codes, from 100 on.
 const SECTIONS: [&str; 6] = [
     "Connection",
     "Authentication",

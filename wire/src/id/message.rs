@@ -1,4 +1,4 @@
-//! Ids of messages: that of the cluster and that of the client.
+//! The two ids of a message: the one from the cluster and the one from the client.
 
 use std::fmt;
 use std::str::FromStr;
@@ -86,8 +86,8 @@ impl FromStr for MessageId {
     }
 }
 
-/// The id that a client gives to a message: a timestamp of an edge, stored before the
-/// first attempt to send, and 8 bytes that the client chooses.
+/// The idempotency key that a client gives to a message. It consists of a timestamp from an edge,
+/// stored before the first attempt to send, and 8 bytes that the client chooses.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ClientMsgId([u8; 16]);
 

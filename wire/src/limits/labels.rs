@@ -1,4 +1,4 @@
-//! Short texts that say why a moderator acted, or where a user keeps a group.
+//! Limits of two short texts: a moderator's reason, and the name of a user's folder.
 
 /// Maximum length of a moderator's reason, in characters. Beyond it: `too_large`.
 pub const REASON_MAX: usize = 300;
