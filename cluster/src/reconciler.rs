@@ -186,7 +186,7 @@ impl Reconciler {
 
     /// Watches a replica: its leadership, and its failure. A failed replica stops the
     /// node, because it would no longer answer while the other voters still count it.
-    fn heed(&self, raft: &Arc<RaftShard>, stop: CancellationToken) -> Arc<LeaderWatch> {
+    fn watch_replica(&self, raft: &Arc<RaftShard>, stop: CancellationToken) -> Arc<LeaderWatch> {
         let (mut failed, fatal) = (raft.failed(), self.fatal.clone());
         let leadership = Arc::<LeaderWatch>::default();
         let view = Arc::clone(&self.shared.view);

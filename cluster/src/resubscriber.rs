@@ -119,7 +119,7 @@ impl Resubscriber {
                 true => drop(timeout(RETRY_PAUSE, notified).await),
                 false => notified.await,
             }
-            self.follow_due(|group| router.want_again(group)).await;
+            self.follow_due(|group| router.follow_again(group)).await;
         }
     }
 

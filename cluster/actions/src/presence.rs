@@ -27,7 +27,7 @@ use folkmoot_ports::presence::States;
 use folkmoot_wire::{NodeId, limits};
 
 pub use home::Home;
-pub use table::{Table, Told, TooMany};
+pub use table::{PresenceChange, Table, TooMany};
 
 /// The times and limits for edges and homes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

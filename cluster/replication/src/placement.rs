@@ -69,7 +69,7 @@ impl Shard {
 
     /// Whether this is the group's birth shard: the one in which it was created.
     #[must_use]
-    pub fn bore(&self, group: &GroupId) -> bool {
+    pub fn is_birth_shard_of(&self, group: &GroupId) -> bool {
         slots::contains(self.region, self.slots, group)
     }
 

@@ -261,14 +261,14 @@ impl VoteEligibility {
         };
         match found {
             None => Ok(()),
-            Some(Finding::Replaced { by }) => self.is_replaced(by),
+            Some(Finding::Replaced { by }) => self.stop_as_replaced(by),
             Some(Finding::Older(why)) => self.is_found_older(why, now),
         }
     }
 
     /// Records on disk that this node must not start again, and returns the error that stops it.
     /// Otherwise the two processes with its id would stop each other in turn.
-    fn is_replaced(&self, by: NodeId) -> Result<(), StartError> {
+    fn stop_as_replaced(&self, by: NodeId) -> Result<(), StartError> {
         let mut batch = Batch::new();
         let name = Bytes::from_static(keys::node::REPLACED);
         batch.put(Table::Node, name, Bytes::from_static(&[1]));

@@ -141,13 +141,13 @@ impl PlacementDriver {
 
     async fn take_steps(&self, placement: &Placement) {
         let statuses = self.statuses(placement).await;
-        let (mut leaders, misled) = (leaders(&statuses), misled(&statuses));
+        let (mut leaders, barred) = (leaders(&statuses), nodes_barred_from_leading(&statuses));
         leaders.insert(ShardId::META, self.shared.me);
         let millis = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
         let health = |node| match self.seen.health(node) {
             // Treat a node that must not lead as just started, so that it is not chosen: it would
             // only hand the leadership over again.
-            Health::Up(_) if misled.contains(&node) => Health::Up(0),
+            Health::Up(_) if barred.contains(&node) => Health::Up(0),
             health => health,
         };
         self.seen.note_builds(&statuses);
@@ -298,7 +298,7 @@ fn leaders(statuses: &[NodeStatus]) -> BTreeMap<ShardId, NodeId> {
 }
 
 /// Nodes that must not lead, for example because of a wrong clock.
-fn misled(statuses: &[NodeStatus]) -> Vec<NodeId> {
+fn nodes_barred_from_leading(statuses: &[NodeStatus]) -> Vec<NodeId> {
     let off = statuses.iter().filter(|status| status.must_not_lead);
     off.map(|status| NodeId(status.node)).collect()
 }

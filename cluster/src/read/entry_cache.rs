@@ -32,7 +32,7 @@ pub(crate) struct EntryCache {
     /// The blocks, keyed by group and block number, which is `(seq - 1)` divided by [`BLOCK`].
     blocks: Cache<(GroupId, u64), Arc<Block>>,
     /// Number of calls of [`EntryCache::forget`] and [`EntryCache::clear`].
-    forgotten: AtomicU64,
+    invalidation_count: AtomicU64,
 }
 
 /// Consecutive entries.
@@ -118,7 +118,7 @@ impl Default for EntryCache {
                 .max_capacity(limits::RECENT_BYTES)
                 .weigher(|_, block: &Arc<Block>| block.weight())
                 .build(),
-            forgotten: AtomicU64::new(0),
+            invalidation_count: AtomicU64::new(0),
         }
     }
 }
@@ -126,7 +126,7 @@ impl Default for EntryCache {
 impl EntryCache {
     /// Removes the blocks of a group, because some of its entries were erased.
     pub(crate) fn forget(&self, group: &GroupId) {
-        self.forgotten.fetch_add(1, Ordering::SeqCst);
+        self.invalidation_count.fetch_add(1, Ordering::SeqCst);
         let of_group = self.blocks.iter().map(|(key, _)| *key);
         let of_group: Vec<_> = of_group.filter(|(of, _)| of == group).collect();
         for key in of_group {
@@ -135,13 +135,13 @@ impl EntryCache {
     }
 
     /// A counter that increases whenever blocks are removed because of a recall.
-    pub(crate) fn forgotten(&self) -> u64 {
-        self.forgotten.load(Ordering::SeqCst)
+    pub(crate) fn invalidation_count(&self) -> u64 {
+        self.invalidation_count.load(Ordering::SeqCst)
     }
 
     /// Removes all blocks.
     pub(crate) fn clear(&self) {
-        self.forgotten.fetch_add(1, Ordering::SeqCst);
+        self.invalidation_count.fetch_add(1, Ordering::SeqCst);
         self.blocks.invalidate_all();
     }
 
@@ -228,7 +228,7 @@ impl EntryCache {
         }
         let number = (seq - 1) / BLOCK;
         let before = (number + 1) * BLOCK + 1;
-        let forgotten = self.forgotten.load(Ordering::SeqCst);
+        let invalidation_count = self.invalidation_count.load(Ordering::SeqCst);
         let page = Page {
             after: (number * BLOCK).max(source.head.seq_before_first()),
             before: before.min(source.head.seq.saturating_add(1)),
@@ -250,7 +250,7 @@ impl EntryCache {
         }
         let key = (*source.group, number);
         self.blocks.insert(key, Arc::clone(&block));
-        if self.forgotten.load(Ordering::SeqCst) != forgotten {
+        if self.invalidation_count.load(Ordering::SeqCst) != invalidation_count {
             // The entries may have been read before they were erased.
             self.blocks.invalidate(&key);
         }

@@ -68,7 +68,7 @@ impl ReadRouter {
 
     /// Fetches a block page by page, because its entries may be large.
     async fn fetch_piece(&self, shard: &Shard, group: &GroupId, piece: &MissingBlock) {
-        let forgotten = self.reads.forgotten();
+        let invalidation_count = self.reads.invalidation_count();
         let mut all = LogSlice::default();
         let (mut after, mut bytes) = (piece.after, 0);
         while after + 1 < piece.before {
@@ -91,7 +91,7 @@ impl ReadRouter {
         if !self.reads.learn(&shard.place(*group), piece, &all) {
             tracing::debug!(%group, after = piece.after, "the entries fetched for a block fail verification");
         }
-        if self.reads.forgotten() != forgotten {
+        if self.reads.invalidation_count() != invalidation_count {
             // The home may have sent entries that were recalled since.
             self.reads.forget(group);
         }

@@ -71,8 +71,8 @@ impl LocalReads {
     }
 
     /// A counter that increases whenever cached entries are invalidated.
-    pub(crate) fn forgotten(&self) -> u64 {
-        self.cache.forgotten()
+    pub(crate) fn invalidation_count(&self) -> u64 {
+        self.cache.invalidation_count()
     }
 
     /// Forgets the cached entries of a group that no longer receives recalls.
@@ -107,8 +107,9 @@ impl LocalReads {
                 return Ok(folkmoot_chat::away(&record));
             }
         }
-        let stranger =
-            keeps.is_some() && !shard.bore(group) && self.head(&shard.place(*group))?.is_none();
+        let stranger = keeps.is_some()
+            && !shard.is_birth_shard_of(group)
+            && self.head(&shard.place(*group))?.is_none();
         Ok(stranger.then(Moved::default))
     }
 

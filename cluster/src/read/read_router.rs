@@ -531,7 +531,7 @@ impl ReadRouter {
     ///
     /// # Errors
     /// When the group does not exist, or when neither its home nor a copy is available.
-    pub async fn want(&self, shard: &Shard, group: GroupId) -> Result<(), Fault> {
+    pub async fn start_following(&self, shard: &Shard, group: GroupId) -> Result<(), Fault> {
         let before = self.followers.want(shard.id, group);
         self.follow(shard, group, before).await
     }
@@ -566,8 +566,8 @@ impl ReadRouter {
     /// Follows a moved group at its new home, if sessions still need it.
     ///
     /// # Errors
-    /// As [`ReadRouter::want`].
-    pub async fn want_again(&self, group: GroupId) -> Result<(), Fault> {
+    /// As [`ReadRouter::start_following`].
+    pub async fn follow_again(&self, group: GroupId) -> Result<(), Fault> {
         self.with_home_of(&group, |shard| async move {
             self.want_from(&shard, group).await
         })
@@ -652,7 +652,7 @@ impl ReadRouter {
     }
 
     /// Stops replicating the entries and rows of a group to this node.
-    pub fn unwant(&self, group: GroupId) {
+    pub fn stop_following(&self, group: GroupId) {
         self.reads.forget(&group);
         if let Some(shard) = self.followers.unwant(&group)
             && let Some(follower) = self.followers.get(shard)

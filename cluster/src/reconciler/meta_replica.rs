@@ -100,7 +100,7 @@ impl Reconciler {
         )
         .await?;
         let stop = self.stop.child_token();
-        self.heed(&raft, stop.clone());
+        self.watch_replica(&raft, stop.clone());
         self.tasks
             .spawn(self.mover(ShardId::META, &raft).run(stop.clone()));
         self.shared.meta.set(MetaReplica { raft, stop });

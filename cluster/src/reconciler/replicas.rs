@@ -234,7 +234,7 @@ impl Reconciler {
         )
         .await?;
         let stop = self.stop.child_token();
-        let leadership = self.heed(&raft, stop.clone());
+        let leadership = self.watch_replica(&raft, stop.clone());
         let stamps = Arc::clone(&self.shared.stamps);
         let (reads, view) = (
             Arc::clone(&self.shared.read_router.reads),

@@ -122,7 +122,9 @@ impl StoreAndForward {
             }
         }
         let homes: BTreeSet<ShardId> = batches.keys().map(|batch| batch.home).collect();
-        self.cut.lock().retain(|shard| homes.contains(shard));
+        self.unreachable_shards
+            .lock()
+            .retain(|shard| homes.contains(shard));
         batches
     }
 
@@ -180,7 +182,7 @@ impl StoreAndForward {
             let commands = kept.iter().map(command_of).collect();
             match self.parts.router.propose(home, commands).await {
                 Ok(outcomes) => {
-                    if self.cut.lock().remove(&shard) {
+                    if self.unreachable_shards.lock().remove(&shard) {
                         tracing::info!(
                             shard = shard.0,
                             "the home is reachable again: handing over the messages accepted in the meantime"
@@ -199,7 +201,7 @@ impl StoreAndForward {
                 Err(fault) => {
                     // A home that answers other proposals is only busy.
                     if !self.parts.router.answers(shard) {
-                        self.cut.lock().insert(shard);
+                        self.unreachable_shards.lock().insert(shard);
                     }
                     tracing::debug!(shard = shard.0, %fault, "accepted messages still wait for their home");
                     sleep(PAUSE).await;

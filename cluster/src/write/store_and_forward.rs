@@ -60,7 +60,7 @@ pub struct StoreAndForward {
     pub(super) parts: StoreAndForwardParts,
     pub(super) known: Mutex<Tentatives>,
     /// The shards that were unreachable at the last attempt.
-    pub(super) cut: Mutex<BTreeSet<ShardId>>,
+    pub(super) unreachable_shards: Mutex<BTreeSet<ShardId>>,
     began: Instant,
     pub(super) work: Notify,
     /// Notifies when a message stored on this node has an outcome.
@@ -113,7 +113,7 @@ impl StoreAndForward {
         Ok(Self {
             parts,
             known: Mutex::new(known),
-            cut: Mutex::default(),
+            unreachable_shards: Mutex::default(),
             began: Instant::now(),
             work: Notify::new(),
             settled: Notify::new(),
@@ -143,7 +143,7 @@ impl StoreAndForward {
     pub async fn may_propose(&self, shard: ShardId, group: &GroupId) -> bool {
         // `None`: earlier messages still wait.
         let verdict = || {
-            if self.cut.lock().contains(&shard) {
+            if self.unreachable_shards.lock().contains(&shard) {
                 return Some(false);
             }
             (!self.known.lock().keeps(group)).then_some(true)
@@ -224,7 +224,7 @@ impl StoreAndForward {
         }
         // Do not mark a home as unreachable if it answers other proposals: it may be refusing only
         // this group, which is moving.
-        if !self.parts.router.answers(shard.id) && self.cut.lock().insert(shard.id) {
+        if !self.parts.router.answers(shard.id) && self.unreachable_shards.lock().insert(shard.id) {
             tracing::warn!(
                 shard = shard.id.0,
                 "the home is unreachable: accepting messages in this region until it is reachable again"
@@ -358,7 +358,7 @@ impl StoreAndForward {
         for (group, settled) in settled {
             if let Some(home) = self.parts.read_router.view.home_of(&group) {
                 // Any outcome proves that the home is reachable.
-                self.cut.lock().remove(&home.id);
+                self.unreachable_shards.lock().remove(&home.id);
             }
             let Some(attempt) = attempt_of(&settled) else {
                 continue;

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_actions::presence::{BOUNDS, Table, Told, TooMany};
+use folkmoot_actions::presence::{BOUNDS, PresenceChange, Table, TooMany};
 use folkmoot_ports::presence::{Answer, PresenceUpdate, States};
 use folkmoot_replication::placement::Placement;
 use folkmoot_wire::proto::{Presences, UserPresence, server_frame};
@@ -37,7 +37,7 @@ pub(crate) struct Presence {
     /// Sessions whose queue had no room for a change in this group.
     missed: Mutex<BTreeSet<(SessionId, GroupId)>>,
     /// Users who have left a group, and whom a session still shows as online. Locked before `table`.
-    departed: Mutex<Vec<Told>>,
+    departed: Mutex<Vec<PresenceChange>>,
     report: Notify,
     started: Instant,
 }
@@ -197,7 +197,7 @@ impl Presence {
     pub(crate) fn left(&self, group: GroupId, user: UserId) {
         let mut departed = self.departed.lock();
         let sessions = self.change(|table| table.left(group, user));
-        departed.extend(sessions.into_iter().map(|session| Told {
+        departed.extend(sessions.into_iter().map(|session| PresenceChange {
             session,
             group,
             user,
@@ -210,7 +210,9 @@ impl Presence {
     /// sessions that watch the user there.
     pub(crate) fn shows(&self, group: GroupId, user: UserId) -> Vec<(SessionId, Bytes)> {
         let changes = self.table.lock().shows(group, user);
-        let frame = |change: &Told| (change.session, changed(&group, vec![user_presence(change)]));
+        let frame = |change: &PresenceChange| {
+            (change.session, changed(&group, vec![user_presence(change)]))
+        };
         changes.iter().map(frame).collect()
     }
 
@@ -278,7 +280,7 @@ fn home(placement: &Placement, user: &UserId) -> Option<ShardId> {
     Some(shard.id)
 }
 
-fn by_session(changes: impl IntoIterator<Item = Told>) -> Changes {
+fn by_session(changes: impl IntoIterator<Item = PresenceChange>) -> Changes {
     let mut all = Changes::new();
     for change in changes {
         let users = all.entry((change.session, change.group)).or_default();
@@ -287,7 +289,7 @@ fn by_session(changes: impl IntoIterator<Item = Told>) -> Changes {
     all
 }
 
-fn user_presence(change: &Told) -> UserPresence {
+fn user_presence(change: &PresenceChange) -> UserPresence {
     UserPresence {
         user: change.user.to_bytes(),
         online: change.online,

@@ -336,7 +336,7 @@ async fn change_at_home(
 }
 
 async fn set_mark(cluster_port: &dyn ClusterPort, mark: MarkPerson) -> Result<(), Fault> {
-    if !names(cluster_port.placement().state(), &mark.user) {
+    if !is_named_in_meta_state(cluster_port.placement().state(), &mark.user) {
         return Ok(());
     }
     tell_meta(cluster_port, meta_command::Op::MarkPerson(mark)).await
@@ -363,7 +363,7 @@ async fn tell_meta(cluster_port: &dyn ClusterPort, op: meta_command::Op) -> Resu
 
 /// Whether the meta state names this user in a role or a credential, so that a mark would change
 /// something. For most people it does not, and their changes need no meta shard.
-fn names(state: &MetaState, user: &[u8]) -> bool {
+fn is_named_in_meta_state(state: &MetaState, user: &[u8]) -> bool {
     let is_creator = |by: &Option<Creator>| by.as_ref().is_some_and(|by| by.user[..] == *user);
     role_record(state, user).is_some()
         || state

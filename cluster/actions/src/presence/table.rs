@@ -26,7 +26,7 @@ pub struct TooMany(pub usize);
 
 /// A change to send to a session: the presence of a user in one of its groups.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Told {
+pub struct PresenceChange {
     /// The session that watches the user.
     pub session: Session,
     /// The group in which it watches the user.
@@ -226,7 +226,7 @@ impl Table {
         session: Session,
         group: GroupId,
         users: BTreeMap<UserId, bool>,
-    ) -> Result<Vec<Told>, TooMany> {
+    ) -> Result<Vec<PresenceChange>, TooMany> {
         let Some(groups) = self.sessions.get_mut(&session) else {
             return Ok(Vec::new());
         };
@@ -256,7 +256,7 @@ impl Table {
             *known_to_show |= shows;
             let shows = *known_to_show;
             let (unknown, now) = (Presence::default(), watched.presence);
-            known.extend(told((session, group), user, shows, unknown, now));
+            known.extend(visible_change((session, group), user, shows, unknown, now));
         }
         Ok(known)
     }
@@ -299,7 +299,7 @@ impl Table {
 
     /// Makes the online state of a user visible in a group. Returns the changes
     /// for sessions.
-    pub fn shows(&mut self, group: GroupId, user: UserId) -> Vec<Told> {
+    pub fn shows(&mut self, group: GroupId, user: UserId) -> Vec<PresenceChange> {
         let Some(watched) = self.watched.get_mut(&user) else {
             return Vec::new();
         };
@@ -308,7 +308,7 @@ impl Table {
         for (at, shows) in &mut watched.by {
             if at.1 == group && !*shows {
                 *shows = true;
-                news.extend(told(*at, user, true, unknown, now));
+                news.extend(visible_change(*at, user, true, unknown, now));
             }
         }
         news
@@ -448,7 +448,7 @@ impl Table {
         news: &PresenceUpdate,
         answer: &Answer,
         home: impl Fn(&UserId) -> Option<ShardId>,
-    ) -> Vec<Told> {
+    ) -> Vec<PresenceChange> {
         let shard = answer.states.stamp.shard;
         let home_state = self.homes.entry(shard).or_default();
         home_state.is_waiting = false;
@@ -486,7 +486,7 @@ impl Table {
         &mut self,
         states: &States,
         home: impl Fn(&UserId) -> Option<ShardId>,
-    ) -> Vec<Told> {
+    ) -> Vec<PresenceChange> {
         let shard = Some(states.stamp.shard);
         let users = states.users.iter().filter(|(user, _)| home(user) == shard);
         users
@@ -494,7 +494,7 @@ impl Table {
             .collect()
     }
 
-    fn set(&mut self, user: UserId, stamp: Stamp, presence: Presence) -> Vec<Told> {
+    fn set(&mut self, user: UserId, stamp: Stamp, presence: Presence) -> Vec<PresenceChange> {
         match presence.several && self.here.contains_key(&user) {
             true => self.several.insert(user),
             false => self.several.remove(&user),
@@ -508,7 +508,7 @@ impl Table {
         watched.stamp = stamp;
         let before = std::mem::replace(&mut watched.presence, presence);
         let by = watched.by.iter();
-        by.filter_map(|(at, shows)| told(*at, user, *shows, before, presence))
+        by.filter_map(|(at, shows)| visible_change(*at, user, *shows, before, presence))
             .collect()
     }
 }
@@ -526,7 +526,7 @@ impl Table {
 
     /// The presence of all users whom a session watches in a group.
     #[must_use]
-    pub fn seen_by(&self, session: Session, group: GroupId) -> Vec<Told> {
+    pub fn seen_by(&self, session: Session, group: GroupId) -> Vec<PresenceChange> {
         let groups = self.sessions.get(&session);
         let users = groups.and_then(|groups| groups.get(&group));
         let each = users.into_iter().flatten().filter_map(|user| {
@@ -540,9 +540,14 @@ impl Table {
 
 /// The presence of a user as a session sees it in a group. A user who is typing in the group
 /// appears online there, even if `shows` is false.
-fn seen((session, group): (Session, GroupId), user: UserId, shows: bool, is: Presence) -> Told {
+fn seen(
+    (session, group): (Session, GroupId),
+    user: UserId,
+    shows: bool,
+    is: Presence,
+) -> PresenceChange {
     let typing = is.typing == Some(group);
-    Told {
+    PresenceChange {
         session,
         group,
         user,
@@ -552,13 +557,13 @@ fn seen((session, group): (Session, GroupId), user: UserId, shows: bool, is: Pre
 }
 
 /// The change that the session sees, if there is one.
-fn told(
+fn visible_change(
     at: (Session, GroupId),
     user: UserId,
     shows: bool,
     before: Presence,
     now: Presence,
-) -> Option<Told> {
+) -> Option<PresenceChange> {
     let now = seen(at, user, shows, now);
     (seen(at, user, shows, before) != now).then_some(now)
 }

@@ -255,7 +255,7 @@ fn a_user_who_was_only_added_is_visible_after_typing_or_posting() {
         )],
         nudges: Vec::new(),
     };
-    let seen = |told: Vec<Told>| -> Vec<_> {
+    let seen = |told: Vec<PresenceChange>| -> Vec<_> {
         let each = told.into_iter();
         each.map(|one| (one.group, one.online, one.typing))
             .collect()

@@ -64,9 +64,10 @@ impl World {
         }
     }
 
-    fn take(&mut self, told: Vec<Told>) {
-        for told in told {
-            self.told.insert((told.session, told.user), told.online);
+    fn take(&mut self, changes: Vec<PresenceChange>) {
+        for change in changes {
+            self.told
+                .insert((change.session, change.user), change.online);
         }
     }
 
@@ -141,8 +142,8 @@ impl World {
                 let said = call.then(|| at.hear(id, &news, now));
                 match said.filter(|_| answer) {
                     Some(said) => {
-                        let told = self.edge(id).answered(leader, &news, &said, home);
-                        self.take(told);
+                        let changes = self.edge(id).answered(leader, &news, &said, home);
+                        self.take(changes);
                     }
                     None => self.edge(id).failed(shard, now),
                 }
@@ -154,8 +155,8 @@ impl World {
             .flat_map(|(_, at)| at.due(now))
             .collect();
         for pushed in pushes.into_iter().filter(|_| push) {
-            let told = self.edge(pushed.to).heard(&pushed.states, home);
-            self.take(told);
+            let changes = self.edge(pushed.to).heard(&pushed.states, home);
+            self.take(changes);
         }
     }
 
