@@ -172,7 +172,7 @@ pub struct Running {
     _hooks: AbortOnDropHandle<()>,
     /// Background tasks, such as those that update the list of edges, watch the disk, write
     /// backups, and answer DNS queries.
-    _finding: Vec<AbortOnDropHandle<()>>,
+    _background_tasks: Vec<AbortOnDropHandle<()>>,
 }
 
 /// Creates the data folder of the first node of a new cluster. The first start of this node then
@@ -214,7 +214,7 @@ pub async fn start(config: &Config) -> anyhow::Result<(Running, HttpSockets)> {
         new_cluster::found(config, kind, is_confirmed, &SystemRandom, now())?
     };
     let (mut running, http) = open(config, &folder, identity, sockets, steering).await?;
-    running._finding.extend(locations);
+    running._background_tasks.extend(locations);
     Ok((running, http))
 }
 
@@ -456,7 +456,7 @@ async fn open(
     let host = backup_host(&node, archive.clone());
     let backups = Backups::new(host, folder.clone(), runs, config.portable());
     let ballast = ballast.keep(Arc::clone(&node), reserve.bytes);
-    let mut finding = vec![
+    let mut tasks = vec![
         AbortOnDropHandle::new(tokio::spawn(Arc::clone(&backups).run())),
         AbortOnDropHandle::new(tokio::spawn(ballast)),
         AbortOnDropHandle::new(tokio::spawn(rotation.run(Arc::clone(&node)))),
@@ -472,15 +472,15 @@ async fn open(
     };
     let files =
         waiting_files::move_when_live(Arc::clone(&node.cluster), folder.clone(), open_place);
-    finding.push(AbortOnDropHandle::new(tokio::spawn(files)));
-    finding.extend(collector);
-    finding.extend(renewals.flatten());
+    tasks.push(AbortOnDropHandle::new(tokio::spawn(files)));
+    tasks.extend(collector);
+    tasks.extend(renewals.flatten());
     let bucket = Arc::new(BucketWatch::default());
-    finding.extend(media::watch_bucket(&node, &bucket));
-    finding.push(peer_search.start(Arc::clone(&node)));
+    tasks.extend(media::watch_bucket(&node, &bucket));
+    tasks.push(peer_search.start(Arc::clone(&node)));
     if let (Some((udp, tcp)), Some(zone)) = (dns, config.zone()?) {
         let answers = folkmoot_dns::serve(udp, tcp, zone, Arc::clone(&steering));
-        finding.push(AbortOnDropHandle::new(tokio::spawn(answers)));
+        tasks.push(AbortOnDropHandle::new(tokio::spawn(answers)));
     }
     let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
     let audit = Arc::new(AuditLog::open(cluster_port, folder.path(), is_public));
@@ -490,12 +490,12 @@ async fn open(
     });
     let erasures = Erasures::new(&host, &audit, &backups);
     let purges = Arc::clone(&erasures).run();
-    finding.push(AbortOnDropHandle::new(tokio::spawn(purges)));
+    tasks.push(AbortOnDropHandle::new(tokio::spawn(purges)));
     repeated.run(&node.cluster, &erasures).await?;
     let revocations = Arc::new(StoredRevocations::new(Arc::clone(&node.cluster.store)));
     let copied = ReplicatedRevocations::start(&node.cluster, &revocations);
     let renewals = Arc::clone(&copied).renew_copies();
-    finding.push(AbortOnDropHandle::new(tokio::spawn(renewals)));
+    tasks.push(AbortOnDropHandle::new(tokio::spawn(renewals)));
     let sign_in = SignIn::new(node.cluster.cluster_port.clone(), copied, accounts);
     let sign_in = Arc::new(sign_in);
     let oidc = Arc::new(sign_in::oidc(config, &at)?);
@@ -507,12 +507,12 @@ async fn open(
     });
     let completer = Arc::clone(&providers);
     let waiting = revocations.run(move |revocation| Arc::clone(&completer).complete(revocation));
-    finding.push(AbortOnDropHandle::new(tokio::spawn(waiting)));
+    tasks.push(AbortOnDropHandle::new(tokio::spawn(waiting)));
     let rechecks = Arc::clone(&providers).recheck();
-    finding.push(AbortOnDropHandle::new(tokio::spawn(rechecks)));
+    tasks.push(AbortOnDropHandle::new(tokio::spawn(rechecks)));
     let (own, keys) = (own_config.clone(), Arc::clone(&client_keys));
     let changes = shared_config::follow(Arc::clone(&node), own, config.clone(), keys);
-    finding.push(AbortOnDropHandle::new(tokio::spawn(changes)));
+    tasks.push(AbortOnDropHandle::new(tokio::spawn(changes)));
     let running = Running {
         config: config.clone(),
         packs: packs::open(config, &at, &node, &sign_in, &issuer, archive.clone())?,
@@ -552,7 +552,7 @@ async fn open(
         backups,
         erasures,
         web_files: config.optional("web_files").map(PathBuf::from),
-        _finding: finding,
+        _background_tasks: tasks,
     };
     Ok((running, http))
 }

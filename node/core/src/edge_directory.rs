@@ -21,7 +21,7 @@ const EVERY: Duration = Duration::from_secs(1);
 /// A change of the load by this many percent of the node's capacity is published immediately.
 const NEWS_PERCENT: u32 = 5;
 /// Number of updates after which the node publishes smaller changes too.
-const PATIENCE: u32 = 15;
+const UPDATES_BEFORE_REPUBLISH: u32 = 15;
 
 /// The gossip keys of the published values.
 const LOAD: &str = "load";
@@ -177,7 +177,7 @@ fn is_news(last: Load, now: Load, age: u32) -> bool {
     let percent = |load: Load| load.used_percent();
     last.is_draining != now.is_draining
         || percent(last).abs_diff(percent(now)) >= NEWS_PERCENT
-        || (last != now && age >= PATIENCE)
+        || (last != now && age >= UPDATES_BEFORE_REPUBLISH)
 }
 
 /// Where clients reach a node: the advertised name if there is one, because certificates are valid
@@ -214,7 +214,11 @@ mod tests {
         };
         assert!(!is_news(load(10, false), load(10, false), 99));
         assert!(!is_news(load(10, false), load(14, false), 0));
-        assert!(is_news(load(10, false), load(14, false), PATIENCE));
+        assert!(is_news(
+            load(10, false),
+            load(14, false),
+            UPDATES_BEFORE_REPUBLISH
+        ));
         assert!(is_news(load(10, false), load(15, false), 0));
         assert!(is_news(load(10, false), load(10, true), 0));
     }

@@ -220,7 +220,7 @@ fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
         Err(why) => {
             let first = stopped.folder.first_meta()?;
             refuse(&losses_of_all(&stopped.identity, first.as_ref()), accept)?;
-            refuse_anew(stopped.identity.founder)?;
+            refuse_empty_store_for_founder(stopped.identity.founder)?;
             note!("cannot open the store ({why}): replacing the whole store");
             replace_all(&places)?;
         }
@@ -292,7 +292,7 @@ fn refuse_alone(meta_is_lost: bool) -> anyhow::Result<()> {
 }
 
 /// Refuses an empty store for the founder, which would create the cluster a second time.
-fn refuse_anew(is_founder: bool) -> anyhow::Result<()> {
+fn refuse_empty_store_for_founder(is_founder: bool) -> anyhow::Result<()> {
     if is_founder {
         bail!(
             "this node has created the cluster, and would create it again with an empty store. If the other nodes work without it, let a new node join and decommission this one. Otherwise restore a backup"

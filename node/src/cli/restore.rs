@@ -35,7 +35,7 @@ const FOR_A_SERVICE: &str =
 /// The whole configuration of a copy that runs beside the real cluster, apart from its folder and
 /// its token issuer. Such a copy only reads and claims the archive, and reaches no other system of
 /// the real cluster.
-const OF_A_COPY: [(&str, &str); 8] = [
+const COPY_CONFIG: [(&str, &str); 8] = [
     ("listen", "127.0.0.1:0"),
     ("gossip", "127.0.0.1:0"),
     ("admin", "127.0.0.1:0"),
@@ -521,7 +521,7 @@ async fn configure(
         bucket.retain(|name, _| is_of_bucket(name) && !is_cleared(name));
         restored_folder::lend_archive(folder, &bucket)?;
         keys.retain(|name, _| name == "issuer");
-        keys.extend(OF_A_COPY.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        keys.extend(COPY_CONFIG.map(|(name, value)| (name.to_owned(), value.to_owned())));
         for name in ["admin", "listen"] {
             let address = typed.get(name).filter(|address| is_loopback(address));
             keys.extend(address.map(|address| (name.to_owned(), address.clone())));

@@ -49,7 +49,7 @@ pub const WAITING_FILES: &str = "waiting-files";
 /// A file in the data folder of a copy, with the configuration keys of the real cluster's bucket.
 /// The copy only reads and claims the archive there, and keeps its uploaded files in its own
 /// folder.
-pub const OF_A_COPY: &str = "archive.toml";
+pub const COPY_ARCHIVE_CONFIG_FILE: &str = "archive.toml";
 /// A folder that file systems create at their root, which a restore ignores.
 const OF_THE_DISK: &str = "lost+found";
 
@@ -124,7 +124,7 @@ pub fn write_configuration(folder: &Folder, keys: &BTreeMap<String, String>) -> 
 
 /// Lets a copy read the archive in the bucket that these keys name.
 pub fn lend_archive(folder: &Folder, keys: &BTreeMap<String, String>) -> anyhow::Result<()> {
-    folder.write(OF_A_COPY, toml::to_string(keys)?.as_bytes())
+    folder.write(COPY_ARCHIVE_CONFIG_FILE, toml::to_string(keys)?.as_bytes())
 }
 
 /// Where a restore puts uploaded files.

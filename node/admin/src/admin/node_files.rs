@@ -62,7 +62,7 @@ pub(super) async fn ask(running: &Running, node: NodeId) -> Result<usize, Fault>
 
 /// Whether a drained node hands its files over to other nodes. Nodes of the previous release do
 /// not.
-pub(super) fn follow_shards(running: &Running) -> bool {
+pub(super) fn is_handover_supported(running: &Running) -> bool {
     media(running).is_none_or(Media::is_upgrade_complete)
 }
 
@@ -95,7 +95,7 @@ pub(super) fn loss_after_drain(
     answer: &Result<usize, Fault>,
 ) -> Option<String> {
     let is_down = answer.is_err() && !running.node.cluster.reaches(node);
-    loss(running, node, answer).filter(|_| is_down || !follow_shards(running))
+    loss(running, node, answer).filter(|_| is_down || !is_handover_supported(running))
 }
 
 /// Returns a warning if removing `node` now would lose files.
@@ -111,7 +111,7 @@ pub(super) async fn drain_warning(running: &Running, node: NodeId) -> Option<Str
 }
 
 /// Refuses a drain if removing the node afterwards would still lose files.
-pub(super) async fn check_none(running: &Running, node: NodeId) -> Result<(), Fault> {
+pub(super) async fn check_drain_loses_none(running: &Running, node: NodeId) -> Result<(), Fault> {
     let advice = match running.node.cluster.reaches(node) {
         true => "Finish the upgrade of all nodes first",
         false => "Start the node so that it can hand them over",

@@ -79,7 +79,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<NodeList> {
     };
     let mut questions = Vec::new();
     for (id, record) in placement.nodes() {
-        if record.draining && node_files::follow_shards(&admin.running) {
+        if record.draining && node_files::is_handover_supported(&admin.running) {
             let running = &admin.running;
             questions.push(async move { (id, node_files::ask(running, id).await.ok()) });
         }
@@ -146,7 +146,7 @@ pub(super) async fn drain(
         check_survival(&admin, node)?;
     }
     if request.keep_files {
-        node_files::check_none(&admin.running, node).await?;
+        node_files::check_drain_loses_none(&admin.running, node).await?;
     }
     let removal_warning = node_files::drain_warning(&admin.running, node).await;
     let node = node.0;

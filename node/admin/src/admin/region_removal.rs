@@ -50,7 +50,7 @@ pub(super) async fn remove(
         heir_node: heir_node(cluster, &placement, &to)?.0,
         give_up,
     });
-    let after = tried_out(&placement, op.clone())?;
+    let after = simulate_command(&placement, op.clone())?;
     check_ca_key(cluster, &placement, &nodes)?;
     let mut ca_warnings = Vec::new();
     for node in &nodes {
@@ -95,7 +95,7 @@ pub(super) async fn admit(
     let id = placement.region_id(&name).ok_or_else(unknown)?;
     let op = Op::AdmitLostUsers(id.0.into());
     // Try the command locally first, so that it is refused if older voters would not know it.
-    tried_out(&placement, op.clone())?;
+    simulate_command(&placement, op.clone())?;
     cluster.change_meta(op).await?;
     Ok(Json(RegionAdmission { admitted: name }))
 }
@@ -158,7 +158,7 @@ async fn losses(
 
 /// Applies `op` to a copy of the meta state. Returns the resulting placement, or the error with
 /// which the meta shard would refuse it.
-fn tried_out(placement: &Placement, op: Op) -> Result<Placement, Fault> {
+fn simulate_command(placement: &Placement, op: Op) -> Result<Placement, Fault> {
     let mut state = MetaState::clone(placement.state());
     let (index, op) = (state.version + 1, Some(op));
     let outcome = meta::apply(&mut state, index, MetaCommand { now_ms: 0, op });

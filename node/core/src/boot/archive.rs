@@ -6,7 +6,7 @@ use std::sync::Arc;
 use anyhow::Context;
 use folkmoot_archive::bucket::Bucket;
 use folkmoot_archive::{parts, same_bucket, schedule, watch};
-use folkmoot_backup::restored_folder::OF_A_COPY;
+use folkmoot_backup::restored_folder::COPY_ARCHIVE_CONFIG_FILE;
 use folkmoot_cluster::Cluster;
 use folkmoot_object_store::{Fence, Objects};
 use folkmoot_ops::Folder;
@@ -24,7 +24,7 @@ pub(super) fn open(
     cluster: &str,
     fence: Arc<Fence>,
 ) -> anyhow::Result<Option<Arc<Bucket>>> {
-    let file = folder.path().join(OF_A_COPY);
+    let file = folder.path().join(COPY_ARCHIVE_CONFIG_FILE);
     let keys = match file.exists() {
         true => media::bucket(&Config::unchecked(Layers {
             file: Some(file),
@@ -50,7 +50,7 @@ pub(super) fn start(
     same_bucket::serve(cluster, bucket.clone());
     parts::serve(cluster);
     let bucket = bucket?;
-    if !folder.path().join(OF_A_COPY).exists() {
+    if !folder.path().join(COPY_ARCHIVE_CONFIG_FILE).exists() {
         let view = Arc::downgrade(&cluster.view);
         bucket.allow_writes(move || {
             let placement = view.upgrade()?.placement();

@@ -49,7 +49,7 @@ pub(in crate::admin) async fn search(
 
 /// Parses a group id, and refuses ids that have no page in the console, such as those of direct
 /// chats.
-pub(super) fn ordinary(text: &str) -> Result<GroupId, Fault> {
+pub(super) fn parse_ordinary_group_id(text: &str) -> Result<GroupId, Fault> {
     let group = parse(text)?;
     if !group.is_group() || group.is_record() {
         let detail = "there is no such group: direct chats have no page";
@@ -62,7 +62,7 @@ pub(in crate::admin) async fn details(
     State(admin): State<Arc<Admin>>,
     Path(group): Path<String>,
 ) -> Result<Json<GroupDetails>, Refusal> {
-    let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
+    let (group, lookup) = (parse_ordinary_group_id(&group)?, Lookup::new(&admin));
     let value = lookup.group(group).await?;
     let home_state = lookup.cluster.rehome_requests.home_state(group);
     let (owner, traffic, bots, home) = tokio::join!(
@@ -144,7 +144,7 @@ pub(in crate::admin) async fn members(
     Path(group): Path<String>,
     Query(query): Query<NameSearch>,
 ) -> Result<Json<GroupMemberList>, Refusal> {
-    let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
+    let (group, lookup) = (parse_ordinary_group_id(&group)?, Lookup::new(&admin));
     let (nick, after) = search::read(&query)?;
     lookup.group(group).await?;
     let wanted = MembersWanted {
@@ -207,7 +207,7 @@ pub(in crate::admin) async fn set_owner(
     Path(group): Path<String>,
     Json(request): Json<NewGroupOwner>,
 ) -> Result<Json<GroupOwner>, Refusal> {
-    let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
+    let (group, lookup) = (parse_ordinary_group_id(&group)?, Lookup::new(&admin));
     lookup.group(group).await?;
     let no_member = || {
         Fault::new(
@@ -262,7 +262,7 @@ pub(in crate::admin) async fn dissolve(
     State(admin): State<Arc<Admin>>,
     Path(group): Path<String>,
 ) -> Result<Json<DissolvedGroup>, Refusal> {
-    let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
+    let (group, lookup) = (parse_ordinary_group_id(&group)?, Lookup::new(&admin));
     lookup.group(group).await?;
     take_down(&lookup, group).await?;
     Ok(Json(DissolvedGroup {
@@ -276,7 +276,7 @@ pub(in crate::admin) async fn freeze(
     Path(group): Path<String>,
     Json(GroupFreeze { frozen }): Json<GroupFreeze>,
 ) -> Result<Json<GroupFreeze>, Refusal> {
-    let (group, lookup) = (ordinary(&group)?, Lookup::new(&admin));
+    let (group, lookup) = (parse_ordinary_group_id(&group)?, Lookup::new(&admin));
     let hlc = lookup.cluster.cluster_port.stamp()?.as_u64();
     let op = command::Op::Freeze(Freeze { frozen, hlc });
     lookup.change(group, op).await?;

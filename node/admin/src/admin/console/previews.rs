@@ -144,7 +144,9 @@ async fn plan(admin: &Admin, lookup: &Lookup<'_>, command: &PlannedChange) -> Re
         PlannedChange::Drain { node, keep_files } => {
             let node = nodes::find_node(admin, node)?;
             let mut plan = plan_drain(admin, &survey, node).await?;
-            if *keep_files && let Err(fault) = node_files::check_none(&admin.running, node).await {
+            if *keep_files
+                && let Err(fault) = node_files::check_drain_loses_none(&admin.running, node).await
+            {
                 plan.refusals.push(fault.detail);
             }
             plan

@@ -19,7 +19,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{Code, Fault, GroupId, limits, text};
 use prost::Message;
 
-use super::groups::ordinary;
+use super::groups::parse_ordinary_group_id;
 use super::lookup::Lookup;
 use crate::access;
 use crate::admin::state::{Admin, Refusal};
@@ -123,7 +123,7 @@ pub(in crate::admin) async fn add_group(
     Extension(notes): Extension<Notes>,
     Json(new): Json<NewTeamGroup>,
 ) -> Answer<TeamDetails> {
-    let (group, lookup) = (ordinary(&new.group)?, Lookup::new(&admin));
+    let (group, lookup) = (parse_ordinary_group_id(&new.group)?, Lookup::new(&admin));
     let value = lookup.group(group).await?;
     if value.dissolved {
         return Err(Code::Dissolved.into());
@@ -169,7 +169,7 @@ pub(in crate::admin) async fn remove_group(
     State(admin): State<Arc<Admin>>,
     Path(group): Path<String>,
 ) -> Answer<TeamDetails> {
-    let group = ordinary(&group)?.to_bytes();
+    let group = parse_ordinary_group_id(&group)?.to_bytes();
     let mut held = state_of(&admin).team.clone().unwrap_or_default();
     let Some(at) = held.groups.iter().position(|one| one.group == group) else {
         let detail = "colleagues do not join this group: see `folkmoot team show`";
