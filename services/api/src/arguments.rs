@@ -17,7 +17,7 @@ use serde_json::{Map, Value};
 use utoipa::IntoParams;
 
 use crate::app_data::{self, AppData};
-use crate::surrogates::with_whole_pairs;
+use crate::surrogates::replace_lone_surrogates;
 use crate::{Api, Application, Failure};
 
 /// Extracts a request body that must be a JSON object.
@@ -29,7 +29,7 @@ impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for Body<T> {
     async fn from_request(request: Request, state: &S) -> Result<Self, Failure> {
         let (parts, body) = request.into_parts();
         let json = Bytes::from_request(Request::from_parts(parts.clone(), body), state).await;
-        let json = with_whole_pairs(&json.map_err(JsonRejection::from)?);
+        let json = replace_lone_surrogates(&json.map_err(JsonRejection::from)?);
         let request = Request::from_parts(parts, json.into());
         // Parse into a map first, because serde would also accept an array of the field values.
         let fields = Json::<Map<String, Value>>::from_request(request, state);

@@ -18,7 +18,7 @@ use tokio::time::timeout;
 
 use crate::attempt::{self, number};
 use crate::messages::message;
-use crate::surrogates::with_whole_pairs;
+use crate::surrogates::replace_lone_surrogates;
 
 const TOO_LONG: &str = "The answer of the bot is too long.";
 
@@ -200,7 +200,7 @@ async fn answer(caller: &Caller, call: &CommandCall, ids: &Ids) -> Result<Answer
             text: String::new(),
             only_me: false,
         }),
-        false => serde_json::from_slice(&with_whole_pairs(&body))
+        false => serde_json::from_slice(&replace_lone_surrogates(&body))
             .map_err(|_| NoAnswer::from("The answer of the bot is invalid.".to_owned())),
     }
 }

@@ -10,7 +10,7 @@ const CHUNK: usize = 16 * 1024;
 const ESCAPE: usize = 6;
 
 /// Returns the JSON with each unpaired surrogate replaced by U+FFFD.
-pub(crate) fn with_whole_pairs(mut json: &[u8]) -> Vec<u8> {
+pub(crate) fn replace_lone_surrogates(mut json: &[u8]) -> Vec<u8> {
     let mut whole = Vec::with_capacity(json.len());
     // Reading from memory cannot fail.
     let _ = WholePairs::new(&mut json).read_to_end(&mut whole);

@@ -22,7 +22,7 @@ use crate::arguments::{Body, DataChange, Place};
 use crate::{Api, Application, Failure};
 
 /// The pauses between checks whether a new user's self group exists.
-const NEW_USER: [Duration; 6] = [
+const USER_LOOKUP_PAUSES: [Duration; 6] = [
     Duration::from_millis(20),
     Duration::from_millis(80),
     Duration::from_millis(200),
@@ -283,7 +283,7 @@ impl Api {
 
     /// Waits until the self group of a new user exists.
     async fn wait_for(&self, user: UserId) -> Result<(), Fault> {
-        for pause in NEW_USER {
+        for pause in USER_LOOKUP_PAUSES {
             match self
                 .cluster_port
                 .row_at_home(user.self_group(), RowKey::Group)

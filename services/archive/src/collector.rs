@@ -86,11 +86,11 @@ impl Collector<'_> {
 
     /// Lists the unused objects of all slices. Unused objects that are less than a day old are only
     /// counted, because their rows may still be written.
-    pub(super) async fn former(
+    pub(super) async fn unused_objects(
         &self,
         collected: &mut Collected,
     ) -> Result<(Vec<PartName>, u64), ObjectError> {
-        let (bucket, mut former, mut young) = (self.bucket, Vec::new(), 0);
+        let (bucket, mut unused, mut young) = (self.bucket, Vec::new(), 0);
         let mut listed = bucket.objects.list(&bucket.all_parts());
         while let Some(object) = listed.try_next().await? {
             let Some(part) = bucket.parse(PARTS, &object.name) else {
@@ -100,12 +100,12 @@ impl Collector<'_> {
             let is_old = self.times.now_ms.saturating_sub(object.changed_ms) >= DAY_MS;
             match self.usage.is_used(&part).await {
                 Some(true) => {}
-                Some(false) if is_old => former.push(part),
+                Some(false) if is_old => unused.push(part),
                 Some(false) => young += 1,
                 None => collected.unanswered += 1,
             }
         }
-        Ok((former, young))
+        Ok((unused, young))
     }
 
     pub(super) async fn delete_unless_needed(

@@ -47,10 +47,13 @@ pub async fn purge(
         },
     };
     let mut collected = Collected::default();
-    let (former, young) = collector.former(&mut collected).await.map_err(failed)?;
-    if !accepts_loss && !former.is_empty() {
-        let (count, unsaved) = (former.len(), unsaved(placement.state(), &former).await);
-        let groups = BTreeSet::from_iter(former.iter().map(|part| part.group.to_string()));
+    let (unused, young) = collector
+        .unused_objects(&mut collected)
+        .await
+        .map_err(failed)?;
+    if !accepts_loss && !unused.is_empty() {
+        let (count, unsaved) = (unused.len(), unsaved(placement.state(), &unused).await);
+        let groups = BTreeSet::from_iter(unused.iter().map(|part| part.group.to_string()));
         let examples = Vec::from_iter(groups.into_iter().take(NAMED_GROUPS)).join(", ");
         let detail = format!(
             "nothing has changed: this deletes up to {count} former objects, of groups such as {examples}, which restores to times before {} may need. The backup lacks {unsaved} of them, whose messages such a restore would lose. To delete them, repeat the command with --accept-loss",
@@ -58,7 +61,7 @@ pub async fn purge(
         );
         return Err(Fault::new(Code::Conflict, detail));
     }
-    for part in &former {
+    for part in &unused {
         let deleted = collector.delete_unless_needed(part, now_ms, &mut collected);
         deleted.await.map_err(failed)?;
     }

@@ -13,7 +13,7 @@ use tokio::time::{sleep, timeout};
 
 use super::acme_client::Authority;
 use super::order::{self, CheckFailed};
-use super::ordered::Ordered;
+use super::ordered::AcmeCertificate;
 use super::plan::{self, Decision, Plan};
 use crate::options::Options;
 
@@ -83,7 +83,7 @@ impl Acme {
         let (mut suggested, mut ask_at) = (None, Duration::ZERO);
         let mut failures = 0;
         loop {
-            let kept = Ordered::kept(&self.folder, &plan.names[0], now());
+            let kept = AcmeCertificate::kept(&self.folder, &plan.names[0], now());
             let mut renewal = Duration::ZERO;
             if let Some(kept) = kept.as_ref().filter(|kept| kept.is_from(plan)) {
                 if now() >= ask_at {
@@ -103,8 +103,9 @@ impl Acme {
             let ordering = Box::pin(self.order(cluster, plan, kept.as_ref(), is_due, now));
             let result = timeout(ORDER_WAIT, ordering).await;
             let result = result.unwrap_or_else(|late| Err(late.into()));
-            let held = Ordered::kept(&self.folder, &plan.names[0], now());
-            let fingerprint = |ordered: &Ordered| ordered.certificate.fingerprint();
+            let held = AcmeCertificate::kept(&self.folder, &plan.names[0], now());
+            let fingerprint =
+                |acme_certificate: &AcmeCertificate| acme_certificate.certificate.fingerprint();
             if held.as_ref().map(fingerprint) != kept.as_ref().map(fingerprint) {
                 // Do not ask about the new certificate at once: an authority that always says
                 // "renew now" would get one order after the other.
@@ -134,7 +135,7 @@ impl Acme {
         &self,
         cluster: &Cluster,
         plan: &Plan,
-        kept: Option<&Ordered>,
+        kept: Option<&AcmeCertificate>,
         is_due: bool,
         now: fn() -> Duration,
     ) -> anyhow::Result<()> {
@@ -146,7 +147,9 @@ impl Acme {
         // Discard the `Retry-After` of an earlier response: that pause is over.
         self.authority.take_retry_after();
         let account = self.authority.account().await?;
-        let replaced = kept.filter(|kept| kept.is_from(plan)).and_then(Ordered::id);
+        let replaced = kept
+            .filter(|kept| kept.is_from(plan))
+            .and_then(AcmeCertificate::id);
         let (mut names, mut left_out) = (plan.names.clone(), None);
         let issued = loop {
             let error = match order::order(cluster, &account, &names, replaced.clone()).await {
@@ -166,21 +169,24 @@ impl Acme {
             }
             left_out = left_out.or(Some(error));
         };
-        let ordered = Ordered::keep(&self.folder, plan, issued)?;
-        self.served.replace(&ordered.certificate);
+        let acme_certificate = AcmeCertificate::keep(&self.folder, plan, issued)?;
+        self.served.replace(&acme_certificate.certificate);
         // If either of these two cases counted as a success, the node would order again at once,
         // for ever.
-        let renewal = ordered.validity.renewal(None).saturating_sub(now());
+        let renewal = acme_certificate
+            .validity
+            .renewal(None)
+            .saturating_sub(now());
         ensure!(
             !renewal.is_zero(),
             "the new certificate seems old already: check the clock of this machine"
         );
         ensure!(
-            ordered.missing(&names).is_empty(),
+            acme_certificate.missing(&names).is_empty(),
             "the authority has left a name out of the certificate"
         );
         tracing::info!(
-            fingerprint = %ordered.certificate.fingerprint(),
+            fingerprint = %acme_certificate.certificate.fingerprint(),
             renewal_in_days = renewal.as_secs() / (24 * 3600),
             "using a new certificate from the authority"
         );

@@ -21,7 +21,7 @@ use rcgen::KeyPair;
 use rustls::pki_types::{PrivateKeyDer, PrivatePkcs8KeyDer};
 use zeroize::Zeroizing;
 
-use super::ordered::Ordered;
+use super::ordered::AcmeCertificate;
 use super::plan;
 use crate::options::Options;
 
@@ -140,16 +140,16 @@ impl Authority {
     /// answer is valid. `None` if the authority suggests no time.
     pub(super) async fn suggested_renewal(
         &self,
-        ordered: &Ordered,
+        acme_certificate: &AcmeCertificate,
     ) -> Option<(Duration, Duration)> {
-        let id = ordered.id()?;
+        let id = acme_certificate.id()?;
         let asked = async { anyhow::Ok(self.account().await?.renewal_info(&id).await?) };
         match asked.await {
             Ok((info, wait)) => {
                 let window = [info.suggested_window.start, info.suggested_window.end];
                 let [start, end] = window.map(|time| time.unix_timestamp().try_into().unwrap_or(0));
                 let window = Duration::from_secs(start)..Duration::from_secs(end);
-                let time = plan::time_in(window, ordered.certificate.fingerprint().0[0])?;
+                let time = plan::time_in(window, acme_certificate.certificate.fingerprint().0[0])?;
                 Some((time, wait.clamp(ASK_WAIT.0, ASK_WAIT.1)))
             }
             Err(error) => {

@@ -26,7 +26,7 @@ use zeroize::Zeroizing;
 pub use acme::{Acme, OrderProblem};
 pub use challenges::Answers;
 pub use options::Options;
-use ordered::Ordered;
+use ordered::AcmeCertificate;
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 /// How long a self-signed certificate is valid. Together with the day by which it is backdated,
@@ -65,8 +65,10 @@ pub fn current(
     }
     let url_host = plan::url_host(options).map(|(host, _)| host);
     let url_host = url_host.as_deref();
-    if let Some(ordered) = url_host.and_then(|host| Ordered::kept(folder, host, now)) {
-        return Ok(ordered.certificate);
+    if let Some(acme_certificate) =
+        url_host.and_then(|host| AcmeCertificate::kept(folder, host, now))
+    {
+        return Ok(acme_certificate.certificate);
     }
     let fits_url = |held: &EdgeCertificate| url_host.is_none_or(|host| is_valid_for(held, host));
     if folder.path().join("edge.key").exists() {

@@ -25,19 +25,23 @@ struct Stored {
     key: String,
 }
 
-pub(super) struct Ordered {
+pub(super) struct AcmeCertificate {
     pub(super) certificate: EdgeCertificate,
     pub(super) validity: Validity,
     plan: Plan,
 }
 
-impl Ordered {
+impl AcmeCertificate {
     /// The certificate in the data folder, if it is for `host` and has not expired.
     pub(super) fn kept(folder: &Folder, host: &str, now: Duration) -> Option<Self> {
         let text = Zeroizing::new(folder.read(FILE).ok()?);
-        let ordered = Self::parse(&text).ok()?;
-        let is_for_host = ordered.plan.names.first().is_some_and(|name| name == host);
-        (is_for_host && ordered.validity.ends > now).then_some(ordered)
+        let acme_certificate = Self::parse(&text).ok()?;
+        let is_for_host = acme_certificate
+            .plan
+            .names
+            .first()
+            .is_some_and(|name| name == host);
+        (is_for_host && acme_certificate.validity.ends > now).then_some(acme_certificate)
     }
 
     /// Replaces the certificate in the data folder.
@@ -48,9 +52,9 @@ impl Ordered {
             chain: issued.chain,
             key: issued.key.to_string(),
         })?);
-        let ordered = Self::parse(&text)?;
+        let acme_certificate = Self::parse(&text)?;
         folder.write(FILE, text.as_bytes())?;
-        Ok(ordered)
+        Ok(acme_certificate)
     }
 
     fn parse(text: &str) -> anyhow::Result<Self> {
@@ -124,7 +128,7 @@ mod tests {
             key: Zeroizing::new(key.serialize_pem()),
         };
         let held = tempfile::tempdir().unwrap();
-        let kept = Ordered::keep(&Folder::new(held.path()), &plan, issued).unwrap();
+        let kept = AcmeCertificate::keep(&Folder::new(held.path()), &plan, issued).unwrap();
         assert_eq!(kept.missing(&plan.names), ["n1", "n2"]);
         for (passed, day, gives_way) in [
             ("chat console", 10, false),

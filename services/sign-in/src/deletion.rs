@@ -7,7 +7,7 @@ use folkmoot_actions::erasure::check_not_last_owner;
 
 use crate::passkey_sign_in::RECENT_MS;
 use crate::refusal::Refusal;
-use crate::sessions::Signed;
+use crate::sessions::SignedInUser;
 use crate::state::SignIn;
 
 impl SignIn {
@@ -18,15 +18,15 @@ impl SignIn {
     /// [`Refusal::LastOwner`], [`Refusal::SignInAgain`], or as [`SignIn::prove_by_password`].
     pub async fn check_may_delete(
         &self,
-        signed: &Signed,
+        signed_in: &SignedInUser,
         password: &str,
         client: Option<IpAddr>,
     ) -> Result<(), Refusal> {
-        let user = signed.user;
+        let user = signed_in.user;
         check_not_last_owner(&*self.cluster_port, user).map_err(|_| Refusal::LastOwner)?;
-        if signed.has_password && self.check_admits_password(user).is_ok() {
+        if signed_in.has_password && self.check_admits_password(user).is_ok() {
             self.hash_of_right_password(user, password, client).await?;
-        } else if signed.session.created_ms + RECENT_MS < self.cluster_port.wall_ms() {
+        } else if signed_in.session.created_ms + RECENT_MS < self.cluster_port.wall_ms() {
             return Err(Refusal::SignInAgain);
         }
         Ok(())

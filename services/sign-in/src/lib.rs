@@ -52,7 +52,7 @@ pub use refusal::Refusal;
 pub use revocations::replicas::{ReplicatedRevocations, hand_over as hand_over_revocations};
 pub use revocations::stored::StoredRevocations;
 pub use revocations::{Kept, Revocation, RevocationQueue};
-pub use sessions::{Signed, Token};
+pub use sessions::{SignedInUser, Token};
 pub use state::{SignIn, SignInOptions};
 pub use tally::Tally;
 pub use url::{InvalidUrl, PublicUrl};

@@ -12,7 +12,7 @@ use serde_json::Value;
 use crate::passkeys::{self, Assertion, CHALLENGE_LIFE_MS, Created, Holder, PasskeyError, Site};
 use crate::password_policy::stands_alone;
 use crate::refusal::Refusal;
-use crate::sessions::Signed;
+use crate::sessions::SignedInUser;
 use crate::state::SignIn;
 
 const FOR_SIGN_IN: &str = "passkey";
@@ -22,8 +22,8 @@ pub(crate) const RECENT_MS: u64 = 10 * 60_000;
 
 /// The purpose with which the challenge for a new passkey is sealed. It binds the challenge to the
 /// user and the session.
-fn for_new_passkey(signed: &Signed) -> String {
-    format!("new passkey {} {}", signed.user, signed.session.id)
+fn for_new_passkey(signed_in: &SignedInUser) -> String {
+    format!("new passkey {} {}", signed_in.user, signed_in.session.id)
 }
 
 impl SignIn {
@@ -65,15 +65,15 @@ impl SignIn {
     /// Checks that this session may add a passkey. A script in the page can sign in at a provider
     /// again without the person, so a session from a provider may add only passkeys that need an
     /// owner's link before they open anything.
-    fn check_may_add_passkey(&self, signed: &Signed) -> Result<(), Refusal> {
-        if signed.session.provider.is_empty() {
+    fn check_may_add_passkey(&self, signed_in: &SignedInUser) -> Result<(), Refusal> {
+        if signed_in.session.provider.is_empty() {
             return Ok(());
         }
-        if signed.has_password && self.check_admits_password(signed.user).is_ok() {
+        if signed_in.has_password && self.check_admits_password(signed_in.user).is_ok() {
             let detail = "sign in with your password before you add a passkey";
             return Err(Refusal::OtherWay(detail));
         }
-        if !self.has_role(signed.user) {
+        if !self.has_role(signed_in.user) {
             let detail = "you sign in at a provider, which decides whether you use a passkey";
             return Err(Fault::new(Code::Forbidden, detail).into());
         }
@@ -86,15 +86,15 @@ impl SignIn {
     /// [`Refusal::SignInAgain`], or when the account takes no further passkey.
     pub async fn options_for_new_passkey(
         &self,
-        signed: &Signed,
+        signed_in: &SignedInUser,
         title: &str,
     ) -> Result<Value, Refusal> {
         let domain = self.required_domain()?;
-        self.check_may_add_passkey(signed)?;
-        if signed.session.created_ms + RECENT_MS < self.cluster_port.wall_ms() {
+        self.check_may_add_passkey(signed_in)?;
+        if signed_in.session.created_ms + RECENT_MS < self.cluster_port.wall_ms() {
             return Err(Refusal::SignInAgain);
         }
-        let held = self.passkeys(signed.user).await?;
+        let held = self.passkeys(signed_in.user).await?;
         // Checks the limit now, before the device stores a passkey that the account would refuse.
         if held.len() >= limits::PASSKEYS {
             let most = limits::PASSKEYS;
@@ -103,11 +103,11 @@ impl SignIn {
         }
         let ids: Vec<&[u8]> = held.iter().map(|passkey| &passkey.id[..]).collect();
         let holder = Holder {
-            user: signed.user,
-            name: signed.shown_name(),
+            user: signed_in.user,
+            name: signed_in.shown_name(),
             passkeys: &ids,
         };
-        let challenge = self.challenge(&for_new_passkey(signed))?;
+        let challenge = self.challenge(&for_new_passkey(signed_in))?;
         let options = passkeys::creation_options(domain, title, holder, challenge.as_bytes());
         Ok(options)
     }
@@ -118,16 +118,16 @@ impl SignIn {
     /// [`Refusal::Passkey`], or the refusal of the account's home.
     pub async fn add_passkey(
         &self,
-        signed: &Signed,
+        signed_in: &SignedInUser,
         origin: &str,
         credential: &Value,
         label: &str,
     ) -> Result<Passkey, Refusal> {
         let domain = self.required_domain()?;
         let created = Created::parse(credential, Site { domain, origin })?;
-        self.check_challenge(&for_new_passkey(signed), &created.challenge)?;
+        self.check_challenge(&for_new_passkey(signed_in), &created.challenge)?;
         // Checks again, because sign-in with passwords may have been enabled since the challenge.
-        self.check_may_add_passkey(signed)?;
+        self.check_may_add_passkey(signed_in)?;
         let passkey = Passkey {
             id: created.id.into(),
             public_key: created.public_key.into(),
@@ -136,7 +136,7 @@ impl SignIn {
             used_ms: 0,
         };
         let add = Change::AddPasskey(passkey.clone());
-        self.change(signed.user, add).await?;
+        self.change(signed_in.user, add).await?;
         Ok(passkey)
     }
 

@@ -20,7 +20,7 @@ use crate::provider_accounts::identity_of;
 use crate::provider_identities::{identity_at, is_named_owner};
 use crate::provider_newcomers::Joined;
 use crate::refusal::Refusal;
-use crate::sessions::Signed;
+use crate::sessions::SignedInUser;
 use crate::state::{SignIn, Source};
 
 /// How long after a sign-in a person can attach a provider, in milliseconds. A thief of a session
@@ -32,8 +32,11 @@ const PURPOSE: &str = "provider";
 const SECOND_STEP: &str = "second step at a provider";
 
 /// The purpose with which a pending sign-in is sealed when this session wants to attach a provider.
-fn for_attaching(signed: &Signed) -> String {
-    format!("attach provider {} {}", signed.user, signed.session.id)
+fn for_attaching(signed_in: &SignedInUser) -> String {
+    format!(
+        "attach provider {} {}",
+        signed_in.user, signed_in.session.id
+    )
 }
 
 /// What a page needs to send a person to a provider.
@@ -126,22 +129,25 @@ impl SignIn {
         &self,
         oidc: &Oidc,
         name: &str,
-        signed: &Signed,
+        signed_in: &SignedInUser,
     ) -> Result<Departure, Refusal> {
         let now_ms = self.cluster_port.wall_ms();
-        if signed.session.created_ms + RECENT_MS < now_ms {
+        if signed_in.session.created_ms + RECENT_MS < now_ms {
             return Err(Refusal::SignInAgain);
         }
         // A script in the page can sign in at a provider again without the person.
-        if !signed.session.provider.is_empty() && self.has_role(signed.user) {
+        if !signed_in.session.provider.is_empty() && self.has_role(signed_in.user) {
             let detail = "you have a role: sign in with your password first, or ask an owner";
             return Err(Refusal::OtherWay(detail));
         }
-        let credentials = self.account(signed.user, Source::Home).await?.credentials;
+        let credentials = self
+            .account(signed_in.user, Source::Home)
+            .await?
+            .credentials;
         self.check_may_attach(&credentials, name)?;
         let mut pending = Pending::new(name, false, &self.random(), now_ms);
         pending.is_to_attach = true;
-        self.leave(oidc, &for_attaching(signed), &pending).await
+        self.leave(oidc, &for_attaching(signed_in), &pending).await
     }
 
     /// Refuses to attach a provider if another one already rechecks this account. Otherwise a
@@ -246,12 +252,15 @@ impl SignIn {
         &self,
         oidc: &Oidc,
         arrival: &Arrival,
-        signed: &Signed,
+        signed_in: &SignedInUser,
     ) -> Result<String, Refusal> {
-        let purpose = for_attaching(signed);
+        let purpose = for_attaching(signed_in);
         let (provider, finished) = self.receive(oidc, (&purpose, false), arrival).await?;
         let person = &finished.person;
-        let credentials = self.account(signed.user, Source::Home).await?.credentials;
+        let credentials = self
+            .account(signed_in.user, Source::Home)
+            .await?
+            .credentials;
         self.check_may_attach(&credentials, &provider.name)?;
         let held = identity_at(&credentials, &provider);
         let former = match provider.subs_realm.as_str() {
@@ -259,41 +268,46 @@ impl SignIn {
             realm => provider_people::find(&*self.cluster_port, realm, &person.sub).await?,
         };
         if held.is_some_and(|held| held.sub != person.subject)
-            || former.is_some_and(|former| former != signed.user)
+            || former.is_some_and(|former| former != signed_in.user)
         {
             let detail =
                 "this account, or that person of the provider, is attached already: ask an owner";
             return Err(Fault::new(Code::AlreadyExists, detail).into());
         }
-        self.link(signed.user, identity_of(&provider, person))
+        self.link(signed_in.user, identity_of(&provider, person))
             .await?;
         if let Some(grant) = finished.grant
-            && let Err(fault) = self.give_token(signed, grant).await
+            && let Err(fault) = self.give_token(signed_in, grant).await
         {
-            tracing::info!(%fault, user = %signed.user, "a person who has attached a provider must soon sign in there");
+            tracing::info!(%fault, user = %signed_in.user, "a person who has attached a provider must soon sign in there");
         }
         Ok(provider.name)
     }
 
     /// Adds the refresh token to the session in which a provider was attached. That session now
     /// depends on the provider, and with the token it lasts as long as one that began there.
-    async fn give_token(&self, signed: &Signed, grant: ProviderGrant) -> Result<(), Fault> {
-        let is_owner = is_named_owner(self.cluster_port.placement().state(), signed.user);
-        if is_owner || !signed.session.provider.is_empty() {
+    async fn give_token(
+        &self,
+        signed_in: &SignedInUser,
+        grant: ProviderGrant,
+    ) -> Result<(), Fault> {
+        let is_owner = is_named_owner(self.cluster_port.placement().state(), signed_in.user);
+        if is_owner || !signed_in.session.provider.is_empty() {
             return Ok(());
         }
         // Beginning a session that exists only adds the token.
         let begin = BeginSession {
             session: Some(AccountSession {
-                id: signed.session.id,
-                hash: signed.session.hash.clone(),
+                id: signed_in.session.id,
+                hash: signed_in.session.hash.clone(),
                 ..AccountSession::default()
             }),
-            parent: signed.session.id,
+            parent: signed_in.session.id,
             grant: Some(grant),
             ..BeginSession::default()
         };
-        self.change(signed.user, Change::BeginSession(begin)).await
+        self.change(signed_in.user, Change::BeginSession(begin))
+            .await
     }
 
     /// Reads the logout token of the provider with this name.

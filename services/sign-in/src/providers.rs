@@ -257,7 +257,10 @@ impl Providers {
     ///
     /// # Errors
     /// The error in `result`.
-    pub async fn heed<T>(self: &Arc<Self>, result: Result<T, Refusal>) -> Result<T, Refusal> {
+    pub async fn revoke_if_refused<T>(
+        self: &Arc<Self>,
+        result: Result<T, Refusal>,
+    ) -> Result<T, Refusal> {
         if let Err(Refusal::Provider(OidcError::Outside(outsider))) = &result {
             let revocation = Revocation::Refused {
                 provider: outsider.provider.clone(),

@@ -30,7 +30,7 @@ const TOKEN_MS: u64 = 3_600_000;
 const USE_EXACT_MS: u64 = 600_000;
 
 /// A person who is signed in.
-pub struct Signed {
+pub struct SignedInUser {
     pub user: UserId,
     pub session: AccountSession,
     /// The sign-in name; empty for an account that a provider's sign-in has created.
@@ -59,7 +59,7 @@ pub struct Token {
     pub expires_ms: u64,
 }
 
-impl Signed {
+impl SignedInUser {
     /// The sign-in name, or without one the name that others see.
     pub(crate) fn shown_name(&self) -> &str {
         match self.name.as_str() {
@@ -89,7 +89,7 @@ impl SignIn {
         user: UserId,
         proof: Proof,
         device: String,
-    ) -> Result<Signed, Refusal> {
+    ) -> Result<SignedInUser, Refusal> {
         self.begin_until(user, proof, device, 0).await
     }
 
@@ -103,7 +103,7 @@ impl SignIn {
         proof: Proof,
         device: String,
         until_ms: u64,
-    ) -> Result<Signed, Refusal> {
+    ) -> Result<SignedInUser, Refusal> {
         let secret = Secret::new(&*self.cluster_port);
         let mut session = AccountSession {
             id: u64::from_be_bytes(self.random()).max(1),
@@ -137,7 +137,7 @@ impl SignIn {
         let begun = self.change(user, Change::BeginSession(begin)).await;
         begun.map_err(Refusal::WrongPassword.instead_of(Code::TokenSignature))?;
         let account = self.account(user, Source::Home).await?;
-        self.signed(user, &secret, account)?
+        self.signed_in_user(user, &secret, account)?
             .ok_or(Refusal::SignedOut)
     }
 
@@ -179,7 +179,7 @@ impl SignIn {
     /// [`Refusal::SignedOut`], [`Refusal::PasswordChanged`], [`Refusal::AccountDeleted`];
     /// `unavailable` while its provider is paused, or when neither the home of the account nor a replica
     /// can tell.
-    pub async fn session_of(&self, cookie_header: &str) -> Result<Signed, Refusal> {
+    pub async fn session_of(&self, cookie_header: &str) -> Result<SignedInUser, Refusal> {
         let (user, secret) = self.cookie_in(cookie_header).ok_or(Refusal::SignedOut)?;
         // A replica may not have a new session yet, so only the home can say that a session does
         // not exist.
@@ -192,8 +192,8 @@ impl SignIn {
             if matches!(source, Source::Home) && ended.iter().any(|hash| secret.has_hash(hash)) {
                 return Err(Refusal::PasswordChanged);
             }
-            if let Some(signed) = self.signed(user, &secret, account)? {
-                return Ok(signed);
+            if let Some(signed_in) = self.signed_in_user(user, &secret, account)? {
+                return Ok(signed_in);
             }
         }
         Err(Refusal::SignedOut)
@@ -206,12 +206,12 @@ impl SignIn {
     }
 
     /// `None`: the session has ended. One that is only paused is an error, so that the browser keeps it.
-    fn signed(
+    fn signed_in_user(
         &self,
         user: UserId,
         secret: &Secret,
         account: Account,
-    ) -> Result<Option<Signed>, Fault> {
+    ) -> Result<Option<SignedInUser>, Fault> {
         let mut held = account.sessions.sessions.iter();
         let Some(session) = held.find(|held| secret.has_hash(&held.hash)).cloned() else {
             return Ok(None);
@@ -232,7 +232,7 @@ impl SignIn {
         }
         let needs_provider =
             needs_provider(self.cluster_port.placement().state(), user, &credentials);
-        Ok(Some(Signed {
+        Ok(Some(SignedInUser {
             user,
             session,
             name: credentials.name,
@@ -250,14 +250,14 @@ impl SignIn {
     ///
     /// # Errors
     /// When the other nodes do not know the key of this node yet.
-    pub fn token(self: &Arc<Self>, signed: &Signed) -> Result<Token, Fault> {
+    pub fn token(self: &Arc<Self>, signed_in: &SignedInUser) -> Result<Token, Fault> {
         self.check_key_is_known()?;
         let now_ms = self.cluster_port.wall_ms();
-        let (user, id) = (signed.user, signed.session.id);
+        let (user, id) = (signed_in.user, signed_in.session.id);
         // A session from before the provider was attached is not extended, or use would keep it
         // alive for ever.
-        let predates_provider = signed.needs_provider && signed.session.provider.is_empty();
-        if signed.session.used_ms + USE_EXACT_MS < now_ms && !predates_provider {
+        let predates_provider = signed_in.needs_provider && signed_in.session.provider.is_empty();
+        if signed_in.session.used_ms + USE_EXACT_MS < now_ms && !predates_provider {
             let sign_in = Arc::clone(self);
             // The token must not wait for an unreachable home. The next request for a token tries
             // again.
@@ -265,7 +265,7 @@ impl SignIn {
         }
         // The prefix is needed because other systems see the subject without its issuer, and must
         // not mistake a self-chosen name for one of their own users.
-        let subject = match signed.name.as_str() {
+        let subject = match signed_in.name.as_str() {
             "" => format!("account:{user}"),
             name => format!("account:{name}"),
         };
@@ -275,11 +275,11 @@ impl SignIn {
             node: self.cluster_port.node(),
             cluster: &cluster,
             user,
-            session: signed.claim(),
+            session: signed_in.claim(),
             subject: &subject,
-            nick: match signed.nick.is_empty() {
-                true => &signed.name,
-                false => &signed.nick,
+            nick: match signed_in.nick.is_empty() {
+                true => &signed_in.name,
+                false => &signed_in.nick,
             },
             expires_ms,
         };
@@ -424,24 +424,24 @@ impl SignIn {
     /// As [`SignIn::prove_by_password`], and [`Refusal::BadPassword`].
     pub async fn change_password(
         &self,
-        signed: &Signed,
+        signed_in: &SignedInUser,
         old: &str,
         new: &str,
         client: Option<IpAddr>,
     ) -> Result<(), Refusal> {
-        passwords::check_new(new, &signed.name)?;
+        passwords::check_new(new, &signed_in.name)?;
         let set = SetPassword {
             former: self
-                .hash_of_right_password(signed.user, old, client)
+                .hash_of_right_password(signed_in.user, old, client)
                 .await?,
             password: self.hash(new).await?,
-            kept_session: signed.session.id,
+            kept_session: signed_in.session.id,
             ..SetPassword::default()
         };
-        let changed = self.change(signed.user, Change::SetPassword(set)).await;
+        let changed = self.change(signed_in.user, Change::SetPassword(set)).await;
         changed.map_err(Refusal::WrongPassword.instead_of(Code::TokenSignature))?;
         // The password has changed, also if the meta shard learns of it only later.
-        self.mark_all_ended(signed.user).await;
+        self.mark_all_ended(signed_in.user).await;
         Ok(())
     }
 
@@ -458,9 +458,9 @@ impl SignIn {
 
     /// The header `Set-Cookie` that keeps a session in the browser, or with `None` removes it.
     #[must_use]
-    pub fn set_cookie(&self, signed: Option<&Signed>) -> String {
-        let (value, seconds) = match signed {
-            Some(signed) => (signed.cookie.as_str(), limits::ACCOUNT_SESSION_MS / 1000),
+    pub fn set_cookie(&self, signed_in: Option<&SignedInUser>) -> String {
+        let (value, seconds) = match signed_in {
+            Some(signed_in) => (signed_in.cookie.as_str(), limits::ACCOUNT_SESSION_MS / 1000),
             None => ("", 0),
         };
         let name = self.cookie_name();

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::version;
 use tokio::time::timeout;
 
-use crate::sessions::Signed;
+use crate::sessions::SignedInUser;
 use crate::state::{SignIn, Source};
 
 /// How long a request for a token waits for the account's home to create the key.
@@ -18,19 +18,19 @@ impl SignIn {
     /// Returns the account's key for unsent messages, and creates it at the first call. Returns
     /// `None` if it cannot be created yet, because an upgrade is unfinished or the account's home
     /// does not respond.
-    pub async fn unsent_key(&self, signed: &Signed) -> Option<Bytes> {
-        if !signed.unsent_key.is_empty() {
-            return Some(signed.unsent_key.clone());
+    pub async fn unsent_key(&self, signed_in: &SignedInUser) -> Option<Bytes> {
+        if !signed_in.unsent_key.is_empty() {
+            return Some(signed_in.unsent_key.clone());
         }
         if self.cluster_port.placement().state().apply_version < version::APPLY_18 {
             return None;
         }
         let create = Box::pin(async {
             let key = Bytes::copy_from_slice(&self.random::<32>());
-            let set = self.change(signed.user, Change::SetUnsentKey(key));
+            let set = self.change(signed_in.user, Change::SetUnsentKey(key));
             set.await.ok()?;
             // Reads the key back, because another request may have stored one first.
-            let account = self.account(signed.user, Source::Home).await.ok()?;
+            let account = self.account(signed_in.user, Source::Home).await.ok()?;
             Some(account.credentials.unsent_key)
         });
         let key = timeout(HOME_WAIT, create).await.ok()?;

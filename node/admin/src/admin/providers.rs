@@ -292,7 +292,7 @@ pub(super) fn is_source_of_role(running: &Running, user: UserId) -> bool {
 /// depends on a session of the account, which the provider can end.
 pub(super) async fn ticket(running: &Running, arrival: &Arrival) -> Result<Ticket, Fault> {
     let vouched = running.sign_in.arrive(&running.oidc, arrival, true).await;
-    let vouched = running.providers.heed(vouched).await?;
+    let vouched = running.providers.revoke_if_refused(vouched).await?;
     let (user, provider) = (vouched.user, &vouched.provider);
     if vouched.is_new {
         let mut entry = Entry::by_person(user, "account.create").target(provider.name.as_str());

@@ -47,7 +47,7 @@ pub(super) async fn methods(
     parts: Parts,
 ) -> Result<Json<SignInMethods>, Refusal> {
     check_console(&admin, &parts)?;
-    let signed = accounts::signed(&admin.running, &parts.headers).await;
+    let signed = accounts::signed_in_user(&admin.running, &parts.headers).await;
     Ok(Json(SignInMethods {
         needs_passkey: console_passkeys::is_required(&admin.running),
         development: admin.running.identity.kind == Kind::Development,
@@ -165,7 +165,7 @@ async fn check_password(
     if !name.is_empty() {
         return sign_in.prove_by_password(name, password, address).await;
     }
-    let user = accounts::signed(running, headers).await?.user;
+    let user = accounts::signed_in_user(running, headers).await?.user;
     let proof = sign_in.prove_by_password_of(user, password, address);
     Ok((user, proof.await?))
 }

@@ -21,7 +21,8 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::accounts::{
-    Body, Leaving, NO_STORE, Refused, begin, check_origin, client_address, signed, signed_in,
+    Body, Leaving, NO_STORE, Refused, begin, check_origin, client_address, signed_in,
+    signed_in_user,
 };
 use crate::access::{change, set_role};
 use crate::routing::{get, post};
@@ -93,7 +94,7 @@ async fn sign_in(
 }
 
 async fn token(State(running): Node, headers: HeaderMap, _: Body<Empty>) -> Answer {
-    let session = signed(&running, &headers).await?;
+    let session = signed_in_user(&running, &headers).await?;
     signed_in(&running, &session, Value::Null).await
 }
 
@@ -110,7 +111,7 @@ async fn sign_out(State(running): Node, headers: HeaderMap, _: Body<Empty>) -> R
 }
 
 async fn sessions(State(running): Node, headers: HeaderMap) -> Answer {
-    let own = signed(&running, &headers).await?;
+    let own = signed_in_user(&running, &headers).await?;
     let mut all = running.sign_in.sessions(own.user).await?;
     all.sort_by_key(|session| session.id != own.session.id);
     let describe = |session: &AccountSession| {
@@ -139,7 +140,7 @@ async fn end_sessions(
     headers: HeaderMap,
     Body(end): Body<EndSessions>,
 ) -> Answer {
-    let own = signed(&running, &headers).await?;
+    let own = signed_in_user(&running, &headers).await?;
     let ids = match (end.id.map(|id| u64::from_str_radix(&id, 16)), end.others) {
         (Some(Ok(id)), false) => vec![id],
         (None, true) => {
@@ -168,7 +169,7 @@ async fn change_password(
     headers: HeaderMap,
     Body(form): Body<NewPassword>,
 ) -> Answer {
-    let own = signed(&running, &headers).await?;
+    let own = signed_in_user(&running, &headers).await?;
     let client = client_address(&running, peer, &headers);
     let changed = (running.sign_in).change_password(&own, &form.old, &form.password, client);
     changed.await?;
@@ -186,7 +187,7 @@ async fn delete_account(
     headers: HeaderMap,
     Body(form): Body<Deletion>,
 ) -> Answer {
-    let own = signed(&running, &headers).await?;
+    let own = signed_in_user(&running, &headers).await?;
     let client = client_address(&running, peer, &headers);
     let password = form.password.unwrap_or_default();
     running

@@ -12,7 +12,7 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_node_core::roles::{Role, role_of};
 use folkmoot_outgoing::Networks;
 use folkmoot_ports::{ClockPort, PlacementPort};
-use folkmoot_sign_in::{Proof, Refusal, SignIn, Signed, device_name};
+use folkmoot_sign_in::{Proof, Refusal, SignIn, SignedInUser, device_name};
 use folkmoot_wire::error::Reason;
 use folkmoot_wire::{Code, Fault, UserId, limits};
 use serde::de::DeserializeOwned;
@@ -139,7 +139,10 @@ pub fn check_origin(running: &Running, headers: &HeaderMap) -> Result<(), Refuse
 ///
 /// # Errors
 /// When the session has ended, or neither the home of the account nor a replica can confirm it.
-pub async fn signed(running: &Running, headers: &HeaderMap) -> Result<Signed, Refusal> {
+pub async fn signed_in_user(
+    running: &Running,
+    headers: &HeaderMap,
+) -> Result<SignedInUser, Refusal> {
     running.sign_in.session_of(&cookies(headers)).await
 }
 
@@ -240,7 +243,7 @@ pub async fn begin(
 /// Responds with a new token, and extends the lifetime of the cookie.
 pub(super) async fn signed_in(
     running: &Running,
-    session: &Signed,
+    session: &SignedInUser,
     extra: Value,
 ) -> Result<Response, Refused> {
     let (sign_in, cluster_port) = (&running.sign_in, &running.node.cluster.cluster_port);

@@ -8,14 +8,16 @@ use axum::Router;
 use axum::extract::{ConnectInfo, DefaultBodyLimit, State};
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
-use folkmoot_sign_in::{Proof, PublicUrl, Refusal, Signed};
+use folkmoot_sign_in::{Proof, PublicUrl, Refusal, SignedInUser};
 use folkmoot_wire::proto::Passkey;
 use folkmoot_wire::proto::change_sign_in::Change;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::App;
-use super::accounts::{Body, NO_STORE, Refused, begin, check_origin, client_address, signed};
+use super::accounts::{
+    Body, NO_STORE, Refused, begin, check_origin, client_address, signed_in_user,
+};
 use crate::routing::{get, post};
 
 /// Maximum size of a request, in bytes. Some devices send certificates even though none are
@@ -43,9 +45,9 @@ fn origin(app: &App) -> &str {
     app.running.sign_in.url().map_or("", PublicUrl::origin)
 }
 
-async fn person(app: &App, headers: &HeaderMap) -> Result<Signed, Refused> {
+async fn person(app: &App, headers: &HeaderMap) -> Result<SignedInUser, Refused> {
     check_origin(&app.running, headers)?;
-    Ok(signed(&app.running, headers).await?)
+    Ok(signed_in_user(&app.running, headers).await?)
 }
 
 fn describe(passkey: &Passkey) -> Value {

@@ -17,7 +17,9 @@ use folkmoot_wire::{Code, Fault, providers};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::accounts::{Body, NO_STORE, Refused, begin, check_origin, client_address, signed};
+use super::accounts::{
+    Body, NO_STORE, Refused, begin, check_origin, client_address, signed_in_user,
+};
 use crate::routing::{get, post};
 
 /// Maximum size of a request, in bytes. Some providers have authorisation codes of several
@@ -90,7 +92,7 @@ async fn start(
     let (sign_in, oidc) = (&running.sign_in, &running.oidc);
     let departure = match start.page {
         Page::Attach => {
-            let own = signed(&running, &headers).await?;
+            let own = signed_in_user(&running, &headers).await?;
             sign_in.depart_to_attach(oidc, &name, &own).await?
         }
         Page::App | Page::Console => sign_in.depart(oidc, &name, is_for_console).await?,
@@ -130,7 +132,7 @@ async fn callback(
 /// attached.
 async fn attached(State(running): Node, headers: HeaderMap) -> Answer {
     check_origin(&running, &headers)?;
-    let own = signed(&running, &headers).await?;
+    let own = signed_in_user(&running, &headers).await?;
     let credentials = running.sign_in.credentials(own.user).await?;
     let credentials = credentials.unwrap_or_default();
     let placement = running.node.cluster.view.placement();
@@ -156,9 +158,9 @@ async fn attach(
     Body(arrival): Body<Arrival>,
 ) -> Answer {
     check_origin(&running, &headers)?;
-    let own = signed(&running, &headers).await?;
+    let own = signed_in_user(&running, &headers).await?;
     let name = (running.sign_in).arrive_to_attach(&running.oidc, &arrival, &own);
-    let name = running.providers.heed(name.await).await?;
+    let name = running.providers.revoke_if_refused(name.await).await?;
     let mut entry = Entry::by_person(own.user, "provider.attach").target(own.user.to_string());
     entry.new = json!({ "provider": name });
     let client = client_address(&running, peer, &headers);
@@ -174,7 +176,7 @@ async fn finish(
 ) -> Answer {
     check_origin(&running, &headers)?;
     let vouched = running.sign_in.arrive(&running.oidc, &arrival, false);
-    let vouched = running.providers.heed(vouched.await).await?;
+    let vouched = running.providers.revoke_if_refused(vouched.await).await?;
     let (user, provider) = (vouched.user, &vouched.provider);
     if vouched.is_new {
         let entry = Entry::by_person(user, "account.create").target(provider.name.as_str());

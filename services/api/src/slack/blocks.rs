@@ -6,14 +6,14 @@ use serde_json::Value;
 use super::addresses::{enclosed, is_plain, stands_apart};
 use super::emoji::emoji;
 use super::marks::{self, Converter, is_address, link};
-use crate::surrogates::with_whole_pairs;
+use crate::surrogates::replace_lone_surrogates;
 
 /// The items of a list. Some tools send the list as a string with JSON.
 pub(super) fn items(list: &Value) -> Vec<Value> {
     match list {
         Value::Array(items) => items.clone(),
         Value::String(json) => {
-            serde_json::from_slice(&with_whole_pairs(json.as_bytes())).unwrap_or_default()
+            serde_json::from_slice(&replace_lone_surrogates(json.as_bytes())).unwrap_or_default()
         }
         _ => Vec::new(),
     }

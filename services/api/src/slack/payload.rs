@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use encoding_rs::UTF_8;
 use serde_json::Value;
 
-use crate::surrogates::with_whole_pairs;
+use crate::surrogates::replace_lone_surrogates;
 use crate::tool_error::ToolError;
 
 /// The JSON object in a body, which is in UTF-8 unless a byte order mark says otherwise.
@@ -45,8 +45,11 @@ fn multipart_field(form: &str) -> Option<&str> {
 
 fn parse(json: &str, is_partial: bool) -> Option<Value> {
     let whole = serde_json::from_str(json);
-    let repaired =
-        |_| serde_json::from_slice(&with_whole_pairs(repair(json, is_partial).as_bytes()));
+    let repaired = |_| {
+        serde_json::from_slice(&replace_lone_surrogates(
+            repair(json, is_partial).as_bytes(),
+        ))
+    };
     whole.or_else(repaired).ok()
 }
 

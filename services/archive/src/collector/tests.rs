@@ -168,13 +168,13 @@ async fn a_purge_takes_only_old_objects_that_are_surely_unused() {
             times,
         };
         let mut collected = Collected::default();
-        let (former, young) = collector.former(&mut collected).await.unwrap();
-        assert_eq!((former.len(), young, collected.unanswered), expected);
-        for part in &former {
+        let (unused, young) = collector.unused_objects(&mut collected).await.unwrap();
+        assert_eq!((unused.len(), young, collected.unanswered), expected);
+        for part in &unused {
             let deleted = collector.delete_unless_needed(part, times.now_ms, &mut collected);
             deleted.await.unwrap();
         }
-        assert_eq!(stored.has(PARTS).await, former.is_empty());
+        assert_eq!(stored.has(PARTS).await, unused.is_empty());
     }
 }
 

@@ -22,7 +22,7 @@ use crate::session::rights::no_such_user;
 use crate::session::{Session, refuse_rejected};
 
 /// Pauses between look-ups of a missing user, who may have been created a moment ago.
-const NEW_USER: [Duration; 3] = [
+const USER_LOOKUP_PAUSES: [Duration; 3] = [
     Duration::from_millis(50),
     Duration::from_millis(200),
     Duration::from_millis(750),
@@ -162,7 +162,7 @@ fn created(group: GroupId, outcome: Outcome) -> Result<server_frame::Body, Fault
 /// Whether a user exists. Every user has a self group, but that of a new user is created a moment
 /// after the first Hello. A missing one is therefore looked up again.
 pub(super) async fn exists(cluster_port: &dyn ClusterPort, user: UserId) -> Result<bool, Fault> {
-    for pause in NEW_USER {
+    for pause in USER_LOOKUP_PAUSES {
         if cluster_port.head(user.self_group()).await?.is_some() {
             return Ok(true);
         }

@@ -19,7 +19,7 @@ pub(crate) enum FileUse {
 }
 
 /// Files that a command has named or recalled, for the media service.
-pub(crate) enum FileNews {
+pub(crate) enum FileChanges {
     Named(Vec<ObjectId>),
     Recalled(Vec<u64>, Vec<ObjectId>),
 }
@@ -31,13 +31,13 @@ impl Session {
         &self,
         group: GroupId,
         wanted: &FileUse,
-    ) -> Result<Option<FileNews>, Fault> {
+    ) -> Result<Option<FileChanges>, Fault> {
         match (wanted, &self.core.options.media) {
             (FileUse::Names(attachments), Some(media)) => {
                 let named = files(attachments);
                 media.check_sender(group, self.user, &named).await?;
                 media.check(group, attachments).await?;
-                Ok(Some(FileNews::Named(named)))
+                Ok(Some(FileChanges::Named(named)))
             }
             (FileUse::Encrypted(files), Some(media)) => {
                 let reads: Vec<_> = files
@@ -47,7 +47,7 @@ impl Session {
                 let uploads = try_join_all(reads).await.map_err(not_uploaded)?;
                 media.check_sender(group, self.user, files).await?;
                 media.check(group, &uploads).await?;
-                Ok(Some(FileNews::Named(files.clone())))
+                Ok(Some(FileChanges::Named(files.clone())))
             }
             (FileUse::Names(_) | FileUse::Encrypted(_), None) => Err(Fault::new(
                 Code::Invalid,
@@ -56,17 +56,17 @@ impl Session {
             // If this fails, the media service's hourly scan finds the files.
             (FileUse::Recalls(seq), Some(_)) => {
                 let found = files_of_message(&*self.core.cluster_port, group, *seq).await;
-                Ok(found.map(|(seqs, files)| FileNews::Recalled(seqs, files)))
+                Ok(found.map(|(seqs, files)| FileChanges::Recalled(seqs, files)))
             }
             _ => Ok(None),
         }
     }
 
     /// Tells the media service which files the committed entry `seq` has named or recalled.
-    pub(crate) fn report_files(&self, seq: u64, news: FileNews) {
-        match (&self.core.options.media, news) {
-            (Some(media), FileNews::Named(files)) => media.named(seq, files),
-            (Some(media), FileNews::Recalled(seqs, files)) => media.recalled(seqs, files),
+    pub(crate) fn report_files(&self, seq: u64, changes: FileChanges) {
+        match (&self.core.options.media, changes) {
+            (Some(media), FileChanges::Named(files)) => media.named(seq, files),
+            (Some(media), FileChanges::Recalled(seqs, files)) => media.recalled(seqs, files),
             (None, _) => {}
         }
     }

@@ -47,14 +47,14 @@ pub(super) fn has_more_files(new: &[Attachment], old: &[Attachment]) -> bool {
 /// A fingerprint of a message's content, by which a message of an archive is compared with one in
 /// the log.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-pub(super) struct Print {
+pub(super) struct ContentFingerprint {
     pub(super) text: u32,
     names: u16,
     /// The number of files. `None`: the content is unknown.
     files: Option<u8>,
 }
 
-impl Print {
+impl ContentFingerprint {
     fn new(written: &str, names: &[&str]) -> Self {
         // Hash the text without the parts that the import adds or cuts off.
         let written = written.split(MISSING).next().unwrap_or_default().trim();

@@ -16,7 +16,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId};
 use prost::Message as _;
 
-use super::content::Print;
+use super::content::ContentFingerprint;
 use crate::format::key_of;
 use crate::services::{Lost, Services, key_of_entry, patiently, wait};
 
@@ -44,7 +44,7 @@ struct Known {
     /// The last 8 bytes of the sender's id.
     sender: u64,
     /// The fingerprint of the content. Set only for entries of earlier imports.
-    print: Print,
+    fingerprint: ContentFingerprint,
 }
 
 fn short(sender: &[u8]) -> u64 {
@@ -144,7 +144,7 @@ impl<'a> Log<'a> {
         if header.said_ms > 0
             && let Some(known) = self.by_key.get_mut(&key)
         {
-            known.print = Print::of_body(&entry.body);
+            known.fingerprint = ContentFingerprint::of_body(&entry.body);
         }
         if header.said_ms > 0 && header.device != 0 {
             self.stand_ins.insert(header.device, key);
@@ -181,7 +181,7 @@ impl<'a> Log<'a> {
                 seq,
                 time_ms,
                 sender,
-                print: Print::default(),
+                fingerprint: ContentFingerprint::default(),
             },
         );
         (self.last, self.latest_ms) = (seq, self.latest_ms.max(time_ms));
@@ -221,8 +221,8 @@ impl<'a> Log<'a> {
             .is_some_and(|seq| *self.changed.get(&seq).unwrap_or(&message) == version)
     }
 
-    pub(super) fn print(&self, key: u64) -> Option<Print> {
-        self.by_key.get(&key).map(|known| known.print)
+    pub(super) fn fingerprint(&self, key: u64) -> Option<ContentFingerprint> {
+        self.by_key.get(&key).map(|known| known.fingerprint)
     }
 
     /// Returns the current attachments of a message, or `None` if it was recalled or has expired.

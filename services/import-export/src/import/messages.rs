@@ -10,7 +10,7 @@ use folkmoot_wire::{ObjectId, UserId, content, limits, text};
 use prost::Message as _;
 
 use super::Import;
-use super::content::{Contents, Print, has_more_files};
+use super::content::{ContentFingerprint, Contents, has_more_files};
 use super::log::{Log, NewEntry};
 use super::people::nick;
 use crate::format::{Message, MessageKind, key_of};
@@ -206,8 +206,8 @@ impl<'a, 'l> Messages<'a, 'l> {
             true => key_of(&format!("files of {}", version.id)),
             false => key_of(&format!("{files} files of {}", version.id)),
         };
-        let print = self.log.print(key).unwrap_or_default();
-        if !print.has_fewer_files_than(version) || self.has(repair(wanted)) {
+        let fingerprint = self.log.fingerprint(key).unwrap_or_default();
+        if !fingerprint.has_fewer_files_than(version) || self.has(repair(wanted)) {
             return Ok(());
         }
         let mut own_versions = (1..wanted).map(repair).chain([key]);
@@ -216,7 +216,7 @@ impl<'a, 'l> Messages<'a, 'l> {
         }
         // If the text differs, this may be a different post. If it is an edit, it brings its own
         // files.
-        if version.numbered.is_some() && print.text != Print::of(version).text {
+        if version.numbered.is_some() && fingerprint.text != ContentFingerprint::of(version).text {
             return Ok(());
         }
         let Some(stored) = self.log.files(message)? else {

@@ -7,14 +7,14 @@ use anyhow::bail;
 use folkmoot_wire::limits::packs::GROUP_MESSAGES;
 
 use super::Import;
-use super::content::Print;
+use super::content::ContentFingerprint;
 use super::log::Log;
 use crate::format::{Message, key_of, numbered_id};
 use crate::json;
 
 struct Twin {
     id: String,
-    print: Print,
+    fingerprint: ContentFingerprint,
     is_edited: bool,
 }
 
@@ -29,7 +29,7 @@ pub(super) fn moved(
     if log.imported_ms == 0 || import.pack.size(path).is_none() {
         return Ok(moved);
     }
-    let in_log = |id: &str| log.print(key_of(id));
+    let in_log = |id: &str| log.fingerprint(key_of(id));
     let mut settle = |posts: BTreeMap<String, Vec<Twin>>| {
         for (stem, twins) in posts {
             let mut taken = BTreeSet::new();
@@ -37,8 +37,11 @@ pub(super) fn moved(
                 if !taken.insert(id.clone()) {
                     import.skip("post with the time and author of a recalled one", &stem);
                 }
-                let stored = in_log(&id).filter(|print| *print != Print::default());
-                if !twin.is_edited && stored.is_some_and(|print| print.text != twin.print.text) {
+                let stored =
+                    in_log(&id).filter(|fingerprint| *fingerprint != ContentFingerprint::default());
+                if !twin.is_edited
+                    && stored.is_some_and(|fingerprint| fingerprint.text != twin.fingerprint.text)
+                {
                     import.skip(
                         "other text with the time and author of an imported post",
                         &stem,
@@ -69,7 +72,7 @@ pub(super) fn moved(
             }
             let twins: &mut Vec<Twin> = posts.entry(numbered.stem.clone()).or_default();
             twins.push(Twin {
-                print: Print::of(&message),
+                fingerprint: ContentFingerprint::of(&message),
                 is_edited: numbered.edited,
                 id: message.id,
             });
@@ -82,25 +85,31 @@ pub(super) fn moved(
 
 /// Returns for each twin the id that it has in the log, or will get there. `in_log` returns the
 /// fingerprint of the logged message with a given id.
-fn place(stem: &str, twins: &[Twin], in_log: impl Fn(&str) -> Option<Print>) -> Vec<String> {
+fn place(
+    stem: &str,
+    twins: &[Twin],
+    in_log: impl Fn(&str) -> Option<ContentFingerprint>,
+) -> Vec<String> {
     let own: BTreeSet<&String> = twins.iter().map(|twin| &twin.id).collect();
     let numbered = || (1..).map(|number| numbered_id(stem, number));
-    let known = |id: String| in_log(&id).map(|print| (id, print));
+    let known = |id: String| in_log(&id).map(|fingerprint| (id, fingerprint));
     // Posts that were left out leave gaps in the numbers.
     let near = numbered()
         .take(twins.len())
         .chain(own.iter().map(|id| (*id).clone()));
-    let mut free: BTreeMap<String, Print> = near.filter_map(known).collect();
+    let mut free: BTreeMap<String, ContentFingerprint> = near.filter_map(known).collect();
     free.extend(numbered().skip(twins.len()).map_while(known));
     let mut ids: Vec<Option<String>> = vec![None; twins.len()];
     let by_text: [Rule; 2] = [
-        |twin, print| twin.print == *print,
-        |twin, print| twin.print.text == print.text,
+        |twin, fingerprint| twin.fingerprint == *fingerprint,
+        |twin, fingerprint| twin.fingerprint.text == fingerprint.text,
     ];
     assign(by_text, twins, &mut free, &mut ids);
     // The text of a recalled post is unknown. Any unmatched twin could be that post, so none of
     // them may be imported.
-    let mut recalled = free.iter().filter(|(_, print)| **print == Print::default());
+    let mut recalled = free
+        .iter()
+        .filter(|(_, fingerprint)| **fingerprint == ContentFingerprint::default());
     if let Some((last, _)) = recalled.clone().next_back() {
         for id in ids.iter_mut().filter(|id| id.is_none()) {
             *id = Some(recalled.next().map_or(last, |(id, _)| id).clone());
@@ -125,13 +134,13 @@ fn place(stem: &str, twins: &[Twin], in_log: impl Fn(&str) -> Option<Print>) -> 
 }
 
 /// Tests whether a twin can be the logged post with this fingerprint.
-type Rule = fn(&Twin, &Print) -> bool;
+type Rule = fn(&Twin, &ContentFingerprint) -> bool;
 
 /// Gives each twin without an id one of the `free` ids that a rule accepts, preferably its own.
 fn assign(
     rules: [Rule; 2],
     twins: &[Twin],
-    free: &mut BTreeMap<String, Print>,
+    free: &mut BTreeMap<String, ContentFingerprint>,
     ids: &mut [Option<String>],
 ) {
     for (fits, may_move) in rules
@@ -140,10 +149,10 @@ fn assign(
     {
         for (twin, id) in twins.iter().zip(&mut *ids).filter(|(_, id)| id.is_none()) {
             let found = match may_move {
-                true => free.iter().find(|(_, print)| fits(twin, print)),
+                true => free.iter().find(|(_, fingerprint)| fits(twin, fingerprint)),
                 false => free
                     .get_key_value(&twin.id)
-                    .filter(|(_, print)| fits(twin, print)),
+                    .filter(|(_, fingerprint)| fits(twin, fingerprint)),
             };
             *id = found.map(|(id, _)| id.clone());
             if let Some(id) = id {

@@ -10,26 +10,26 @@ use crate::json::text;
 
 /// A person's level of membership in a room, or the level that is needed to see a message.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-enum Nearness {
+enum MembershipLevel {
     #[default]
     Outside,
     Invited,
     Joined,
 }
 
-fn of_setting(content: &Value) -> Nearness {
+fn of_setting(content: &Value) -> MembershipLevel {
     match text(&content["history_visibility"]) {
-        "shared" | "world_readable" => Nearness::Outside,
-        "invited" => Nearness::Invited,
-        _ => Nearness::Joined,
+        "shared" | "world_readable" => MembershipLevel::Outside,
+        "invited" => MembershipLevel::Invited,
+        _ => MembershipLevel::Joined,
     }
 }
 
-fn of_member(content: &Value) -> Nearness {
+fn of_member(content: &Value) -> MembershipLevel {
     match text(&content["membership"]) {
-        "join" => Nearness::Joined,
-        "invite" => Nearness::Invited,
-        _ => Nearness::Outside,
+        "join" => MembershipLevel::Joined,
+        "invite" => MembershipLevel::Invited,
+        _ => MembershipLevel::Outside,
     }
 }
 
@@ -44,7 +44,7 @@ struct Hidden {
 
 #[derive(Default)]
 struct Reader {
-    nearness: Nearness,
+    level: MembershipLevel,
     /// The number of messages that were hidden at the reader's current level when the reader
     /// reached that level.
     count_before: u64,
@@ -55,9 +55,9 @@ struct Reader {
 pub(super) struct History {
     /// The level that is needed to see new messages. `None`: the export begins after the setting
     /// was made, so its messages count as hidden.
-    setting: Option<Nearness>,
+    setting: Option<MembershipLevel>,
     messages: u64,
-    /// The messages that are hidden at each level, indexed by [`Nearness`].
+    /// The messages that are hidden at each level, indexed by [`MembershipLevel`].
     hidden: [Hidden; 3],
     /// Whether the messages before the first known setting are only assumed to be hidden.
     is_guess: bool,
@@ -71,14 +71,14 @@ impl History {
         let before = before.unwrap_or(&event["unsigned"]["prev_content"]);
         match text(&event["type"]) {
             _ if is_message => self.add_message(event["origin_server_ts"].as_u64().unwrap_or(0)),
-            "m.room.create" => self.setting = self.setting.or(Some(Nearness::Outside)),
+            "m.room.create" => self.setting = self.setting.or(Some(MembershipLevel::Outside)),
             // Ignore events without a `state_key`: anybody can send an event of the types below
             // that does not change the state.
             _ if !event["state_key"].is_string() => {}
             "m.room.history_visibility" => {
                 if self.setting.is_none() && before["history_visibility"].is_string() {
                     self.is_guess = false;
-                    if of_setting(before) == Nearness::Outside {
+                    if of_setting(before) == MembershipLevel::Outside {
                         self.show_all();
                     }
                 }
@@ -87,10 +87,10 @@ impl History {
             "m.room.member" => {
                 let id = text(&event["state_key"]).to_owned();
                 let reader = self.readers.entry(id).or_insert_with(|| Reader {
-                    nearness: of_member(before),
+                    level: of_member(before),
                     ..Reader::default()
                 });
-                let hidden = self.hidden[reader.nearness as usize];
+                let hidden = self.hidden[reader.level as usize];
                 if hidden.count > reader.count_before {
                     reader.missed = Hidden {
                         count: reader.missed.count + hidden.count - reader.count_before,
@@ -98,8 +98,8 @@ impl History {
                         last: hidden.last,
                     };
                 }
-                reader.nearness = of_member(&event["content"]);
-                reader.count_before = self.hidden[reader.nearness as usize].count;
+                reader.level = of_member(&event["content"]);
+                reader.count_before = self.hidden[reader.level as usize].count;
             }
             _ => {}
         }
@@ -108,7 +108,7 @@ impl History {
     fn add_message(&mut self, time_ms: u64) {
         self.messages += 1;
         self.is_guess |= self.setting.is_none();
-        let needed = self.setting.unwrap_or(Nearness::Joined);
+        let needed = self.setting.unwrap_or(MembershipLevel::Joined);
         for hidden in &mut self.hidden[..needed as usize] {
             hidden.count += 1;
             hidden.last = self.messages;
@@ -131,7 +131,7 @@ impl History {
 
     /// Whether somebody who joins now may not see everything.
     pub(super) fn is_from_join(&self) -> bool {
-        self.setting > Some(Nearness::Outside) || self.hidden[0].count > 0
+        self.setting > Some(MembershipLevel::Outside) || self.hidden[0].count > 0
     }
 
     /// Returns notes for the report on where the group hides more than the room did, or may do so.
@@ -139,11 +139,11 @@ impl History {
         let mut notes = Vec::new();
         if self.is_guess {
             notes.push("the export does not say who could read its first messages, so members see none from before their join".to_owned());
-        } else if self.setting == Some(Nearness::Outside) && self.is_from_join() {
+        } else if self.setting == Some(MembershipLevel::Outside) && self.is_from_join() {
             notes.push("a part of its history was only for the members of that time, so new members see nothing from before their join".to_owned());
         }
         let losers = self.readers.iter().filter(|(_, reader)| {
-            reader.nearness == Nearness::Joined && reader.missed.count < reader.missed.last
+            reader.level == MembershipLevel::Joined && reader.missed.count < reader.missed.last
         });
         let loss = |(id, reader): (&String, &Reader)| {
             format!("{id} ({})", reader.missed.last - reader.missed.count)

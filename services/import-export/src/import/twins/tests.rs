@@ -4,15 +4,15 @@ use prost::Message as _;
 use super::*;
 use crate::format::File;
 
-fn stored(text: char) -> Print {
+fn stored(text: char) -> ContentFingerprint {
     if text == '-' {
-        return Print::default();
+        return ContentFingerprint::default();
     }
     let content = Content {
         text: text.into(),
         ..Content::default()
     };
-    Print::of_body(&content.encode_to_vec().into())
+    ContentFingerprint::of_body(&content.encode_to_vec().into())
 }
 
 #[test]
@@ -35,7 +35,7 @@ fn twins_keep_their_places_in_any_order() {
         let log: BTreeMap<_, _> = ids().zip(log.chars().map(stored)).collect();
         let twins = ids().zip(archive.chars()).map(|(id, text)| Twin {
             id,
-            print: Print::of(&Message {
+            fingerprint: ContentFingerprint::of(&Message {
                 text: text.into(),
                 ..Message::default()
             }),
@@ -52,6 +52,6 @@ fn a_post_lacks_the_file_that_only_a_later_archive_names() {
     assert!(!stored('A').has_fewer_files_than(&post));
     post.files.push(File::default());
     assert!(stored('A').has_fewer_files_than(&post));
-    assert!(!Print::of(&post).has_fewer_files_than(&post));
-    assert!(!Print::default().has_fewer_files_than(&post));
+    assert!(!ContentFingerprint::of(&post).has_fewer_files_than(&post));
+    assert!(!ContentFingerprint::default().has_fewer_files_than(&post));
 }
