@@ -21,7 +21,7 @@ use crate::link::Link;
 use crate::load::Load;
 use crate::media::{Packet, Source};
 use crate::peer::Event;
-use crate::seat::{Line, Seat};
+use crate::seat::{Seat, SeatConnection};
 use crate::speakers::Speakers;
 use crate::users::Users;
 
@@ -115,7 +115,7 @@ impl Call {
     pub fn join(
         &mut self,
         joining: Joining,
-        line: Line,
+        connection: SeatConnection,
         has_room: bool,
         now: Instant,
     ) -> Result<u64, Fault> {
@@ -140,7 +140,8 @@ impl Call {
                 .ok_or_else(unknown_seat)?
         };
         let seat = &mut self.seats[index];
-        (seat.name, seat.rights, seat.line, seat.seen) = (joining.name, rights, Some(line), now);
+        (seat.name, seat.rights, seat.connection, seat.seen) =
+            (joining.name, rights, Some(connection), now);
         let number = seat.number;
         self.list_receivers();
         self.note_change(now);
@@ -200,9 +201,9 @@ impl Call {
         let before = self.seats.len();
         for seat in self.seats.extract_if(.., |seat| is_chosen(seat)) {
             self.farewells.extend(
-                seat.line
+                seat.connection
                     .zip(why)
-                    .and_then(|(line, why)| Farewell::new(line.connection, why, now)),
+                    .and_then(|(connection, why)| Farewell::new(connection.transport, why, now)),
             );
         }
         if self.seats.len() < before {
@@ -214,12 +215,14 @@ impl Call {
     fn list_receivers(&mut self) {
         self.receivers.clear();
         for (index, seat) in self.seats.iter().enumerate() {
-            let Some(line) = &seat.line else { continue };
-            for (number, place) in line
+            let Some(connection) = &seat.connection else {
+                continue;
+            };
+            for (number, place) in connection
                 .voices
                 .iter()
                 .enumerate()
-                .chain(line.pictures.iter().enumerate())
+                .chain(connection.pictures.iter().enumerate())
             {
                 if let Some(source) = place.source {
                     self.receivers
@@ -234,21 +237,21 @@ impl Call {
     /// Processes a packet from a client. Returns false if it belongs to none of this call's seats.
     pub fn receive(&mut self, arrival: &Arrival, now: Instant) -> bool {
         let is_its = |seat: &Seat| {
-            seat.line
+            seat.connection
                 .as_ref()
-                .is_some_and(|line| line.connection.is_behind(&arrival.door))
+                .is_some_and(|connection| connection.transport.is_behind(&arrival.endpoint))
         };
         let Some(index) = self.seats.iter().position(is_its) else {
             return false;
         };
         let seat = &mut self.seats[index];
         let mut events = Vec::new();
-        if let Some(line) = &mut seat.line
-            && line.connection.receive(arrival, now, &mut events)
-            && line.connection.peer().is_connected()
+        if let Some(connection) = &mut seat.connection
+            && connection.transport.receive(arrival, now, &mut events)
+            && connection.transport.peer().is_connected()
         {
-            self.has_changed |= !line.is_up(now);
-            (line.heard, seat.seen) = (Some(now), now);
+            self.has_changed |= !connection.is_up(now);
+            (connection.heard, seat.seen) = (Some(now), now);
         }
         let number = seat.number;
         self.handle(number, events, now);
@@ -268,12 +271,14 @@ impl Call {
         }
         let mut reports = Vec::new();
         for seat in &mut self.seats {
-            let Some(line) = &mut seat.line else { continue };
+            let Some(connection) = &mut seat.connection else {
+                continue;
+            };
             let mut events = Vec::new();
-            line.connection.run(now, &mut events);
+            connection.transport.run(now, &mut events);
             self.has_changed |= seat
-                .line
-                .take_if(|line| line.connection.peer().has_ended())
+                .connection
+                .take_if(|connection| connection.transport.peer().has_ended())
                 .is_some();
             if !events.is_empty() {
                 reports.push((seat.number, events));
@@ -284,11 +289,11 @@ impl Call {
         }
         let batches = self.send_batches(now);
         let is_idle = self.seats.is_empty() && self.links.is_empty();
-        let lines = self
+        let connections = self
             .seats
             .iter()
-            .filter_map(|seat| seat.line.as_ref()?.connection.wake(now));
-        self.wake = lines
+            .filter_map(|seat| seat.connection.as_ref()?.transport.wake(now));
+        self.wake = connections
             .chain(batches)
             .chain((!is_idle).then(|| self.next_plan()))
             .min();
@@ -309,11 +314,11 @@ impl Call {
             let Some(index) = self.index_of(number) else {
                 return;
             };
-            match (event, &mut self.seats[index].line) {
+            match (event, &mut self.seats[index].connection) {
                 (Event::Packet(packet), _) => self.forward(index, &packet, now),
                 (Event::Message(bytes), _) => self.hear(index, &bytes, now),
-                (Event::NeedsKeyFrame(place), Some(line)) => {
-                    let place = &line.pictures[place];
+                (Event::NeedsKeyFrame(place), Some(connection)) => {
+                    let place = &connection.pictures[place];
                     if let (Some(source), layer) = (place.source, place.layer) {
                         self.need_key_frame(source, layer);
                         self.has_changed = true;
@@ -369,16 +374,17 @@ impl Call {
             }
         }
         for &(receiver, number) in self.receivers.get(&source).into_iter().flatten() {
-            let Some(line) = &mut self.seats[receiver].line else {
+            let Some(connection) = &mut self.seats[receiver].connection else {
                 continue;
             };
             let place = if track.is_picture() {
-                &mut line.pictures[number]
+                &mut connection.pictures[number]
             } else {
-                &mut line.voices[number]
+                &mut connection.voices[number]
             };
             if let Some(numbers) = place.stream.pass(source, place.layer, packet, at) {
-                line.connection
+                connection
+                    .transport
                     .egress
                     .write(number, packet, numbers, at, now);
             }

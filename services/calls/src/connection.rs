@@ -13,7 +13,7 @@ use folkmoot_wire::proto::{FromForwarder, SeatEnd, from_forwarder::What};
 use prost::Message;
 
 use crate::batch::Batch;
-use crate::demux::{Arrival, Door, is_stun};
+use crate::demux::{Arrival, ConnectionEndpoint, is_stun};
 use crate::egress::Egress;
 use crate::load::{Allowance, LEAST_BYTES};
 use crate::peer::{Event, Peer};
@@ -40,7 +40,7 @@ pub struct Connection {
     /// Our address and the client's, as the client's latest reports have used them. Takes
     /// precedence over `library_path`, and is cleared when that changes.
     clients_path: Option<(SocketAddr, SocketAddr)>,
-    door: Arc<Door>,
+    endpoint: Arc<ConnectionEndpoint>,
     shared: Arc<Shared>,
     routes: Routes,
     streams: Streams,
@@ -52,16 +52,16 @@ pub struct Connection {
 }
 
 impl Connection {
-    /// Creates the connection and opens `door`, so that the client's packets reach it until it is
-    /// dropped.
+    /// Creates the connection and opens `endpoint`, so that the client's packets reach it until it
+    /// is dropped.
     pub fn new(
         peer: Peer,
-        door: Arc<Door>,
+        endpoint: Arc<ConnectionEndpoint>,
         shared: Arc<Shared>,
         client_password: &str,
         now: Instant,
     ) -> Self {
-        shared.demux.open(&door);
+        shared.demux.open(&endpoint);
         let (media, control) = (
             Allowance::new(SEAT_BITS, now),
             Allowance::new(CONTROL_BITS, now),
@@ -72,8 +72,8 @@ impl Connection {
             library_path: None,
             clients_path: None,
             peer,
-            routes: Routes::new(door.clone(), shared.clone(), client_password),
-            door,
+            routes: Routes::new(endpoint.clone(), shared.clone(), client_password),
+            endpoint,
             shared,
             streams: Streams::default(),
             media,
@@ -97,8 +97,8 @@ impl Connection {
         self.peer.is_listening()
     }
 
-    pub fn is_behind(&self, door: &Arc<Door>) -> bool {
-        Arc::ptr_eq(&self.door, door)
+    pub fn is_behind(&self, endpoint: &Arc<ConnectionEndpoint>) -> bool {
+        Arc::ptr_eq(&self.endpoint, endpoint)
     }
 
     /// When [`Self::run`] next has something to do. `None` until an address of the client is
@@ -232,7 +232,7 @@ impl Drop for Connection {
             self.change().close();
             self.run(Instant::now(), &mut Vec::new());
         }
-        self.shared.demux.close(&self.door);
+        self.shared.demux.close(&self.endpoint);
     }
 }
 

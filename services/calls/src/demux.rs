@@ -15,7 +15,8 @@ use crate::stun;
 
 /// Maximum number of one connection's packets that wait for its thread. Further ones are dropped.
 const WAITING_PACKETS: usize = 256;
-/// Maximum number of TURN connections to one [`Door`]. A browser opens one on each of its networks.
+/// Maximum number of TURN connections to one [`ConnectionEndpoint`]. A browser opens one on each of
+/// its networks.
 const RELAYS: usize = 8;
 /// Larger packets are dropped.
 pub const PACKET_BYTES: usize = 1_500;
@@ -43,7 +44,7 @@ impl Secrets {
 /// The entry point for the packets of one seat's connection. It names the call and its thread, and
 /// has the keys that authenticate the client.
 #[derive(Debug)]
-pub struct Door {
+pub struct ConnectionEndpoint {
     pub call: CallId,
     pub thread: usize,
     name: String,
@@ -54,7 +55,7 @@ pub struct Door {
     waiting: AtomicUsize,
 }
 
-impl Door {
+impl ConnectionEndpoint {
     pub fn new(call: CallId, thread: usize, secrets: &Secrets) -> Arc<Self> {
         Arc::new(Self {
             call,
@@ -71,7 +72,7 @@ impl Door {
 
 /// How answers reach the sender of a packet.
 #[derive(Debug, Clone)]
-pub enum Way {
+pub enum ReplyPath {
     /// Over UDP. Has the local address at which the socket got the packet, if the system reports
     /// it.
     Udp(Option<IpAddr>),
@@ -88,11 +89,11 @@ pub fn is_stun(packet: &[u8]) -> bool {
 /// A packet on its way to a thread.
 #[derive(Debug)]
 pub struct Arrival {
-    pub door: Arc<Door>,
+    pub endpoint: Arc<ConnectionEndpoint>,
     pub from: SocketAddr,
     /// The address of ours to which the packet was sent.
     pub to: SocketAddr,
-    pub way: Way,
+    pub reply_path: ReplyPath,
     pub bytes: Vec<u8>,
     /// When the packet was received, before it waited for the thread. This time is reported to the
     /// sender, which must not mistake that wait for congestion.
@@ -101,17 +102,17 @@ pub struct Arrival {
 
 impl Arrival {
     /// Returns `None` if the packet is too large, if too many of the connection's packets are
-    /// queued, or if it is STUN but neither a check with the door's password nor an answer to a
+    /// queued, or if it is STUN but neither a check with the endpoint's password nor an answer to a
     /// check of ours.
     pub fn new(
-        door: Arc<Door>,
+        endpoint: Arc<ConnectionEndpoint>,
         from: SocketAddr,
         to: SocketAddr,
-        way: Way,
+        reply_path: ReplyPath,
         packet: &[u8],
     ) -> Option<Self> {
         let is_expected = |message: stun::Message| match message.kind() {
-            stun::BINDING => message.is_signed_with(&door.ice_key),
+            stun::BINDING => message.is_signed_with(&endpoint.ice_key),
             kind => kind == stun::BINDING | stun::SUCCESS,
         };
         if !(1..=PACKET_BYTES).contains(&packet.len())
@@ -120,12 +121,15 @@ impl Arrival {
             return None;
         }
         let count = |waiting| (waiting < WAITING_PACKETS).then_some(waiting + 1);
-        door.waiting.fetch_update(Relaxed, Relaxed, count).ok()?;
+        endpoint
+            .waiting
+            .fetch_update(Relaxed, Relaxed, count)
+            .ok()?;
         Some(Self {
-            door,
+            endpoint,
             from,
             to,
-            way,
+            reply_path,
             bytes: packet.to_vec(),
             at: Instant::now(),
         })
@@ -151,35 +155,37 @@ impl Arrival {
 
 impl Drop for Arrival {
     fn drop(&mut self) {
-        self.door.waiting.fetch_sub(1, Relaxed);
+        self.endpoint.waiting.fetch_sub(1, Relaxed);
     }
 }
 
-/// The demultiplexer of a node: it has the doors of all open connections.
+/// The demultiplexer of a node: it has the endpoints of all open connections.
 #[derive(Debug, Default)]
 pub struct Demux {
-    by_name: RwLock<HashMap<String, Arc<Door>>>,
-    by_address: RwLock<HashMap<SocketAddr, Arc<Door>>>,
-    by_transaction: RwLock<HashMap<stun::Transaction, Arc<Door>>>,
+    by_name: RwLock<HashMap<String, Arc<ConnectionEndpoint>>>,
+    by_address: RwLock<HashMap<SocketAddr, Arc<ConnectionEndpoint>>>,
+    by_transaction: RwLock<HashMap<stun::Transaction, Arc<ConnectionEndpoint>>>,
 }
 
 impl Demux {
-    pub fn open(&self, door: &Arc<Door>) {
-        self.by_name.write().insert(door.name.clone(), door.clone());
+    pub fn open(&self, endpoint: &Arc<ConnectionEndpoint>) {
+        self.by_name
+            .write()
+            .insert(endpoint.name.clone(), endpoint.clone());
     }
 
-    pub fn close(&self, door: &Door) {
-        self.by_name.write().remove(&door.name);
-        door.is_closed.send_replace(true);
+    pub fn close(&self, endpoint: &ConnectionEndpoint) {
+        self.by_name.write().remove(&endpoint.name);
+        endpoint.is_closed.send_replace(true);
     }
 
-    pub fn named(&self, name: &str) -> Option<Arc<Door>> {
+    pub fn named(&self, name: &str) -> Option<Arc<ConnectionEndpoint>> {
         self.by_name.read().get(name).cloned()
     }
 
-    /// Finds the door of a datagram: for an ICE check by its username, for an answer to our check
-    /// by its transaction id, and otherwise by its proven source address.
-    pub fn find(&self, from: SocketAddr, packet: &[u8]) -> Option<Arc<Door>> {
+    /// Finds the endpoint of a datagram: for an ICE check by its username, for an answer to our
+    /// check by its transaction id, and otherwise by its proven source address.
+    pub fn find(&self, from: SocketAddr, packet: &[u8]) -> Option<Arc<ConnectionEndpoint>> {
         if !is_stun(packet) {
             return self.by_address.read().get(&from).cloned();
         }
@@ -194,34 +200,38 @@ impl Demux {
         self.named(message.text(stun::USERNAME)?.split_once(':')?.0)
     }
 
-    pub fn expect_answer(&self, transaction: stun::Transaction, door: &Arc<Door>) {
+    pub fn expect_answer(
+        &self,
+        transaction: stun::Transaction,
+        endpoint: &Arc<ConnectionEndpoint>,
+    ) {
         self.by_transaction
             .write()
-            .insert(transaction, door.clone());
+            .insert(transaction, endpoint.clone());
     }
 
     pub fn forget_answer(&self, transaction: stun::Transaction) {
         self.by_transaction.write().remove(&transaction);
     }
 
-    pub fn is_admitted(&self, address: SocketAddr, door: &Arc<Door>) -> bool {
+    pub fn is_admitted(&self, address: SocketAddr, endpoint: &Arc<ConnectionEndpoint>) -> bool {
         self.by_address
             .read()
             .get(&address)
-            .is_some_and(|known| Arc::ptr_eq(known, door))
+            .is_some_and(|known| Arc::ptr_eq(known, endpoint))
     }
 
-    /// Routes packets from `address` to `door`. The latest proof wins, because a router can give
-    /// its port to another device.
-    pub fn admit(&self, address: SocketAddr, door: &Arc<Door>) {
-        self.by_address.write().insert(address, door.clone());
+    /// Routes packets from `address` to `endpoint`. The latest proof wins, because a router can
+    /// give its port to another device.
+    pub fn admit(&self, address: SocketAddr, endpoint: &Arc<ConnectionEndpoint>) {
+        self.by_address.write().insert(address, endpoint.clone());
     }
 
-    pub fn forget(&self, address: SocketAddr, door: &Arc<Door>) {
+    pub fn forget(&self, address: SocketAddr, endpoint: &Arc<ConnectionEndpoint>) {
         let mut by_address = self.by_address.write();
         if by_address
             .get(&address)
-            .is_some_and(|known| Arc::ptr_eq(known, door))
+            .is_some_and(|known| Arc::ptr_eq(known, endpoint))
         {
             by_address.remove(&address);
         }

@@ -16,11 +16,11 @@ use tokio::sync::oneshot;
 
 use crate::api::{CallId, Joining, Options, Rights, Roster, Stats};
 use crate::connection::Connection;
-use crate::demux::{Arrival, Door, Secrets, Way};
+use crate::demux::{Arrival, ConnectionEndpoint, ReplyPath, Secrets};
 use crate::inbox::{Command, Inbox};
 use crate::peer::{self, Peer};
 use crate::relay::Relay;
-use crate::seat::Line;
+use crate::seat::SeatConnection;
 use crate::shared::Shared;
 use crate::{call, offer, threads};
 
@@ -89,7 +89,7 @@ impl Forwarder {
     /// datagram.
     pub fn receive(&self, from: SocketAddr, to: Option<IpAddr>, packet: &[u8]) {
         let from = plain(from);
-        self.deliver(self.shared.demux.find(from, packet).and_then(|door| {
+        self.deliver(self.shared.demux.find(from, packet).and_then(|endpoint| {
             // Behind a router (NAT), `to` is none of our ICE candidates. Then any candidate of the
             // same IP family will do.
             let ours = self.addresses.iter().min_by_key(|ours| {
@@ -98,12 +98,12 @@ impl Forwarder {
                     ours.is_ipv4() != from.is_ipv4(),
                 )
             })?;
-            Arrival::new(door, from, *ours, Way::Udp(to), packet)
+            Arrival::new(endpoint, from, *ours, ReplyPath::Udp(to), packet)
         }));
     }
 
     fn deliver(&self, arrival: Option<Arrival>) {
-        if !arrival.is_some_and(|arrival| self.inboxes[arrival.door.thread].deliver(arrival)) {
+        if !arrival.is_some_and(|arrival| self.inboxes[arrival.endpoint.thread].deliver(arrival)) {
             self.shared.count_drop();
         }
     }
@@ -161,7 +161,7 @@ impl Forwarder {
             let thread = self.thread_of(&mut calls, id);
             let connection = Connection::new(
                 peer,
-                Door::new(id, thread, &secrets),
+                ConnectionEndpoint::new(id, thread, &secrets),
                 self.shared.clone(),
                 &offer.password,
                 Instant::now(),
@@ -169,7 +169,7 @@ impl Forwarder {
             self.inboxes[thread].command(
                 id,
                 Command::Join(
-                    Box::new((joining, Line::new(connection, Instant::now()))),
+                    Box::new((joining, SeatConnection::new(connection, Instant::now()))),
                     reply,
                 ),
             );

@@ -9,7 +9,7 @@ use tokio::sync::oneshot;
 
 use crate::api::{CallId, Joining, Rights, Roster};
 use crate::demux::Arrival;
-use crate::seat::Line;
+use crate::seat::SeatConnection;
 
 /// Maximum number of packets that wait for one thread. Further ones are dropped.
 const PACKETS: usize = 8_192;
@@ -22,7 +22,10 @@ const REPORTS_WAIT: Duration = Duration::from_millis(20);
 /// Something to do with a call.
 #[derive(Debug)]
 pub enum Command {
-    Join(Box<(Joining, Line)>, oneshot::Sender<Result<u64, Fault>>),
+    Join(
+        Box<(Joining, SeatConnection)>,
+        oneshot::Sender<Result<u64, Fault>>,
+    ),
     Leave(UserId, u64),
     SetRights(u64, Rights),
     Remove(u64),

@@ -1,5 +1,5 @@
 //! TURN over TCP (RFC 8656), for networks without UDP. It has no socket of its own: what a client
-//! sends goes only to the seat's connection ([`Door`]) whose password the client has.
+//! sends goes only to the seat's connection ([`ConnectionEndpoint`]) whose password the client has.
 
 use std::collections::HashMap;
 use std::io;
@@ -14,7 +14,7 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot};
 use tokio::time::{sleep, timeout};
 
-use crate::demux::{Arrival, Demux, Door, Way};
+use crate::demux::{Arrival, ConnectionEndpoint, Demux, ReplyPath};
 use crate::load::{Allowance, LEAST_BYTES};
 use crate::stun::{self, Draft, Message};
 
@@ -36,7 +36,8 @@ const FRAME_BYTES: usize = 2_048;
 const FRAME_BITS: u64 = SEAT_BITS * 3 / 2;
 /// Maximum number of packets queued for a slow client. Further ones are dropped.
 const WAITING_PACKETS: usize = 256;
-/// The lifetime of an allocation that clients are told. It really lasts until its [`Door`] closes.
+/// The lifetime of an allocation that clients are told. It really lasts until its
+/// [`ConnectionEndpoint`] closes.
 const LIFETIME_SECONDS: u32 = 600;
 
 /// The TURN server of a forwarder.
@@ -116,8 +117,8 @@ impl Relay {
         }
     }
 
-    /// Serves a client until it disconnects or its [`Door`] closes. `ours` are the forwarder's
-    /// addresses.
+    /// Serves a client until it disconnects or its [`ConnectionEndpoint`] closes. `ours` are the
+    /// forwarder's addresses.
     pub async fn serve<S: AsyncRead + AsyncWrite + Unpin>(
         &self,
         stream: S,
@@ -128,21 +129,21 @@ impl Relay {
     ) -> io::Result<()> {
         let mut stranger = self.admit(from.ip());
         let mut frames = Frames::new(stream, FRAME_BITS);
-        let (door, _turn, request) = tokio::select! {
+        let (endpoint, _turn, request) = tokio::select! {
             biased;
             _ = &mut stranger.eviction => return Err(io::ErrorKind::ConnectionAborted.into()),
             login = timeout(LOGIN, log_in(&mut frames, demux)) => login??,
         };
         drop(stranger);
 
-        let mut is_closed = door.is_closed.subscribe();
-        let (way, mut packets) = mpsc::channel(WAITING_PACKETS);
+        let mut is_closed = endpoint.is_closed.subscribe();
+        let (to_client, mut packets) = mpsc::channel(WAITING_PACKETS);
         let mut allocation = Allocation {
-            door,
+            endpoint,
             from,
             relayed: self.invent_address(ours),
             ours,
-            way,
+            to_client,
             channels: HashMap::new(),
             is_over: false,
         };
@@ -234,32 +235,34 @@ fn refusal(request: Message, code: u16, reason: &str) -> Draft {
     request.answer(stun::FAILURE).with(stun::ERROR_CODE, &value)
 }
 
-/// Waits for an Allocate request that is signed with the password of a [`Door`].
+/// Waits for an Allocate request that is signed with the password of a [`ConnectionEndpoint`].
 async fn log_in<S: AsyncRead + AsyncWrite + Unpin>(
     frames: &mut Frames<S>,
     demux: &Demux,
-) -> io::Result<(Arc<Door>, OwnedSemaphorePermit, Vec<u8>)> {
+) -> io::Result<(Arc<ConnectionEndpoint>, OwnedSemaphorePermit, Vec<u8>)> {
     let nonce = hex::encode(rand::random::<[u8; 12]>());
     for _ in 0..ATTEMPTS {
         let frame = frames.read().await?;
         let request = Message::parse(&frame).ok_or(io::ErrorKind::InvalidData)?;
-        let door = (request
+        let endpoint = (request
             .text(stun::USERNAME)
             .and_then(|name| demux.named(name)))
-        .filter(|door| {
-            request.text(stun::NONCE) == Some(&nonce) && request.is_signed_with(&door.relay_key)
+        .filter(|endpoint| {
+            request.text(stun::NONCE) == Some(&nonce) && request.is_signed_with(&endpoint.relay_key)
         });
-        let answer = match door {
+        let answer = match endpoint {
             _ if request.kind() != stun::ALLOCATE => refusal(request, 400, "Bad Request"),
             None => refusal(request, 401, "Unauthorized")
                 .with(stun::REALM, stun::OUR_REALM.as_bytes())
                 .with(stun::NONCE, nonce.as_bytes()),
-            Some(door) if request.get(stun::REQUESTED_TRANSPORT) != Some(&stun::UDP) => {
-                refusal(request, 442, "Unsupported Transport Protocol").signed(&door.relay_key)
+            Some(endpoint) if request.get(stun::REQUESTED_TRANSPORT) != Some(&stun::UDP) => {
+                refusal(request, 442, "Unsupported Transport Protocol").signed(&endpoint.relay_key)
             }
-            Some(door) => match door.relays.clone().try_acquire_owned() {
-                Ok(turn) => return Ok((door, turn, frame)),
-                Err(_) => refusal(request, 486, "Allocation Quota Reached").signed(&door.relay_key),
+            Some(endpoint) => match endpoint.relays.clone().try_acquire_owned() {
+                Ok(turn) => return Ok((endpoint, turn, frame)),
+                Err(_) => {
+                    refusal(request, 486, "Allocation Quota Reached").signed(&endpoint.relay_key)
+                }
             },
         };
         frames.write(&answer.finish()).await?;
@@ -268,11 +271,11 @@ async fn log_in<S: AsyncRead + AsyncWrite + Unpin>(
 }
 
 struct Allocation<'a> {
-    door: Arc<Door>,
+    endpoint: Arc<ConnectionEndpoint>,
     from: SocketAddr,
     relayed: SocketAddr,
     ours: &'a [SocketAddr],
-    way: mpsc::Sender<(SocketAddr, Vec<u8>)>,
+    to_client: mpsc::Sender<(SocketAddr, Vec<u8>)>,
     /// The number of the TURN channel that is bound to each of our addresses, if any.
     channels: HashMap<SocketAddr, u16>,
     is_over: bool,
@@ -292,7 +295,10 @@ impl Allocation<'_> {
         } else {
             let message = Message::parse(frame).ok_or(io::ErrorKind::InvalidData)?;
             if message.kind() & stun::FAILURE == 0 {
-                return Ok(self.answer(message).signed(&self.door.relay_key).finish());
+                return Ok(self
+                    .answer(message)
+                    .signed(&self.endpoint.relay_key)
+                    .finish());
             }
             (
                 self.peer_of(message),
@@ -301,9 +307,9 @@ impl Allocation<'_> {
                     .filter(|_| message.kind() == stun::SEND_INDICATION),
             )
         };
-        let way = Way::Relay(self.way.clone());
+        let reply_path = ReplyPath::Relay(self.to_client.clone());
         deliver(to.zip(packet).and_then(|(to, packet)| {
-            Arrival::new(self.door.clone(), self.relayed, to, way, packet)
+            Arrival::new(self.endpoint.clone(), self.relayed, to, reply_path, packet)
         }));
         Ok(Vec::new())
     }
@@ -318,7 +324,7 @@ impl Allocation<'_> {
     fn answer(&mut self, request: Message) -> Draft {
         let success = request.answer(stun::SUCCESS);
         match request.kind() {
-            _ if !request.is_signed_with(&self.door.relay_key) => {
+            _ if !request.is_signed_with(&self.endpoint.relay_key) => {
                 refusal(request, 441, "Wrong Credentials")
             }
             stun::ALLOCATE => (success.with(stun::LIFETIME, &LIFETIME_SECONDS.to_be_bytes()))

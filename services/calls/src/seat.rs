@@ -52,8 +52,8 @@ struct Remote {
 
 /// One connection of a seat, with the state that is reset when the seat reconnects.
 #[derive(Debug)]
-pub struct Line {
-    pub connection: Connection,
+pub struct SeatConnection {
+    pub transport: Connection,
     /// When the last packet arrived. `None` until the handshake is complete.
     pub heard: Option<Instant>,
     /// The value of `heard` when the silent client was last sent a message that it has to
@@ -81,10 +81,10 @@ pub struct ToldView {
     pub muted: u32,
 }
 
-impl Line {
-    pub fn new(connection: Connection, now: Instant) -> Self {
+impl SeatConnection {
+    pub fn new(transport: Connection, now: Instant) -> Self {
         let places = |is_picture| {
-            connection
+            transport
                 .peer()
                 .places(is_picture)
                 .iter()
@@ -94,7 +94,7 @@ impl Line {
         Self {
             voices: places(false),
             pictures: places(true),
-            connection,
+            transport,
             heard: None,
             prodded: None,
             sound: Allowance::new(SOUND_BITS, now),
@@ -107,7 +107,7 @@ impl Line {
     }
 
     pub fn is_up(&self, now: Instant) -> bool {
-        self.connection.peer().is_connected()
+        self.transport.peer().is_connected()
             && self.heard.is_some_and(|heard| now - heard < RECONNECTING)
     }
 }
@@ -118,7 +118,7 @@ pub struct Seat {
     pub user: UserId,
     pub name: String,
     pub rights: Rights,
-    pub line: Option<Line>,
+    pub connection: Option<SeatConnection>,
     remote: Option<Remote>,
     /// When the seat last joined or sent a packet or, if it is at another node, when that node last
     /// reported it.
@@ -148,7 +148,7 @@ impl Seat {
             user,
             name: String::new(),
             rights,
-            line: None,
+            connection: None,
             remote: None,
             seen: now,
             signals: None,
@@ -206,7 +206,10 @@ impl Seat {
     pub fn received(&mut self) -> Option<&mut Received> {
         match &mut self.remote {
             Some(remote) => Some(&mut remote.received),
-            None => self.line.as_mut().map(|line| &mut line.received),
+            None => self
+                .connection
+                .as_mut()
+                .map(|connection| &mut connection.received),
         }
     }
 
@@ -218,7 +221,7 @@ impl Seat {
         }
         let bytes = packet.payload.len() + HEADER_BYTES;
         packet.track.is_picture()
-            || (self.line.as_mut()).is_none_or(|line| line.sound.take(bytes, now))
+            || (self.connection.as_mut()).is_none_or(|connection| connection.sound.take(bytes, now))
     }
 
     pub fn set_signals(&mut self, signals: OwnSignals) {
@@ -238,7 +241,10 @@ impl Seat {
     pub fn is_up(&self, now: Instant) -> bool {
         match &self.remote {
             Some(remote) => !remote.is_reconnecting && now - self.seen < RECONNECTING,
-            None => self.line.as_ref().is_some_and(|line| line.is_up(now)),
+            None => self
+                .connection
+                .as_ref()
+                .is_some_and(|connection| connection.is_up(now)),
         }
     }
 
@@ -251,7 +257,7 @@ impl Seat {
             (Some(remote), Track::Camera) => return Some(remote.camera),
             (Some(remote), Track::Screen) => return Some(remote.screen),
             (Some(remote), _) => &remote.received,
-            (None, _) => &self.line.as_ref()?.received,
+            (None, _) => &self.connection.as_ref()?.received,
         };
         Some(received.tracks[track as usize].choice(now))
     }

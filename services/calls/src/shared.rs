@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 
 use crate::api::{CallId, Options, Stats};
 use crate::batch::Batch;
-use crate::demux::{Demux, Way};
+use crate::demux::{Demux, ReplyPath};
 use crate::load::{Load, Meter};
 use crate::users::Users;
 
@@ -74,19 +74,19 @@ impl Shared {
     }
 
     /// Sends a batch to a client. Never blocks: if the buffer is full, the packets are dropped.
-    pub fn send(&self, way: &Way, batch: &Batch) {
+    pub fn send(&self, reply_path: &ReplyPath, batch: &Batch) {
         let (mut to, size) = (batch.theirs, batch.packet_bytes);
         if let (IpAddr::V4(ip), true) = (to.ip(), self.is_ipv6) {
             to.set_ip(ip.to_ipv6_mapped().into());
         }
-        let at_once = match way {
+        let at_once = match reply_path {
             // This becomes 1 after an error that suggests a network card without GSO.
-            Way::Udp(_) => self.sender.max_gso_segments(),
-            Way::Relay(_) => 1,
+            ReplyPath::Udp(_) => self.sender.max_gso_segments(),
+            ReplyPath::Relay(_) => 1,
         };
         for bytes in batch.bytes.chunks(size * at_once) {
-            let is_sent = match way {
-                Way::Udp(source) => {
+            let is_sent = match reply_path {
+                ReplyPath::Udp(source) => {
                     let transmit = Transmit {
                         destination: to,
                         ecn: None,
@@ -98,7 +98,7 @@ impl Shared {
                         .try_send((&self.socket).into(), &transmit)
                         .is_ok()
                 }
-                Way::Relay(relay) => relay.try_send((batch.ours, bytes.to_vec())).is_ok(),
+                ReplyPath::Relay(relay) => relay.try_send((batch.ours, bytes.to_vec())).is_ok(),
             };
             let packets = bytes.len().div_ceil(size) as u64;
             if is_sent {

@@ -113,7 +113,7 @@ impl Worker<'_> {
     fn receive(&mut self, arrival: &Arrival, now: Instant) {
         if self
             .calls
-            .get_mut(&arrival.door.call)
+            .get_mut(&arrival.endpoint.call)
             .is_some_and(|call| call.receive(arrival, now))
         {
             return;
@@ -121,7 +121,7 @@ impl Worker<'_> {
         match self
             .farewells
             .iter_mut()
-            .find(|farewell| farewell.connection.is_behind(&arrival.door))
+            .find(|farewell| farewell.connection.is_behind(&arrival.endpoint))
         {
             Some(farewell) => _ = farewell.connection.receive(arrival, now, &mut Vec::new()),
             None => self.shared.count_drop(),
@@ -137,9 +137,9 @@ impl Worker<'_> {
             .or_insert_with(|| Call::new(self.shared.users.clone(), now));
         match command {
             Command::Join(join, answer) => {
-                let (joining, line) = *join;
+                let (joining, connection) = *join;
                 let is_new = joining.seat == 0;
-                let result = call.join(joining, line, has_room, now);
+                let result = call.join(joining, connection, has_room, now);
                 self.count_seats();
                 // If the request was cancelled, no client knows of the new seat, so remove it.
                 if let (Err(Ok(number)), true) = (answer.send(result), is_new) {

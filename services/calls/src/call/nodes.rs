@@ -160,8 +160,11 @@ impl Call {
         let senders = self.seats.iter().filter(|seat| seat.is_sender);
         let nodes: HashMap<u64, NodeId> = senders.filter_map(node_of).collect();
         let mut watched = BTreeSet::new();
-        let lines = self.seats.iter().filter_map(|seat| seat.line.as_ref());
-        for place in lines.flat_map(|line| &line.pictures) {
+        let connections = self
+            .seats
+            .iter()
+            .filter_map(|seat| seat.connection.as_ref());
+        for place in connections.flat_map(|connection| &connection.pictures) {
             if let Some(source) = place.source
                 && let Some(&node) = nodes.get(&source.seat)
             {

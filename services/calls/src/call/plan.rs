@@ -11,7 +11,7 @@ use crate::layers::Choice;
 use crate::load::Load;
 use crate::media::{LAYERS, Source, Track};
 use crate::places;
-use crate::seat::Line;
+use crate::seat::SeatConnection;
 use crate::speakers;
 
 /// After one of the pictures that a seat receives has dropped to a smaller layer, none of them
@@ -56,24 +56,27 @@ impl Call {
 
         let mut waiting = Vec::new();
         for seat in &mut self.seats {
-            let Some(line) = &mut seat.line else { continue };
+            let Some(connection) = &mut seat.connection else {
+                continue;
+            };
             // A disconnected seat is sent nothing, so that no packets pile up for it.
-            let is_up = line.is_up(now);
+            let is_up = connection.is_up(now);
             let is_for_it = |source: &Source| is_up && source.seat != seat.number;
             let heard: Vec<_> = voices
                 .iter()
                 .copied()
                 .filter(is_for_it)
-                .take(line.voices.len())
+                .take(connection.voices.len())
                 .map(|voice| (voice, 0))
                 .collect();
-            places::fill(&mut line.voices, &heard, &line.pictures);
+            places::fill(&mut connection.voices, &heard, &connection.pictures);
             let offered = pictures.iter().filter(|(source, _)| is_for_it(source));
-            let wanted = wanted_pictures(offered, seat.wanted.as_deref(), line.pictures.len());
-            let measured = line.connection.egress.voice_rate(now);
+            let wanted =
+                wanted_pictures(offered, seat.wanted.as_deref(), connection.pictures.len());
+            let measured = connection.transport.egress.voice_rate(now);
             let voice_bits = measured.max(heard.len() as u64 * VOICE_BITS);
-            show(line, &wanted, voice_bits, load, now);
-            let unfed = line
+            show(connection, &wanted, voice_bits, load, now);
+            let unfed = connection
                 .pictures
                 .iter()
                 .filter(|place| place.stream.layer() != Some(place.layer));
@@ -111,8 +114,11 @@ impl Call {
                     if !layers.is_some_and(|layers| layers.take_request(layer, now)) {
                         continue;
                     }
-                    if let Some(line) = &mut seat.line {
-                        line.connection.change().ask_for_key_frame(track, layer);
+                    if let Some(connection) = &mut seat.connection {
+                        connection
+                            .transport
+                            .change()
+                            .ask_for_key_frame(track, layer);
                     } else if let Some(link) =
                         seat.node().and_then(|node| self.links.get_mut(&node))
                     {
@@ -166,10 +172,10 @@ fn wanted_pictures<'a>(
     found
 }
 
-/// Assigns pictures to the places (outgoing streams) of `line`, within the bandwidth that the
+/// Assigns pictures to the places (outgoing streams) of `connection`, within the bandwidth that the
 /// voices leave.
 fn show(
-    line: &mut Line,
+    connection: &mut SeatConnection,
     wanted: &[(Source, Choice, u32)],
     voice_bits: u64,
     load: Load,
@@ -178,21 +184,23 @@ fn show(
     let wish = |(source, choice, height): &(Source, Choice, u32)| Wish {
         bits: choice.bits,
         top: choice.layer_for(*height),
-        present: line
+        present: connection
             .pictures
             .iter()
             .find(|place| place.source == Some(*source))
             .map(|place| place.layer),
     };
     let wishes: Vec<Wish> = wanted.iter().map(wish).collect();
-    let is_recovering = line.shrunk.is_some_and(|shrunk| now - shrunk < RECOVERY);
+    let is_recovering = connection
+        .shrunk
+        .is_some_and(|shrunk| now - shrunk < RECOVERY);
     let growth = match load {
         Load::Light if !is_recovering => Growth::Everything,
         Load::High if !is_recovering => Growth::SmallPictures,
         _ => Growth::Nothing,
     };
-    let mut bits = line
-        .connection
+    let mut bits = connection
+        .transport
         .egress
         .estimate()
         .unwrap_or(MOST_BITS)
@@ -214,20 +222,21 @@ fn show(
             .is_some_and(|due| wish.bits[due].is_some() && *layer < Some(due))
     };
     if wishes.iter().zip(&shares.layers).any(has_shrunk) {
-        line.shrunk = Some(now);
+        connection.shrunk = Some(now);
     }
-    line.lacks_bandwidth = shares.layers.contains(&None);
+    connection.lacks_bandwidth = shares.layers.contains(&None);
     let shown: Vec<_> = wanted
         .iter()
         .zip(&shares.layers)
         .filter_map(|((source, ..), layer)| Some((*source, (*layer)?)))
         .collect();
-    let were_filled =
-        Vec::from_iter((0..line.pictures.len()).filter(|n| line.pictures[*n].source.is_some()));
-    places::fill(&mut line.pictures, &shown, &line.voices);
+    let were_filled = Vec::from_iter(
+        (0..connection.pictures.len()).filter(|n| connection.pictures[*n].source.is_some()),
+    );
+    places::fill(&mut connection.pictures, &shown, &connection.voices);
     for place in were_filled {
-        if line.pictures[place].source.is_none() {
-            line.connection.egress.discard_pictures(place);
+        if connection.pictures[place].source.is_none() {
+            connection.transport.egress.discard_pictures(place);
         }
     }
 
@@ -246,5 +255,5 @@ fn show(
         0 => 0,
         bits => (bits + bits / 4 + voice_bits).min(MOST_BITS),
     };
-    line.connection.egress.aim_at(desired, now);
+    connection.transport.egress.aim_at(desired, now);
 }

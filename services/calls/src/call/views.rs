@@ -76,9 +76,11 @@ impl Call {
         let speaking: Vec<u64> = voices.map(|voice| voice.seat).take(SPEAKING).collect();
         for index in 0..self.seats.len() {
             if !self.seats[index]
-                .line
+                .connection
                 .as_mut()
-                .is_some_and(|line| line.is_up(now) && line.connection.is_listening())
+                .is_some_and(|connection| {
+                    connection.is_up(now) && connection.transport.is_listening()
+                })
             {
                 continue;
             }
@@ -91,25 +93,27 @@ impl Call {
                 muted: seat.muted,
             };
             let is_news = seat
-                .line
+                .connection
                 .as_ref()
-                .is_some_and(|line| line.told_view != Some(state));
+                .is_some_and(|connection| connection.told_view != Some(state));
             let view = is_news.then(|| self.view_of(index, state, now));
-            let Some(line) = &mut self.seats[index].line else {
+            let Some(connection) = &mut self.seats[index].connection else {
                 continue;
             };
-            if view.is_some_and(|view| line.connection.tell(What::View(view))) {
-                line.told_view = Some(state);
+            if view.is_some_and(|view| connection.transport.tell(What::View(view))) {
+                connection.told_view = Some(state);
             }
-            if line.prodded != line.heard
-                && line.heard.is_some_and(|heard| now - heard >= PROD_AFTER)
+            if connection.prodded != connection.heard
+                && connection
+                    .heard
+                    .is_some_and(|heard| now - heard >= PROD_AFTER)
             {
-                (line.prodded, line.told_places) = (line.heard, None);
+                (connection.prodded, connection.told_places) = (connection.heard, None);
             }
-            let filled = line
+            let filled = connection
                 .voices
                 .iter()
-                .chain(&line.pictures)
+                .chain(&connection.pictures)
                 .filter_map(|place| {
                     let source = place.source?;
                     Some(CallPlace {
@@ -121,12 +125,12 @@ impl Call {
             let places = CallPlaces {
                 places: filled.collect(),
                 speaking: speaking.clone(),
-                lacks_bandwidth: line.lacks_bandwidth,
+                lacks_bandwidth: connection.lacks_bandwidth,
             };
-            if line.told_places.as_ref() != Some(&places)
-                && line.connection.tell(What::Places(places.clone()))
+            if connection.told_places.as_ref() != Some(&places)
+                && connection.transport.tell(What::Places(places.clone()))
             {
-                line.told_places = Some(places);
+                connection.told_places = Some(places);
             }
         }
     }

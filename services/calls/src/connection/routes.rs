@@ -7,7 +7,7 @@ use std::sync::Arc;
 use ring::hmac;
 
 use crate::batch::Batch;
-use crate::demux::{Arrival, Door, Way};
+use crate::demux::{Arrival, ConnectionEndpoint, ReplyPath};
 use crate::shared::Shared;
 use crate::stun::{self, Draft, Message, Transaction};
 
@@ -25,7 +25,7 @@ const PRIORITY: u32 = (110 << 24) | 0xff_ffff;
 struct Route {
     theirs: SocketAddr,
     ours: SocketAddr,
-    way: Way,
+    reply_path: ReplyPath,
 }
 
 impl Route {
@@ -55,7 +55,7 @@ pub enum Verdict {
 
 #[derive(Debug)]
 pub struct Routes {
-    door: Arc<Door>,
+    endpoint: Arc<ConnectionEndpoint>,
     shared: Arc<Shared>,
     /// The key that signs our checks, derived from the ICE password in the client's offer.
     client_key: hmac::Key,
@@ -65,9 +65,13 @@ pub struct Routes {
 }
 
 impl Routes {
-    pub fn new(door: Arc<Door>, shared: Arc<Shared>, client_password: &str) -> Self {
+    pub fn new(
+        endpoint: Arc<ConnectionEndpoint>,
+        shared: Arc<Shared>,
+        client_password: &str,
+    ) -> Self {
         Self {
-            door,
+            endpoint,
             shared,
             client_key: stun::key(client_password.as_bytes()),
             proven: Vec::new(),
@@ -95,7 +99,7 @@ impl Routes {
                 .iter()
                 .find(|route| route.joins(batch.theirs, batch.ours))
         {
-            self.shared.send(&route.way, &batch);
+            self.shared.send(&route.reply_path, &batch);
         }
     }
 
@@ -107,7 +111,7 @@ impl Routes {
         let route = Route {
             theirs: arrival.from,
             ours: arrival.to,
-            way: arrival.way.clone(),
+            reply_path: arrival.reply_path.clone(),
         };
         let verdict = if message.kind() != stun::BINDING {
             self.take_proof(&route, message)
@@ -123,8 +127,8 @@ impl Routes {
     /// Whether the client is known to receive on this route. A TCP connection is a proof by itself.
     /// An address that another connection has proven since no longer counts.
     fn is_proven(&self, route: &Route) -> bool {
-        matches!(route.way, Way::Relay(_))
-            || (self.shared.demux.is_admitted(route.theirs, &self.door)
+        matches!(route.reply_path, ReplyPath::Relay(_))
+            || (self.shared.demux.is_admitted(route.theirs, &self.endpoint)
                 && self.joins(route.theirs, route.ours))
     }
 
@@ -151,7 +155,7 @@ impl Routes {
         if self.challenges.len() >= CHALLENGES {
             self.end_challenge(0);
         }
-        self.shared.demux.expect_answer(transaction, &self.door);
+        self.shared.demux.expect_answer(transaction, &self.endpoint);
         // The opposite of the client's role, so that it sees no conflict.
         let role = match check.get(stun::ICE_CONTROLLED) {
             Some(_) => stun::ICE_CONTROLLING,
@@ -166,8 +170,10 @@ impl Routes {
             .with(role, &1_u64.to_be_bytes())
             .signed(&self.client_key)
             .finish();
-        self.shared
-            .send(&route.way, &Batch::of(route.ours, route.theirs, &request));
+        self.shared.send(
+            &route.reply_path,
+            &Batch::of(route.ours, route.theirs, &request),
+        );
         self.challenges.push(Challenge {
             transaction,
             route,
@@ -186,7 +192,7 @@ impl Routes {
         })?;
         let challenge = self.end_challenge(index);
         self.keep(challenge.route).then(|| {
-            self.shared.demux.admit(route.theirs, &self.door);
+            self.shared.demux.admit(route.theirs, &self.endpoint);
             Verdict::Passes(challenge.check)
         })
     }
@@ -201,7 +207,7 @@ impl Routes {
 impl Drop for Routes {
     fn drop(&mut self) {
         for route in &self.proven {
-            self.shared.demux.forget(route.theirs, &self.door);
+            self.shared.demux.forget(route.theirs, &self.endpoint);
         }
         for challenge in &self.challenges {
             self.shared.demux.forget_answer(challenge.transaction);

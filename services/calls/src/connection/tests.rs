@@ -6,7 +6,7 @@ use folkmoot_wire::{GroupId, RegionId, Slot};
 use super::streams::{REPLACEMENTS, STREAMS, TRIAL};
 use super::*;
 use crate::api::{CallId, Options};
-use crate::demux::{Secrets, Way};
+use crate::demux::{ReplyPath, Secrets};
 use crate::media::{Numbers, Packet, Track};
 use crate::offer;
 use crate::simple_client::{Client, Setup};
@@ -69,9 +69,9 @@ impl Node {
             group: GroupId::new(RegionId(1), Slot(1), [1; 11]),
             seq: 7,
         };
-        let door = Door::new(call, 0, &secrets);
+        let endpoint = ConnectionEndpoint::new(call, 0, &secrets);
         Ends {
-            connection: Connection::new(peer, door, self.shared.clone(), &offer.password, now),
+            connection: Connection::new(peer, endpoint, self.shared.clone(), &offer.password, now),
             client,
             seat: CallSeat {
                 answer,
@@ -84,9 +84,12 @@ impl Node {
 
     /// Whether the packet reaches the library.
     fn passes(&self, ends: &mut Ends, from: SocketAddr, packet: &[u8]) -> bool {
-        let door = self.shared.demux.find(from, packet);
-        door.filter(|door| ends.connection.is_behind(door))
-            .and_then(|door| Arrival::new(door, from, self.address, Way::Udp(None), packet))
+        let endpoint = self.shared.demux.find(from, packet);
+        endpoint
+            .filter(|endpoint| ends.connection.is_behind(endpoint))
+            .and_then(|endpoint| {
+                Arrival::new(endpoint, from, self.address, ReplyPath::Udp(None), packet)
+            })
             .is_some_and(|it| {
                 ends.connection
                     .receive(&it, Instant::now(), &mut Vec::new())
@@ -162,8 +165,8 @@ fn an_address_belongs_to_the_connection_that_proved_it_last() {
     node.prove(&mut present, &socket);
     for ends in [&mut former, &mut node.accept()] {
         assert!(!node.passes(ends, address, &ends.check()));
-        let door = node.shared.demux.find(address, &[22; 20]).unwrap();
-        assert!(present.connection.is_behind(&door));
+        let endpoint = node.shared.demux.find(address, &[22; 20]).unwrap();
+        assert!(present.connection.is_behind(&endpoint));
     }
 }
 

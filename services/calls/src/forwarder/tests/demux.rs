@@ -97,7 +97,7 @@ async fn the_relay_needs_the_password_and_leads_nowhere_else() {
         let (mut stream, (socket, other)) = (TcpStream::connect(tcp).unwrap(), bystander());
         let (mut turn, _) = Turn::allocate(stream.try_clone().unwrap(), &seat).unwrap();
         assert!(refusal(turn.bind(other).err()).ends_with("403"));
-        // The door would take this check, so only its destination can be why it is dropped.
+        // The endpoint would take this check, so only its destination can be why it is dropped.
         let mut passwords = seat
             .answer
             .lines()
