@@ -17,7 +17,7 @@ const HORIZON: &[u8] = b"horizon/";
 const LEASE: &[u8] = b"lease/";
 const ERASED: &[u8] = b"erased/";
 const PURGE: &[u8] = b"purge/";
-const ENDING: &[u8] = b"ending/";
+const QUEUED_REVOCATION: &[u8] = b"ending/";
 const CUT: &[u8] = b"cut/";
 const NAMED: &[u8] = b"named/";
 const ACCOUNT: &[u8] = b"account/";
@@ -117,20 +117,20 @@ pub fn parse_lease(key: &[u8]) -> Result<ShardId, StoreError> {
 /// The key of a revocation of access that is queued during an outage. The value is JSON, and `hash`
 /// is its hash.
 #[must_use]
-pub fn ending(queue: u8, hash: &[u8]) -> Bytes {
-    Bytes::from([ENDING, &[queue], hash].concat())
+pub fn queued_revocation(queue: u8, hash: &[u8]) -> Bytes {
+    Bytes::from([QUEUED_REVOCATION, &[queue], hash].concat())
 }
 
-/// The keys of all records of [`ending`].
+/// The keys of all records of [`queued_revocation`].
 #[must_use]
-pub fn all_endings() -> (Bytes, Bytes) {
-    super::prefix_range(ENDING)
+pub fn all_queued_revocations() -> (Bytes, Bytes) {
+    super::prefix_range(QUEUED_REVOCATION)
 }
 
-/// The keys of all records of [`ending`] in a queue.
+/// The keys of all records of [`queued_revocation`] in a queue.
 #[must_use]
-pub fn endings(queue: u8) -> (Bytes, Bytes) {
-    super::prefix_range(&ending(queue, &[]))
+pub fn queued_revocations(queue: u8) -> (Bytes, Bytes) {
+    super::prefix_range(&queued_revocation(queue, &[]))
 }
 
 /// The key of the highest start number that `node` has reported: u64.

@@ -64,7 +64,7 @@ impl Snapshots {
 
     /// Waits up to a minute for the snapshots that exist now to end. Returns whether they have
     /// ended.
-    pub(super) fn outlast(&self) -> bool {
+    pub(super) fn wait_for_existing(&self) -> bool {
         let next = self.0.lock().next;
         for _ in 0..LOOKS {
             if self.0.lock().slots.range(..next).next().is_none() {

@@ -185,7 +185,7 @@ impl Survivor {
     /// Copies the sign-outs that were queued until the cluster has a majority again, so that the
     /// new node completes them.
     fn copy_endings(&self, store: &dyn Store) -> anyhow::Result<()> {
-        let ((from, to), mut batch) = (keys::node::all_endings(), Batch::new());
+        let ((from, to), mut batch) = (keys::node::all_queued_revocations(), Batch::new());
         let endings = self
             .state
             .scan(Table::Node, &from, &to, ENDINGS_MAX, Direction::Forward)?;

@@ -43,14 +43,17 @@ fn queue_of(revocation: &Revocation) -> u8 {
 }
 
 fn waiting(store: &dyn Store, queue: u8) -> Result<Vec<Pair>, StoreError> {
-    let (from, to) = keys::node::endings(queue);
+    let (from, to) = keys::node::queued_revocations(queue);
     store.scan(Table::Node, &from, &to, WAITING_MAX, Direction::Forward)
 }
 
 /// The key of a revocation in the store. Equal revocations have the same key.
 pub(crate) fn key_of(revocation: &Revocation) -> serde_json::Result<Bytes> {
     let hash = blake3::hash(&serde_json::to_vec(revocation)?);
-    Ok(keys::node::ending(queue_of(revocation), hash.as_bytes()))
+    Ok(keys::node::queued_revocation(
+        queue_of(revocation),
+        hash.as_bytes(),
+    ))
 }
 
 /// Stores revocations, and blocks until they are durable.
