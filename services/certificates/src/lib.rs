@@ -103,30 +103,37 @@ pub async fn keep(
     host: String,
     now: fn() -> Duration,
 ) {
-    let mut failed = String::new();
+    let mut last_error = None;
     loop {
         tokio::time::sleep(EVERY).await;
-        match current(&folder, &options, &host, now()) {
-            Ok(certificate) if certificate.fingerprint() == served.fingerprint() => {}
-            Ok(certificate) => {
-                served.replace(&certificate);
-                let fingerprint = certificate.fingerprint();
-                tracing::info!(%fingerprint, "using a new certificate for clients");
-            }
-            // A file may be incomplete while it is being replaced. Keep the old certificate, and
-            // log each reason once.
-            Err(error) => {
-                let why = format!("{error:#}");
-                if why != failed {
-                    tracing::warn!(
-                        why,
-                        "cannot read the certificate for clients: keeping the old one"
-                    );
-                    failed = why;
-                }
-            }
+        let read = current(&folder, &options, &host, now());
+        // A file may be incomplete while it is being replaced, so an error keeps the old
+        // certificate.
+        if let Some(why) = new_error(&mut last_error, read.as_ref().err()) {
+            tracing::warn!(
+                why,
+                "cannot read the certificate for clients: keeping the old one"
+            );
+        }
+        if let Ok(certificate) = read
+            && certificate.fingerprint() != served.fingerprint()
+        {
+            served.replace(&certificate);
+            let fingerprint = certificate.fingerprint();
+            tracing::info!(%fingerprint, "using a new certificate for clients");
         }
     }
+}
+
+/// Records the result of a check in `last`. Returns the text of its error, unless the previous
+/// check failed in the same way.
+fn new_error(last: &mut Option<String>, error: Option<&anyhow::Error>) -> Option<String> {
+    let why = error.map(|error| format!("{error:#}"));
+    if why == *last {
+        return None;
+    }
+    last.clone_from(&why);
+    why
 }
 
 /// Whether the issuer of the certificate is its subject.

@@ -2,7 +2,7 @@ use std::time::Duration;
 
 use folkmoot_data_folder::Folder;
 
-use super::{DAY, EVERY, Options, current, keep};
+use super::{DAY, EVERY, Options, current, keep, new_error};
 
 const HOST: &str = "chat.example.org";
 const NOW: Duration = Duration::from_secs(1_700_000_000);
@@ -63,6 +63,21 @@ async fn a_changed_file_replaces_the_configured_certificate() {
     tokio::time::sleep(EVERY * 2).await;
     assert_eq!(served.fingerprint(), later.fingerprint());
     keeping.abort();
+}
+
+#[test]
+fn an_error_is_reported_once_and_again_after_a_success() {
+    let (missing, damaged) = (anyhow::anyhow!("missing"), anyhow::anyhow!("damaged"));
+    let mut last = None;
+    for (error, reported) in [
+        (Some(&missing), Some("missing")),
+        (Some(&missing), None),
+        (None, None),
+        (Some(&missing), Some("missing")),
+        (Some(&damaged), Some("damaged")),
+    ] {
+        assert_eq!(new_error(&mut last, error).as_deref(), reported);
+    }
 }
 
 #[test]
