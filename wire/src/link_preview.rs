@@ -4,10 +4,10 @@ use crate::limits::previews::{DESCRIPTION_MAX, PICTURE_MAX, PICTURE_SIDE, TITLE_
 use crate::proto::Content;
 use crate::{Code, Fault, app_data, text};
 
-/// Checks an address of which a user wants a preview.
+/// Checks a URL for which a user wants a preview.
 ///
 /// # Errors
-/// `too_large`, or `invalid` if it is no address of the web.
+/// `too_large`, or `invalid` if it is not an http or https URL.
 pub fn check_url(url: &str) -> Result<(), Fault> {
     app_data::check_size("url", url, URL_MAX)?;
     let scheme = url.split_once("://").map_or("", |(scheme, _)| scheme);
@@ -21,7 +21,7 @@ pub fn check_url(url: &str) -> Result<(), Fault> {
 /// Checks the preview of a message, if it has one.
 ///
 /// # Errors
-/// `too_large`, or `invalid` if the text lacks the link or the picture is no small JPEG.
+/// `too_large`, or `invalid` if the text lacks the link or the picture is not a small JPEG.
 pub fn check_content(content: &Content) -> Result<(), Fault> {
     let Some(preview) = &content.preview else {
         return Ok(());
@@ -38,7 +38,8 @@ pub fn check_content(content: &Content) -> Result<(), Fault> {
         let detail = format!("picture: {size} bytes, at most {PICTURE_MAX}");
         return Err(Fault::new(Code::TooLarge, detail));
     }
-    // A few bytes can announce a picture that fills the memory of every reader.
+    // Check the dimensions too: a few bytes can declare a picture that fills the memory of every
+    // reader.
     if size > 0 && longest_side(&preview.picture).is_none_or(|side| side > PICTURE_SIDE) {
         let detail = format!("picture: must be a JPEG of at most {PICTURE_SIDE} pixels a side");
         return Err(Fault::new(Code::Invalid, detail));
@@ -53,7 +54,7 @@ fn longest_side(jpeg: &[u8]) -> Option<u32> {
         let number = |at: usize| Some(u16::from_be_bytes([*rest.get(at)?, *rest.get(at + 1)?]));
         match number(0)? {
             0xffc0..=0xffc2 => return Some(number(5)?.max(number(7)?).into()),
-            // Tables, comments and the segments of applications.
+            // Skip tables, comments and application segments.
             0xffc4 | 0xffdb | 0xffdd | 0xffe0..=0xffef | 0xfffe => {
                 rest = rest.get(2 + usize::from(number(2)?)..)?;
             }

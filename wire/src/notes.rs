@@ -3,8 +3,8 @@
 use crate::proto::{MemberAuthority, NoteMoment, NoteValue};
 
 impl NoteValue {
-    /// Whether the generation has changes of members, and not only the text with which the home
-    /// began it.
+    /// Whether the current generation has changes by members, beyond the initial text that the home
+    /// wrote.
     #[must_use]
     pub fn has_writes(&self) -> bool {
         self.changes.len() > usize::from(self.generation > 1)
@@ -12,8 +12,8 @@ impl NoteValue {
 }
 
 impl MemberAuthority {
-    /// Whether the member may see what a write has deleted. One without a moment counts as older
-    /// than all joins.
+    /// Whether the member may see the text that the write at `moment` deleted. A write without a
+    /// moment counts as older than all joins.
     #[must_use]
     pub fn sees_write(&self, moment: Option<NoteMoment>) -> bool {
         let NoteMoment { seq, quiet } = moment.unwrap_or_default();

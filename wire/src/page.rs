@@ -19,11 +19,11 @@ const ID: u32 = 1;
 const LOG: u32 = 8;
 const ENTRIES: u32 = 4;
 
-/// Consecutive entries without a gap. Clones and parts share the entries.
+/// A run of consecutive entries. Clones and sub-ranges share the entries' memory.
 #[derive(Debug, Clone)]
 pub struct Run {
     all: Arc<All>,
-    /// Indexes in `all`.
+    /// This run is the range `from..to` of the entries in `all`.
     from: usize,
     to: usize,
 }
@@ -54,8 +54,8 @@ impl Run {
         }
         let bytes = buf.freeze();
         let shared = entries.iter().zip(&ends).map(|(entry, end)| {
-            // Decoded again, the entry consists of slices of these bytes and keeps no
-            // others alive.
+            // Decode the entry again, so that it only references `bytes` and keeps no other buffer
+            // alive.
             SealedEntry::decode(bytes.slice(end - entry.encoded_len()..*end))
                 .unwrap_or_else(|_| entry.clone())
         });
@@ -211,7 +211,7 @@ impl LogPage {
         }
     }
 
-    /// Erases the entries for which `is_hidden` holds. Without one, the runs stay shared.
+    /// Erases the entries for which `is_hidden` is true. If there are none, the runs stay shared.
     pub fn erase_where(&mut self, is_hidden: impl Fn(&SealedEntry) -> bool) {
         let must_go = |entry: &SealedEntry| !entry.is_erased() && is_hidden(entry);
         if !self.entries().any(must_go) {
@@ -245,8 +245,8 @@ impl LogPage {
         buf.freeze()
     }
 
-    /// The fields before the entries and those after them. Protobuf merges concatenated
-    /// messages into one.
+    /// Splits the page's fields into those encoded before the runs and those after them. Protobuf
+    /// merges concatenated messages into one.
     fn around(&self) -> (LogSlice, LogSlice) {
         let LogSlice {
             group,

@@ -1,12 +1,12 @@
-//! Pages count messages: edits, recalls and replies can fill any number of entries, so a reader goes
-//! on until it has enough to show.
+//! Fetches pages by their number of messages, not of entries. Edits, recalls and replies can fill
+//! any number of entries, so a reader keeps fetching until it has enough to show.
 
 use crate::limits::PAGE_ENTRIES;
 use crate::proto::{Cipher, EntryHeader, Kind};
 
-/// Number of messages with which a group opens.
+/// Number of messages to load when a group is opened.
 const MESSAGES: u32 = 50;
-/// Size of the second fetch of a group that opens.
+/// Number of entries in the second fetch when a group is opened.
 const SECOND_FETCH: u32 = 200;
 /// Number of entries after which a reader stops, also without enough messages.
 const EXAMINED_MAX: u32 = 5_000;
@@ -16,22 +16,22 @@ const HOLDS_ATTACHMENTS: u32 = 1 | 2;
 /// Decides how many entries to fetch for one page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Pager {
-    /// Messages that the page still lacks.
+    /// Number of messages that the page still lacks.
     lacking: u32,
-    /// Entries that may still be fetched.
+    /// Number of entries that may still be fetched.
     budget: u32,
     /// The sizes of the next two fetches.
     sizes: [u32; 2],
 }
 
 impl Pager {
-    /// For the newest messages of a group.
+    /// Creates a pager for the newest messages of a group that is being opened.
     #[must_use]
     pub fn opening() -> Self {
         Self::for_messages(MESSAGES)
     }
 
-    /// For this number of messages.
+    /// Creates a pager that collects this number of messages.
     #[must_use]
     pub fn for_messages(messages: u32) -> Self {
         Self {
@@ -41,7 +41,7 @@ impl Pager {
         }
     }
 
-    /// For an application that asks for `limit` older entries.
+    /// Creates a pager for an application that asks for `limit` older entries.
     #[must_use]
     pub fn older(limit: u32) -> Self {
         Self {
@@ -51,7 +51,7 @@ impl Pager {
         }
     }
 
-    /// For the one newest message, which a list shows.
+    /// Creates a pager for only the newest message, which a list of conversations shows.
     #[must_use]
     pub fn newest() -> Self {
         Self {
@@ -67,10 +67,10 @@ impl Pager {
         (self.lacking > 0 && self.budget > 0).then(|| self.sizes[0].min(self.budget))
     }
 
-    /// Notes a fetch of this many entries, of which `messages` count.
+    /// Records a fetch that returned `entries` entries, of which `messages` count towards the page.
     pub fn fetched(&mut self, entries: usize, messages: usize) {
         let number = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
-        // An empty fetch must not repeat for ever.
+        // An empty fetch uses up the budget, so that it is not repeated for ever.
         let spent = if entries == 0 {
             u32::MAX
         } else {
@@ -93,8 +93,8 @@ pub fn is_in_timeline(header: &EntryHeader) -> bool {
     !changes_another && !is_hidden && (header.thread == 0 || header.also_in_group)
 }
 
-/// Whether a reader of the timeline can do without an entry. Of the edits of a message it needs the
-/// latest one, which it can ask for, and those whose files or mentions outlast the next edit.
+/// Whether a reader of the timeline can skip an entry. Of a message's edits, the reader needs only
+/// the latest, which it can request, and those whose files or mentions outlast the next edit.
 #[must_use]
 pub fn is_skippable(header: &EntryHeader) -> bool {
     header.cipher() == Cipher::None

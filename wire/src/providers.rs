@@ -10,16 +10,17 @@ use crate::proto::{
 pub const PASSWORDS: &str = "passwords";
 /// With this value of [`PASSWORDS`], all but owners must sign in at a provider.
 pub const OWNERS: &str = "owners";
-/// The setting with the last time at which [`OWNERS`] was lifted, in milliseconds since 1970. The
-/// sessions that it had ended do not return.
+/// The setting with the time at which the restriction to [`OWNERS`] was last lifted, in
+/// milliseconds since 1970. The sessions that the restriction had ended stay ended.
 pub const PASSWORDS_SINCE: &str = "passwords_since";
 /// The setting with the first time at which [`OWNERS`] was chosen, in milliseconds since 1970.
 pub const PASSWORDS_CLOSED: &str = "passwords_closed";
-/// The time between two checks of a person unless an owner chooses one, in seconds. Without checks,
-/// a leaver would stay signed in for weeks.
+/// Default interval at which nodes recheck a person at their provider, in seconds. Without checks,
+/// somebody who has left the organization would stay signed in for weeks.
 pub const RECHECK_DEFAULT_SECONDS: u32 = 3600;
 
-/// Within how many seconds nodes ask a provider whether its people are still there; 0: never.
+/// The interval at which nodes ask a provider whether its people still have access, in seconds; 0:
+/// never.
 #[must_use]
 pub fn recheck_seconds(provider: &Provider) -> u32 {
     match provider.recheck_by_default {
@@ -34,7 +35,7 @@ pub fn named<'a>(state: &'a MetaState, name: &str) -> Option<&'a Provider> {
     state.providers.iter().find(|held| held.name == name)
 }
 
-/// The set of people to which the ids from this provider belong.
+/// The provider's realm: the set of people to which its user ids belong. Defaults to the issuer.
 #[must_use]
 pub fn realm(provider: &Provider) -> &str {
     match provider.realm.as_str() {
@@ -43,13 +44,13 @@ pub fn realm(provider: &Provider) -> &str {
     }
 }
 
-/// What the directory of users calls a [`realm`].
+/// The name under which the user directory stores a [`realm`].
 #[must_use]
 pub fn directory_realm(realm: &str) -> String {
     format!("folkmoot:provider {realm}")
 }
 
-/// What a voter from before apply version 16 keeps of a provider.
+/// Returns the provider without the fields that a voter from before apply version 16 would drop.
 #[must_use]
 pub fn as_released(provider: Provider) -> Provider {
     Provider {
@@ -73,13 +74,14 @@ pub fn subject_claim(provider: &Provider) -> &str {
     }
 }
 
-/// The provider at which a session began, unless it was removed or has got other people since.
+/// The provider at which a session began, unless it has since been removed or switched to another
+/// set of people.
 #[must_use]
 pub fn began_at<'a>(state: &'a MetaState, session: &AccountSession) -> Option<&'a Provider> {
     named(state, &session.provider).filter(|provider| provider.since_ms <= session.created_ms)
 }
 
-/// Who the person of an account is at providers.
+/// The identities that an account has at providers.
 #[must_use]
 pub fn identities(credentials: &CredentialsValue) -> Vec<ProviderIdentity> {
     if !credentials.identities.is_empty() || credentials.issuer.is_empty() {
@@ -92,7 +94,7 @@ pub fn identities(credentials: &CredentialsValue) -> Vec<ProviderIdentity> {
     }]
 }
 
-/// Who the person of an account is in one realm.
+/// The identity that an account has in one realm.
 #[must_use]
 pub fn identity(credentials: &CredentialsValue, realm: &str) -> Option<ProviderIdentity> {
     (identities(credentials).into_iter()).find(|held| held.realm == realm)
@@ -104,7 +106,7 @@ pub fn given_role(record: &RoleRecord) -> &str {
     (record.claimed.as_ref()).map_or(&record.role, |claimed| &claimed.given)
 }
 
-/// The name of the provider from whose group the role comes; `None`: an owner has given it.
+/// The name of the provider whose group grants the role; `None` if an owner has given the role.
 #[must_use]
 pub fn source_of_role(record: &RoleRecord) -> Option<&str> {
     let claimed = record.claimed.as_ref()?;
@@ -128,9 +130,9 @@ pub fn passwords_closed_ms(state: &MetaState) -> Option<u64> {
     setting(state, PASSWORDS_CLOSED).parse().ok()
 }
 
-/// Whether a sign-in with a password or a passkey at `at_ms`, in milliseconds since 1970, counts.
-/// That of an owner does: somebody must be able to repair the settings of a provider. But the role
-/// revives no sign-in that had ended before it.
+/// Whether a sign-in with a password or a passkey at `at_ms`, in milliseconds since 1970, is valid.
+/// An owner's is, because somebody must be able to repair the settings of a provider. But becoming
+/// an owner does not revive a sign-in that had already ended.
 #[must_use]
 pub fn admits_password(state: &MetaState, user: UserId, at_ms: u64) -> bool {
     let since_ms: u64 = setting(state, PASSWORDS_SINCE).parse().unwrap_or(0);

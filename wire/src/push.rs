@@ -2,7 +2,7 @@
 
 use crate::proto::PushTarget;
 
-/// The associated data of a sealed notification. It names the format.
+/// The associated data of an encrypted notification. It identifies the format.
 pub const SEALED_FORMAT: &[u8] = b"folkmoot push 1";
 
 impl PushTarget {

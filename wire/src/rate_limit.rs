@@ -6,19 +6,20 @@ use std::net::{IpAddr, Ipv6Addr};
 use std::ops::Sub;
 use std::time::Duration;
 
-/// How often counters at zero are removed.
+/// Interval at which counters at zero are removed.
 const SWEEP: Duration = Duration::from_secs(10);
 
-/// The most keys that a limiter counts, and what happens to one more.
+/// The maximum number of keys that a limiter tracks, and what happens to a further key.
 #[derive(Debug, Clone, Copy)]
 pub enum Keys {
     /// The new key waits. Nobody exceeds the rate, but a crowd of keys locks others out.
     RefuseBeyond(usize),
-    /// The keys that have used no more than the median begin at zero again. Nobody is locked out.
+    /// The counters at or below the median usage are reset to zero. Nobody is locked out.
     ForgetBeyond(usize),
 }
 
-/// How fast used tokens return, and how many can be in use at once.
+/// The rate of a token bucket: how fast used tokens are refilled, and how many can be in use at
+/// once.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rate {
     amount: u64,
@@ -48,12 +49,12 @@ impl Rate {
     }
 }
 
-/// Counts the tokens that are in use.
+/// A token bucket, which counts the tokens that are in use.
 ///
 /// The caller passes the `Time`: an instant, or the duration since any start.
 #[derive(Debug)]
 pub struct Counter<Time> {
-    /// The used tokens, times the nanoseconds of the period: so nothing is rounded.
+    /// The used tokens, multiplied by the period in nanoseconds so that nothing is rounded.
     level: u128,
     at: Time,
 }
@@ -84,12 +85,13 @@ impl<Time: Copy + Ord + Sub<Output = Duration>> Counter<Time> {
         self.at = self.at.max(now);
     }
 
-    /// Returns what was counted for something that did not happen.
+    /// Refunds `cost` tokens that were counted for something that did not happen.
     pub fn give_back(&mut self, rate: Rate, cost: u64) {
         self.level = self.level.saturating_sub(rate.level_of(cost));
     }
 
-    /// Takes over what is in use at `old`, up to the burst. Both rates must have the same period.
+    /// Sets this counter's usage to that of `old`, capped at the burst. Both rates must have the
+    /// same period.
     pub fn carry_over(&mut self, rate: Rate, old: &Self, old_rate: Rate) {
         let used = old.level_at(old_rate, self.at);
         self.level = used.min(rate.level_of(rate.burst));
@@ -102,14 +104,15 @@ impl<Time: Copy + Ord + Sub<Output = Duration>> Counter<Time> {
     }
 
     fn level_at(&self, rate: Rate, now: Time) -> u128 {
-        // Threads read the clock before they take their turns, so the time can go back.
+        // Threads read the clock before they get the lock, so `now` can be earlier than `at`.
         let passed = now.max(self.at) - self.at;
         let returned = passed.as_nanos().saturating_mul(u128::from(rate.amount));
         self.level.saturating_sub(returned)
     }
 }
 
-/// Lets each key use an amount at once, which returns steadily within a period.
+/// A token bucket for each key: a key can use the whole amount at once, which is refilled steadily
+/// over a period.
 pub struct RateLimiter<Key, Time> {
     rate: Rate,
     keys: Keys,
@@ -162,7 +165,7 @@ impl<Key: Ord, Time: Copy + Ord + Sub<Output = Duration>> RateLimiter<Key, Time>
         Ok(())
     }
 
-    /// Returns what was taken for something that does not count after all.
+    /// Refunds `cost` to the key, for something that should not count after all.
     pub fn give_back(&mut self, key: &Key, cost: u64) {
         if let Some(counter) = self.counters.get_mut(key) {
             counter.give_back(self.rate, cost);
@@ -197,7 +200,8 @@ impl<Key: Ord, Time: Copy + Ord + Sub<Output = Duration>> RateLimiter<Key, Time>
     }
 }
 
-/// The key for the address of a client. One subscriber has a whole /64 of IPv6.
+/// The rate limit key for a client's address. An IPv6 address counts as its /64, which belongs to
+/// one subscriber.
 #[must_use]
 pub fn subscriber(address: IpAddr) -> IpAddr {
     match address.to_canonical() {

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-/// A random pause between half of `backoff` and all of it, so that attempts that failed together
-/// do not repeat together. If the other side has `asked` for a pause, the result is longer than
-/// that by a random part.
+/// Returns a random pause between half of `backoff` and all of it, so that attempts that failed
+/// together are not retried together. If the other side has `asked` for a pause, the result is at
+/// least that long, plus a random jitter.
 #[must_use]
 pub fn pause(backoff: Duration, asked: Duration, random: u64) -> Duration {
     let half = backoff / 2;

@@ -1,4 +1,5 @@
-//! Rows: the small values of a group, which merge. `row/kinds.rs` has the table of their kinds.
+//! Rows: the small pieces of a group's state, whose concurrent changes are merged. `row/kinds.rs`
+//! has the table of their kinds.
 
 use bytes::Bytes;
 use folkmoot_crdt::digest::{Fingerprint, LEN};
@@ -25,13 +26,13 @@ pub const PAYMENT_ID_LEN: usize = 16;
 pub enum Audience {
     /// All members, in `RowsChanged`.
     AllMembers,
-    /// The same, unless the member of the row has joined without an entry, or has only sent a
+    /// All members, unless the row's member has joined without an entry, or has only sent a
     /// message.
     AllMembersUnlessQuiet,
-    /// The same, but only while the group is small.
+    /// All members, but only while the group is small.
     MembersOfSmallGroups,
-    /// Nobody gets the row itself. The fan-out of the edge has code for the kind, which gives
-    /// sessions with the feature "chat" the part that they may see, in a frame of its own.
+    /// Nobody gets the row itself. Instead, the edge's fan-out has code for this kind, which sends
+    /// sessions with the feature "chat" a separate frame with the part that they may see.
     ChatSessions,
     /// Nobody: clients ask, and the handler of the request decides what they may see.
     OnRequest,

@@ -1,4 +1,4 @@
-//! The names and files of a group's own emoji and stickers.
+//! The names and files of a group's custom emoji and stickers.
 
 use crate::proto::{Attachment, Row, Sticker, StickersValue, row};
 use crate::{Code, Fault, limits};
@@ -21,11 +21,11 @@ fn is_name(name: &str) -> bool {
         && name.chars().all(is_allowed)
 }
 
-/// Checks the form of a new sticker. Only edges do this, because builds can differ in what they
-/// know of Unicode.
+/// Checks the form of a new sticker. Only edges do this, because builds can differ in their Unicode
+/// version.
 ///
 /// # Errors
-/// `invalid` for a wrong name or a file that is no picture, `too_large` for a large picture.
+/// `invalid` for a wrong name or a file that is not a picture, `too_large` for a large picture.
 pub fn check(sticker: &Sticker) -> Result<(), Fault> {
     if !is_name(&sticker.name) {
         let most = limits::STICKER_NAME_MAX;

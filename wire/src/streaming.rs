@@ -28,7 +28,8 @@ impl Streaming {
         }
     }
 
-    /// The kind of an append with this state.
+    /// Returns the kind for an `Append` with this state: `kind`, plus `APPEND_STREAMED` unless the
+    /// state is `None`.
     #[must_use]
     pub fn append_kind(self, kind: i32) -> i32 {
         match self {

@@ -1,8 +1,8 @@
 //! Names and short texts that people write: how long they are, and what they may contain.
 //!
 //! Their limits count characters (Unicode scalar values), as `maxLength` of JSON Schema does. A
-//! character has at most four bytes. Apply may use [`Unit`] and [`clean_name`], which do not depend
-//! on the version of Unicode.
+//! character has at most four bytes. Code that applies commands may use [`Unit`] and
+//! [`clean_name`], which do not depend on the version of Unicode.
 
 use std::fmt;
 
@@ -89,8 +89,8 @@ pub fn cut(text: &str, max: usize) -> &str {
     end.map_or(beginning, |end| &text[..end])
 }
 
-/// A name on one line, without control characters and without the marks that reverse the direction
-/// of the text behind them. Joiners stay, because emoji and several scripts need them.
+/// Returns the name on one line, without control characters and without the marks that reverse the
+/// direction of the following text. Joiners stay, because emoji and several scripts need them.
 #[must_use]
 pub fn clean_name(name: &str) -> String {
     let cleaned = name.chars().filter_map(|c| match c {

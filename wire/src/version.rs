@@ -7,9 +7,9 @@ pub const NODE: u32 = 1;
 /// The highest apply version that this build supports. It determines the rules by which
 /// all replicas apply commands.
 pub const APPLY: u32 = APPLY_18;
-/// The apply version of the last release. A cluster can be upgraded node by node only from this
-/// version: a node refuses its first start beside an older one. An older shard only replays its log,
-/// and is raised before it serves.
+/// The apply version of the last release. A rolling upgrade is possible only from this version: a
+/// node refuses its first start beside an older node. A shard at an older version only replays its
+/// log, and is raised before it serves.
 pub const APPLY_LAST_RELEASE: u32 = APPLY_17;
 /// Release `05cbebe`, the first one: groups, members, messages and moves. The log of every shard
 /// begins with its rules.
@@ -61,16 +61,18 @@ pub const FEATURES: &[&str] = &[
     SIGNALS,
     "follows",
 ];
-/// The feature of clients that take signals, pieces of streamed messages and the number of viewers.
+/// The feature of clients that accept signals, pieces of streamed messages and viewer counts.
 pub const SIGNALS: &str = "signals";
-/// The feature of clients that take the names and pictures of senders from pushes.
-/// With [`CHAT`], the session gets the content of a changed profile, but not its row.
+/// The feature of clients that accept pushes with the names and pictures of senders. Together with
+/// [`CHAT`], the session gets the content of a changed profile, but not its row.
 pub const FACES: &str = "faces";
 /// The feature of clients that send a read mark only when the edge would pass it on.
 pub const MARK_PAUSES: &str = "mark_pauses";
-/// The feature of clients that take part in encrypted conversations. Others get no id of one.
+/// The feature of clients that support encrypted conversations. Other clients never get the id of
+/// such a conversation.
 pub const ENCRYPTED: &str = "encrypted";
-/// The feature of clients that count followed threads apart from their groups.
+/// The feature of clients that count the unread replies of followed threads separately from their
+/// groups.
 pub const THREADS: &str = "threads";
 /// The feature of clients that accept compressed answers.
 pub const DEFLATE: &str = "deflate";

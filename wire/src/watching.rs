@@ -7,14 +7,14 @@ use crate::proto::{GroupValue, Kind, ProfileBody, SealedEntry, SettingsChange};
 use crate::{Code, Fault};
 
 impl GroupValue {
-    /// Whether people who are no members may read the group now. Only an ordinary group without
-    /// encryption can have the setting.
+    /// Whether non-members may read the group now. Only an ordinary group without encryption can be
+    /// `watchable`.
     #[must_use]
     pub fn admits_watchers(&self) -> bool {
         self.watchable && self.open && !self.dissolved
     }
 
-    /// The row without what concerns only members.
+    /// Returns the row without the fields that concern only members.
     #[must_use]
     pub fn for_watchers(self) -> Self {
         Self {
@@ -35,7 +35,7 @@ impl SettingsChange {
 }
 
 impl SealedEntry {
-    /// Whether its group admits no watchers after this entry.
+    /// Whether this entry closes its group to watchers.
     #[must_use]
     pub fn ends_watching(&self) -> bool {
         match self.kind() {

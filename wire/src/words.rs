@@ -1,5 +1,5 @@
-//! What a search compares, on nodes and on devices. The TypeScript SDK has the same rule, and both
-//! SDKs check its `test/search_vectors.json`.
+//! Normalizes text for searching, on nodes and on devices. The TypeScript SDK has the same rule,
+//! and both SDKs are tested against its `test/search_vectors.json`.
 
 use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
 
@@ -51,9 +51,9 @@ pub fn search_form(text: &str) -> String {
     composed.into_owned()
 }
 
-/// Whether people leave out this mark when they type: accents, the vowel points
-/// of Hebrew and Arabic, and variation selectors. The marks of other scripts,
-/// such as Devanagari, Thai and kana, make another word.
+/// Whether people leave out this mark when they type: accents, the vowel points of Hebrew and
+/// Arabic, and variation selectors. The marks of other scripts, such as Devanagari, Thai and kana,
+/// change the word.
 fn is_optional(mark: char) -> bool {
     matches!(
         u32::from(mark),
@@ -72,8 +72,8 @@ fn is_optional(mark: char) -> bool {
     )
 }
 
-/// In these scripts, a word can begin at any character: Thai, Lao, Burmese, Khmer, Chinese,
-/// Japanese and Korean.
+/// Whether `c` belongs to a script in which a word can begin at any character: Thai, Lao, Burmese,
+/// Khmer, Chinese, Japanese or Korean.
 #[must_use]
 pub fn is_written_without_spaces(c: char) -> bool {
     matches!(c,

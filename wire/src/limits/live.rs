@@ -66,12 +66,14 @@ pub const STREAM_SILENCE: Duration = Duration::from_secs(60);
 
 /// Maximum length of the application's key of a group, in bytes. Beyond it: `too_large`.
 pub const GROUP_KEY_MAX: usize = 256;
-/// Keys whose groups a node remembers. Beyond it, the node asks the directory again.
+/// Maximum number of group keys whose groups a node caches. Beyond it, the node asks the directory
+/// again.
 pub const GROUP_KEYS_CACHED: u64 = 10_000;
 /// Maximum number of groups in the token of a visitor. Beyond it: `token_malformed`.
 pub const VISITOR_GROUPS: usize = 32;
-/// Visitors get a session while an edge has at most this percentage of its sessions, so that a
-/// public token cannot keep users out. Beyond it: `busy`.
+/// Visitors get a session only while an edge uses at most this percentage of its session limit, so
+/// that a public token cannot keep users out. Beyond it: `busy`.
 pub const VISITOR_SESSIONS_PERCENT: usize = 90;
-/// Events in a page of the HTTP API that counts only messages. Beyond it, the page ends.
+/// Maximum number of events in a page of the HTTP API whose limit counts only messages. Beyond it,
+/// the page ends.
 pub const PAGE_EVENTS: usize = 500;

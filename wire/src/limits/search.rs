@@ -4,17 +4,18 @@ use std::time::Duration;
 
 /// Maximum length of a query, in characters. Beyond it: `too_large`.
 pub const QUERY_MAX: usize = 1_000;
-/// Number of hits in a page, if the request does not say how many...
+/// Default number of hits in a page.
 pub const HITS: usize = 50;
-/// ...and the largest number. A further page has the others.
+/// Maximum number of hits in a page. The next page has further ones.
 pub const HITS_MAX: usize = 100;
 /// With fewer hits than this, a search also finds similar words.
 pub const FEW_HITS: usize = 10;
 /// Number of a user's groups that a search covers. It leaves out further ones.
 pub const GROUPS_MAX: usize = 10_000;
-/// Searches of a user in a second, and the largest burst. Beyond them: `too_many_requests`.
+/// Number of searches per second of one user, and the size of a burst. Beyond them:
+/// `too_many_requests`.
 pub const USER_SEARCHES: (u32, u32) = (10, 50);
-/// Searches that read the index of a node at the same time. Further ones wait.
+/// Maximum number of searches that read the index of a node at the same time. Further ones wait.
 pub const AT_ONCE: usize = 4;
 /// How long an edge waits for an indexing node. Then it asks another one, or names the region as
 /// incomplete.

@@ -1,22 +1,26 @@
-//! What nodes spend on streamed messages. `live.rs` has the limits that clients know too.
+//! Limits of the resources that nodes spend on streamed messages. `live.rs` has the limits that
+//! clients know too.
 
 use std::time::Duration;
 
-/// After so long without an entry, the home marks a message that is being written as interrupted.
-/// The writer's edge is earlier, unless it has died.
+/// After this many milliseconds without an entry, the home marks a streamed message as interrupted.
+/// The writer's edge does so earlier, unless it has died.
 pub const ABANDONED_MS: u64 = 75_000;
-/// Messages that one user streams through one edge. Beyond them: `too_many_requests`.
+/// Maximum number of messages that one user streams through one edge. Beyond it:
+/// `too_many_requests`.
 pub const OF_USER: usize = 256;
-/// Messages that all writers stream through one edge. Beyond them: `busy`.
+/// Maximum number of messages that all writers stream through one edge. Beyond it: `busy`.
 pub const OF_EDGE: usize = 2_048;
-/// An edit that stores the text so far counts for the daily amount with its size divided by this.
-/// The text itself has counted already, but a writer must not fill the disks with copies of it.
+/// An edit that stores a streamed message's text so far counts against the daily byte quota with
+/// its size divided by this. The text has been counted already, but a writer must not fill the
+/// disks with copies of it.
 pub const SAVE_DIVISOR: usize = 8;
-/// The longest request that streams a message through the HTTP API. Beyond it: `invalid`, and the
-/// message is interrupted.
+/// Maximum duration of a request that streams a message through the HTTP API. Beyond it: `invalid`,
+/// and the message is interrupted.
 pub const REQUEST_TIME: Duration = Duration::from_mins(15);
-/// How often the key of a running request of that API is judged again, and the user of a streamed message.
+/// Interval between repeated checks of the API key of a running HTTP API request, and of the user
+/// who streams a message.
 pub const JUDGE_INTERVAL: Duration = Duration::from_secs(1);
-/// How long such a message goes on while the home of its user does not answer, which outlasts a change
-/// of leaders. Beyond it: the home's error, and the message is interrupted.
+/// How long a streamed message continues while its user's home does not answer: longer than a
+/// change of leaders takes. Beyond it: the home's error, and the message is interrupted.
 pub const UNJUDGED_TIME: Duration = Duration::from_secs(10);

@@ -20,8 +20,8 @@ pub(super) trait Merge<V> {
     fn canonical(&self, value: &V, to: &mut Vec<u8>) -> Result<(), RowError>;
 }
 
-/// The value for which the function returns the higher pair wins. The encoded content decides
-/// between equal pairs. This suits every row that only the home of its group writes.
+/// A merge in which the value for which the function returns the higher pair wins. The encoded
+/// content breaks ties. This suits every row that only the home of its group writes.
 pub(super) struct Later<V>(pub(super) fn(&V) -> (u64, u64));
 
 impl<V: Message + Clone> Merge<V> for Later<V> {
@@ -36,8 +36,9 @@ impl<V: Message + Clone> Merge<V> for Later<V> {
     }
 }
 
-/// A member has two parts: the authority, which only the group's log decides, and the settings that
-/// the member writes at any edge. The later value of each part wins, whatever the other part is.
+/// Merges member rows, which have two parts: the authority, which only the group's log decides, and
+/// the settings, which the member writes at any edge. For each part separately, the later value
+/// wins.
 pub(super) struct Members;
 
 impl Merge<MemberValue> for Members {
@@ -57,7 +58,7 @@ impl Merge<MemberValue> for Members {
     }
 }
 
-/// A missing part has its default value.
+/// Splits a member row into its two parts. A missing part gets its default value.
 fn parts(value: &MemberValue) -> Result<(MemberAuthority, MemberSelf), RowError> {
     let authority = value.authority.unwrap_or_default();
     let unknown = |field, number| RowError::Number { field, number };
@@ -66,7 +67,7 @@ fn parts(value: &MemberValue) -> Result<(MemberAuthority, MemberSelf), RowError>
     Ok((authority, value.self_.clone().unwrap_or_default()))
 }
 
-/// Always writes both parts, so that each value has a single form.
+/// Builds a member row with both parts present, so that each value has a single encoding.
 fn member((authority, own): (MemberAuthority, MemberSelf)) -> MemberValue {
     MemberValue {
         authority: Some(authority),
@@ -74,8 +75,9 @@ fn member((authority, own): (MemberAuthority, MemberSelf)) -> MemberValue {
     }
 }
 
-/// Two correct values with the same `(seq, quiet)` differ at most in `removed_from_call`. All other
-/// fields count too, so that the order is total.
+/// The sort key that decides which authority wins a merge. Two correct values with the same `(seq,
+/// quiet)` differ at most in `removed_from_call`, but the key has all fields, so that the order is
+/// total.
 fn authority_order(authority: &MemberAuthority) -> impl Ord + use<> {
     let MemberAuthority {
         seq,
@@ -102,8 +104,9 @@ fn authority_order(authority: &MemberAuthority) -> impl Ord + use<> {
     )
 }
 
-/// The last writer by `(hlc, node)` wins. A node uses each timestamp only once, so the other fields
-/// only decide between values that no correct writer creates.
+/// The sort key that decides which member settings win a merge: the last writer by `(hlc, node)`. A
+/// node uses each timestamp only once, so the other fields only decide between values that no
+/// correct writer creates.
 fn own_order(own: &MemberSelf) -> (u64, u32, &str, [bool; 3], i32) {
     let MemberSelf {
         hlc,
@@ -117,8 +120,9 @@ fn own_order(own: &MemberSelf) -> (u64, u32, &str, [bool; 3], i32) {
     (hlc, node, nick, [muted, pinned, hidden], notify)
 }
 
-/// The cursor that is further in the log wins. Between equal positions, the one that shows less
-/// wins. The counts only decide between cursors that no correct writer creates.
+/// Merges read cursors: the one that is further in the log wins. Between equal positions, the one
+/// that shows others less wins. The counts only decide between cursors that no correct writer
+/// creates.
 pub(super) struct Cursors;
 
 impl Merge<CursorValue> for Cursors {
@@ -133,8 +137,9 @@ impl Merge<CursorValue> for Cursors {
     }
 }
 
-/// The later of two stored profiles. Rows from before apply version 18 have only a document: they
-/// lose against a stored profile, and two of them merge into the union of their changes.
+/// Merges profiles: the later of two stored profiles wins. Rows from before apply version 18 have
+/// only a document: they lose against a stored profile, and two of them merge into the union of
+/// their changes.
 pub(super) struct Documents;
 
 impl Merge<Bytes> for Documents {

@@ -1,5 +1,5 @@
 //! Tombstones: rows that only say that a member left, a group is no longer listed, or an applicant
-//! has an answer. They can be collected once all nodes with a copy of the group know them.
+//! has an answer. They can be collected once all nodes with a replica of the group know them.
 
 use folkmoot_crdt::hlc::Hlc;
 
@@ -8,15 +8,16 @@ use crate::limits;
 use crate::proto::row::Value;
 use crate::proto::{MemberStatus, Role, Row, Tombstone};
 
-/// Whether [`tombstone`] accepts any rows of this kind. Rows of all other kinds stay.
+/// Whether rows of this kind can be a [`tombstone`]. Rows of all other kinds are never collected as
+/// one.
 #[must_use]
 pub fn may_be_tombstone(kind: RowKind) -> bool {
     matches!(kind, RowKind::Member | RowKind::Listed | RowKind::Applicant)
 }
 
-/// The age of a row, which orders the rows of one key: the seq of the entry that wrote
-/// it, or at which a cursor is, and the number of the change without an entry after that
-/// one. `(0, 0)` for kinds without tombstones.
+/// The version of a row, which orders the rows of one key: the seq of the entry that wrote it (or a
+/// cursor's position), and the number of the entry-less change after that entry. `(0, 0)` for kinds
+/// without tombstones.
 fn age(row: &Row) -> (u64, u64) {
     match &row.value {
         Some(Value::Member(member)) => {
@@ -44,11 +45,13 @@ pub fn tombstone_of(row: &Row) -> Tombstone {
     }
 }
 
-/// The tombstone of a row, if the row can be collected once the log of the group has
-/// reached the timestamp `log`. `None` if the row contains other information: a ban, also a
-/// lifted one of a member, a removal by the team, a read-only role, a mute that has not ended at
-/// that time, a recent message in slow mode, or settings with a timestamp ahead of the log, which
-/// could override those of a member who returns.
+/// Returns the tombstone of a row, if the row can be collected once the group's log has reached the
+/// timestamp `log`.
+///
+/// Returns `None` if the row still has information: a ban, even a lifted one that ended a
+/// membership; a removal by the team; a read-only role; a mute that has not ended at `log`; a
+/// recent message in slow mode; or settings with a timestamp after `log`, which could override
+/// those of a member who returns.
 #[must_use]
 pub fn tombstone(row: &Row, log: Hlc) -> Option<Tombstone> {
     let gone = match row.value.as_ref()? {

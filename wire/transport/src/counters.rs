@@ -44,11 +44,11 @@ pub struct Row {
     pub open: u64,
     /// Number of connections since the start.
     pub made: u64,
-    /// Their traffic.
+    /// The summed traffic of these connections.
     pub total: ConnectionStats,
 }
 
-/// The inner part of a connection, which knows its traffic.
+/// The inner part of a connection, which can report its traffic.
 pub(crate) trait Measured: Send + Sync {
     fn measure(&self) -> ConnectionStats;
 }
@@ -60,7 +60,7 @@ struct Book {
     gone: BTreeMap<Label, (u64, ConnectionStats)>,
 }
 
-/// All connections of an endpoint or node by label. Can be shared.
+/// The traffic counters of all connections of an endpoint or node, grouped by label. Can be shared.
 #[derive(Default)]
 pub struct Counters {
     book: Mutex<Book>,

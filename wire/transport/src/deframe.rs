@@ -6,8 +6,8 @@ use folkmoot_wire::frame::PREFIX;
 
 use crate::error::{Result, TransportError};
 
-/// The initial size of a frame's buffer, whatever length the peer announced. When it is full,
-/// the buffer gets the size of the whole frame, so that it moves only once.
+/// Maximum initial size of a frame's buffer, whatever length the peer announced. When the buffer is
+/// full, it grows to the size of the whole frame, so that it is reallocated only once.
 const FIRST_RESERVE: usize = 64 * 1024;
 
 pub(crate) struct Deframer {

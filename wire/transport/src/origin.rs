@@ -7,17 +7,17 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 
-/// When connections of several addresses wait, each address gets at most one part in this
-/// many.
+/// When several addresses compete for handshake slots, each gets at most `1 / PART` of them.
 const PART: usize = 8;
 
-/// The addresses of connections whose handshake is in progress.
+/// Counts the handshakes in progress for each remote address.
 #[derive(Debug, Default)]
 pub struct Origins {
     coming: Mutex<HashMap<IpAddr, usize>>,
 }
 
-/// A connection whose handshake is in progress. Dropping this ends the count.
+/// A guard for a connection whose handshake is in progress. Dropping it decrements the count of its
+/// address.
 #[derive(Debug)]
 pub struct PendingHandshake {
     origins: Arc<Origins>,
@@ -25,8 +25,8 @@ pub struct PendingHandshake {
 }
 
 impl Origins {
-    /// Counts a connection from this address. `None` if the address already has `most` of
-    /// them. This machine itself has no limit.
+    /// Counts a handshake from this address. Returns `None` if the address already has `most` in
+    /// progress. Loopback addresses have no limit.
     #[must_use]
     pub fn enter(self: &Arc<Self>, from: IpAddr, most: usize) -> Option<PendingHandshake> {
         let from = network(from);
@@ -42,10 +42,10 @@ impl Origins {
         })
     }
 
-    /// The maximum number of connections from one address. When several addresses compete
-    /// (`crowded`), each gets a part of the places. Otherwise one address may take all
-    /// but that part, which stays free for the next address: a connection that finds no
-    /// room never gets this far.
+    /// Returns how many of the `places` handshake slots one address may use. When several addresses
+    /// compete (`crowded`), each gets one share. Otherwise an address may take all but one share,
+    /// which stays free for the next address, because a connection that finds no slot is never
+    /// counted here.
     #[must_use]
     pub fn most(&self, places: usize, crowded: bool) -> usize {
         let part = places / PART;

@@ -18,8 +18,8 @@ use super::{ClusterId, Fingerprint, NodeName, PkiError};
 const DAY: Duration = Duration::from_secs(24 * 3600);
 /// The validity of a CA.
 const CA_LIFE: Duration = Duration::from_secs(30 * 365 * 24 * 3600);
-/// The validity of a node's certificate. Long, because the list of members excludes a
-/// node, not the end of its certificate.
+/// The validity of a node's certificate. It is long, because a node is excluded through the list of
+/// members, not through the expiry of its certificate.
 pub const NODE_CERTIFICATE_LIFE: Duration = Duration::from_secs(10 * 365 * 24 * 3600);
 /// Certificates are valid from this long before their creation, because clocks differ.
 const BACKDATE: Duration = DAY;
@@ -189,8 +189,8 @@ pub(crate) fn self_signed(
     Ok((certificate.der().clone(), key))
 }
 
-/// The subject of a self-signed certificate with this key. Each key has its own, because OpenSSL
-/// tries only the first trusted certificate with a subject.
+/// The subject of a self-signed certificate with this key. Each key gets a different subject,
+/// because OpenSSL tries only the first trusted certificate that has a given subject.
 #[must_use]
 pub fn edge_subject(key: &KeyPair) -> DistinguishedName {
     let fingerprint = Fingerprint::of_der(&key.subject_public_key_info()).to_string();
