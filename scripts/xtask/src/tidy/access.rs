@@ -14,8 +14,14 @@ const PLACES: &[&str] = &[
     "node/core/src/",
 ];
 
-/// The rule itself, and imports and exports, which carry the marks along and check no credential.
-const ALLOWED: &[&str] = &["cluster/actions/src/access", "services/import-export/src/"];
+const ALLOWED: &[&str] = &[
+    // The rule itself.
+    "cluster/actions/src/access",
+    // A restore compares the marks to carry the later ones over, and checks no credential.
+    "services/backup/src/ended_access.rs",
+    // Imports and exports carry the marks along, and check no credential.
+    "services/import-export/src/",
+];
 
 const MARKS: &[&str] = &["disabled", "disabled_ms", "signed_out_ms"];
 
