@@ -9,13 +9,19 @@ import { Card, Tag } from "./page.tsx";
 function Adopt({ name, request }: { name: string; request: Adoption }) {
   const mayAdopt = useMay()("manage_access");
   const adopt = () => change("/credentials/adopt", request).then(() => words.adopted);
-  return mayAdopt ? <FormButton label={words.adopt} title={words.title(name)} help={words.help} submit={adopt} /> : null;
+  return mayAdopt ? (
+    <FormButton label={words.adopt} title={words.title(name)} help={words.help} submit={adopt} />
+  ) : null;
 }
 
 export function UnconfirmedSettings({ names }: { names: string[] }) {
   return (
     <Card title={words.settings} help={words.settingsHelp}>
-      {names.map((name) => <p key={name}><code>{name}</code> <Adopt name={name} request={{ settings: [name] }} /></p>)}
+      {names.map((name) => (
+        <p key={name}>
+          <code>{name}</code> <Adopt name={name} request={{ settings: [name] }} />
+        </p>
+      ))}
     </Card>
   );
 }
