@@ -2,7 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
 import { LocalCode, asError, disconnected, ignorable } from "./errors.ts";
-import { WatchPresenceSchema, type Presences, type UserPresence } from "./gen/folkmoot/v1/client_pb.ts";
+import { WatchPresenceSchema, type Presences, type UserPresence } from "./gen/folkmoot/v1/watch_pb.ts";
 import { userIdBytes, userIdText } from "./ids.ts";
 import { WATCHED_USERS } from "./limits.ts";
 import type { Session } from "./session.ts";

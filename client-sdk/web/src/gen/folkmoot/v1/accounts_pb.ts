@@ -16,8 +16,8 @@ export const file_folkmoot_v1_accounts: GenFile = /*@__PURE__*/
   fileDesc("Chpmb2xrbW9vdC92MS9hY2NvdW50cy5wcm90bxILZm9sa21vb3QudjEi5AIKEENyZWRlbnRpYWxzVmFsdWUSDgoGY2hhbmdlGAEgASgEEgwKBG5hbWUYAiABKAkSEAoIcGFzc3dvcmQYAyABKAkSJgoIcGFzc2tleXMYBCADKAsyFC5mb2xrbW9vdC52MS5QYXNza2V5Eg4KBmlzc3VlchgFIAEoCRILCgNzdWIYBiABKAkSDQoFZW1haWwYByABKAkSEgoKY3JlYXRlZF9tcxgIIAEoBBIUCgtpbXBvcnRlZF9hcxiMASABKAkSJwoEbGluaxgJIAEoCzIZLmZvbGttb290LnYxLlBhc3N3b3JkTGluaxIUCgxsaW5rX21hZGVfbXMYCiABKAQSGwoTcGFzc3dvcmRfY2hhbmdlZF9tcxgLIAEoBBIyCgppZGVudGl0aWVzGPoBIAMoCzIdLmZvbGttb290LnYxLlByb3ZpZGVySWRlbnRpdHkSEgoKdW5zZW50X2tleRgMIAEoDCKAAQoQUHJvdmlkZXJJZGVudGl0eRINCgVyZWFsbRgBIAEoCRILCgNzdWIYAiABKAkSEAoIcHJvdmlkZXIYAyABKAkSDAoEbmFtZRgEIAEoCRIRCgl1c2VyX25hbWUYBSABKAkSDQoFZW1haWwYBiABKAkSDgoGcGF1c2VkGAcgASgIIl0KB1Bhc3NrZXkSCgoCaWQYASABKAwSEgoKcHVibGljX2tleRgCIAEoDBINCgVsYWJlbBgDIAEoCRISCgpjcmVhdGVkX21zGAQgASgEEg8KB3VzZWRfbXMYBSABKAQiUQoMUGFzc3dvcmRMaW5rEgwKBGhhc2gYASABKAwSEAoIdW50aWxfbXMYAiABKAQSIQoCYnkY8AEgASgLMhQuZm9sa21vb3QudjEuQ3JlYXRvciJpCg1TZXNzaW9uc1ZhbHVlEg4KBmNoYW5nZRgBIAEoBBItCghzZXNzaW9ucxgCIAMoCzIbLmZvbGttb290LnYxLkFjY291bnRTZXNzaW9uEhkKEWVuZGVkX2J5X3Bhc3N3b3JkGCYgAygMIsoBCg5BY2NvdW50U2Vzc2lvbhIKCgJpZBgBIAEoBhIMCgRoYXNoGAIgASgMEg4KBmRldmljZRgDIAEoCRISCgpjcmVhdGVkX21zGAQgASgEEg8KB3VzZWRfbXMYBSABKAQSEAoIcHJvdmlkZXIYBiABKAkSGAoQcHJvdmlkZXJfc2Vzc2lvbhgHIAEoCRIRCgh1bnRpbF9tcxjwASABKAQSKgoFZ3JhbnQY+gEgASgLMhouZm9sa21vb3QudjEuUHJvdmlkZXJHcmFudCJ7Cg1Qcm92aWRlckdyYW50EhUKDXJlZnJlc2hfdG9rZW4YASABKAkSDgoGY2xpZW50GAIgASgMEhIKCmNoZWNrZWRfbXMYAyABKAQSDAoEdHVybhgEIAEoBBINCgVjbGFpbRgFIAEoBhISCgpjbGFpbWVkX21zGAYgASgEIuQFCgxDaGFuZ2VTaWduSW4SLwoGY3JlYXRlGAEgASgLMh0uZm9sa21vb3QudjEuQ3JlZGVudGlhbHNWYWx1ZUgAEjAKDHNldF9wYXNzd29yZBgCIAEoCzIYLmZvbGttb290LnYxLlNldFBhc3N3b3JkSAASLgoJbWFrZV9saW5rGAMgASgLMhkuZm9sa21vb3QudjEuUGFzc3dvcmRMaW5rSAASKwoLYWRkX3Bhc3NrZXkYBCABKAsyFC5mb2xrbW9vdC52MS5QYXNza2V5SAASGAoOcmVtb3ZlX3Bhc3NrZXkYBSABKAxIABIuCgt1c2VfcGFzc2tleRgGIAEoCzIXLmZvbGttb290LnYxLlVzZVBhc3NrZXlIABIyCg1iZWdpbl9zZXNzaW9uGAcgASgLMhkuZm9sa21vb3QudjEuQmVnaW5TZXNzaW9uSAASFQoLdXNlX3Nlc3Npb24YCCABKAZIABIwCgxlbmRfc2Vzc2lvbnMYCSABKAsyGC5mb2xrbW9vdC52MS5FbmRTZXNzaW9uc0gAEjkKD2F0dGFjaF9pZGVudGl0eRj6ASABKAsyHS5mb2xrbW9vdC52MS5Qcm92aWRlcklkZW50aXR5SAASOwoRZGVzY3JpYmVfaWRlbnRpdHkY+wEgASgLMh0uZm9sa21vb3QudjEuUHJvdmlkZXJJZGVudGl0eUgAEjcKD2RldGFjaF9pZGVudGl0eRj8ASABKAsyGy5mb2xrbW9vdC52MS5EZXRhY2hJZGVudGl0eUgAEi8KC2NsYWltX2dyYW50GP0BIAEoCzIXLmZvbGttb290LnYxLkNsYWltR3JhbnRIABIxCgxyZXR1cm5fZ3JhbnQY/gEgASgLMhguZm9sa21vb3QudjEuUmV0dXJuR3JhbnRIABIUCglzZXRfZW1haWwY3gIgASgJSAASGAoOc2V0X3Vuc2VudF9rZXkYCiABKAxIAEIICgZjaGFuZ2UiWAoLU2V0UGFzc3dvcmQSEAoIcGFzc3dvcmQYASABKAkSDgoGZm9ybWVyGAIgASgJEhEKCWxpbmtfaGFzaBgDIAEoDBIUCgxrZXB0X3Nlc3Npb24YBCABKAYiLgoKVXNlUGFzc2tleRIKCgJpZBgBIAEoDBIUCgxjaGFsbGVuZ2VfbXMYAiABKAQinAEKDEJlZ2luU2Vzc2lvbhIsCgdzZXNzaW9uGAEgASgLMhsuZm9sa21vb3QudjEuQWNjb3VudFNlc3Npb24SEAoIcGFzc3dvcmQYAiABKAkSDwoHcGFzc2tleRgDIAEoDBIPCgZwYXJlbnQY8AEgASgGEioKBWdyYW50GPoBIAEoCzIaLmZvbGttb290LnYxLlByb3ZpZGVyR3JhbnQiGgoLRW5kU2Vzc2lvbnMSCwoDaWRzGAEgAygGIjIKDkRldGFjaElkZW50aXR5Eg4KBnJlYWxtcxgBIAMoCRIQCghwcm92aWRlchgCIAEoCSI6CgpDbGFpbUdyYW50Eg8KB3Nlc3Npb24YASABKAYSDAoEdHVybhgCIAEoBBINCgVjbGFpbRgDIAEoBiJXCgtSZXR1cm5HcmFudBIPCgdzZXNzaW9uGAEgASgGEg0KBWNsYWltGAIgASgGEhUKDXJlZnJlc2hfdG9rZW4YAyABKAkSEQoJY29uZmlybWVkGAQgASgIIlwKCU93bmVyTGluaxIMCgRoYXNoGAEgASgMEhAKCHVudGlsX21zGAIgASgEEgwKBHVzZXIYAyABKAwSIQoCYnkY8AEgASgLMhQuZm9sa21vb3QudjEuQ3JlYXRvciJECgdDcmVhdG9yEgwKBHVzZXIYASABKAwSCwoDa2V5GAIgASgJEg8KB2NsYWltZWQYAyABKAkSDQoFYXRfbXMYBCABKARiBnByb3RvMw");
 
 /**
- * How a person proves who they are. In the person's self group. The value with the higher `change`
- * wins.
+ * How a person proves who they are. Stored in the person's self group. The value with the higher
+ * `change` wins.
  *
  * @generated from message folkmoot.v1.CredentialsValue
  */
@@ -101,15 +101,16 @@ export type CredentialsValue = Message<"folkmoot.v1.CredentialsValue"> & {
   passwordChangedMs: bigint;
 
   /**
-   * At most one for each realm. An account that has not signed in since apply version 16 has only
-   * `issuer` and `sub`.
+   * The person's identities at providers, at most one for each realm. An account that has not
+   * signed in since apply version 16 has only `issuer` and `sub`.
    *
    * @generated from field: repeated folkmoot.v1.ProviderIdentity identities = 250;
    */
   identities: ProviderIdentity[];
 
   /**
-   * Random. Browsers encrypt with it what they keep unsent after a new password. Empty: none yet.
+   * A random key with which browsers encrypt the unsent content that they keep after a password
+   * change. Empty: there is no key yet.
    *
    * @generated from field: bytes unsent_key = 12;
    */
@@ -256,8 +257,8 @@ export const PasswordLinkSchema: GenMessage<PasswordLink> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_accounts, 3);
 
 /**
- * The browsers in which a person is signed in. In the person's self group. The value with the higher
- * `change` wins.
+ * The browsers in which a person is signed in. Stored in the person's self group. The value with
+ * the higher `change` wins.
  *
  * @generated from message folkmoot.v1.SessionsValue
  */
@@ -275,8 +276,8 @@ export type SessionsValue = Message<"folkmoot.v1.SessionsValue"> & {
   sessions: AccountSession[];
 
   /**
-   * The hashes of the latest sessions that a new password or its link has ended, oldest first. Their
-   * browsers keep what is unsent. From apply version 17 on.
+   * The hashes of the latest sessions that were ended by a password change or a password link,
+   * oldest first. Their browsers keep their unsent content. From apply version 17 on.
    *
    * @generated from field: repeated bytes ended_by_password = 38;
    */
@@ -362,7 +363,7 @@ export const AccountSessionSchema: GenMessage<AccountSession> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_accounts, 5);
 
 /**
- * What a node needs to ask a provider whether a person is still there.
+ * What a node needs to ask an identity provider whether the person still has access.
  *
  * @generated from message folkmoot.v1.ProviderGrant
  */
@@ -424,8 +425,8 @@ export type ChangeSignIn = Message<"folkmoot.v1.ChangeSignIn"> & {
    */
   change: {
     /**
-     * Takes `name` and `password`, or `issuer` and `sub`, and `email`. `already_exists`: somebody else
-     * was first.
+     * Creates the credentials from `name` and `password`, or from `issuer` and `sub`, and from
+     * `email`. Fails with `already_exists` if somebody else created them first.
      *
      * @generated from field: folkmoot.v1.CredentialsValue create = 1;
      */
@@ -487,7 +488,7 @@ export type ChangeSignIn = Message<"folkmoot.v1.ChangeSignIn"> & {
     case: "endSessions";
   } | {
     /**
-     * These five: from apply version 16 on.
+     * The changes from `attach_identity` to `return_grant` need apply version 16.
      *
      * replaces the one of its realm
      *
@@ -548,7 +549,7 @@ export const ChangeSignInSchema: GenMessage<ChangeSignIn> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_accounts, 7);
 
 /**
- * Also ends the sessions of the person. Needs `former` or `link_hash`.
+ * Sets a new password, and ends the person's sessions. Needs `former` or `link_hash`.
  *
  * @generated from message folkmoot.v1.SetPassword
  */
@@ -590,7 +591,8 @@ export const SetPasswordSchema: GenMessage<SetPassword> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_accounts, 8);
 
 /**
- * Refused unless the challenge is newer than the last one, so that each works once on all nodes.
+ * Records the use of a passkey. Refused unless the challenge is newer than the last one, so that
+ * each challenge works only once in the whole cluster.
  *
  * @generated from message folkmoot.v1.UsePasskey
  */
@@ -614,8 +616,8 @@ export const UsePasskeySchema: GenMessage<UsePasskey> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_accounts, 9);
 
 /**
- * Refused if the account has lost what the node has checked: a slow sign-in with an old password
- * must not outlast the change of the password.
+ * Begins a session. Refused if the account no longer has the credential that the node checked: a
+ * slow sign-in with an old password must not succeed after a password change.
  *
  * @generated from message folkmoot.v1.BeginSession
  */
@@ -642,7 +644,8 @@ export type BeginSession = Message<"folkmoot.v1.BeginSession"> & {
   passkey: Uint8Array;
 
   /**
-   * In place of a proof: the id of a session that vouches for the new one. From apply version 16 on.
+   * Instead of a password or passkey: the id of an existing session that vouches for the new one.
+   * From apply version 16 on.
    *
    * @generated from field: fixed64 parent = 240;
    */
@@ -705,8 +708,8 @@ export const DetachIdentitySchema: GenMessage<DetachIdentity> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_accounts, 12);
 
 /**
- * Lets one node use the refresh token of a session. `already_exists`: another node has the claim, or
- * the token has been used since the sender read it.
+ * Lets one node use the refresh token of a session. Fails with `already_exists` if another node
+ * holds the claim, or if the token has been used since the sender read it.
  *
  * @generated from message folkmoot.v1.ClaimGrant
  */
@@ -773,7 +776,7 @@ export const ReturnGrantSchema: GenMessage<ReturnGrant> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_accounts, 14);
 
 /**
- * The link with which somebody becomes an owner of the cluster. In the meta shard.
+ * The link with which somebody becomes an owner of the cluster. Stored in the meta shard.
  *
  * @generated from message folkmoot.v1.OwnerLink
  */
@@ -811,8 +814,8 @@ export const OwnerLinkSchema: GenMessage<OwnerLink> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_accounts, 15);
 
 /**
- * Who has made a link, a key, a hook or a join token; from apply version 16 on. Missing: a command on
- * the machine of a node, or an earlier release.
+ * Who created a link, an API key, a hook or a join token; from apply version 16 on. Missing if it
+ * was created by a command on a node's machine, or by an earlier release.
  *
  * @generated from message folkmoot.v1.Creator
  */

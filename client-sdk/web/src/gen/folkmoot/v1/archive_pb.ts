@@ -50,7 +50,7 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
   size: number;
 
   /**
-   * These three: of the last entry.
+   * `count`, `at_all` and `chain` are those of the part's last entry.
    *
    * @generated from field: uint64 count = 5;
    */
@@ -90,7 +90,8 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
   files: EntryFiles[];
 
   /**
-   * These two: for unread counts, which do not read the object either. From apply version 18 on.
+   * `recalled` and `mentions` let nodes compute unread counts without reading the object. From
+   * apply version 18 on.
    *
    * the messages whose texts the object lacks, ascending
    *
@@ -166,7 +167,8 @@ export const EntryFilesSchema: GenMessage<EntryFiles> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_archive, 2);
 
 /**
- * The entries of one part that refer to one message. The key of the row has both seqs.
+ * The entries of one archive part that refer to one message. The row's key contains the seqs of the
+ * part and of the message.
  *
  * @generated from message folkmoot.v1.LinksValue
  */
@@ -235,7 +237,8 @@ export const ReplierSchema: GenMessage<Replier> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_archive, 4);
 
 /**
- * What the object of a part still has, and readers must not get. The key is that of the part.
+ * Content that a part's object still contains, but that readers must not get. The row's key is that
+ * of the part.
  *
  * @generated from message folkmoot.v1.StalePartValue
  */

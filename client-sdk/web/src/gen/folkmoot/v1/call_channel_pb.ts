@@ -53,7 +53,8 @@ export const ToForwarderSchema: GenMessage<ToForwarder> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_call_channel, 0);
 
 /**
- * Replaces what the client said before. Until the first, all that arrives is forwarded.
+ * The client's current state, which replaces the previous OwnSignals. Until the first one arrives,
+ * the forwarder forwards all of the client's media.
  *
  * @generated from message folkmoot.v1.OwnSignals
  */
@@ -87,8 +88,8 @@ export const OwnSignalsSchema: GenMessage<OwnSignals> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_call_channel, 1);
 
 /**
- * Replaces what the screen shows, the most important picture first. Until the first, the forwarder
- * chooses.
+ * The video pictures that the client wants to receive, the most important first. Replaces the
+ * previous list. Until the first list arrives, the forwarder chooses.
  *
  * @generated from message folkmoot.v1.WantedPictures
  */
@@ -199,14 +200,14 @@ export const FromForwarderSchema: GenMessage<FromForwarder> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_call_channel, 5);
 
 /**
- * Replaces the earlier one.
+ * The call's participants as one seat sees them. Replaces the previous CallView.
  *
  * @generated from message folkmoot.v1.CallView
  */
 export type CallView = Message<"folkmoot.v1.CallView"> & {
   /**
-   * At most 100: this seat, all who send, those with a raised hand, and then others. In the order
-   * in which they came.
+   * At most 100 seats, chosen by priority: this seat, all that send, those with a raised hand, and
+   * then others. Listed in the order in which they joined.
    *
    * @generated from field: repeated folkmoot.v1.CallPerson people = 1;
    */
@@ -245,7 +246,8 @@ export const CallViewSchema: GenMessage<CallView> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_call_channel, 6);
 
 /**
- * Replaces the earlier one.
+ * Says whose media each receiving track carries, and who is speaking. Replaces the previous
+ * CallPlaces.
  *
  * @generated from message folkmoot.v1.CallPlaces
  */
@@ -327,7 +329,7 @@ export enum CallActionKind {
   LEAVE = 1,
 
   /**
-   * The rest: only for admins, and only against a lower role.
+   * Only admins may use the following actions, and only against a lower role.
    *
    * the person can turn the microphone on again
    *

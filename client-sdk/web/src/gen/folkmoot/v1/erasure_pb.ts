@@ -16,7 +16,8 @@ export const file_folkmoot_v1_erasure: GenFile = /*@__PURE__*/
   fileDesc("Chlmb2xrbW9vdC92MS9lcmFzdXJlLnByb3RvEgtmb2xrbW9vdC52MSLGAQoKU3dlZXBWYWx1ZRIOCgZjaGFuZ2UYASABKAQSCwoDcnVuGAIgASgEEg4KBmVyYXNlcxgDIAEoCBISCgphbGxfZ3JvdXBzGAQgASgIEhAKCHNpbmNlX21zGAUgASgEEhAKCGJlZ3VuX21zGAYgASgEEhAKCGVuZGVkX21zGAcgASgEEiwKCHByb2dyZXNzGAggASgLMhouZm9sa21vb3QudjEuU3dlZXBQcm9ncmVzcxITCgtjZXJ0aWZpY2F0ZRgJIAEoBCKBAQoNU3dlZXBQcm9ncmVzcxIOCgZncm91cHMYASABKAQSEwoLZ3JvdXBzX2RvbmUYAiABKAQSEAoIcmVjYWxsZWQYAyABKAQSKQoJd2FpdHNfZm9yGAQgASgOMhYuZm9sa21vb3QudjEuU3dlZXBXYWl0Eg4KBmRldGFpbBgFIAEoCSIQCg5Gb3Jnb3R0ZW5WYWx1ZSIMCgpUcmFjZVZhbHVlKmcKCVN3ZWVwV2FpdBIWChJTV0VFUF9XQUlUX05PVEhJTkcQABITCg9TV0VFUF9XQUlUX0hPTEQQARIWChJTV0VFUF9XQUlUX1BBQ0tFVFMQAhIVChFTV0VFUF9XQUlUX1JFR0lPThADYgZwcm90bzM");
 
 /**
- * The latest sweep of a person. In the person's self group. The value with the higher `change` wins.
+ * The latest sweep of a person. Stored in the person's self group. The value with the higher
+ * `change` wins.
  *
  * @generated from message folkmoot.v1.SweepValue
  */
@@ -50,8 +51,8 @@ export type SweepValue = Message<"folkmoot.v1.SweepValue"> & {
   allGroups: boolean;
 
   /**
-   * Older messages stay. In an erasure, that holds only while a hold names the person, and this is the
-   * highest number unless a moderator has asked for a sweep too.
+   * Messages from before this time are kept. An erasure respects this only while a legal hold names
+   * the person, and sets it to the maximum value unless a moderator has also requested a sweep.
    *
    * @generated from field: uint64 since_ms = 5;
    */
@@ -129,7 +130,7 @@ export const SweepProgressSchema: GenMessage<SweepProgress> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_erasure, 1);
 
 /**
- * The group takes nothing more from the erased user in the key.
+ * Marks the user in the row's key as erased, so that the group accepts nothing more from them.
  *
  * @generated from message folkmoot.v1.ForgottenValue
  */
@@ -144,8 +145,8 @@ export const ForgottenValueSchema: GenMessage<ForgottenValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_erasure, 2);
 
 /**
- * The user of this self group has left a text outside of any log. The key has a group and a user: the
- * own one for a request to join, otherwise the receiver of a private notice.
+ * Records that the user of this self group has left a text outside of any log. The row's key has a
+ * group and a user: this user for a request to join, otherwise the receiver of a private notice.
  *
  * @generated from message folkmoot.v1.TraceValue
  */

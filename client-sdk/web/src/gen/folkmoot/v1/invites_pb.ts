@@ -18,8 +18,8 @@ export const file_folkmoot_v1_invites: GenFile = /*@__PURE__*/
   fileDesc("Chlmb2xrbW9vdC92MS9pbnZpdGVzLnByb3RvEgtmb2xrbW9vdC52MSItCgxQcmV2aWV3R3JvdXASDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMIpIBCgxHcm91cFByZXZpZXcSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIPCgdwaWN0dXJlGAMgASgMEg8KB21lbWJlcnMYBCABKA0SEAoIYXBwcm92YWwYBSABKAgSDgoGbWVtYmVyGAYgASgIEg0KBWFza2VkGAcgASgIEhIKCXdhdGNoYWJsZRiIBCABKAgiRQoGSm9pbkJ5Eg0KBWdyb3VwGAEgASgMEg4KBnNlY3JldBgCIAEoDBIMCgRuaWNrGAMgASgJEg4KBnJlYXNvbhgEIAEoCSIzCgZKb2luZWQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWFza2VkGAMgASgIIsMBCgxDaGFuZ2VJbnZpdGUSDQoFZ3JvdXAYASABKAwSDgoGc2VjcmV0GAIgASgMEgwKBHVzZXIYAyABKAwSEAoIdmFsaWRfbXMYBCABKAQSDAoEdXNlcxgFIAEoDRIQCghhcHByb3ZhbBgGIAEoCBIQCgh3aXRoZHJhdxgHIAEoCBIQCghhY2NvdW50cxgIIAEoCBIVCgxhY2NvdW50X2tpbmQY8AEgASgJEhkKEGFjY291bnRfdW50aWxfbXMY8QEgASgEIikKCkdldEludml0ZXMSDQoFZ3JvdXAYASABKAwSDAoEcGFnZRgCIAEoDCJpCgdJbnZpdGVzEiQKB2ludml0ZXMYASADKAsyEy5mb2xrbW9vdC52MS5JbnZpdGUSKgoKYXBwbGljYW50cxgCIAMoCzIWLmZvbGttb290LnYxLkFwcGxpY2FudBIMCgRuZXh0GAMgASgMIkkKCUFwcGxpY2FudBIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDgoGcmVhc29uGAMgASgJEhAKCGFza2VkX21zGAQgASgEIjsKD0Fuc3dlckFwcGxpY2FudBINCgVncm91cBgBIAEoDBIMCgR1c2VyGAIgASgMEgsKA2FkZBgDIAEoCGIGcHJvdG8z", [file_folkmoot_v1_entry]);
 
 /**
- * Asks what a group is, before the user joins. `not_found`: the group is not open, and the user has
- * no valid invitation.
+ * Asks for a group's summary before the user joins. Fails with `not_found` if the group is not open
+ * and the user has no valid invitation.
  *
  * @generated from message folkmoot.v1.PreviewGroup
  */
@@ -107,8 +107,8 @@ export const GroupPreviewSchema: GenMessage<GroupPreview> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_invites, 1);
 
 /**
- * Joins a group, or asks its admins if they decide about this invitation. A repeated request changes
- * nothing.
+ * Joins a group, or applies to its admins if the invitation needs their approval. A repeated
+ * request changes nothing.
  *
  * @generated from message folkmoot.v1.JoinBy
  */
@@ -231,16 +231,16 @@ export type ChangeInvite = Message<"folkmoot.v1.ChangeInvite"> & {
   withdraw: boolean;
 
   /**
-   * People without an account can create one with the link. Only for admins of the group whom the
-   * cluster allows this. Older nodes ignore it: the answer shows whether the link has it.
+   * Lets people without an account create one with the link. Only admins of the group can set this,
+   * and only if the cluster allows them to. Older nodes ignore it, so check the link in the answer.
    *
    * @generated from field: bool accounts = 8;
    */
   accounts: boolean;
 
   /**
-   * With `accounts`: the kind of these accounts, such as "guest", and when they end, in milliseconds
-   * since 1970. Older nodes ignore them: the answer shows whether the link has them.
+   * With `accounts`: the kind of the new accounts, such as "guest", and when they expire, in
+   * milliseconds since 1970. Older nodes ignore both fields, so check the link in the answer.
    *
    * @generated from field: string account_kind = 240;
    */
@@ -260,8 +260,8 @@ export const ChangeInviteSchema: GenMessage<ChangeInvite> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_invites, 4);
 
 /**
- * Asks for the valid invitations that this user has made, and for those of all members and the
- * applicants if the user is an admin.
+ * Asks for the valid invitations that this user has made. An admin gets those of all members, and
+ * the applicants too.
  *
  * @generated from message folkmoot.v1.GetInvites
  */

@@ -119,7 +119,8 @@ export type RekeyBody = Message<"folkmoot.v1.RekeyBody"> & {
   restart: boolean;
 
   /**
-   * Derived from the new key. It tells two keys of one number apart, as after a restored backup.
+   * A check value derived from the new key. It distinguishes two keys with the same number, as can
+   * occur after a backup is restored.
    *
    * @generated from field: fixed64 check = 8;
    */
@@ -220,7 +221,8 @@ export const RekeySchema: GenMessage<Rekey> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_keys, 4);
 
 /**
- * This user has new own keys, so their leaves in a group must go. Answered with Ok.
+ * Requests the removal of this user's leaves from a group's MLS tree, because the user has new own
+ * keys. Answered with Ok.
  *
  * @generated from message folkmoot.v1.GiveUpLeaves
  */
@@ -246,7 +248,7 @@ export const GiveUpLeavesSchema: GenMessage<GiveUpLeaves> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_keys, 5);
 
 /**
- * Asks who has the keys of a group. Also for members who wait.
+ * Asks who has the keys of a group. Members who are still waiting for the keys may ask too.
  *
  * @generated from message folkmoot.v1.GetGroupKeys
  */
@@ -402,8 +404,8 @@ export const OwnKeyCopySchema: GenMessage<OwnKeyCopy> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_keys, 10);
 
 /**
- * A push for sessions with the feature "encrypted": the GroupKeysValue of an active group has changed,
- * or, with the id of the user's self group, their devices.
+ * A push for sessions with the feature "encrypted". The GroupKeysValue of an active group has
+ * changed or, if `group` is the user's self group, the user's devices have.
  *
  * @generated from message folkmoot.v1.KeysChanged
  */
@@ -422,7 +424,8 @@ export const KeysChangedSchema: GenMessage<KeysChanged> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_keys, 11);
 
 /**
- * The value with the higher `change` wins.
+ * The current key of an encrypted conversation, and who holds it. The value with the higher
+ * `change` wins.
  *
  * @generated from message folkmoot.v1.GroupKeysValue
  */
@@ -489,7 +492,8 @@ export type GroupKeysValue = Message<"folkmoot.v1.GroupKeysValue"> & {
   restarted: bigint;
 
   /**
-   * Of the waiting members who have had no leaf since they joined. From apply version 17 on.
+   * The joins of those waiting members who have had no leaf since they joined. From apply version
+   * 17 on.
    *
    * @generated from field: repeated folkmoot.v1.WaitingJoin joins = 16;
    */
@@ -504,7 +508,8 @@ export const GroupKeysValueSchema: GenMessage<GroupKeysValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_keys, 12);
 
 /**
- * How a membership began, so that a device applies an approval to no other one.
+ * Identifies how a membership began, so that a device cannot apply an approval to a different
+ * membership.
  *
  * @generated from message folkmoot.v1.WaitingJoin
  */
@@ -537,7 +542,7 @@ export const WaitingJoinSchema: GenMessage<WaitingJoin> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_keys, 13);
 
 /**
- * A user with leaves.
+ * A user who has leaves in the MLS tree.
  *
  * @generated from message folkmoot.v1.KeyHolder
  */
@@ -597,7 +602,7 @@ export const KeyTreeValueSchema: GenMessage<KeyTreeValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_keys, 15);
 
 /**
- * The copies of one key. The key of the row has its number.
+ * The encrypted copies of one group key. The row's key contains the number of the group key.
  *
  * @generated from message folkmoot.v1.KeyCopiesValue
  */
@@ -746,8 +751,9 @@ export const OwnKeysSchema: GenMessage<OwnKeys> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_keys, 21);
 
 /**
- * Replaces both, and ties this device to the session of its account. Answered with OwnKeys.
- * `conflict`: another device was first. Repeating it changes nothing.
+ * Replaces the user's device list and own keys, and ties this device to the session of its account.
+ * Answered with OwnKeys. Fails with `conflict` if another device changed them first. A repeated
+ * request changes nothing.
  *
  * @generated from message folkmoot.v1.SetDevices
  */
@@ -780,7 +786,8 @@ export const SetDevicesSchema: GenMessage<SetDevices> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_keys, 22);
 
 /**
- * In the user's self group, like the next row. The value with the higher `change` wins.
+ * A user's devices and public keys. Stored in the user's self group, like OwnKeysValue. The value
+ * with the higher `change` wins.
  *
  * @generated from message folkmoot.v1.DevicesValue
  */
@@ -836,8 +843,9 @@ export type KeyDevice = Message<"folkmoot.v1.KeyDevice"> & {
   device: bigint;
 
   /**
-   * `signed` has the key package. Until the next change, a device that was just linked can find
-   * here the readers whom the approving device has seen, encrypted.
+   * Despite its name, this is not the key package, which is in `signed`. For a device that was just
+   * linked, it can hold the readers that the approving device has seen, encrypted, until the next
+   * change.
    *
    * @generated from field: bytes key_package = 2;
    */
@@ -892,7 +900,8 @@ export const OwnKeysValueSchema: GenMessage<OwnKeysValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_keys, 25);
 
 /**
- * Counts messages that this device should read and cannot, for a metric. Answered with Ok.
+ * Reports, for a metric, messages that this device should be able to decrypt but cannot. Answered
+ * with Ok.
  *
  * @generated from message folkmoot.v1.ReportUnreadable
  */
@@ -918,7 +927,7 @@ export const ReportUnreadableSchema: GenMessage<ReportUnreadable> = /*@__PURE__*
   messageDesc(file_folkmoot_v1_keys, 26);
 
 /**
- * What an Append has only in an encrypted conversation.
+ * The fields that an Append has only in an encrypted conversation.
  *
  * @generated from message folkmoot.v1.EncryptedParts
  */

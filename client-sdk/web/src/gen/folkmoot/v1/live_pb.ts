@@ -15,10 +15,10 @@ export const file_folkmoot_v1_live: GenFile = /*@__PURE__*/
   fileDesc("ChZmb2xrbW9vdC92MS9saXZlLnByb3RvEgtmb2xrbW9vdC52MSJVCgpTZW5kU2lnbmFsEg0KBWdyb3VwGAEgASgMEgwKBG5hbWUYAiABKAkSDwoFY291bnQYAyABKA1IABIPCgV2YWx1ZRgEIAEoCUgAQggKBnNpZ25hbCK4AQoHU2lnbmFscxINCgVncm91cBgBIAEoDBIoCgZjb3VudHMYAiADKAsyGC5mb2xrbW9vdC52MS5TaWduYWxDb3VudBIoCgZ2YWx1ZXMYAyADKAsyGC5mb2xrbW9vdC52MS5TaWduYWxWYWx1ZRIoCgZwaWVjZXMYBCADKAsyGC5mb2xrbW9vdC52MS5TdHJlYW1QaWVjZRIUCgd2aWV3ZXJzGAUgASgESACIAQFCCgoIX3ZpZXdlcnMiKgoLU2lnbmFsQ291bnQSDAoEbmFtZRgBIAEoCRINCgVjb3VudBgCIAEoBCI6CgtTaWduYWxWYWx1ZRIOCgZzZW5kZXIYASABKAwSDAoEbmFtZRgCIAEoCRINCgV2YWx1ZRgDIAEoCSJaCgtTdHJlYW1QaWVjZRILCgNzZXEYASABKAQSEAoIcmV2aXNpb24YAiABKAYSDgoGb2Zmc2V0GAMgASgNEgwKBHRleHQYBCABKAkSDgoGc2VuZGVyGAUgASgMIkcKC0FwcGVuZFBpZWNlEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBIOCgZvZmZzZXQYAyABKA0SDAoEdGV4dBgEIAEoCSJFCghBcHBlbmRlZBIOCgZsZW5ndGgYASABKA0SKQoJc3RyZWFtaW5nGAIgASgOMhYuZm9sa21vb3QudjEuU3RyZWFtaW5nIisKDUdldFN0cmVhbVRleHQSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIigKClN0b3BTdHJlYW0SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIhgKCUZpbmRHcm91cBILCgNrZXkYASABKAkiGwoKRm91bmRHcm91cBINCgVncm91cBgBIAEoDCqAAQoJU3RyZWFtaW5nEhIKDlNUUkVBTUlOR19OT05FEAASFQoRU1RSRUFNSU5HX1dSSVRJTkcQARIWChJTVFJFQU1JTkdfRklOSVNIRUQQAhIVChFTVFJFQU1JTkdfU1RPUFBFRBADEhkKFVNUUkVBTUlOR19JTlRFUlJVUFRFRBAEYgZwcm90bzM");
 
 /**
- * Sends a signal to the viewers of a group. The answer Ok says that the edge has taken it. It may
- * still be lost. Encrypted conversations refuse it.
- * In a ClientFrame with id 0 it gets no answer, not even an error. Send it so only if Welcome has
- * the feature "signals": an older edge ends the session.
+ * Sends a signal to the viewers of a group. The answer Ok means that the edge has accepted it, but
+ * it may still be lost. Encrypted conversations refuse signals. In a ClientFrame with id 0 it gets
+ * no answer, not even an error. Use id 0 only if Welcome has the feature "signals", because an
+ * older edge would end the session.
  *
  * @generated from message folkmoot.v1.SendSignal
  */
@@ -92,7 +92,7 @@ export type Signals = Message<"folkmoot.v1.Signals"> & {
   pieces: StreamPiece[];
 
   /**
-   * The sessions that have the group active, in all regions. Missing: no news.
+   * The number of sessions that have the group active, in all regions. Missing: no update.
    *
    * @generated from field: optional uint64 viewers = 5;
    */
@@ -171,8 +171,8 @@ export type StreamPiece = Message<"folkmoot.v1.StreamPiece"> & {
   seq: bigint;
 
   /**
-   * Greater whenever the writer has replaced the text instead of adding to it. A viewer ignores a
-   * lower one, and for a greater one drops the text that it has.
+   * Increases whenever the writer replaces the text instead of adding to it. A viewer ignores a
+   * piece with a lower revision, and drops its own text when it gets a higher one.
    *
    * @generated from field: fixed64 revision = 2;
    */
@@ -206,8 +206,8 @@ export const StreamPieceSchema: GenMessage<StreamPiece> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_live, 4);
 
 /**
- * Adds text to a streamed message of this user. The group need not be active. A writer has one such
- * request open for each message. Without text, it only asks for the state.
+ * Adds text to a streamed message of this user. The group need not be active. A writer has only one
+ * such request in flight for each message. Without text, the request only asks for the state.
  *
  * @generated from message folkmoot.v1.AppendPiece
  */
@@ -247,8 +247,9 @@ export const AppendPieceSchema: GenMessage<AppendPiece> = /*@__PURE__*/
  */
 export type Appended = Message<"folkmoot.v1.Appended"> & {
   /**
-   * The bytes that the edge has. Less than `offset`: it has taken nothing, and the writer sends the
-   * rest from there. That happens after a change of edges.
+   * The number of bytes of the text that the edge has. If it is less than `offset`, the edge has
+   * ignored the piece, and the writer resends from this length. That happens after the writer has
+   * moved to another edge.
    *
    * @generated from field: uint32 length = 1;
    */
@@ -271,7 +272,7 @@ export const AppendedSchema: GenMessage<Appended> = /*@__PURE__*/
 
 /**
  * Asks for the text so far, when a viewer arrives late or has missed a piece. The answer is a
- * StreamPiece with offset 0. Without text, no node has more than the log.
+ * StreamPiece with offset 0. If its text is empty, no node has more text than the log contains.
  *
  * @generated from message folkmoot.v1.GetStreamText
  */
@@ -295,8 +296,8 @@ export const GetStreamTextSchema: GenMessage<GetStreamText> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_live, 7);
 
 /**
- * Ends a streamed message with the text so far. For its writer, the user whom it answers, and admins.
- * The answer is Ok, also if the message had ended.
+ * Ends a streamed message with the text so far. Allowed for its writer, the user whom it answers,
+ * and admins. The answer is Ok, even if the message had already ended.
  *
  * @generated from message folkmoot.v1.StopStream
  */
@@ -320,8 +321,8 @@ export const StopStreamSchema: GenMessage<StopStream> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_live, 8);
 
 /**
- * Asks for the group to which the application has given this key. `not_found`: there is none, or
- * this user may not know of it.
+ * Asks for the group to which the application has given this key. Fails with `not_found` if there
+ * is none, or if this user may not know of it.
  *
  * @generated from message folkmoot.v1.FindGroup
  */

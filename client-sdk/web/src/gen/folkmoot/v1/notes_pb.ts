@@ -29,7 +29,8 @@ export type NoteValue = Message<"folkmoot.v1.NoteValue"> & {
   change: bigint;
 
   /**
-   * From 1 on. When the history is full, the home begins the next generation with only the text.
+   * Starts at 1. When the history is full, the home begins the next generation, which keeps only
+   * the text.
    *
    * @generated from field: uint64 generation = 2;
    */
@@ -108,7 +109,8 @@ export const NoteValueSchema: GenMessage<NoteValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_notes, 0);
 
 /**
- * When a write happened, to compare it with a join: as `seq` and `quiet` of MemberAuthority.
+ * The position of a write, for comparing it with a join. `seq` and `quiet` are as in
+ * MemberAuthority.
  *
  * @generated from message folkmoot.v1.NoteMoment
  */
@@ -284,8 +286,8 @@ export const GetNoteSchema: GenMessage<GetNote> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_notes, 6);
 
 /**
- * Adds changes to a note. `conflict`: they do not fit its history. Read the note from its beginning,
- * and repeat the edits there. `busy`: many members write at once.
+ * Adds changes to a note. Fails with `conflict` if they do not fit its history: read the note from
+ * its beginning, and redo the edits there. Fails with `busy` if many members write at once.
  *
  * @generated from message folkmoot.v1.WriteNote
  */
@@ -315,7 +317,7 @@ export type WriteNote = Message<"folkmoot.v1.WriteNote"> & {
   changes: Uint8Array[];
 
   /**
-   * A random number. Repeat a write unchanged until you have its answer.
+   * A random idempotency key. Retry a write unchanged until you have its answer.
    *
    * @generated from field: fixed64 write = 5;
    */
@@ -344,7 +346,7 @@ export const WriteNoteSchema: GenMessage<WriteNote> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_notes, 7);
 
 /**
- * Only its creator, admins and both members of a direct chat can delete a note.
+ * Deletes a note. Allowed only for its creator, admins, and both members of a direct chat.
  *
  * @generated from message folkmoot.v1.DeleteNote
  */
@@ -368,8 +370,9 @@ export const DeleteNoteSchema: GenMessage<DeleteNote> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_notes, 8);
 
 /**
- * As an answer, or as a push without `changes` when notes of an active group change. Pushes are only
- * for sessions with the feature "chat". In large groups, they are sent once a second.
+ * The answer to requests for notes. Also a push, without `changes`, when notes of an active group
+ * change. Pushes are only for sessions with the feature "chat". In large groups, they are sent once
+ * a second.
  *
  * @generated from message folkmoot.v1.Notes
  */
@@ -409,7 +412,8 @@ export type NoteState = Message<"folkmoot.v1.NoteState"> & {
   id: bigint;
 
   /**
-   * Without `writes` and `busy_until_ms`. An answer can be older than a push: compare `change`.
+   * The note's row, without `writes` and `busy_until_ms`. An answer can be older than a push, so
+   * compare `change`.
    *
    * @generated from field: folkmoot.v1.NoteValue value = 2;
    */

@@ -16,7 +16,8 @@ export const file_folkmoot_v1_reports: GenFile = /*@__PURE__*/
 
 /**
  * Reports a message (`group` and `seq`), a group (`group`) or a person (`user`) to the moderators.
- * Repeating it changes nothing. With another reason or comment it gets `already_exists`.
+ * An identical repetition changes nothing; one with another reason or comment fails with
+ * `already_exists`.
  *
  * @generated from message folkmoot.v1.SendReport
  */
@@ -64,8 +65,8 @@ export type SendReport = Message<"folkmoot.v1.SendReport"> & {
   quote: string;
 
   /**
-   * Of an encrypted message: what the device has opened, with the signature; at most 64 KiB. Nodes
-   * keep it and do not check it.
+   * For an encrypted message: the content that the device decrypted, with its signature; at most 64
+   * KiB. Nodes store it without checking it.
    *
    * @generated from field: bytes proof = 180;
    */
@@ -108,7 +109,8 @@ export const AnswerNoticeSchema: GenMessage<AnswerNotice> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_reports, 1);
 
 /**
- * What a PrivateNotice of the moderators is about. Its `text` has their words, and may be empty.
+ * The case that a PrivateNotice from the moderators is about. The notice's `text` has the
+ * moderators' explanation, and may be empty.
  *
  * @generated from message folkmoot.v1.CaseNotice
  */
@@ -179,7 +181,7 @@ export const CaseNoticeSchema: GenMessage<CaseNotice> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_reports, 2);
 
 /**
- * What was reported, as in CaseNotice.
+ * Identifies a case by what was reported. The fields are as in CaseNotice.
  *
  * @generated from message folkmoot.v1.CaseId
  */
@@ -289,7 +291,8 @@ export const CaseVerdictSchema: GenMessage<CaseVerdict> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_reports, 5);
 
 /**
- * The value with the higher `changed` wins, also in the next three.
+ * The row of a case. The value with the higher `changed` wins, as in CasePlaceValue,
+ * AuthorCasesValue and CaseCountValue.
  *
  * @generated from message folkmoot.v1.CaseValue
  */
@@ -415,7 +418,7 @@ export const CaseValueSchema: GenMessage<CaseValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_reports, 6);
 
 /**
- * The place of a case among the open or the decided ones.
+ * An index row that lists a case among the open or the decided ones.
  *
  * @generated from message folkmoot.v1.CasePlaceValue
  */

@@ -15,7 +15,8 @@ export const file_folkmoot_v1_scheduled: GenFile = /*@__PURE__*/
   fileDesc("Chtmb2xrbW9vdC92MS9zY2hlZHVsZWQucHJvdG8SC2ZvbGttb290LnYxImMKDlNjaGVkdWxlZFZhbHVlEg4KBmNoYW5nZRgBIAEoBBIvCghtZXNzYWdlcxgCIAMoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2USEAoIZmluaXNoZWQYAyADKAYi8gEKEFNjaGVkdWxlZE1lc3NhZ2USCgoCaWQYASABKAYSDQoFYXRfbXMYAiABKAQSDAoEYm9keRgDIAEoDBIQCghtZW50aW9ucxgEIAMoDBIUCgxtZW50aW9uc19hbGwYBSABKAgSDgoGdGhyZWFkGAYgASgEEhAKCHJlcGx5X3RvGAcgASgEEg8KB3JlZnVzZWQYCCABKA0SDQoFaG9sZHMYCSABKA0SDAoEc2FsdBgKIAEoDBITCgtzZW5kZXJfbmFtZRgLIAEoCRIQCgdtYWRlX21zGPABIAEoBBIWCg1hbHNvX2luX2dyb3VwGPEBIAEoCCIdCgxHZXRTY2hlZHVsZWQSDQoFZ3JvdXAYASABKAwiSQoIU2NoZWR1bGUSDQoFZ3JvdXAYASABKAwSLgoHbWVzc2FnZRgCIAEoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2UiTgoNRWRpdFNjaGVkdWxlZBINCgVncm91cBgBIAEoDBIuCgdtZXNzYWdlGAIgASgLMh0uZm9sa21vb3QudjEuU2NoZWR1bGVkTWVzc2FnZSJFCgpSZXNjaGVkdWxlEg0KBWdyb3VwGAEgASgMEgoKAmlkGAIgASgGEhIKBWF0X21zGAMgASgESACIAQFCCAoGX2F0X21zYgZwcm90bzM");
 
 /**
- * The row of a member, and the answer to GetScheduled. The value with the higher `change` wins.
+ * The row with one member's scheduled messages, and the answer to GetScheduled. The value with the
+ * higher `change` wins.
  *
  * @generated from message folkmoot.v1.ScheduledValue
  */
@@ -68,7 +69,8 @@ export type ScheduledMessage = Message<"folkmoot.v1.ScheduledMessage"> & {
   atMs: bigint;
 
   /**
-   * These five: as in Send, for KIND_MESSAGE. The body cannot contain a poll.
+   * The fields from `body` to `reply_to` are as in Send, for KIND_MESSAGE. The body cannot contain
+   * a poll.
    *
    * @generated from field: bytes body = 3;
    */
@@ -102,7 +104,7 @@ export type ScheduledMessage = Message<"folkmoot.v1.ScheduledMessage"> & {
   refused: number;
 
   /**
-   * These three: as in Append. The edge sets them.
+   * `holds`, `salt` and `sender_name` are as in Append. The edge sets them.
    *
    * @generated from field: uint32 holds = 9;
    */
@@ -180,8 +182,8 @@ export const ScheduleSchema: GenMessage<Schedule> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_scheduled, 3);
 
 /**
- * Replaces the waiting or refused message that has the same `id`. `target_not_found`: it is already
- * sent. From apply version 16 on.
+ * Replaces the pending or refused message that has the same `id`. Fails with `target_not_found` if
+ * it was already sent. From apply version 16 on.
  *
  * @generated from message folkmoot.v1.EditScheduled
  */
@@ -205,7 +207,8 @@ export const EditScheduledSchema: GenMessage<EditScheduled> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_scheduled, 4);
 
 /**
- * Gives a waiting or refused message another time. `target_not_found`: it is already sent.
+ * Changes the time of a pending or refused message. Fails with `target_not_found` if it was already
+ * sent.
  *
  * @generated from message folkmoot.v1.Reschedule
  */

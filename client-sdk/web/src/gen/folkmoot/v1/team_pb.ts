@@ -81,8 +81,8 @@ export const RightsSchema: GenMessage<Rights> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_team, 1);
 
 /**
- * Lists the colleagues or the open groups of the team, by name. The list can be a minute old.
- * `forbidden`: there is no team, or the user is no colleague.
+ * Lists the team's colleagues or open groups, by name. The list can be a minute old. Fails with
+ * `forbidden` if there is no team, or if the user is not a colleague.
  *
  * @generated from message folkmoot.v1.GetDirectory
  */
