@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-/// Formats a duration, rounded to the largest unit that fits at least twice, such as "90 s", "3
-/// min" or "16 h".
+/// Formats a duration, rounded to the largest unit that fits at least twice, such as "90 s",
+/// "3 min" or "16 h".
 #[must_use]
 pub fn rounded(duration: Duration) -> String {
     let seconds = duration.as_secs();

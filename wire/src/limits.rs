@@ -364,7 +364,7 @@ pub const USER_WORK: Duration = Duration::from_millis(200);
 pub const USER_DEBT: Duration = Duration::from_secs(5);
 /// Maximum number of sessions of a user on one node. Beyond it: `busy`.
 pub const USER_SESSIONS: usize = 64;
-/// For the rate limit of messages, each this many bytes count as one message.
+/// Number of bytes that count as one further message for the rate limit of messages.
 pub const SEND_BYTES: usize = 1_024;
 /// A change of a profile counts as this many messages for the rate limit, because each voter merges
 /// it into the whole document.
@@ -729,8 +729,7 @@ pub const DELIVERY_GROUP: u32 = 20;
 /// Maximum number of members of a group in which cursors are pushed to all members.
 pub const SMALL_GROUP: u32 = 200;
 
-/// Number of shards of a region whose first node does not specify a number, as early builds did
-/// not.
+/// Number of shards of a region whose first node specifies no number. Early builds specified none.
 pub const SHARDS_PER_REGION: u32 = 16;
 /// Maximum number of shards of a region, including those created by splits.
 pub const SHARDS_PER_REGION_MAX: u32 = 1_024;

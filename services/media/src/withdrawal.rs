@@ -18,7 +18,7 @@ use tokio::time::{Instant, timeout};
 use crate::Media;
 use crate::objects::UNDATED;
 
-/// After a region has failed to answer, `is_awaited` fails without asking for this long.
+/// For this long after a region has failed to answer, `is_awaited` fails without asking again.
 const PAUSE: Duration = Duration::from_secs(10);
 /// Timeout for asking the owner of a file in S3 whether it has withdrawn the file.
 const OWNER_WAIT: Duration = Duration::from_secs(1);

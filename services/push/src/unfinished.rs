@@ -10,7 +10,7 @@ use tokio::time::Instant;
 
 use crate::unseen::KEEP;
 
-/// Events that arrive within this time of each other share one hold.
+/// Events that arrive within this time after a hold was created share that hold.
 const SHARED: Duration = Duration::from_millis(500);
 /// A ticket is forgotten when its sender has not asked about it for this long.
 const ABANDONED: Duration = Duration::from_mins(5);

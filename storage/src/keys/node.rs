@@ -67,7 +67,8 @@ pub fn follow(shard: ShardId) -> Bytes {
     Bytes::from(key)
 }
 
-/// The key of the number of the placement change that gave this node its replica of a shard: u64.
+/// The key that stores which change of voters (`Shard::change`) gave this node its replica of a
+/// shard: u64.
 #[must_use]
 pub fn replica(shard: ShardId) -> Bytes {
     let mut key = REPLICA.to_vec();

@@ -16,7 +16,7 @@ pub const NOTE: Limits = Limits {
 pub const NOTE_SENDS: u32 = 25;
 /// Base cost of a write in its note's rate limit, in milliseconds.
 pub const NOTE_WRITE_MS: u64 = 20;
-/// A write costs one more millisecond for each this many bytes and operations that its note has.
+/// Number of bytes and operations in a note that add one millisecond to the cost of each write.
 pub const NOTE_WEIGHT_PER_MS: u64 = 500;
 /// How far the summed costs of a note's writes may run ahead of real time, in milliseconds. Beyond
 /// it: `busy`.

@@ -1,5 +1,5 @@
 /**
- * Whether this device cannot decrypt a message yet, but may later. Such a message stays unread, also on the user's
+ * Finds messages that this device cannot decrypt yet, but may later. Such a message stays unread, also on the user's
  * other devices.
  */
 import type { Message } from "../sdk.ts";

@@ -1,4 +1,4 @@
-/** The kind of the message that announces a new note. Clients that do not know this kind show the message's text. */
+/** The message that announces a new note to its group. Clients that do not know its kind show its text. */
 import type { Group, Message } from "../sdk.ts";
 
 export const NOTE_KIND = "folkmoot.note";

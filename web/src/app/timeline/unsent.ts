@@ -1,4 +1,4 @@
-/** Returns the fields that the composer can restore from a message that has not reached a server. */
+/** Decides what the composer can restore from a message that has not reached a server. */
 import type { Waiting } from "../media/uploads.ts";
 import type { Outgoing, Post } from "../sdk.ts";
 
