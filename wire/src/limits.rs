@@ -729,7 +729,7 @@ pub const DELIVERY_GROUP: u32 = 20;
 /// Maximum number of members of a group in which cursors are pushed to all members.
 pub const SMALL_GROUP: u32 = 200;
 
-/// Number of shards of a region whose first node specifies no number. Early builds specified none.
+/// Number of shards that a new region gets if the command that creates it specifies 0.
 pub const SHARDS_PER_REGION: u32 = 16;
 /// Maximum number of shards of a region, including those created by splits.
 pub const SHARDS_PER_REGION_MAX: u32 = 1_024;

@@ -19,6 +19,29 @@ pub(super) fn is_unreachable(fault: &Fault) -> bool {
     fault.code.temporary() && fault.code != Code::Moved
 }
 
+/// Reads a page of all member rows if the home has refused to list bans, and otherwise returns
+/// `fault`. A node of release 58b039a has no index of bans. The callers pick the bans from the rows.
+async fn fall_back_to_rows<F: Future<Output = Result<(Vec<Row>, Bytes), Fault>>>(
+    wanted: &MembersWanted,
+    fault: Fault,
+    read: impl FnOnce(RowsWanted) -> F,
+) -> Result<FoundMembers, Fault> {
+    if fault.code != Code::Invalid || wanted.sorted != Sorted::Banned {
+        return Err(fault);
+    }
+    let all = RowsWanted {
+        kind: Some(RowKind::Member),
+        after: wanted.after.clone(),
+        limit: wanted.limit,
+    };
+    let (rows, next) = read(all).await?;
+    Ok(FoundMembers {
+        rows,
+        next,
+        by_role: Vec::new(),
+    })
+}
+
 impl NodePort {
     /// Reads one row. With `at_home`, the home has to answer: an old copy cannot prove that a user
     /// is no member. Never returns an older row than the local copy has.
@@ -101,21 +124,11 @@ impl NodePort {
         let request = node_request::Request::FindMembers(question);
         let read_router = &self.read_router;
         let reply = match read_router.from_home(shard, group, request).await {
-            // A node of release 58b039a has no index of bans. The callers pick them from all rows.
-            Err(fault) if fault.code == Code::Invalid && wanted.sorted == Sorted::Banned => {
-                let all = RowsWanted {
-                    kind: Some(RowKind::Member),
-                    after: wanted.after.clone(),
-                    limit: wanted.limit,
-                };
-                let (rows, next) = self.rows_of(shard, group, &all).await?;
-                return Ok(FoundMembers {
-                    rows,
-                    next,
-                    by_role: Vec::new(),
-                });
+            Ok(reply) => reply,
+            Err(fault) => {
+                let read = |all: RowsWanted| async move { self.rows_of(shard, group, &all).await };
+                return fall_back_to_rows(wanted, fault, read).await;
             }
-            reply => reply?,
         };
         match reply {
             None => read_router.read_locally(shard, group, |place| {
@@ -284,3 +297,6 @@ impl NodePort {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -126,6 +126,26 @@ async fn a_message_does_not_overtake_the_one_that_it_follows() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_failed_disk_holds_back_later_messages_until_the_retry() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let group = ann.create("tea", |_| {}).await;
+    let sends = ["one", "two"].map(|said| ann.entry(group, Kind::Message, text(said)));
+    world.calls.lock().clear();
+    // Only the next call fails, so the second message would be committed first.
+    *world.fail.lock() = Some(Code::StorageFailed.into());
+    for send in &sends {
+        let (code, _) = error(ann.call(Request::Send(send.clone())).await);
+        assert_eq!(code, Code::StorageFailed);
+    }
+    assert_eq!(*world.calls.lock(), [1]);
+    for (seq, send) in (2..).zip(sends) {
+        let answer = ann.call(Request::Send(send)).await;
+        assert!(matches!(answer, Body::Sent(sent) if sent.seq == seq));
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_client_resumes_only_from_an_entry_of_this_log() {
     let world = World::new();
     let mut ann = Client::connect(&world, "ann").await;

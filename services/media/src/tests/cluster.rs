@@ -42,6 +42,8 @@ pub(super) struct State {
     /// Rises when the group moves.
     pub(super) generation: u32,
     pub(super) rows: BTreeMap<(GroupId, Bytes), Row>,
+    /// Earlier versions of rows that the nearest replica still has.
+    pub(super) old_rows: BTreeMap<(GroupId, Bytes), Row>,
     /// Whether the nearest copy has none of the rows yet.
     pub(super) lacks_rows: bool,
     /// Logs whose home does not answer.
@@ -243,7 +245,9 @@ impl ReadPort for Cluster {
 
     async fn row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
         let row = self.row_at_home(group, key).await?;
-        Ok(row.filter(|_| !self.0.lock().lacks_rows))
+        let state = self.0.lock();
+        let old = state.old_rows.get(&(group, key.to_bytes())).cloned();
+        Ok(old.or(row).filter(|_| !state.lacks_rows))
     }
 
     async fn row_at_home(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {

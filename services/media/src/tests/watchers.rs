@@ -6,6 +6,7 @@ use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, Method};
 use folkmoot_actions::watching::{TokenHolder, Visitor};
 use folkmoot_ports::MediaService;
+use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::proto::{
     EntryHeader, GroupValue, Kind, MemberAuthority, MemberStatus, MemberValue, Row, row,
 };
@@ -122,6 +123,31 @@ async fn a_member_neither_reads_nor_names_a_file_from_before_their_history() {
     assert_eq!(get(&node, &member, file).await, Ok(()));
     let named = node.media.check_sender(group(), user, &[file]).await;
     assert_eq!(named, Ok(()));
+}
+
+#[tokio::test]
+async fn the_home_decides_whether_a_member_still_waits_for_keys() {
+    let node = Node::start();
+    let user = join(&node);
+    let file = node.upload(1).await;
+    node.post(file).await;
+    let admitted = node.state().rows.clone();
+    let waiting = MemberValue {
+        authority: Some(MemberAuthority {
+            status: MemberStatus::Member as i32,
+            visible_from: WAITING,
+            ..MemberAuthority::default()
+        }),
+        self_: None,
+    };
+    put(&node, RowKey::Member(user), row::Value::Member(waiting));
+    let member = TokenHolder::User(user);
+    assert_eq!(get(&node, &member, file).await, Err(Code::NotFound));
+
+    // The home has admitted the member, and the nearest replica is behind.
+    let old_rows = std::mem::replace(&mut node.state().rows, admitted);
+    node.state().old_rows = old_rows;
+    assert_eq!(get(&node, &member, file).await, Ok(()));
 }
 
 #[tokio::test]
