@@ -18,7 +18,7 @@ use crate::cluster::Cluster;
 use crate::questions::WAIT;
 
 /// Timeout for a region that has already failed to answer a read of this lookup. It is enough for a
-/// read from a local copy.
+/// read from a local replica.
 const WAIT_AGAIN: Duration = Duration::from_millis(100);
 
 /// The context for the reads and changes of one request of an operator.
@@ -73,7 +73,7 @@ impl<'a> GroupLookup<'a> {
         read: impl Future<Output = Result<T, Fault>>,
     ) -> Result<T, Fault> {
         let read = self.in_region(self.home_region(&group), read).await?;
-        // If no voter of the home is reachable, the answer came from a copy that may be stale.
+        // If no voter of the home is reachable, the answer came from a replica that may be stale.
         if let Some(home) = self.cluster.view.home_in(&group, &self.placement)
             && !home.voters.iter().any(|node| self.cluster.reaches(*node))
         {

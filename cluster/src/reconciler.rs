@@ -249,7 +249,8 @@ impl Reconciler {
         for group in &wanted {
             handle.want(*group).await;
         }
-        // Find out again which version the local copy of each group needs before it answers reads.
+        // Find out again which version the local replica of each group needs before it answers
+        // reads.
         self.resubscriber.follow(wanted);
         Ok(())
     }

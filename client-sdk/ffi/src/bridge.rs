@@ -110,8 +110,8 @@ impl Bridge {
         self.readers.close(reader);
     }
 
-    /// Blocks until there are news, and returns all of them. Empty: the client is closed and has
-    /// released its files; calls without an answer will get none.
+    /// Blocks until the client has events, and returns all of them. Empty: the client is closed and
+    /// has released its files; calls without an answer will get none.
     #[must_use]
     pub fn next_news(&self) -> Vec<News> {
         self.shared.session.mailbox.take()

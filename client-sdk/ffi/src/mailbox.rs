@@ -1,4 +1,4 @@
-//! The news that wait for the thread of the layer.
+//! The queue of events (`News`) that the platform's thread has yet to fetch.
 
 // `parking_lot` lists waiting threads in one table, where a forked child would find dead ones.
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
@@ -82,7 +82,7 @@ impl Mailbox {
         }
     }
 
-    /// Blocks until there are news. Empty after the end.
+    /// Blocks until the queue has events. Empty after the end.
     pub(crate) fn take(&self) -> Vec<News> {
         let mut state = self.lock();
         while state.answers.is_empty() && !state.is_token_wanted && !state.has_ended {

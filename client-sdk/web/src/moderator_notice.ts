@@ -28,7 +28,7 @@ export interface ModeratorNotice {
   readonly seq?: number;
   /** Only in a notice about a person. */
   readonly user?: string;
-  /** The name of the group or the person; empty for a direct chat. */
+  /** The group's name. Empty for a direct chat, and in a notice about a person. */
   readonly name: string;
   /** True if the report was about this user, their message or their group. False if this user is a reporter. */
   readonly isAuthor: boolean;

@@ -100,7 +100,7 @@ pub fn dissolve() -> Append {
 /// user). The command does not replace an existing `sub`.
 ///
 /// # Errors
-/// Like [`check_sub`].
+/// `invalid` if `sub` is empty or too long.
 pub fn set_sub(sub: &str) -> Result<command::Op, Fault> {
     check_sub(sub)?;
     Ok(command::Op::SetAccess(SetAccess {

@@ -45,7 +45,7 @@ pub async fn contact_in(
 /// What `user` allows `from`.
 ///
 /// # Errors
-/// When no copy of the user's settings can be reached.
+/// When no replica of the user's settings can be reached.
 pub async fn consent_of(
     cluster_port: &dyn ReadPort,
     user: UserId,

@@ -136,7 +136,7 @@ pub fn stage(sweep: &SweepValue) -> Stage {
 /// Whether the erasure of a person has begun.
 ///
 /// # Errors
-/// When neither their home nor a copy answers.
+/// When neither their home nor a replica answers.
 pub async fn is_erased(port: &dyn ClusterPort, user: UserId) -> Result<bool, Fault> {
     Ok(person_of(port.row(user.self_group(), RowKey::Person).await?).erased_ms > 0)
 }

@@ -13,7 +13,7 @@ use crate::kinds::{self, UserRight};
 pub struct Visitor {
     /// The groups that the token names by their ids.
     pub groups: Vec<GroupId>,
-    /// The groups that the token names by the application's keys for them.
+    /// The group keys that the token lists. A group key is the application's own id for a group.
     pub keys: Vec<String>,
     /// When the token expires, in milliseconds since 1970.
     pub ends_ms: u64,

@@ -18,8 +18,8 @@ pub trait FollowPort: Send + Sync + 'static {
         true
     }
 
-    /// Follows a group in full, because the first session of this node has activated it.
-    /// Returns when the local copy has caught up with its upstream.
+    /// Follows a group in full, because the first session of this node has activated it. Returns
+    /// when the local replica has caught up with its upstream.
     ///
     /// # Errors
     /// When the upstream of the group cannot be reached.

@@ -74,8 +74,8 @@ pub trait PushPort: Send + Sync + 'static {
     /// When the store fails, or the shard is unknown.
     fn users(&self, shard: ShardId, from: Bytes) -> Result<(Vec<UserId>, Bytes), Fault>;
 
-    /// Sends `news` to the node that leads the home of its users. Returns that node's result of
-    /// [`PushService::absent`].
+    /// Sends `news`, a report of unread messages, to the node that leads its recipients' home.
+    /// Returns that node's result of [`PushService::absent`].
     ///
     /// # Errors
     /// `unavailable` when no leader can be reached.

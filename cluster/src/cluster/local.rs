@@ -99,7 +99,7 @@ impl Cluster {
         self.shared.followers.get(shard)
     }
 
-    /// Whether this node may still serve its copy of a shard.
+    /// Whether this node may still serve its replica of a shard.
     #[must_use]
     pub fn has_lease(&self, shard: ShardId) -> bool {
         self.shared.leases.check(shard).is_ok()

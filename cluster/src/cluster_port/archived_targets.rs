@@ -57,8 +57,8 @@ fn attach(op: &mut Op, found: &BTreeMap<u64, Bytes>) {
 
 impl NodePort {
     /// Whether a command may refer to an archived message. Always false in a cluster that never had
-    /// an archive. Otherwise the local copy decides, so a reply to a message that is not archived
-    /// waits for no other node, even while its home is unreachable.
+    /// an archive. Otherwise the local replica decides, so a reply to a message that is not
+    /// archived waits for no other node, even while its home is unreachable.
     pub(super) fn may_name_archived(&self, group: &GroupId, ops: &[Op]) -> bool {
         if ops.iter().all(|op| targets(op) == [0, 0]) {
             return false;

@@ -1,5 +1,5 @@
-//! Makes a read of messages wait until the local copy has the entries that the client may know of.
-//! The response to a commit can reach a client before the entry reaches the local copy.
+//! Makes a read of messages wait until the local replica has the entries that the client may know
+//! of. The response to a commit can reach a client before the entry reaches the local replica.
 
 use std::collections::VecDeque;
 
@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use super::reads::is_unreachable;
 
 /// Maximum number of changes that a node remembers. It drops the oldest, which reach its local
-/// copies first.
+/// replicas first.
 const CHANGES: usize = 1_024;
 
 /// The last replies in threads, edits and recalls that were committed through this node. They change
@@ -49,12 +49,12 @@ pub(super) fn last_named(wanted: &GetMessages) -> u64 {
     }
 }
 
-/// Waits until the local copy has the entry `seq`, or all entries that the home has. `here` and
-/// `at_home` return the newest seq of the local copy and of the home. `wait` waits for a seq, with
-/// a timeout.
+/// Waits until the local replica has the entry `seq`, or all entries that the home has. `here` and
+/// `at_home` return the newest seq of the local replica and of the home. `wait` waits for a seq,
+/// with a timeout.
 ///
 /// # Errors
-/// `unavailable` if the entry does not arrive: the copy would answer that it does not exist.
+/// `unavailable` if the entry does not arrive: the replica would answer that it does not exist.
 pub(super) async fn catch_up<W: Future<Output = Result<(), Fault>>>(
     seq: u64,
     here: impl Fn() -> Result<u64, Fault>,
@@ -66,7 +66,7 @@ pub(super) async fn catch_up<W: Future<Output = Result<(), Fault>>>(
     }
     let needed = match at_home.await {
         Ok(newest) => seq.min(newest),
-        // While the home is unreachable, an old copy is better than no answer.
+        // While the home is unreachable, an old replica is better than no answer.
         Err(fault) if is_unreachable(&fault) => return Ok(()),
         Err(fault) => return Err(fault),
     };

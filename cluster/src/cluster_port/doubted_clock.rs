@@ -40,7 +40,7 @@ impl NodePort {
         group: GroupId,
         ops: &[command::Op],
     ) -> Option<(usize, Fault)> {
-        // Read at the home, because the local copy may lack a retention period that was set a
+        // Read at the home, because the local replica may lack a retention period that was set a
         // moment ago.
         let row = self.row_at_home(group, RowKey::Group).await;
         let retention = self.view.placement().retention_limits();

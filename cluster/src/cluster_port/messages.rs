@@ -1,4 +1,4 @@
-//! Reads messages and threads, which needs a copy with all entries.
+//! Reads messages and threads, which needs a replica with all entries.
 
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::Place;
@@ -42,7 +42,7 @@ impl NodePort {
             .await
     }
 
-    /// Waits for the entry `seq`, if the local copy will answer and lacks it.
+    /// Waits for the entry `seq`, if the local replica will answer and lacks it.
     async fn catch_up_to(&self, shard: &Shard, group: GroupId, seq: u64) -> Result<(), Fault> {
         let (read_router, id) = (&*self.read_router, &group);
         if !read_router.is_up_to_date(shard, id)? {
@@ -90,8 +90,8 @@ impl NodePort {
         }
     }
 
-    /// Reads the local copy if it is up to date and has all entries. Otherwise returns the
-    /// reply of the home as an `Err`.
+    /// Reads the local replica if it is up to date and has all entries. Otherwise returns the reply
+    /// of the home as an `Err`.
     async fn with_all_entries<T>(
         &self,
         shard: &Shard,
@@ -111,7 +111,7 @@ impl NodePort {
         }
         match read_router.ask(shard, group, request).await {
             Ok(reply) => Ok(Err(reply)),
-            // While the home is unreachable, an old copy is better than no answer.
+            // While the home is unreachable, an old replica is better than no answer.
             Err(fault)
                 if is_unreachable(&fault) && read_router.has_usable_copy(shard, group)? =>
             {

@@ -1,5 +1,5 @@
 //! Reads the heads of many groups, and how far a user has read in each. Each shard without a local
-//! copy gets one request.
+//! replica gets one request.
 
 use folkmoot_ports::{HeadCounters, ReadPort, ReadState};
 use folkmoot_replication::placement::Shard;
@@ -68,14 +68,13 @@ impl NodePort {
         asked: &[(usize, GroupId)],
     ) -> (Found<H>, IndexedGroups) {
         let (mut known, mut moved) = (Found::new(), IndexedGroups::new());
-        // A voter has the complete state of every group, so there is no need to check each
-        // copy.
+        // A voter has the complete state of every group, so there is no need to check each replica.
         if self.read_router.may_answer_for_all(shard.id) {
             self.read(shard, asker, asked, (&mut known, &mut moved));
             return (known, moved);
         }
         let (here, elsewhere) = Self::partition(asked, &mut moved, |group| {
-            // Mentions are counted from the entries, so the copy needs all of them.
+            // Mentions are counted from the entries, so the replica needs all of them.
             Ok(self.read_router.is_up_to_date(shard, group)?
                 && self.read_router.has_all_entries(shard, group)?)
         });
@@ -102,7 +101,7 @@ impl NodePort {
                 }
             }
             Err(_) => {
-                // While the home is unreachable, an old copy is better than no answer.
+                // While the home is unreachable, an old replica is better than no answer.
                 let (held, _) = Self::partition(&elsewhere, &mut moved, |group| {
                     self.read_router.has_usable_copy(shard, group)
                 });
@@ -131,8 +130,8 @@ impl NodePort {
         (those, others)
     }
 
-    /// Reads the states of `asked` from the local copies into `known`, and collects the groups that
-    /// have moved in `moved`.
+    /// Reads the states of `asked` from the local replicas into `known`, and collects the groups
+    /// that have moved in `moved`.
     fn read<H: HeadCounters>(
         &self,
         shard: &Shard,

@@ -1,4 +1,4 @@
-//! Reads rows, members and entries from the local copy or from the home.
+//! Reads rows, members and entries from the local replica or from the home.
 
 use bytes::Bytes;
 use folkmoot_ports::{
@@ -13,8 +13,8 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use crate::cluster_port::{NodePort, RowsWanted};
 use crate::read::local_reads::{count_question, find_question, question};
 
-/// Whether a fault means that the home is unreachable and the group has not moved. A local copy may
-/// then answer instead.
+/// Whether a fault means that the home is unreachable and the group has not moved. A local replica
+/// may then answer instead.
 pub(super) fn is_unreachable(fault: &Fault) -> bool {
     fault.code.temporary() && fault.code != Code::Moved
 }
@@ -43,8 +43,8 @@ async fn fall_back_to_rows<F: Future<Output = Result<(Vec<Row>, Bytes), Fault>>>
 }
 
 impl NodePort {
-    /// Reads one row. With `at_home`, the home has to answer: an old copy cannot prove that a user
-    /// is no member. Never returns an older row than the local copy has.
+    /// Reads one row. With `at_home`, the home has to answer: an old replica cannot prove that a
+    /// user is no member. Never returns an older row than the local replica has.
     pub(crate) async fn row_of(
         &self,
         shard: &Shard,
@@ -206,8 +206,8 @@ impl NodePort {
         self.archive.read(*group, read).await
     }
 
-    /// Whether a retention period hides entries of the group. Only a copy that has the entries can
-    /// tell which ones.
+    /// Whether a retention period hides entries of the group. Only a replica that has the entries
+    /// can tell which ones.
     fn has_period(
         &self,
         shard: &Shard,
@@ -229,7 +229,7 @@ impl NodePort {
     }
 
     /// Whether to ask other nodes after a local read has failed with `fault`. They may have entries
-    /// that this disk has lost, and the home may know a new member whom the local copy does not
+    /// that this disk has lost, and the home may know a new member whom the local replica does not
     /// know yet.
     async fn should_ask_others(
         &self,

@@ -40,7 +40,7 @@ pub struct FollowHandle {
     tasks: TaskTracker,
 }
 
-/// The minimum version that the copy of a group needs before it may answer reads.
+/// The minimum version that the replica of a group needs before it may answer reads.
 #[derive(Debug, Clone, Copy, Default)]
 struct AnswersFrom {
     /// The version of the head at the home when this node began to follow the group. `None`:
@@ -63,7 +63,7 @@ pub struct FollowStatus {
     pub watermark: u64,
     /// The follower's current upstream.
     pub upstream: Option<NodeId>,
-    /// Number of copies discarded because their chain did not match the chain of the upstream.
+    /// Number of replicas discarded because their chain did not match the chain of the upstream.
     pub diverged: u64,
     /// Number of streams opened since the start.
     pub streams: u64,
@@ -124,8 +124,8 @@ impl FollowHandle {
         }
     }
 
-    /// Compares the copy of a followed group with the leader's `head`, and repairs the copy if it
-    /// differs.
+    /// Compares the replica of a followed group with the leader's `head`, and repairs the replica
+    /// if it differs.
     pub(crate) async fn check(&self, group: GroupId, head: Head) {
         let _ = self
             .wishes
@@ -133,16 +133,16 @@ impl FollowHandle {
             .await;
     }
 
-    /// Allows the copy of a group to answer reads once it has reached `version`.
+    /// Allows the replica of a group to answer reads once it has reached `version`.
     pub fn answer_from(&self, group: &GroupId, version: u64) {
         if let Some(answers) = self.wanted.lock().get_mut(group) {
             answers.from = Some(version);
         }
     }
 
-    /// Raises to `version` the minimum at which the copy of a group may answer reads. Does nothing
-    /// and returns false if the group is not wanted, or if a copy at the version `held` could
-    /// already answer.
+    /// Raises to `version` the minimum at which the replica of a group may answer reads. Does
+    /// nothing and returns false if the group is not wanted, or if a replica at the version `held`
+    /// could already answer.
     pub fn answer_later(&self, group: &GroupId, held: u64, version: u64) -> bool {
         let mut wanted = self.wanted.lock();
         let answers = wanted.get_mut(group);
@@ -158,7 +158,7 @@ impl FollowHandle {
         all || self.wanted.lock().contains_key(group)
     }
 
-    /// Whether a copy at `version` may answer reads. An old copy of a group that is no longer
+    /// Whether a replica at `version` may answer reads. An old replica of a group that is no longer
     /// followed in full may not.
     #[must_use]
     pub fn may_answer(&self, group: &GroupId, version: u64) -> bool {
@@ -167,7 +167,7 @@ impl FollowHandle {
         all || from().is_some_and(|from| version >= from)
     }
 
-    /// For each group, the minimum version at which its copy may answer reads. A follower that
+    /// For each group, the minimum version at which its replica may answer reads. A follower that
     /// replaces this one takes them over.
     #[must_use]
     pub fn answering(&self) -> Vec<(GroupId, u64)> {

@@ -1,4 +1,4 @@
-//! Renews the leases that allow this node to serve groups from its own copy.
+//! Renews the leases that allow this node to serve groups from its own replica.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Weak};
@@ -47,13 +47,13 @@ impl LeaseRenewal {
         }
     }
 
-    /// All shards except the meta shard. This node has a copy of each, or may have one soon.
+    /// All shards except the meta shard. This node has a replica of each, or may have one soon.
     fn placed(&self) -> Vec<ShardId> {
         let placement = self.shared.view.placement();
         placement.shards().map(|shard| shard.id).collect()
     }
 
-    /// The shards of which this node has a copy.
+    /// The shards of which this node has a replica.
     fn shards(&self) -> BTreeSet<ShardId> {
         let voted = self
             .shared
@@ -99,8 +99,8 @@ impl LeaseRenewal {
             seconds = self.shared.leases.time().as_secs(),
             "the home did not answer within authority_lease: this node no longer serves the groups of this shard"
         );
-        // The lease may have expired before this node had a copy, or a voter with a later lease may
-        // have confirmed the sessions since then.
+        // The lease may have expired before this node had a replica, or a voter with a later lease
+        // may have confirmed the sessions since then.
         self.suspend_sessions(shard);
     }
 

@@ -1,8 +1,8 @@
 //! Finds and repairs log entries that a disk or memory fault has changed. Damage is found
 //! when an entry is read, or by a regular check of all logs.
 //!
-//! The hash chain proves which entry is correct: a correct copy from another node continues
-//! the chain of the entries before it.
+//! The hash chain proves which entry is correct: a correct replica from another node continues the
+//! chain of the entries before it.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -112,7 +112,7 @@ impl LogScrubber {
     fn put(&self, place: &Place, seq: u64, sealed: &SealedEntry) -> Result<Chain, NotYet> {
         let chain = folkmoot_wire::entry::chain_from(&sealed.chain);
         let chain = chain.map_err(|_| NotYet::Nobody(seq))?;
-        // Write the entry only if it is still part of the log. The local copy may have been
+        // Write the entry only if it is still part of the log. The local replica may have been
         // deleted, and is then fetched as a whole. Or a cut may have deleted the entry, which must
         // not come back.
         let (keyspace, group) = (place.keyspace(&*self.store), &place.group);
@@ -129,7 +129,7 @@ impl LogScrubber {
         Ok(chain)
     }
 
-    /// Fetches the entry after `after` from another node whose copy continues `chain`.
+    /// Fetches the entry after `after` from another node whose replica continues `chain`.
     async fn elsewhere(
         &self,
         place: &Place,
@@ -147,8 +147,8 @@ impl LogScrubber {
             max_bytes: limits::PAGE_BYTES as u32,
             ..FetchLog::default()
         };
-        // A local copy that is no longer followed keeps entries that the home has since archived,
-        // so also ask the voters to read the archive.
+        // A local replica that is no longer followed keeps entries that the home has since
+        // archived, so also ask the voters to read the archive.
         let archived = FetchLog {
             as_voter: true,
             with_archive: true,
@@ -294,7 +294,7 @@ fn check_log(
             Ok(proven.entries)
         }
         Err(ProofError::Damaged { seq }) => {
-            // The copy may have been replaced during the check.
+            // The replica may have been replaced during the check.
             let now = log::read_head(&keyspace, &place.group)?.unwrap_or_default();
             if now.seq >= head.seq && now.seq_before_first() == head.seq_before_first() {
                 damaged.add(place, seq);

@@ -2,8 +2,8 @@
 //! their space. A recall or a cut changes every log at once, but former values remain in table
 //! files, in the write-ahead log, and in the Raft logs.
 //!
-//! The local copy of a group that no client has open receives no recalls or cuts, so this also
-//! brings such copies up to date.
+//! The local replica of a group that no client has open receives no recalls or cuts, so this also
+//! brings such replicas up to date.
 
 mod catch_up;
 mod full;
@@ -39,7 +39,7 @@ use crate::shared::Shared;
 const ENTRIES: usize = 10_000;
 /// Number of heads read at once.
 const HEADS: usize = 1_000;
-/// Number of copies that are updated at the same time. Each waits for a round trip to its home.
+/// Number of replicas that are updated at the same time. Each waits for a round trip to its home.
 const AT_ONCE: usize = 32;
 /// Timeout of the purge of a Raft log, which has to wait for entries that are being sent.
 const PURGE: Duration = Duration::from_secs(60);
@@ -76,7 +76,7 @@ impl TextPurge {
             pause = self.every;
             match self.update_copies(&mut walk).await {
                 Ok(true) => {}
-                // Purge the texts that are known so far, and continue with the remaining copies
+                // Purge the texts that are known so far, and continue with the remaining replicas
                 // right afterwards.
                 Ok(false) => pause = Duration::ZERO,
                 Err(error) => {
@@ -225,8 +225,8 @@ impl TextPurge {
             .await
     }
 
-    /// Fetches what is missing in the copies that no client has open, for at most one interval.
-    /// Returns whether it reached the last copy.
+    /// Fetches what is missing in the replicas that no client has open, for at most one interval.
+    /// Returns whether it reached the last replica.
     async fn update_copies(&self, walk: &mut LogWalk) -> Result<bool, StoreError> {
         let unreachable = &Mutex::new(BTreeSet::new());
         let update = |place: Place| async move {

@@ -59,7 +59,7 @@ impl AddressAnnouncer {
             } else if let Some(held) = held.filter(|held| held.has_ca != has_ca) {
                 self.record(NodeRecord { has_ca, ..held }).await;
             } else {
-                // The record is current, or this node's copy of the meta shard does not contain
+                // The record is current, or this node's replica of the meta shard does not contain
                 // the node yet.
                 tokio::select! {
                     biased;
@@ -82,7 +82,7 @@ impl AddressAnnouncer {
         self.record(record).await;
     }
 
-    /// Proposes a record, and pauses until this node's copy has it.
+    /// Proposes a record, and pauses until this node's replica has it.
     async fn record(&self, record: NodeRecord) {
         let mut changed = self.shared.view.watch();
         let op = meta_command::Op::UpdateNode(UpdateNode {

@@ -1,4 +1,4 @@
-//! Limits how long this node may serve a group while its home is unreachable, because its copy
+//! Limits how long this node may serve a group while its home is unreachable, because its replica
 //! of the members and bans becomes outdated.
 //!
 //! This node renews a lease with an empty proposal. The proposal writes nothing, and succeeds
@@ -96,7 +96,7 @@ impl AuthorityLeases {
         self.not_served.store(shards, Ordering::Relaxed);
     }
 
-    /// Checks whether this node may answer from its copy of the shard.
+    /// Checks whether this node may answer from its replica of the shard.
     ///
     /// # Errors
     /// `unavailable` when the lease has expired.

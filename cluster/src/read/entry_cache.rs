@@ -2,8 +2,8 @@
 //! same groups at the same time.
 //!
 //! Each entry is determined by all entries before it, so a proven entry stays correct for every
-//! copy. The head of a copy decides each time which entries the copy has, and which ones may
-//! still be read. A recall erases entries in place, so it removes the blocks of its group.
+//! replica. The head of a replica decides each time which entries the replica has, and which ones
+//! may still be read. A recall erases entries in place, so it removes the blocks of its group.
 
 #[cfg(test)]
 mod tests;

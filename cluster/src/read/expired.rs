@@ -174,7 +174,7 @@ impl LocalReads {
     /// Erases the texts in a page that belong to messages before `first`, or to expired imports.
     ///
     /// # Errors
-    /// `not_here` if only a longer copy knows whether an edited message has expired.
+    /// `not_here` if only a longer replica knows whether an edited message has expired.
     pub(super) fn erase_hidden(
         &self,
         place: &Place,

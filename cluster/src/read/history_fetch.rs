@@ -16,7 +16,7 @@ use crate::read::entry_cache::MissingBlock;
 use crate::read::read_router::ReadRouter;
 
 impl ReadRouter {
-    /// Reads a page that is older than the local copy, at least in part. Returns `None` when
+    /// Reads a page that is older than the local replica, at least in part. Returns `None` when
     /// this is not possible.
     pub async fn older(
         self: &Arc<Self>,

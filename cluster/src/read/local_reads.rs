@@ -129,7 +129,7 @@ impl LocalReads {
         })
     }
 
-    /// The head of the local copy.
+    /// The head of the local replica.
     ///
     /// # Errors
     /// When the store fails.
@@ -137,12 +137,12 @@ impl LocalReads {
         Ok(self.full_head(place)?.map(Head::for_others))
     }
 
-    /// The head of the local copy, including the entry at which the copy starts.
+    /// The head of the local replica, including the entry at which the replica starts.
     pub(super) fn full_head(&self, place: &Place) -> Result<Option<Head>, Fault> {
         log::read_head(&place.keyspace(&*self.store), &place.group).map_err(storage)
     }
 
-    /// Whether the copy has every entry that still exists. A missing copy counts as complete.
+    /// Whether the replica has every entry that still exists. A missing replica counts as complete.
     ///
     /// # Errors
     /// When the store fails.
@@ -235,7 +235,7 @@ impl LocalReads {
         })
     }
 
-    /// Tells another node in which rows its copy differs from this one.
+    /// Tells another node in which rows its replica differs from this one.
     ///
     /// # Errors
     /// When the store fails.

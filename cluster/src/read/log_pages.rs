@@ -45,12 +45,13 @@ struct Wanted {
 }
 
 impl LocalReads {
-    /// Reads entries of the local copy. The answer covers nothing after the end of the copy.
+    /// Reads entries of the local replica. The range of seqs in the response ends with the newest
+    /// local entry at the latest.
     ///
     /// # Errors
-    /// `not_here` when there is no copy, when it ends before the range or starts after its
-    /// beginning, or when an entry is corrupt. When the reader is not a member according to
-    /// this copy, the error for users with this status.
+    /// `not_here` when there is no replica, when it ends before the range or starts after its
+    /// beginning, or when an entry is corrupt. When the reader is not a member according to this
+    /// replica, the error for users with this status.
     pub fn log(&self, place: &Place, range: LogRange) -> Result<LogPage, Fault> {
         self.unexpired_log(place, range, None)
     }
@@ -146,14 +147,13 @@ impl LocalReads {
         missing.ok_or_else(|| Code::TooLarge.into())
     }
 
-    /// Caches a block that is older than the local copy, or the fact that the block is too
-    /// large for the cache. Returns false when entries are missing or do not follow from each
-    /// other.
+    /// Caches a block that is older than the local replica, or the fact that the block is too large
+    /// for the cache. Returns false when entries are missing or do not follow from each other.
     pub fn learn(&self, place: &Place, piece: &MissingBlock, slice: &LogSlice) -> bool {
         self.cache.learn(&place.group, piece, slice)
     }
 
-    /// As [`LocalReads::log`], for entries that are older than the local copy and were fetched.
+    /// As [`LocalReads::log`], for entries that are older than the local replica and were fetched.
     ///
     /// # Errors
     /// `not_here` when not all of them are in the cache.
@@ -254,7 +254,7 @@ impl LocalReads {
         })
     }
 
-    /// The rights of a member, according to the local copy.
+    /// The rights of a member, according to the local replica.
     fn authority(&self, place: &Place, reader: &UserId) -> Result<MemberAuthority, Fault> {
         let row = self.row(place, &RowKey::Member(*reader))?;
         let authority = match row.and_then(|row| row.value) {
@@ -312,7 +312,7 @@ impl LocalReads {
         }
     }
 
-    /// Whether the copy was discarded, or replaced by a newer one, since its head was read.
+    /// Whether the replica was discarded, or replaced by a newer one, since its head was read.
     pub(super) fn was_replaced(&self, place: &Place, head: &Head) -> bool {
         let now = self.full_head(place).ok().flatten().unwrap_or_default();
         now.seq < head.seq || now.seq_before_first() != head.seq_before_first()

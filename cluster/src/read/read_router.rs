@@ -1,4 +1,4 @@
-//! Decides where to read a group: in the local copy, if it is up to date, or at the home.
+//! Decides where to read a group: in the local replica, if it is up to date, or at the home.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use crate::replica::meta_shard::unknown_home;
 use crate::replica::slot_ownership::OwnedSlots;
 use crate::view::ClusterView;
 
-/// Reads groups from the local copy or from the home.
+/// Reads groups from the local replica or from the home.
 pub struct ReadRouter {
     pub peers: Arc<RpcClient>,
     pub view: Arc<ClusterView>,
@@ -37,8 +37,8 @@ pub struct ReadRouter {
 }
 
 impl ReadRouter {
-    /// Asks the home. Returns `None` when the caller should read the local copy: it is up to
-    /// date, or the home is unreachable and an old copy is better than no answer.
+    /// Asks the home. Returns `None` when the caller should read the local copy: it is up to date,
+    /// or the home is unreachable and an old replica is better than no answer.
     ///
     /// # Errors
     /// When no node that has the group can be reached.
@@ -86,7 +86,7 @@ impl ReadRouter {
         leads && self.leases.check(shard.id).is_ok()
     }
 
-    /// Reads the local copy.
+    /// Reads the local replica.
     ///
     /// # Errors
     /// The error of `read`, or `moved` when the group has another home.
@@ -102,7 +102,7 @@ impl ReadRouter {
         self.of_home(shard, group, self.owned_slots(shard.id), read)
     }
 
-    /// Reads the local copies of many groups together.
+    /// Reads the local replicas of many groups together.
     pub(crate) fn read_many_locally<T>(
         &self,
         shard: &Shard,
@@ -226,7 +226,7 @@ impl ReadRouter {
         follower.is_some_and(|follower| follower.wants(group))
     }
 
-    /// Whether this node follows the group in full, and has caught up. An old copy that is no
+    /// Whether this node follows the group in full, and has caught up. An old replica that is no
     /// longer followed does not count.
     fn may_answer(&self, shard: ShardId, group: &GroupId, here: Option<&Head>) -> bool {
         let Some(here) = here.filter(|head| is_whole(Some(head))) else {
@@ -236,7 +236,7 @@ impl ReadRouter {
         follower.is_some_and(|follower| follower.may_answer(group, here.version))
     }
 
-    /// Waits until the local copy has the entry `seq`, so that a client finds an entry that it
+    /// Waits until the local replica has the entry `seq`, so that a client finds an entry that it
     /// already knows. Does not wait for groups that this node does not follow, because they are
     /// read at their home.
     ///
@@ -254,8 +254,8 @@ impl ReadRouter {
         self.wait_for(shard, group, |head| head.seq >= seq).await
     }
 
-    /// As [`ReadRouter::wait_for_seq`], but also waits for the rows that the entry changed: a copy
-    /// may receive entries before rows.
+    /// As [`ReadRouter::wait_for_seq`], but also waits for the rows that the entry changed: a
+    /// replica may receive entries before rows.
     ///
     /// # Errors
     /// When the store fails, or when the home does not answer.
@@ -419,7 +419,7 @@ impl ReadRouter {
     }
 
     /// Asks the other voters for a row. Accepts only an answer that is at least as new as the local
-    /// copy.
+    /// replica.
     ///
     /// # Errors
     /// `unavailable` when all voters that answer are behind. Otherwise as [`ReadRouter::ask`].
@@ -505,7 +505,7 @@ impl ReadRouter {
         let mut nodes: Vec<NodeId> = leader.into_iter().collect();
         nodes.extend(shard.voters.iter().copied());
         nodes.dedup();
-        // Connecting to a dead node takes seconds, and a local copy may be good enough.
+        // Connecting to a dead node takes seconds, and a local replica may be good enough.
         nodes.retain(|node| *node != self.peers.me() && self.view.alive(*node));
         let mut last = Fault::from(Code::Unavailable);
         for node in nodes {
@@ -530,7 +530,7 @@ impl ReadRouter {
     /// arrive, the home answers reads.
     ///
     /// # Errors
-    /// When the group does not exist, or when neither its home nor a copy is available.
+    /// When the group does not exist, or when neither its home nor a replica is available.
     pub async fn start_following(&self, shard: &Shard, group: GroupId) -> Result<(), Fault> {
         let before = self.followers.want(shard.id, group);
         self.follow(shard, group, before).await
@@ -617,7 +617,7 @@ impl ReadRouter {
             }
             Err(fault) if fault.code == Code::Moved => Err(fault),
             Err(fault) => match here.filter(|head| is_whole(Some(head))) {
-                // While the home is unreachable, an old copy is better than no answer.
+                // While the home is unreachable, an old replica is better than no answer.
                 Some(here) if fault.code.temporary() => {
                     self.leases.check(shard.id)?;
                     self.answer_from(shard.id, &group, here.version);
@@ -628,7 +628,7 @@ impl ReadRouter {
         }
     }
 
-    /// Waits until a copy that this node follows has the entries and the floor that the home has
+    /// Waits until a replica that this node follows has the entries and the floor that the home has
     /// now.
     ///
     /// # Errors
@@ -644,7 +644,7 @@ impl ReadRouter {
         }
     }
 
-    /// Allows the local copy to answer reads from this version on.
+    /// Allows the local replica to answer reads from this version on.
     fn answer_from(&self, shard: ShardId, group: &GroupId, version: u64) {
         if let Some(follower) = self.followers.get(shard) {
             follower.answer_from(group, version);

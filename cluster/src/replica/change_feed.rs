@@ -31,8 +31,8 @@ const APPLIED_QUEUE: usize = 64;
 /// Maximum number of requests in the control queue of one feed. When the queue is full, callers
 /// wait.
 const CONTROL_QUEUE: usize = 256;
-/// Maximum number of batches queued for the event stream. After an overflow, the stream searches
-/// the logs for new entries.
+/// Maximum number of queued notifications of new entries, for the leader task in
+/// `leader::event_stream`. After an overflow, that task searches the logs for new entries.
 const NEWS_QUEUE: usize = 512;
 
 /// The callback that receives the changes on this node. The edge sends them to its sessions.
@@ -85,7 +85,7 @@ enum Control {
 /// A handle on the feed of one shard.
 #[derive(Clone)]
 pub struct FeedHandle {
-    /// Counts the recent entries. Only on a voter does it cover all groups.
+    /// Counts the recent entries. Only a voter counts those of all groups.
     pub traffic: Arc<Mutex<Traffic>>,
     control: mpsc::Sender<Control>,
     applied: mpsc::Sender<Applied>,

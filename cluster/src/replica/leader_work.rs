@@ -1,5 +1,5 @@
-//! Tells the tasks of a shard's leader that applied commands have left work for them. Most commands
-//! leave none, and then no task wakes or reads the store.
+//! Tells the tasks of a shard's leader that applied commands have created work for those tasks.
+//! Most commands leave none, and then no task wakes or reads the store.
 
 use std::collections::BTreeSet;
 

@@ -1,5 +1,5 @@
-//! The meta shard on this node: a replica if this node votes, otherwise a copy that long polls keep
-//! up to date.
+//! The meta shard on this node: a voting replica if this node votes, otherwise a read-only replica
+//! that long polls keep up to date.
 //!
 //! In a large cluster, a voter answers a poll only with its version, and a relay in the node's
 //! region sends the state. Only voters say which version is current, so a stale relay cannot hide a
@@ -30,7 +30,7 @@ use crate::opaque::Opaque;
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::view::ClusterView;
 
-/// Key, in [`Table::Node`], of the copy of the meta state.
+/// Key, in [`Table::Node`], of the replica of the meta state.
 const META_KEY: &[u8] = b"meta";
 /// Longest time that a poll waits for a new version.
 const POLL: Duration = Duration::from_secs(4);
@@ -211,7 +211,7 @@ impl MetaShard {
         }
     }
 
-    /// Keeps the copy up to date until the node stops.
+    /// Keeps the replica up to date until the node stops.
     pub async fn run(self: Arc<Self>, peers: Arc<RpcClient>, stop: CancellationToken) {
         let mut turn = 0;
         let rounds = async {

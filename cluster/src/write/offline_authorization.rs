@@ -1,6 +1,6 @@
 //! Decides which messages this region accepts while the home is unreachable.
 //!
-//! The decision is based on the local copy, which may be outdated, and on the messages accepted
+//! The decision is based on the local replica, which may be outdated, and on the messages accepted
 //! so far. Only the home can refuse a message for good, so a sender without permission gets an
 //! error that allows a retry.
 
@@ -156,7 +156,7 @@ impl StoreAndForward {
         })
     }
 
-    /// The member row of the sender in the local copy.
+    /// The member row of the sender in the local replica.
     pub(crate) fn member(&self, message: &Tentative) -> Result<Option<MemberValue>, Fault> {
         Ok(
             match self.row(message, &RowKey::Member(message.attempt().user))? {
@@ -166,7 +166,7 @@ impl StoreAndForward {
         )
     }
 
-    /// Whether the local copy has its rows. Without them it may not know that a user was
+    /// Whether the local replica has its rows. Without them it may not know that a user was
     /// removed.
     fn is_whole(&self, message: &Tentative) -> Result<bool, Fault> {
         let place = self.parts.read_router.view.place_of(&message.group);

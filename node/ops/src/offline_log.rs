@@ -26,7 +26,7 @@ pub fn open_offline(data: &Path) -> anyhow::Result<RocksStore> {
 /// replica of the log begins; 0 if the replica is complete.
 ///
 /// # Errors
-/// When the store has no copy of the log, or when `each` fails.
+/// When the store has no replica of the log, or when `each` fails.
 pub fn read_offline(
     store: &dyn Read,
     group: &GroupId,

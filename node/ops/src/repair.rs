@@ -28,7 +28,7 @@ const BATCH: usize = 1024 * 1024;
 
 const META_SHARD: &str = "the meta shard: the cluster's list of nodes, regions and shards";
 
-/// Describes the data that the repair would lose, because no other node has a copy.
+/// Describes the data that the repair would lose, because no other node has a replica.
 #[must_use]
 pub fn losses(found: &[Found]) -> Vec<String> {
     let lost = found.iter().filter(|found| found.wrong > 0 && found.alone);
@@ -42,7 +42,7 @@ pub fn losses(found: &[Found]) -> Vec<String> {
     .collect()
 }
 
-/// Describes the data that is lost with the journal, because no other node has a copy.
+/// Describes the data that is lost with the journal, because no other node has a replica.
 #[must_use]
 pub fn losses_of_journal(found: &[Found]) -> Vec<String> {
     let alone = found.iter().filter(|found| found.alone);

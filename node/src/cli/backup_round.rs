@@ -1,4 +1,4 @@
-//! Asks the nodes to save what is new, and waits for them.
+//! Asks the nodes to back up their new data, and waits until they have finished.
 
 use std::time::Duration;
 

@@ -48,8 +48,8 @@ pub(super) struct Flags {
     #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
     keep: Option<u64>,
     /// Delete no message before this age, whatever its group or sender wants. A message with a
-    /// timer is hidden on time, and deleted this much later. Recalls still erase at once;
-    /// `off`: no such limit
+    /// timer is hidden when its timer ends, and deleted TIME after that. Recalls still erase at
+    /// once; `off`: no such limit
     #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
     at_least: Option<u64>,
     /// Remove a dissolved group after this time, such as 30d, with its messages, members, name

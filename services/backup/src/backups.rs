@@ -249,7 +249,7 @@ impl Backups {
         }
     }
 
-    /// Writes backups whenever the cluster has a place for them. Runs until it is dropped.
+    /// Writes backups whenever the cluster has a backup location. Runs until it is dropped.
     pub async fn run(self: Arc<Self>) {
         tokio::join!(self.follow_settings(), self.save_served());
     }

@@ -68,7 +68,7 @@ pub struct EdgeOptions {
     pub signals: Option<Arc<dyn SignalPort>>,
     /// The ledger that holds the money for red packets. `None` selects the built-in one.
     pub ledger: Option<Arc<dyn Ledger>>,
-    /// Sends push notifications. Without it, clients cannot ask for them.
+    /// Sends push notifications. Without it, clients cannot subscribe to notifications.
     pub push: Option<Arc<dyn PushService>>,
     /// Carries the sound and the pictures of calls. Without it, the edge refuses calls.
     pub forwarder: Option<Arc<dyn Forwarder>>,

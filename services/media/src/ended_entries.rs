@@ -71,8 +71,9 @@ impl Media {
     }
 
     /// Takes the entries that a restore has undone out of these records, and returns them by file.
-    /// Their seqs are free, or belong to other entries now. A copy that is behind loses no file by
-    /// this, because the log is searched before a file is refused or deleted.
+    /// Their seqs are free, or belong to other entries now. If the local replica of the log lags,
+    /// this may also remove valid seqs. No file is lost then, because the log is searched before a
+    /// file is refused or deleted.
     pub(crate) async fn drop_undone_entries(
         &self,
         group: GroupId,

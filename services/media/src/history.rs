@@ -63,7 +63,7 @@ impl Media {
         if from <= 1 || record.user == user.to_bytes() {
             return Ok(true);
         }
-        // The news of its first message may still be on its way.
+        // The notification of its first message may still be on its way.
         let is_new = record.seqs.is_empty() && self.search_start(record) >= from - 1;
         if is_new || self.histories.shown.get(&file).await >= Some(from) {
             return Ok(true);

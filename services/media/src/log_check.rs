@@ -90,7 +90,8 @@ impl Media {
         self.log_answers.get_with(file, answer).await
     }
 
-    /// Whether there are entries, and readers see none of them. A copy that is behind hides none.
+    /// Whether there are entries, and readers see none of them. An entry that a lagging replica of
+    /// the log still lacks does not count as hidden.
     async fn are_entries_hidden(
         &self,
         group: GroupId,

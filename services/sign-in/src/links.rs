@@ -126,7 +126,7 @@ impl SignIn {
         Ok((user, proof))
     }
 
-    /// Changes the meta shard, and waits until this node's copy has the change.
+    /// Changes the meta shard, and waits until this node's replica has the change.
     async fn change_cluster(&self, op: meta_command::Op) -> Result<(), Fault> {
         let outcome = self.cluster_port.change_cluster(op).await?;
         let before = outcome.version.saturating_sub(1);

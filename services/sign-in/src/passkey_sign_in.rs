@@ -57,7 +57,7 @@ impl SignIn {
     /// The passkeys of a user.
     ///
     /// # Errors
-    /// When neither the home of the user nor a copy answers.
+    /// When neither the home of the user nor a replica answers.
     pub async fn passkeys(&self, user: UserId) -> Result<Vec<Passkey>, Fault> {
         Ok(self.credentials(user).await?.unwrap_or_default().passkeys)
     }

@@ -101,7 +101,7 @@ impl SignIn {
     /// this id must not open it alone.
     ///
     /// # Errors
-    /// When neither the home of the user nor a copy answers.
+    /// When neither the home of the user nor a replica answers.
     pub async fn depends_on_provider(
         &self,
         user: UserId,
@@ -125,7 +125,7 @@ impl SignIn {
     /// provider, and the console's session ends when that one does.
     ///
     /// # Errors
-    /// `forbidden` without such a sign-in, or when no copy of the account answers.
+    /// `forbidden` without such a sign-in, or when no replica of the account answers.
     pub async fn for_console(&self, user: UserId, proof: Proof) -> Result<Proof, Fault> {
         let source = self.source_of_role(user);
         let needs_session = match &proof {

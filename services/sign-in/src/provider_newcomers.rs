@@ -22,7 +22,7 @@ pub struct Joined {
     pub asked: bool,
 }
 
-/// Whether this person is kept out until an owner chooses a kind for them.
+/// Whether this person is kept out until an owner chooses the person's user kind.
 pub(crate) fn waits_for_owner(person: &PersonValue, now_ms: u64) -> bool {
     let has_access = |at_ms| judge(Credential::Standing, person, at_ms).is_ok();
     // No account has expired at the time 0, so only a disabled person lacks access then.

@@ -290,7 +290,7 @@ impl SignIn {
     /// The sessions of a user, the most recently used one first.
     ///
     /// # Errors
-    /// When neither the home of the user nor a copy answers.
+    /// When neither the home of the user nor a replica answers.
     pub async fn sessions(&self, user: UserId) -> Result<Vec<AccountSession>, Fault> {
         let account = self.newest_account(user).await?;
         let (person, mut sessions) = (account.person, account.sessions.sessions);

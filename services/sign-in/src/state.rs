@@ -111,7 +111,7 @@ impl SignIn {
     /// The credentials of a user; `None`: the user has no account.
     ///
     /// # Errors
-    /// When neither the home of the user nor a copy answers.
+    /// When neither the home of the user nor a replica answers.
     pub async fn credentials(&self, user: UserId) -> Result<Option<CredentialsValue>, Fault> {
         let account = self.newest_account(user).await?;
         Ok(account.exists().then_some(account.credentials))

@@ -46,8 +46,8 @@ impl ReadCounts {
         }
     }
 
-    /// Like [`ReadCounts::row`], for a stored row. Ignores an unreadable row: reads of
-    /// the row itself report the error.
+    /// Decodes a stored row, and adds its cursors to the counts (`times` is 1) or subtracts them
+    /// (-1). Ignores an unreadable row: reads of the row itself report the error.
     pub(super) fn stored(&mut self, bytes: &Bytes, times: i64) {
         if let Ok(row) = value::decode_value(bytes.clone()) {
             self.row(&row, times);

@@ -46,8 +46,8 @@ export interface Choice {
    */
   readonly clientMsgId?: string;
   /**
-   * The `WaitingJoin.change` of the one membership that this choice covers. If undefined, it covers a membership that
-   * this device's user creates.
+   * Identifies the one pending join (by its `WaitingJoin.change`) that this device's user has approved. If undefined,
+   * the approval is for a join that this device's user causes.
    */
   readonly join?: number | undefined;
   /** No update of the keys has tried to let the user in yet. */

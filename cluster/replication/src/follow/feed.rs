@@ -406,8 +406,8 @@ impl Feed {
         };
         let mut unwanted = parse(&update.remove);
         unwanted.retain(|group| subscriber.wanted.remove(group));
-        // The subscriber receives only heads from here on. Send the first one
-        // now, because the subscriber may have deleted its copy.
+        // The subscriber receives only heads from here on. Send the first one now, because the
+        // subscriber may have deleted its replica.
         if !subscriber.all {
             subscriber.owed.extend(&unwanted);
         }

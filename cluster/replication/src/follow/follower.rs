@@ -94,8 +94,7 @@ pub enum Entries {
     After(u64),
     /// This many of the newest entries, from the upstream.
     Newest(u32),
-    /// Entries after this seq, from a voter, because the upstream's copy starts
-    /// later.
+    /// Entries after this seq, from a voter, because the upstream's replica starts later.
     OfVoter(u64),
 }
 
@@ -104,7 +103,7 @@ pub enum Entries {
 pub enum Fetch {
     /// A page of entries.
     Log { group: GroupId, entries: Entries },
-    /// The rows in which the two copies differ.
+    /// The rows in which the two replicas differ.
     Rows {
         group: GroupId,
         asked: ReconcileRows,
@@ -185,8 +184,7 @@ pub struct Follower {
     is_opening: bool,
     /// Groups that moved to another shard.
     moved: BTreeMap<GroupId, GroupMoved>,
-    /// The start of the upstream's copy, for groups whose earlier entries are
-    /// missing here.
+    /// The start of the upstream's replica, for groups whose earlier entries are missing here.
     upstream_starts: BTreeMap<GroupId, u64>,
     watermark: u64,
     /// A watermark that takes effect when all open fetches are done.
@@ -209,8 +207,8 @@ impl Follower {
             Some(bytes) => value::decode_value::<StoredFollow>(bytes)?.watermark,
             None => 0,
         };
-        // The heads of groups that are not followed are not stored, so only a
-        // copy of every group can continue from its watermark.
+        // The heads of groups that are not followed are not stored, so only a replica of every
+        // group can continue from its watermark.
         let (held, source) = match config.all_groups {
             true => (held, HeadSource::Store),
             false => (0, HeadSource::Named),
@@ -370,9 +368,8 @@ impl Follower {
         Ok(())
     }
 
-    /// Checks a copy at its first use after a restart. Its head must match its
-    /// log. If every group is followed, the copy must also start with the first
-    /// entry.
+    /// Checks a replica at its first use after a restart. Its head must match its log. If every
+    /// group is followed, the replica must also start with the first entry.
     fn check(&mut self, group: GroupId, out: &mut Output) -> Result<(), ApplyError> {
         if !self.copies.is_sound(&group)? {
             self.copies.discard(group, out)?;
@@ -395,7 +392,7 @@ impl Follower {
         } else if self.copies.forks(&group, head, self.newest(&group))? {
             self.diverged(group, head, out)?;
         } else if local.seq > head.seq {
-            // This copy is ahead of the upstream, which will catch up.
+            // This replica is ahead of the upstream, which will catch up.
         } else if local.version > head.version {
             self.fetches.settled(&group, local.version);
         } else if local.rows_digest != head.rows_digest || local.rows_count != head.rows_count {

@@ -1,5 +1,5 @@
-//! Brings all replicas and copies of this node up to date. The certificate of an erasure depends on
-//! this, so only an answer from the leader counts, and any uncertainty is an error.
+//! Brings all replicas on this node, voting or following, up to date. The certificate of an erasure
+//! depends on this, so only an answer from the leader counts, and any uncertainty is an error.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -117,8 +117,8 @@ async fn log_of_leader(shared: &Shared, node: NodeId, shard: ShardId) -> Option<
 }
 
 /// Whether the local head `here` has the rows of the home's head `there`, or later ones. Equal
-/// versions are not enough: a copy adopts a version only when its rows match, but they can become
-/// wrong afterwards.
+/// versions are not enough: a follower adopts a version only when its rows match, but they can
+/// become wrong afterwards.
 pub(super) fn has_reached(here: &Head, there: &Head) -> bool {
     here.version > there.version
         || (here.version == there.version && here.rows_digest == there.rows_digest)
@@ -131,7 +131,7 @@ async fn update_copy(shared: &Shared, leaders: &Leaders, place: Place) -> Result
     let shard = shard.ok_or_else(changing)?;
     let leader = leaders.get(&shard.id).ok_or_else(changing)?.clone()?;
     if shared.local_replicas.get(shard.id).is_some() {
-        // The copy of a group that has moved away gets no recalls. Its leader deletes it soon.
+        // The replica of a group that has moved away gets no recalls. Its leader deletes it soon.
         let head = shared.read_router.local_head(shard, &group);
         return head.map(drop).map_err(|_| changing());
     }
@@ -139,7 +139,7 @@ async fn update_copy(shared: &Shared, leaders: &Leaders, place: Place) -> Result
     let there = match shared.read_router.head_at_voter(leader, shard, group).await {
         Ok(Some(there)) => there,
         Ok(None) => return Ok(()),
-        // The follower deletes the copy when it learns this.
+        // The follower deletes the replica when it learns this.
         Err(fault) if fault.code == Code::Moved => Head {
             version: u64::MAX,
             ..Head::default()

@@ -15,8 +15,8 @@ fn user(n: u8) -> UserId {
     UserId::new(RegionId(0), Slot(1), [n; 11])
 }
 
-/// A copy of three entries. The first user may see all of them, the second only the third
-/// entry, and the third user was banned.
+/// A replica of three entries. The first user may see all of them, the second only the third entry,
+/// and the third user was banned.
 fn copy() -> (GroupId, LocalReads) {
     let group = GroupId::new(RegionId(0), Slot(1), [9; 11]);
     let mut batch = Batch::new();
@@ -148,7 +148,7 @@ fn an_entry_that_does_not_follow_is_not_given_away() {
     }
 }
 
-/// A client may know newer entries than this copy has.
+/// A client may know newer entries than this replica has.
 #[test]
 fn what_lies_behind_the_end_of_a_copy_is_not_damage() {
     let (group, reads) = copy();
@@ -194,8 +194,8 @@ fn a_backward_page_ends_where_it_was_asked_to_however_large_its_entries() {
     assert_eq!(back.chain_before, first.entries().next().unwrap().chain);
 }
 
-/// A copy that starts with the newest entries reports that older ones are missing: the home has
-/// them. Only another copy may start at the same entry.
+/// A replica that starts with the newest entries reports that older ones are missing: the home has
+/// them. Only another replica may start at the same entry.
 #[test]
 fn a_copy_that_begins_late_gives_what_it_has() {
     let (group, reads) = copy();

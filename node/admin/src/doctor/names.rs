@@ -1,4 +1,4 @@
-//! Checks the names by which clients find this node, and the certificate for them.
+//! Checks the names by which clients find this node, and the certificate for those names.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::time::Duration;

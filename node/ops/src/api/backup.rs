@@ -34,7 +34,7 @@ pub enum IfBackupKnown {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct BackupPlace {
     pub url: String,
-    /// The bucket keeps versions, so it only hides deleted objects.
+    /// Whether the bucket has versioning on, so that deleted objects remain in it as old versions.
     pub keeps_versions: bool,
     /// The destination already had this cluster's backup.
     pub known: bool,

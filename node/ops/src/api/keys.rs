@@ -94,8 +94,8 @@ pub struct CredentialNames {
     pub check: bool,
     /// Whether the set includes the backup.
     pub backup: bool,
-    /// Whether the set includes the incoming webhooks that applications created before apply
-    /// version 18.
+    /// Whether the set includes the incoming webhooks that applications created before the cluster
+    /// reached apply version 18.
     pub old_webhooks: bool,
     /// The settings in the set. Each is `provider:NAME`, `role:USER` or a key of the shared
     /// configuration. Missing if there are none.
@@ -171,11 +171,12 @@ pub struct Adoption {
     #[serde(default)]
     #[arg(long, help = "The backup; `folkmoot backup ls` shows its place")]
     pub backup: bool,
-    /// Also adopts all incoming webhooks that applications created before apply version 18.
+    /// Also adopts all incoming webhooks that applications created before the cluster reached apply
+    /// version 18.
     #[serde(default)]
     #[arg(
         long,
-        help = "All incoming webhooks that applications created before apply version 18"
+        help = "All incoming webhooks that applications created before the cluster reached apply version 18"
     )]
     pub old_webhooks: bool,
     /// Also adopts everything that is paused.

@@ -151,7 +151,8 @@ pub struct LeftBehind {
     /// Whether the backup pauses.
     #[schema(required, nullable = false)]
     pub backup: Option<bool>,
-    /// Whether the incoming webhooks that applications created before apply version 18 pause.
+    /// Whether the incoming webhooks that applications created before the cluster reached apply
+    /// version 18 pause.
     #[schema(required, nullable = false)]
     pub old_webhooks: Option<bool>,
     /// The providers and shared configuration keys that are paused. Missing if there are none.

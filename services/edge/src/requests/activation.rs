@@ -104,8 +104,9 @@ async fn activate(session: &Arc<Session>, pending: PendingRequest, request: Acti
     outbound.uncork(frames);
 }
 
-/// Runs steps 1 to 3 of an activation (see [`crate::fanout`]) for each group. The deadline keeps an
-/// unreachable group from delaying the other groups, or a `Welcome`.
+/// Begins the activation of each group (see [`crate::fanout`]): follows the group, registers the
+/// session as joining, and reads the head. The deadline keeps an unreachable group from delaying
+/// the other groups, or a `Welcome`.
 pub(crate) async fn prepare(session: &Arc<Session>, resumes: &[Resume]) -> Vec<Prepared> {
     let until = Instant::now() + limits::ACTIVATE_DEADLINE;
     let prepare = |resume: &Resume| {
@@ -142,8 +143,9 @@ pub(crate) async fn prepare(session: &Arc<Session>, resumes: &[Resume]) -> Vec<P
     stream::iter(work).buffered(AT_ONCE).collect().await
 }
 
-/// Runs step 4 of an activation (see [`crate::fanout`]) for each group. The caller has corked the
-/// outbound queue, which holds pushes back, so that none overtakes the reply.
+/// Starts the live pushes of each prepared group, which completes its activation (see
+/// [`crate::fanout`]). The caller has corked the outbound queue, which holds pushes back, so that
+/// none overtakes the reply.
 pub(crate) fn go_live(session: &Session, prepared: Vec<Prepared>) -> Vec<Activated> {
     let go_live = |Prepared { mut reply, joined }| {
         let Some((group, info)) = joined else {

@@ -118,9 +118,9 @@ pub(super) fn session_of(claims: &Value) -> String {
 /// A provider's request to end the sessions of a person.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Logout {
-    /// Like [`Person::subject`](super::Person::subject). `None`: the token names only the session.
+    /// The person's id at the provider. `None`: the token names only the session.
     pub subject: Option<String>,
-    /// Like [`Person::session`](super::Person::session).
+    /// The id of the person's session at the provider; empty if the provider sends none.
     pub session: String,
     issued_ms: u64,
 }

@@ -15,9 +15,9 @@ use crate::sim::findings::Findings;
 /// Checks all disks at once.
 pub struct Cursors {
     findings: Findings,
-    /// Keys of cursors that were deleted on any disk. They are collected after the
-    /// departure of a member, who may come back and start again. A copy that learns of
-    /// this late first takes the old cursor from the log, and then the new one.
+    /// Keys of cursors that were deleted on any disk. They are collected after the departure of a
+    /// member, who may come back and start again. A replica that learns of this late first takes
+    /// the old cursor from the log, and then the new one.
     collected: Mutex<BTreeSet<Bytes>>,
 }
 

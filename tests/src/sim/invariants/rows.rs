@@ -18,7 +18,7 @@ pub(super) fn check(end: &End<'_>) {
             let Ok(Some(head)) = log::read_head(&keyspace, group) else {
                 continue;
             };
-            // A copy that no client uses may be old.
+            // A replica that no client uses may be old.
             if head.version < home.head.version {
                 continue;
             }

@@ -20,7 +20,7 @@ pub(super) fn check(end: &End<'_>) {
                 .into_iter()
                 .flat_map(|place| quiet::entries(&*machine.disk, &place));
             for (seq, entry) in entries {
-                // A copy that no client has open may not know a recall yet.
+                // A replica that no client has open may not know a recall yet.
                 let home = log.entries.get(seq as usize - 1);
                 let same = home.is_some_and(|home| match home.is_blank() {
                     true => *home == entry.blanked(),

@@ -1,4 +1,4 @@
-//! Stores copies of logs and rows: verifies entries and merges rows.
+//! Stores replicas of logs and rows: verifies entries and merges rows.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -36,7 +36,7 @@ impl Copies {
         }
     }
 
-    /// The head of the local copy, or the head of an empty one.
+    /// The head of the local replica, or the head of an empty one.
     pub(super) fn head(&mut self, group: &GroupId) -> Result<Head, ApplyError> {
         if let Some(head) = self.heads.get(group) {
             return Ok(head.clone());
@@ -74,9 +74,8 @@ impl Copies {
         }
     }
 
-    /// Appends the entries that continue this copy. Skips entries that are
-    /// already here. Stops at a gap, which a fetch will fill, and at an entry
-    /// that does not verify.
+    /// Appends the entries that continue this replica. Skips entries that are already here. Stops
+    /// at a gap, which a fetch will fill, and at an entry that does not verify.
     pub(super) fn take_entries(
         &mut self,
         group: GroupId,
@@ -175,7 +174,7 @@ impl Copies {
         Ok(last)
     }
 
-    /// Merges rows into this copy and pushes the changed ones.
+    /// Merges rows into this replica and pushes the changed ones.
     pub(super) fn take_rows(
         &mut self,
         group: GroupId,
@@ -245,7 +244,7 @@ impl Copies {
         )
     }
 
-    /// Marks the copy as equal to the upstream's copy at `head`.
+    /// Marks the replica as equal to the upstream's replica at `head`.
     pub(super) fn complete(
         &mut self,
         group: GroupId,
@@ -340,7 +339,7 @@ pub(super) fn raise_marks(local: &mut Head, upstream: &Head) -> bool {
     is_cut || is_archived
 }
 
-/// Deletes the entries of a copy that the upstream has deleted or archived.
+/// Deletes the entries of a replica that the upstream has deleted or archived.
 fn delete_old_entries(group: &GroupId, local: &mut Head, upstream: &Head, batch: &mut Batch) {
     if !raise_marks(local, upstream) {
         return;

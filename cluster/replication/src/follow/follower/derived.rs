@@ -1,5 +1,5 @@
-//! Derives rows from entries. They are written in one batch with the entries,
-//! so that the rows of a copy never lag behind its log.
+//! Derives rows from entries. They are written in one batch with the entries, so that the rows of a
+//! replica never lag behind its log.
 
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{EntryHeader, MemberAuthority, MemberValue, Row, row};
@@ -28,10 +28,9 @@ impl Copies {
         Ok(rows)
     }
 
-    /// The row of a member whom an entry removes. Rows can arrive later than
-    /// entries, and until then the copy must not treat a removed user as a
-    /// member. The derived row contains less than the home's row with the same
-    /// seq, so the home's row wins the merge when it arrives.
+    /// The row of a member whom an entry removes. Rows can arrive later than entries, and until
+    /// then the replica must not treat a removed user as a member. The derived row contains less
+    /// than the home's row with the same seq, so the home's row wins the merge when it arrives.
     fn departed_member(
         &self,
         group: &GroupId,

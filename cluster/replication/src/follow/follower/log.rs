@@ -1,6 +1,6 @@
-//! Handles fetched entries, and decides where a copy starts: with the first
-//! entry, at the group's floor, after its archive, or with the newest entries if
-//! too many are missing. Earlier entries are read at the home of the group.
+//! Handles fetched entries, and decides where a replica starts: with the first entry, at the
+//! group's floor, after its archive, or with the newest entries if too many are missing. Earlier
+//! entries are read at the home of the group.
 
 use folkmoot_storage::{Table, keys};
 use folkmoot_wire::proto::{Floor, Head, LogSlice};
@@ -42,8 +42,7 @@ impl Follower {
             .take_entries(group, &slice.chain_before, slice.entries, out)?;
         let begins = self.copies.head(&group)?.seq_before_first();
         let head = match slice.head {
-            // The previous target lies before the start of this copy, so it
-            // proves nothing.
+            // The previous target lies before the start of this replica, so it proves nothing.
             Some(head) if target.seq < begins => head,
             head => newer(target, head),
         };
@@ -56,7 +55,7 @@ impl Follower {
         Ok(())
     }
 
-    /// The entries to fetch for a copy that ends at `held`.
+    /// The entries to fetch for a replica that ends at `held`.
     pub(super) fn missing_entries(&self, group: &GroupId, held: u64, head: u64) -> Entries {
         let most = self.config.catch_up;
         if !self.config.all_groups && head.saturating_sub(held) > most {
@@ -69,10 +68,9 @@ impl Follower {
         }
     }
 
-    /// Handles an answer that starts after a gap, although the missing entries
-    /// still exist. Either the newest entries were requested, or the upstream
-    /// has no earlier ones. The copy starts with this answer, unless it must be
-    /// complete: then a voter has the rest.
+    /// Handles an answer that starts after a gap, although the missing entries still exist. Either
+    /// the newest entries were requested, or the upstream has no earlier ones. The replica starts
+    /// with this answer, unless it must be complete: then a voter has the rest.
     fn begin_later(
         &mut self,
         group: GroupId,
@@ -83,7 +81,7 @@ impl Follower {
         let held = self.copies.head(&group)?.seq;
         let from = slice.covers.map_or(0, |covers| covers.from);
         let before = from.saturating_sub(1);
-        // This copy may have been deleted since the request.
+        // This replica may have been deleted since the request.
         let as_asked = match asked {
             Entries::Newest(_) => false,
             Entries::After(after) | Entries::OfVoter(after) => before <= after,
@@ -124,7 +122,7 @@ fn start_of(slice: &LogSlice, before: u64) -> Option<Floor> {
 }
 
 impl Copies {
-    /// Starts a copy after the entries that the upstream has deleted or archived.
+    /// Starts a replica after the entries that the upstream has deleted or archived.
     fn start_at(
         &mut self,
         group: GroupId,
@@ -142,7 +140,7 @@ impl Copies {
         Ok(())
     }
 
-    /// Starts a copy after `start`. Earlier entries are not stored here.
+    /// Starts a replica after `start`. Earlier entries are not stored here.
     fn begin_with(
         &mut self,
         group: GroupId,
@@ -170,8 +168,8 @@ impl Copies {
         head.count = at.count;
         head.at_all = at.at_all;
         head.chain = at.chain.clone();
-        // The copy no longer has the entries that removed members. It is not
-        // complete until its rows match the upstream's.
+        // The replica no longer has the entries that removed members. It is not complete until its
+        // rows match the upstream's.
         head.version = 0;
         self.write_head(group, head, out);
         Ok(true)

@@ -1,5 +1,5 @@
-//! Handles groups that moved to another shard: deletes the copy and keeps the
-//! new home, to redirect requests.
+//! Handles groups that moved to another shard: deletes the replica and keeps the new home, to
+//! redirect requests.
 
 use folkmoot_storage::{Table, keys, value};
 use folkmoot_wire::GroupId;

@@ -55,8 +55,7 @@ impl Follower {
         self.copies
             .take_entries(group, &push.chain_before, push.entries, out)?;
         if lags {
-            // The upstream's copy started late, and its rows are not complete
-            // yet.
+            // The upstream's replica started late, and its rows are not complete yet.
             return self.compare(group, &head, out);
         }
         self.copies.take_gone(group, &push.gone, out)?;

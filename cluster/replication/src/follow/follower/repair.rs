@@ -1,5 +1,4 @@
-//! Detects wrong copies and repairs them. A disk or another node may have
-//! returned wrong data.
+//! Detects wrong replicas and repairs them. A disk or another node may have returned wrong data.
 
 use std::collections::BTreeMap;
 
@@ -28,8 +27,8 @@ impl Copies {
             .is_some_and(|chain| chain == head.chain))
     }
 
-    /// Whether `head` belongs to a different history than this copy. `newest`
-    /// is the newest known version, for a copy that is not complete.
+    /// Whether `head` belongs to a different history than this replica. `newest` is the newest
+    /// known version, for a replica that is not complete.
     pub(super) fn forks(
         &mut self,
         group: &GroupId,

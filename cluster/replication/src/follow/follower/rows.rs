@@ -80,9 +80,9 @@ impl Follower {
         comparison.their_head.clone_from(&diff.head);
         comparison.cost.answers += 1;
         comparison.cost.bytes += diff.encoded_len() as u64;
-        // Whether the upstream had every version that is known here. Then a row
-        // that it lacks was deleted, whatever changed between the answers. A
-        // copy with version 0 has not received its rows yet.
+        // Whether the upstream had every version that is known here. Then a row that it lacks was
+        // deleted, whatever changed between the answers. A replica with version 0 has not received
+        // its rows yet.
         let is_newest = version >= Some(target.version.max(local.version).max(1));
         let head = newer(target, diff.head.clone());
         #[cfg_attr(not(folkmoot_mutants), allow(unused_mut))]

@@ -36,7 +36,7 @@ fn news(home: &Home) -> Event {
     })
 }
 
-/// Afterwards, the copy has the head of the home, and only the entries that this head names.
+/// Afterwards, the replica has the head of the home, and only the entries that this head names.
 fn catch_up(tail: &mut Tail, home: &Home) {
     tail.handle(news(home));
     while let Some(fetch) = tail.fetches.pop_front() {

@@ -85,8 +85,8 @@ fn an_answer_without_news_delays_the_next_fetch() {
     assert_eq!(tail.follower.watermark(), 0);
 }
 
-/// An older upstream reports the same state as the copy. A fetch for a newer
-/// head must stay open.
+/// An older upstream reports the same state as the replica. A fetch for a newer head must stay
+/// open.
 #[test]
 fn an_older_head_does_not_close_a_fetch_for_a_newer_one() {
     let mut home = home();
@@ -250,8 +250,8 @@ fn the_target_of_an_open_fetch_only_rises() {
     assert_eq!(tail.follower.watermark(), home.index);
 }
 
-/// The simulator found this bug: the rows of a new copy were behind its
-/// entries, so a removed member could still read the group.
+/// The simulator found this bug: the rows of a new replica were behind its entries, so a removed
+/// member could still read the group.
 #[test]
 fn a_removed_member_is_removed_before_the_rows_arrive() {
     for kind in [Kind::Leave, Kind::Ban] {
@@ -297,8 +297,7 @@ fn a_removed_member_is_removed_before_the_rows_arrive() {
     }
 }
 
-/// The entries below the floor are gone, so the copy cannot know who left
-/// before.
+/// The entries below the floor are gone, so the replica cannot know who left before.
 #[test]
 fn a_copy_that_starts_at_a_floor_is_incomplete_until_its_rows_arrive() {
     let mut home = home();

@@ -72,7 +72,7 @@ fn a_copy_that_falls_far_behind_starts_again() {
     }
 }
 
-/// The copy of its neighbour is not longer, so it has the same entries.
+/// The replica of its neighbour is not longer, so it has the same entries.
 #[test]
 fn a_follower_of_a_partial_copy_starts_at_the_same_entry() {
     let mut net = net(vec![Tail::short(10), Tail::short(1_000)]);
@@ -83,7 +83,7 @@ fn a_follower_of_a_partial_copy_starts_at_the_same_entry() {
     assert_begins(&net, 1, 30);
 }
 
-/// A follower of all groups has complete copies, whatever its upstream has.
+/// A follower of all groups has complete replicas, whatever its upstream has.
 #[test]
 fn a_complete_copy_fetches_earlier_entries_from_a_voter() {
     let mut net = net(vec![Tail::short(10), Tail::new(true)]);
@@ -136,9 +136,8 @@ fn follow_the_log(net: &mut Net, n: usize) {
     }
 }
 
-/// The rows of a large group arrive late. Until then, the copy has an older
-/// version than the one of its neighbour, but the neighbour must not wait for
-/// new entries.
+/// The rows of a large group arrive late. Until then, the replica has an older version than the one
+/// of its neighbour, but the neighbour must not wait for new entries.
 #[test]
 fn a_partial_copy_passes_new_entries_on_at_once() {
     let mut net = net(vec![Tail::short(10), Tail::short(1_000)]);

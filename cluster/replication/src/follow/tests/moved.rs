@@ -1,5 +1,4 @@
-//! When a group moves to another shard, the followers of the old shard delete
-//! their copies.
+//! When a group moves to another shard, the followers of the old shard delete their replicas.
 
 use folkmoot_storage::Table;
 use folkmoot_wire::proto::{
@@ -63,7 +62,7 @@ fn followers_delete_the_copy_and_keep_the_redirect() {
     net.assert_copy(1, group(2));
 }
 
-/// The home deletes its old copy, and no push reports this.
+/// The home deletes its old replica, and no push reports this.
 #[test]
 fn a_disconnected_follower_learns_of_the_move_later() {
     let mut net = net();

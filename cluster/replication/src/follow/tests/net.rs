@@ -63,8 +63,7 @@ impl Tail {
         Self::catching_up(all_groups, u64::MAX)
     }
 
-    /// A follower whose copies start with the newest entries if they lack more
-    /// than `catch_up`.
+    /// A follower whose replicas start with the newest entries if they lack more than `catch_up`.
     pub(crate) fn short(catch_up: u64) -> Self {
         Self::catching_up(false, catch_up)
     }

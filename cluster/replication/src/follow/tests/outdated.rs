@@ -1,6 +1,5 @@
-//! A copy has rows that are newer than its version, and its upstream lacks them.
-//! The simulator found that the follower took these rows for wrong ones, and
-//! moved a read cursor back.
+//! A replica has rows that are newer than its version, and its upstream lacks them. The simulator
+//! found that the follower took these rows for wrong ones, and moved a read cursor back.
 
 use folkmoot_storage::log;
 use folkmoot_wire::proto::{
@@ -204,8 +203,8 @@ fn a_check_removes_a_wrong_row_from_a_copy_with_the_version_of_its_home() {
     assert_eq!(head(&*tail.store, group(1)), right);
 }
 
-/// Both copies began late, so both have version 0. The relay lacks a cursor, and
-/// its head tells of an earlier deletion of tombstones.
+/// Both replicas began late, so both have version 0. The relay lacks a cursor, and its head tells
+/// of an earlier deletion of tombstones.
 #[test]
 fn a_relay_that_waits_for_its_rows_deletes_no_cursor() {
     let (mut leader, mut relay) = (Home::at(version::APPLY_12), Home::at(version::APPLY_12));

@@ -1,4 +1,4 @@
-//! Followers detect and repair copies that a disk has changed.
+//! Followers detect and repair replicas that a disk has changed.
 
 use bytes::Bytes;
 use folkmoot_storage::{Batch, Store, Table, keys, log, value};
@@ -11,7 +11,7 @@ use folkmoot_chat::testing::{Home, SHARD, group, user};
 
 use super::net::{Net, Tail};
 
-/// A home with a log, and a follower with a complete copy.
+/// A home with a log, and a follower with a complete replica.
 fn settled() -> Net {
     let mut home = Home::at(version::APPLY_12);
     home.open_group(group(1), user(1), &[user(2), user(3), user(4)]);
@@ -103,7 +103,7 @@ fn another_history() {
                     value::encode_value(&entry),
                 );
             }
-            // A follower writes such a copy without a complete version.
+            // A follower writes such a replica without a complete version.
             put_head(
                 batch,
                 &Head {
@@ -162,7 +162,7 @@ fn rows_that_differ_from_the_homes() {
     net.assert_copies();
 }
 
-/// The log of the home starts at a floor, so a copy starts there too.
+/// The log of the home starts at a floor, so a replica starts there too.
 #[test]
 fn a_log_that_starts_at_a_floor() {
     for (floor, behind) in [(5, false), (16, false), (5, true), (16, true)] {

@@ -1,5 +1,5 @@
-//! Rows that the home deleted are also deleted in the copies, whether or not
-//! they received the push.
+//! Rows that the home deleted are also deleted in the replicas, whether or not they received the
+//! push.
 
 use folkmoot_storage::{Batch, Store, Table, keys, value};
 use folkmoot_wire::proto::{CursorBatch, CursorChange, Head, Kind, command};
@@ -60,9 +60,8 @@ fn connected_followers_delete_the_rows() {
     }
 }
 
-/// This follower was disconnected, so it can only notice that the row is
-/// missing at the home. One comparison finds the row, and does not treat the
-/// rest of the copy as wrong.
+/// This follower was disconnected, so it can only notice that the row is missing at the home. One
+/// comparison finds the row, and does not treat the rest of the replica as wrong.
 #[test]
 fn a_disconnected_follower_deletes_the_rows_later() {
     let mut net = left();
@@ -78,7 +77,7 @@ fn a_disconnected_follower_deletes_the_rows_later() {
     assert_eq!((sessions[0].wrong, net.tails[0].gone), (0, 2));
 }
 
-/// A new copy derives rows from the entries of a deleted member.
+/// A new replica derives rows from the entries of a deleted member.
 #[test]
 fn a_new_copy_has_no_rows_of_deleted_members() {
     let mut net = left();
