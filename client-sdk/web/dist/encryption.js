@@ -4,7 +4,7 @@ var Reader = class {
     this.rest = rest;
   }
   rest;
-  /** A copy, which stays valid when the memory of the WebAssembly changes. */
+  /** Consumes `length` bytes. Returns a copy, which stays valid when the memory of the WebAssembly changes. */
   take(length) {
     if (length > this.rest.length) throw new RangeError("keys.wasm does not belong to this version of the SDK");
     const taken = new Uint8Array(this.rest.subarray(0, length));

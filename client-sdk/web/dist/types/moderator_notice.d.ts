@@ -1,13 +1,14 @@
 /** What moderators tell the author and the reporters about a decision. This module does no I/O. */
 import type { PrivateNotice } from "./gen/folkmoot/v1/entry_pb.js";
-/** In the order of their numbers in the protocol, from 1. */
+/** The reasons for a report, in the order of their numbers in the protocol, starting at 1. */
 export declare const REPORT_REASONS: readonly ["spam", "harassment", "hate", "violence", "sexual", "illegal", "other"];
 export type ReportReason = (typeof REPORT_REASONS)[number];
-/** In the order of their numbers in the protocol, from 1. */
+/** The decisions of moderators, in the order of their numbers in the protocol, starting at 1. */
 declare const DECISIONS: readonly ["dismiss", "remove", "mute", "ban", "disable", "remove_all", "freeze", "dissolve", "lift"];
 /**
- * Reporters learn only `dismiss` or `acted`. For an author, `dismiss` means that the decision stands despite the answer,
- * and `lift` that it was taken back. A decision of a newer version is `acted`.
+ * What a moderator has decided. Reporters learn only `dismiss` or `acted`. For an author, `dismiss` means that the
+ * decision stands despite their objection, and `lift` that it was taken back. A decision that this version does not
+ * know is `acted`.
  */
 export type ModeratorDecision = (typeof DECISIONS)[number] | "acted";
 export interface ModeratorNotice {
@@ -23,21 +24,24 @@ export interface ModeratorNotice {
     readonly seq?: number;
     /** Only in a notice about a person. */
     readonly user?: string;
-    /** Of the group or the person; empty for a direct chat. */
+    /** The group's name. Empty for a direct chat, and in a notice about a person. */
     readonly name: string;
-    /** This user was reported, or their message or group. Otherwise this user is a reporter. */
+    /** True if the report was about this user, their message or their group. False if this user is a reporter. */
     readonly isAuthor: boolean;
     readonly decision: ModeratorDecision;
-    /** Only for the author. `rule`: a word list or the application's check has reported it. */
+    /**
+     * Why it was reported; set only for the author. `rule` means that a word list or the application's moderation webhook
+     * has reported it.
+     */
     readonly reason?: ReportReason | "rule";
     /** The end of a mute or a ban, if it has one. */
     readonly endsAt?: number;
     readonly mayAnswer: boolean;
-    /** On any device of the user. */
+    /** Whether the user has seen the notice, on any device. */
     readonly seen: boolean;
 }
-/** The id of a user's private group differs from that of the user only in its first letter. */
+/** Whether this is the id of a user's private group. That id differs from the user's own only in its first letter. */
 export declare const isSelfGroup: (group: string) => boolean;
-/** Undefined for the notice of an admin or a bot. */
+/** Converts a private notice into a `ModeratorNotice`. Returns undefined for the notice of an admin or a bot. */
 export declare function moderatorNoticeOf({ id, text, atMs, untilMs, about }: PrivateNotice): ModeratorNotice | undefined;
 export {};

@@ -1,4 +1,7 @@
-/** What this device has made of encrypted entries. The entries stay as they are, for their chain and for the store. */
+/**
+ * The results of decrypting entries on this device. They are kept apart from the entries, which must stay unchanged for
+ * their chain and for the store.
+ */
 import type { EntryHeader, SealedEntry } from "./gen/folkmoot/v1/entry_pb.js";
 /** Why an encrypted message has no text on this device. */
 export interface Unreadable {
@@ -11,27 +14,33 @@ export interface Unreadable {
      * - `forged`: the named sender has not signed it.
      */
     readonly reason: "no_keys" | "key_pending" | "before_keys" | "bad_key" | "damaged" | "forged";
-    /** `unlock`: it opens once this device has the keys. `wait`: the client tries again. `ask_sender`: it stays unreadable. */
+    /**
+     * What happens next. `unlock`: the message becomes readable once this device has the keys. `wait`: the client tries
+     * again. `ask_sender`: it stays unreadable.
+     */
     readonly next: "unlock" | "wait" | "ask_sender";
 }
 /**
- * With which keys the sender has signed: the present ones, earlier ones, or ones that this user has not accepted.
- * `non_reader`: neither this device nor its approver has seen the sender as a reader. Either they left before it came,
- * or a node has put the message there.
+ * Which keys the sender has signed with: the current ones, former ones, or ones that this user has not accepted.
+ * `non_reader` means that neither this device nor the device that linked it has seen the sender as a reader. Either the
+ * sender left before this device joined, or a node has forged the message.
  */
 export type Signer = "current" | "former" | "unconfirmed" | "non_reader";
 export interface Opening {
-    /** Saves decoding it again. */
+    /** The entry's decoded header, kept to avoid decoding it again. */
     readonly header?: EntryHeader;
     /** An encoded `Content`. */
     readonly content?: Uint8Array;
     readonly signer?: Signer;
     /** The signed bytes with their signature, for a report. They end with the content. */
     readonly proof?: Uint8Array;
-    /** The timer that the sender has signed, in milliseconds. */
+    /** The time after which the message disappears, as signed by the sender, in milliseconds. */
     readonly keepMs?: number;
     readonly unreadable?: Unreadable;
-    /** A plain text in an encrypted conversation. Anybody at a node could have written it. */
+    /**
+     * Whether the entry is hidden because it is plain text in an encrypted conversation. Anybody at a node could have
+     * written it.
+     */
     readonly isHidden?: boolean;
 }
 export declare const openings: WeakMap<SealedEntry, Opening>;

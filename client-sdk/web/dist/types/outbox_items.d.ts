@@ -2,12 +2,12 @@ import { FolkmootError } from "./errors.js";
 import { type ErrorFields, type Outgoing, type SendState, type Waiting } from "./outbox_records.js";
 import type { Session } from "./session.js";
 import type { Store } from "./store/store.js";
-/** A record and its result. That of a message is also its `Outgoing`. */
+/** A record of the outbox with its state and result. The item of a message also serves as its `Outgoing`. */
 export interface Item {
     record: Waiting;
     readonly key: number;
     readonly subject: string | undefined;
-    /** A call of this client has made it. */
+    /** Whether a call of this client has made the item, rather than another tab or an earlier visit. */
     readonly isOwn: boolean;
     state: SendState;
     clientMsgId?: Uint8Array | undefined;
@@ -18,33 +18,36 @@ export interface Item {
     resolve(result: number | Promise<number>): void;
     reject(error: FolkmootError): void;
     isStored?: boolean;
-    /** This tab has an attempt under way. */
+    /** Whether this tab has a request for the item in flight. */
     isSending?: boolean;
-    /** The session whose server is known to have the history of the record. */
+    /** The session whose server is known to have the same history of the group as the record refers to. */
     checkedIn?: Session | undefined;
-    /** Of a read mark: the tab that made it is connected, and sends it. */
+    /** For a read mark: whether the tab that made it is connected, and so sends it itself. */
     isLeftToWriter?: boolean;
-    /** Of a read mark: it does not wait for the pause that the server has named. */
+    /** For a read mark: whether it skips the pause that the server has asked for. */
     isUrgent?: boolean;
-    /** This tab had no connection when it learned of it. */
+    /** Whether this tab was offline when it learned of the item. */
     wasOffline?: boolean;
-    /** The result of a message, if it arrives before the answer that the message was accepted. */
+    /**
+     * The final result of a tentative message, if that arrives before the response which says that the message was
+     * accepted.
+     */
     became?: number | FolkmootError | undefined;
 }
-/** A message between tabs. With a result, the record has left the outbox. */
+/** A message between tabs about one record. If it has a `result`, the record has left the outbox. */
 export interface Note {
     readonly record: Waiting;
     readonly result?: number | ErrorFields;
     readonly isStored?: boolean | undefined;
-    /** The tab is connected, and the server has the history of the record. */
+    /** Whether the sending tab is connected, and its server has the history that the record refers to. */
     readonly isChecked?: boolean;
 }
 export interface ItemsHooks {
     /** The newest seq that the timeline of a group has; Infinity if the group is not open. */
     tip(group: string): number;
-    /** Whether this client can send to a group. It leaves the records of others to the clients that can. */
+    /** Whether this client can send to a group. It leaves the records of other groups to the clients that can. */
     serves(group: string): boolean;
-    /** An item waits from now on, until its `done` settles. */
+    /** Called when an item enters the outbox, where it waits until its `done` settles. */
     added(item: Item): void;
     /** An item is new, has another state, or is gone. */
     changed(item: Item): void;
@@ -57,7 +60,7 @@ export declare abstract class OutboxItems {
     /** The items that have no result yet, and failed messages, by id. */
     protected readonly waiting: Map<string, Item>;
     constructor(store: Store | undefined, hooks: ItemsHooks);
-    /** Sends what can leave in a group. */
+    /** Sends those items of a group that are ready to be sent. */
     protected abstract kick(group: string): void;
     /** Called after each note of another tab. */
     protected abstract heard(note: Note): void;
@@ -66,18 +69,27 @@ export declare abstract class OutboxItems {
     get groups(): string[];
     /** The messages of a group that are not in its timeline yet, oldest first. */
     messages(group: string): readonly Outgoing[];
-    /** Takes over what earlier visits have left. */
+    /** Loads the records that earlier visits have left in the store. */
     open(): Promise<void>;
     /** Removes the committed items that the timeline of a group has now. */
     covered(group: string): void;
-    /** Fails the open calls, and all further ones. The store keeps what waits, for other tabs and the next client. */
+    /**
+     * Rejects the pending calls, and all further ones. The store keeps the waiting records, for other tabs and the next
+     * client.
+     */
     close(why: FolkmootError): void;
-    /** Closes the outbox, deletes what this client has added, and hides the rest: the store is another user's. */
+    /**
+     * Closes the outbox because the store belongs to another user. Deletes the records that this client has added, and
+     * hides the rest.
+     */
     abandon(why: FolkmootError): Promise<void>;
     protected nextOrder(): number;
     protected itemOf(record: Waiting, isOwn: boolean): Item;
     protected insert(item: Item): void;
-    /** Of the items with this one's subject, only the one that counts stays. The others get its result. */
+    /**
+     * Drops the items that are superseded by another with the same subject as this one. They get the result of the item
+     * that stays.
+     */
     protected dropReplaced({ subject, record: { group } }: Item): void;
     /** Whether an item still needs a result. */
     protected waits(item: Item): boolean;
@@ -86,7 +98,10 @@ export declare abstract class OutboxItems {
     /** Takes an item out of the outbox of all tabs. */
     protected end(item: Item, result: number | FolkmootError, isHeard?: boolean): void;
     protected fail(item: Item, error: FolkmootError): void;
-    /** Follows the store: in one record, or in all. It has what a tab has done whose notes have not arrived. */
+    /**
+     * Reloads the record of `only`, or all records, from the store. The store shows the changes of other tabs whose notes
+     * have not arrived.
+     */
     protected load(only?: Item): Promise<void>;
     protected tell(note: Note): void;
 }

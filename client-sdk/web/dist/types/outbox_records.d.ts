@@ -1,10 +1,10 @@
-/** What waits in the outbox, in the form in which the store keeps it and tabs tell each other of it. */
+/** The records of the outbox, in the form in which the store keeps them and tabs exchange them. */
 import type { Extras } from "./attachments.js";
 import { FolkmootError } from "./errors.js";
 import type { LinkPreview } from "./link_preview.js";
-/** Start of the id of a message that has a `handoverId`. */
+/** The prefix of the id of a message that has a `handoverId`. */
 export declare const HANDED_OVER = "handed over ";
-/** Start of the id of all that is no message. */
+/** The prefix of the id of every record that is not a message. */
 export declare const CHANGE = "change ";
 /** The result of a join with a link if the admins have to decide. */
 export declare const ASKED = -1;
@@ -29,7 +29,10 @@ export interface Outgoing extends Extras {
     readonly seq: number | undefined;
     /** Set when the message has failed. */
     readonly error: FolkmootError | undefined;
-    /** Why the server has last put the message off, such as a full disk. The client tries again while the state is "sending". */
+    /**
+     * Why the server has last deferred the message, such as a full disk. The client tries again while the state is
+     * "sending".
+     */
     readonly delayedBy?: FolkmootError;
     /** Resolves with the seq of the committed message, or with 0 if a bot got it as a command. Rejects if the message fails; `retry` sets a new promise. */
     readonly done: Promise<number>;
@@ -46,7 +49,7 @@ export interface TextEdit {
 }
 export interface NewMessage extends Omit<Extras, "data">, Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread"> {
     readonly kind: "message";
-    /** As a text, so that no part of it is taken for the notation of bytes. */
+    /** The message's `data` as JSON text, so that `decode` cannot mistake a part of it for encoded bytes. */
     readonly data?: string | undefined;
 }
 /** What a user does to the entries of a group up to `seq`, or to the one with this seq. */
@@ -60,7 +63,7 @@ export type EntryChange = {
 } | {
     readonly kind: "recall";
 }
-/** The recall of a cancelled message. `seq` is 0 until that shows up in the log, which it may never do. */
+/** The recall of a cancelled message. `seq` is 0 until that message shows up in the log, which it may never do. */
  | {
     readonly kind: "cancel";
     readonly time: number;
@@ -72,7 +75,7 @@ export type EntryChange = {
     readonly kind: "vote";
     readonly choices: readonly number[];
 }
-/** `count` is that of the entry, if the client knows it. */
+/** A read mark. `count` is the running count of the entry `seq`, if the client knows it. */
  | {
     readonly kind: "mark";
     readonly count?: number | undefined;
@@ -89,24 +92,30 @@ export type Action = NewMessage | EntryChange | {
 } | {
     readonly kind: "leave";
 };
-/** An entry of the history that the user saw. After a restored backup, the same seqs can name other entries. */
+/**
+ * An entry that identifies the history which the user saw. After a restored backup, the same seqs can name other
+ * entries.
+ */
 export interface Anchor {
     readonly seq: number;
-    /** In hex. */
+    /** The entry's chain hash, in hex. */
     readonly chain: string;
 }
 export type ErrorFields = Pick<FolkmootError, "code" | "name" | "message" | "temporary" | "reason">;
 export interface Progress {
     readonly id: string;
     readonly group: string;
-    /** When the user did it, in microseconds by the clock of the device, and after all that its tab knew. */
+    /**
+     * The sort key: when the user acted, in microseconds by the device's clock. It is above the `order` of every record
+     * that the tab knew.
+     */
     readonly order: number;
-    /** Rises with each change, so that a tab recognizes old news. */
+    /** Increases with each change of the record, so that a tab recognizes outdated versions. */
     readonly version: number;
     readonly anchor?: Anchor | undefined;
-    /** All attempts of all tabs use it, so that the server makes one entry. */
+    /** The idempotency key. All attempts of all tabs use it, so that the server makes only one entry. */
     readonly clientMsgId?: Uint8Array | undefined;
-    /** A region has stored the message. */
+    /** Whether a region has stored the message as tentative. */
     readonly isAccepted?: boolean;
     readonly delayedBy?: ErrorFields | undefined;
     /** Why a server refused the message. */
@@ -117,12 +126,18 @@ export declare const errorFields: ({ code, name, message, temporary, reason }: E
 export declare const errorOf: ({ code, name, message, temporary, reason }: ErrorFields) => FolkmootError;
 export declare const encode: (value: object) => string;
 export declare const decode: <T>(text: string) => T;
-/** Of the records of a group with the same subject, only the last one has to leave. Undefined: each has to. */
+/**
+ * Returns what an action is about. Of a group's records with the same subject, only the last one must be sent.
+ * Undefined if the action must always be sent.
+ */
 export declare function subjectOf(action: Action): string | undefined;
 export declare const isMark: (record: Waiting) => record is Waiting & {
     kind: "mark" | "threadMark";
 };
-/** All tabs agree on this order. */
+/** Compares two records by the order in which they are sent. All tabs agree on this order. */
 export declare const inOrder: (one: Waiting, other: Waiting) => number;
-/** Which of two records with the same subject counts. Read positions only grow. */
+/**
+ * Whether `one` supersedes `other`, which has the same subject. Of two marks the higher seq wins, because read
+ * positions only grow; otherwise the later record wins.
+ */
 export declare const outranks: (one: Waiting, other: Waiting) => boolean;

@@ -6,7 +6,7 @@ import type { NewMessage, Outgoing } from "./outbox_records.js";
 import type { Message } from "./view.js";
 /** Throws a TypeError if no server would take this message. */
 export declare function checkPost({ text, attach: attachments, poll }: Post): void;
-/** Throws a TypeError if the data is no object. */
+/** Returns the optional parts of a post as `Extras`. Throws a TypeError if `post.data` is not an object. */
 export declare function extrasOf(post: Post): Extras;
 /** A message or its seq. `author` is the name that the copy shows. */
 export type Forwarded = number | ((Message | {
@@ -24,9 +24,9 @@ export declare function forwardedCopies<Target extends {
     group: Target;
     post: Post;
 }[]>;
-/** Throws a TypeError if the data is no object. */
+/** Builds the outbox's form of a message. Throws a TypeError if `post.data` is not an object. */
 export declare function newMessageOf(text: string, post: Omit<Post, "text">): NewMessage;
 type Sendable = Extras & Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread" | "clientMsgId">;
-/** Throws `invalid` for a wrong id or number, as a server would. */
+/** Builds the `Send` request for a message. Throws `invalid` for a wrong id or number, as a server would. */
 export declare function sendOf(group: Uint8Array, item: Sendable): Send;
 export {};

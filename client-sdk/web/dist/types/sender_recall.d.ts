@@ -1,17 +1,24 @@
 import type { Folkmoot } from "./client.js";
 import type { Signal } from "./platform/platform.js";
-/** It reads the log back from its end: the search lags behind, and knows neither encrypted messages nor the archive. */
+/**
+ * Finds a sender's messages by reading the log backwards, and recalls them. It does not use the search, which lags
+ * behind, and covers neither encrypted messages nor the archive.
+ */
 export declare class SenderRecall {
     #private;
-    /** Messages that all runs have recalled. */
+    /** Number of messages that were recalled, in all runs together. */
     recalled: number;
-    /** Messages whose recall the server has refused, such as red packets that still contain money. */
+    /** Number of messages whose recall the server has refused, such as red packets that still contain money. */
     refused: number;
-    /** `since` is in milliseconds since 1970. Messages that this user cannot read stay. */
+    /**
+     * Only messages from the time `since` on, in milliseconds since 1970, are recalled. Messages that this user cannot
+     * read stay.
+     */
     constructor(client: Folkmoot, group: string, sender: string, since: number);
     /**
-     * Recalls one message after the other, the newest first. Resolves to false if it has stopped at its limits or at
-     * `signal`, and rejects with a FolkmootError. In both cases, the next run continues at that place.
+     * Recalls one message after the other, the newest first. Resolves to true when done, and to false if it has stopped
+     * at its limits or because of `signal`. Rejects with a FolkmootError. After false or an error, the next run continues
+     * where this one stopped.
      */
     run(signal?: Signal): Promise<boolean>;
 }

@@ -1,4 +1,7 @@
-/** How far the user has read threads, and which ones they follow, while no answer of a server has it yet. */
+/**
+ * Remembers how far the user has read threads, and which ones they follow, until the responses of a server include
+ * these changes.
+ */
 import type { ThreadState } from "./gen/folkmoot/v1/threads_pb.js";
 import type { Item } from "./outbox_items.js";
 /** A thread that the user follows, or has stopped following. */
@@ -19,17 +22,20 @@ export declare function threadCounts(followed: Iterable<FollowedThread>): {
     threads: number;
     threadMentions: number;
 };
-/** As `root`, it stands for all followed threads of a group. */
+/** The value of `root` that stands for all followed threads of a group. */
 export declare const ALL_THREADS = 0;
 export declare class ThreadMarks {
     #private;
     /** Takes a new item of the outbox. */
     take({ record, done }: Item): void;
-    /** A thread of the server's answer, after the marks of this client. */
+    /** Returns a thread from the server's response, with this client's marks applied. */
     apply(group: string, state: Omit<ThreadState, "$typeName">): FollowedThread;
-    /** Call it before you ask a server, and its result with the answer: that has the marks which are accepted now. */
+    /**
+     * Call this before requesting a group's threads, and call the returned function when the response arrives. That
+     * forgets the marks which were accepted before the request, because the response includes them.
+     */
     asking(group: string): () => void;
-    /** The threads of a group for which a decision to follow still waits. */
+    /** Returns the roots of the group's threads whose request to follow is still in the outbox. */
     newlyFollowed(group: string): number[];
     /** Forgets the positions in a group: in another history, their seqs name other entries. */
     discard(group: string): void;

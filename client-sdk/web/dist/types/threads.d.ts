@@ -7,19 +7,25 @@ export type ThreadsEvents = {
 };
 export declare class Threads extends Emitter<ThreadsEvents> {
     #private;
-    /** `Group` makes it. */
+    /** Only `Group` calls this constructor. */
     constructor(group: string, marks: ThreadMarks, outbox: GroupOutbox, tip: () => number, mayWatch: () => boolean);
-    /** By the seq of their first message: at most 500. From the first use on, they stay up to date. */
+    /**
+     * The followed threads, at most 500, by the seq of their first message. After the first read of this property, they
+     * stay up to date.
+     */
     get followed(): ReadonlyMap<number, FollowedThread>;
     /** Whether a server has named the threads. Until then, `followed` is empty. */
     get loaded(): boolean;
     /**
-     * Marks a thread as read up to `seq`, by default the newest entry of the group. It does not follow the thread. Resolves
-     * when a server has accepted this, even if the client has to reconnect first.
+     * Marks a thread as read up to `seq`, by default the newest entry of the group. This does not make the user follow
+     * the thread. Resolves when a server has accepted this, even if the client has to reconnect first.
      */
     markRead(root: number, seq?: number): Promise<void>;
     /** As `markRead`, for all followed threads. */
     markAllRead(): Promise<void>;
-    /** Follows a thread from now on, or stops until the user writes or is mentioned there. Resolves like `markRead`. */
+    /**
+     * Follows a thread from now on. If `on` is false, unfollows it until the user writes or is mentioned there. Resolves
+     * like `markRead`.
+     */
     follow(root: number, on?: boolean): Promise<void>;
 }

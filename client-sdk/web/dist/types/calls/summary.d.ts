@@ -1,6 +1,6 @@
 /** The state of a call, as shown on the message that started it. This module does no I/O. */
 import type { Entry } from "../entry.js";
-import type { CallValue } from "../gen/folkmoot/v1/entry_pb.js";
+import type { CallValue } from "../gen/folkmoot/v1/call_state_pb.js";
 /** The call that a message has begun. Times are in milliseconds since 1970. */
 export interface CallSummary {
     /** Whether it is a video call. */

@@ -49,7 +49,7 @@ export type CredentialsValue = Message<"folkmoot.v1.CredentialsValue"> & {
   passkeys: Passkey[];
 
   /**
-   * these two name the person at an OpenID Connect provider, as in ProviderIdentity
+   * with `sub`, names the person at an OpenID Connect provider, as in ProviderIdentity
    *
    * @generated from field: string issuer = 5;
    */
@@ -153,18 +153,22 @@ export type ProviderIdentity = Message<"folkmoot.v1.ProviderIdentity"> & {
   provider: string;
 
   /**
-   * these three may be empty
+   * may be empty
    *
    * @generated from field: string name = 4;
    */
   name: string;
 
   /**
+   * may be empty
+   *
    * @generated from field: string user_name = 5;
    */
   userName: string;
 
   /**
+   * may be empty
+   *
    * @generated from field: string email = 6;
    */
   email: string;
@@ -637,7 +641,7 @@ export type BeginSession = Message<"folkmoot.v1.BeginSession"> & {
   password: string;
 
   /**
-   * the id of the passkey; without both, `session` names a provider
+   * the id of the passkey; without it and `password`, `session` names a provider
    *
    * @generated from field: bytes passkey = 3;
    */

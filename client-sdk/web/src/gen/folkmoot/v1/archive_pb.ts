@@ -193,14 +193,14 @@ export type LinksValue = Message<"folkmoot.v1.LinksValue"> & {
   repliers: Replier[];
 
   /**
-   * the latest one; 0: none
+   * the seq of the latest edit; 0: none
    *
    * @generated from field: uint64 edit = 4;
    */
   edit: bigint;
 
   /**
-   * the same
+   * the seq of the latest recall; 0: none
    *
    * @generated from field: uint64 recall = 5;
    */

@@ -286,13 +286,15 @@ export type CallInfo = Message<"folkmoot.v1.CallInfo"> & {
   ringMs: number;
 
   /**
-   * these two: only with `ring_ms`
+   * set only with `ring_ms`
    *
    * @generated from field: bytes caller = 3;
    */
   caller: Uint8Array;
 
   /**
+   * set only with `ring_ms`
+   *
    * @generated from field: string caller_name = 4;
    */
   callerName: string;
@@ -341,18 +343,22 @@ export type CallPerson = Message<"folkmoot.v1.CallPerson"> & {
   name: string;
 
   /**
-   * these three: the others get it
+   * the others in the call get this person's sound
    *
    * @generated from field: bool microphone = 4;
    */
   microphone: boolean;
 
   /**
+   * the others in the call get this person's video
+   *
    * @generated from field: bool camera = 5;
    */
   camera: boolean;
 
   /**
+   * the others in the call get this person's screen
+   *
    * @generated from field: bool screen = 6;
    */
   screen: boolean;

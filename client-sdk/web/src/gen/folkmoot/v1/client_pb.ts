@@ -1390,7 +1390,7 @@ export type GetOpening = Message<"folkmoot.v1.GetOpening"> & {
   responses: number;
 
   /**
-   * it wants its mentions and threads in this group
+   * the client wants the user's mentions and threads in this group
    *
    * @generated from field: bool inbox = 3;
    */
@@ -1874,13 +1874,15 @@ export type Send = Message<"folkmoot.v1.Send"> & {
   alsoInGroup: boolean;
 
   /**
-   * these two: as in EntryHeader
+   * as in EntryHeader
    *
    * @generated from field: repeated bytes removed_mentions = 244;
    */
   removedMentions: Uint8Array[];
 
   /**
+   * as in EntryHeader
+   *
    * @generated from field: bool removes_mention_of_all = 245;
    */
   removesMentionOfAll: boolean;
@@ -3268,18 +3270,22 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
   peer: Uint8Array;
 
   /**
-   * these three: the user's settings, as in MemberSelf
+   * the user's setting, as in MemberSelf
    *
    * @generated from field: bool muted = 11;
    */
   muted: boolean;
 
   /**
+   * the user's setting, as in MemberSelf
+   *
    * @generated from field: bool pinned = 12;
    */
   pinned: boolean;
 
   /**
+   * the user's setting, as in MemberSelf
+   *
    * @generated from field: bool hidden = 13;
    */
   hidden: boolean;
@@ -3292,7 +3298,7 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
   picture: Uint8Array;
 
   /**
-   * the same
+   * as in GroupValue
    *
    * @generated from field: string data = 23;
    */
@@ -3306,7 +3312,7 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
   notify: NotifyAbout;
 
   /**
-   * their number; 0: the node cannot tell
+   * the number of members; 0: the node cannot tell
    *
    * @generated from field: uint32 members = 14;
    */
@@ -3327,7 +3333,7 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
   threads: number;
 
   /**
-   * those in which an unread reply mentions or answers the user
+   * followed threads in which an unread reply mentions or answers the user
    *
    * @generated from field: uint32 thread_mentions = 241;
    */

@@ -350,7 +350,7 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
   skippable: bigint;
 
   /**
-   * the same for edits alone
+   * like `skippable`, but for edits alone
    *
    * @generated from field: uint64 skippable_edits = 561;
    */
@@ -493,7 +493,7 @@ export type Content = Message<"folkmoot.v1.Content"> & {
   poll?: Poll;
 
   /**
-   * the same; only SendPacket creates such messages
+   * only in messages whose header says that they hold one; only SendPacket creates them
    *
    * @generated from field: folkmoot.v1.Packet packet = 6;
    */
@@ -931,13 +931,15 @@ export type CreateBody = Message<"folkmoot.v1.CreateBody"> & {
   /**
    * `threads_apart`, `members_pin` and `members_add` need apply version 16.
    *
-   * these two: as in GroupValue
+   * as in GroupValue
    *
    * @generated from field: bool threads_apart = 240;
    */
   threadsApart: boolean;
 
   /**
+   * as in GroupValue
+   *
    * @generated from field: bool members_pin = 241;
    */
   membersPin: boolean;
@@ -1127,14 +1129,14 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
   announcementVersion: Uint8Array;
 
   /**
-   * seq of a message; 0: none
+   * the seq of a message to pin; 0: none
    *
    * @generated from field: uint64 pin = 5;
    */
   pin: bigint;
 
   /**
-   * the same
+   * the seq of a message to unpin; 0: none
    *
    * @generated from field: uint64 unpin = 6;
    */
@@ -1251,7 +1253,7 @@ export type GroupRules = Message<"folkmoot.v1.GroupRules"> & {
   editWithinMs: bigint;
 
   /**
-   * the same for recalls
+   * how long members can recall their own messages; 0: at any time
    *
    * @generated from field: uint64 recall_within_ms = 4;
    */
@@ -2880,7 +2882,7 @@ export type ReactionsValue = Message<"folkmoot.v1.ReactionsValue"> & {
   replacedBy: bigint;
 
   /**
-   * only of a message that has begun a call; the same
+   * only of a message that has begun a call; from apply version 16 on
    *
    * @generated from field: folkmoot.v1.CallValue call = 190;
    */
@@ -3071,14 +3073,14 @@ export type ReactionValue = Message<"folkmoot.v1.ReactionValue"> & {
   shareAtMs: bigint;
 
   /**
-   * these two: of a call, from apply version 16 on
+   * the member's response to a call; from apply version 16 on
    *
    * @generated from field: folkmoot.v1.RingAnswer ring_answer = 190;
    */
   ringAnswer: RingAnswer;
 
   /**
-   * the device that answered first
+   * the device that answered the call first; from apply version 16 on
    *
    * @generated from field: fixed64 ring_device = 191;
    */

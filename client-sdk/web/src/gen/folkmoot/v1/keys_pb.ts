@@ -384,13 +384,15 @@ export type OwnKeyCopy = Message<"folkmoot.v1.OwnKeyCopy"> & {
   check: bigint;
 
   /**
-   * these two: as in KeyCopy
+   * as in KeyCopy
    *
    * @generated from field: uint64 history = 4;
    */
   history: bigint;
 
   /**
+   * as in KeyCopy
+   *
    * @generated from field: bytes copy = 5;
    */
   copy: Uint8Array;
@@ -608,18 +610,22 @@ export const KeyTreeValueSchema: GenMessage<KeyTreeValue> = /*@__PURE__*/
  */
 export type KeyCopiesValue = Message<"folkmoot.v1.KeyCopiesValue"> & {
   /**
-   * these three: GroupKeysValue after this rekey
+   * as in GroupKeysValue after this rekey
    *
    * @generated from field: uint64 seq = 1;
    */
   seq: bigint;
 
   /**
+   * as in GroupKeysValue after this rekey
+   *
    * @generated from field: uint64 oldest = 2;
    */
   oldest: bigint;
 
   /**
+   * as in GroupKeysValue after this rekey
+   *
    * @generated from field: fixed64 check = 3;
    */
   check: bigint;
@@ -933,35 +939,43 @@ export const ReportUnreadableSchema: GenMessage<ReportUnreadable> = /*@__PURE__*
  */
 export type EncryptedParts = Message<"folkmoot.v1.EncryptedParts"> & {
   /**
-   * these three: as in Send
+   * as in Send
    *
    * @generated from field: uint64 key = 1;
    */
   key: bigint;
 
   /**
+   * as in Send
+   *
    * @generated from field: fixed64 key_check = 2;
    */
   keyCheck: bigint;
 
   /**
+   * as in Send
+   *
    * @generated from field: repeated bytes files = 3;
    */
   files: Uint8Array[];
 
   /**
-   * these three: as in Rekey
+   * as in Rekey
    *
    * @generated from field: bytes info = 4;
    */
   info: Uint8Array;
 
   /**
+   * as in Rekey
+   *
    * @generated from field: bytes tree = 5;
    */
   tree: Uint8Array;
 
   /**
+   * as in Rekey
+   *
    * @generated from field: repeated folkmoot.v1.KeyCopy copies = 6;
    */
   copies: KeyCopy[];
@@ -1045,21 +1059,21 @@ export enum EncryptionMode {
   UNSPECIFIED = 0,
 
   /**
-   * none
+   * no new conversation is encrypted
    *
    * @generated from enum value: ENCRYPTION_MODE_OFF = 1;
    */
   OFF = 1,
 
   /**
-   * those for which the user chooses it
+   * the user chooses whether a new conversation is encrypted
    *
    * @generated from enum value: ENCRYPTION_MODE_OFFER = 2;
    */
   OFFER = 2,
 
   /**
-   * the same, and apps preselect it for direct chats
+   * the user chooses, and apps preselect encryption for direct chats
    *
    * @generated from enum value: ENCRYPTION_MODE_DIRECT = 3;
    */

@@ -361,7 +361,7 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
   claimed: boolean;
 
   /**
-   * the same
+   * as in PushDevice; from apply version 15 on
    *
    * @generated from field: fixed64 session = 5;
    */

@@ -602,23 +602,29 @@ export enum CaseDecision {
   REMOVE = 2,
 
   /**
-   * these four also remove the reported message
+   * also removes the reported message
    *
    * @generated from enum value: CASE_DECISION_MUTE = 3;
    */
   MUTE = 3,
 
   /**
+   * also removes the reported message
+   *
    * @generated from enum value: CASE_DECISION_BAN = 4;
    */
   BAN = 4,
 
   /**
+   * also removes the reported message
+   *
    * @generated from enum value: CASE_DECISION_DISABLE = 5;
    */
   DISABLE = 5,
 
   /**
+   * also removes the reported message
+   *
    * @generated from enum value: CASE_DECISION_REMOVE_ALL = 6;
    */
   REMOVE_ALL = 6,

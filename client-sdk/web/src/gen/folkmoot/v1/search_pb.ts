@@ -60,7 +60,7 @@ export type Search = Message<"folkmoot.v1.Search"> & {
   beforeMs: bigint;
 
   /**
-   * the same
+   * exclusive, in milliseconds since 1970; 0: no limit
    *
    * @generated from field: uint64 after_ms = 6;
    */

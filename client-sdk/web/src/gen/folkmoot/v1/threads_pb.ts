@@ -149,27 +149,29 @@ export const GroupInboxSchema: GenMessage<GroupInbox> = /*@__PURE__*/
  */
 export type ThreadState = Message<"folkmoot.v1.ThreadState"> & {
   /**
-   * these four: as in FollowedThread
+   * as in FollowedThread
    *
    * @generated from field: uint64 root = 1;
    */
   root: bigint;
 
   /**
-   * never before the member's history
+   * as in FollowedThread, but never before the member's history
    *
    * @generated from field: uint64 read = 2;
    */
   read: bigint;
 
   /**
-   * 0 if that reply was recalled, or an edit has removed the mention
+   * as in FollowedThread; 0 if that reply was recalled, or an edit has removed the mention
    *
    * @generated from field: uint64 named = 3;
    */
   named: bigint;
 
   /**
+   * as in FollowedThread
+   *
    * @generated from field: bool off = 4;
    */
   off: boolean;

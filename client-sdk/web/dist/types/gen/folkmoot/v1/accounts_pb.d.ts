@@ -5,8 +5,8 @@ import type { Message } from "@bufbuild/protobuf";
  */
 export declare const file_folkmoot_v1_accounts: GenFile;
 /**
- * How a person proves who they are. In the person's self group. The value with the higher `change`
- * wins.
+ * How a person proves who they are. Stored in the person's self group. The value with the higher
+ * `change` wins.
  *
  * @generated from message folkmoot.v1.CredentialsValue
  */
@@ -34,7 +34,7 @@ export type CredentialsValue = Message<"folkmoot.v1.CredentialsValue"> & {
      */
     passkeys: Passkey[];
     /**
-     * these two name the person at an OpenID Connect provider, as in ProviderIdentity
+     * with `sub`, names the person at an OpenID Connect provider, as in ProviderIdentity
      *
      * @generated from field: string issuer = 5;
      */
@@ -78,14 +78,15 @@ export type CredentialsValue = Message<"folkmoot.v1.CredentialsValue"> & {
      */
     passwordChangedMs: bigint;
     /**
-     * At most one for each realm. An account that has not signed in since apply version 16 has only
-     * `issuer` and `sub`.
+     * The person's identities at providers, at most one for each realm. An account that has not
+     * signed in since apply version 16 has only `issuer` and `sub`.
      *
      * @generated from field: repeated folkmoot.v1.ProviderIdentity identities = 250;
      */
     identities: ProviderIdentity[];
     /**
-     * Random. Browsers encrypt with it what they keep unsent after a new password. Empty: none yet.
+     * A random key with which browsers encrypt the unsent content that they keep after a password
+     * change. Empty: there is no key yet.
      *
      * @generated from field: bytes unsent_key = 12;
      */
@@ -122,16 +123,20 @@ export type ProviderIdentity = Message<"folkmoot.v1.ProviderIdentity"> & {
      */
     provider: string;
     /**
-     * these three may be empty
+     * may be empty
      *
      * @generated from field: string name = 4;
      */
     name: string;
     /**
+     * may be empty
+     *
      * @generated from field: string user_name = 5;
      */
     userName: string;
     /**
+     * may be empty
+     *
      * @generated from field: string email = 6;
      */
     email: string;
@@ -208,8 +213,8 @@ export type PasswordLink = Message<"folkmoot.v1.PasswordLink"> & {
  */
 export declare const PasswordLinkSchema: GenMessage<PasswordLink>;
 /**
- * The browsers in which a person is signed in. In the person's self group. The value with the higher
- * `change` wins.
+ * The browsers in which a person is signed in. Stored in the person's self group. The value with
+ * the higher `change` wins.
  *
  * @generated from message folkmoot.v1.SessionsValue
  */
@@ -225,8 +230,8 @@ export type SessionsValue = Message<"folkmoot.v1.SessionsValue"> & {
      */
     sessions: AccountSession[];
     /**
-     * The hashes of the latest sessions that a new password or its link has ended, oldest first. Their
-     * browsers keep what is unsent. From apply version 17 on.
+     * The hashes of the latest sessions that were ended by a password change or a password link,
+     * oldest first. Their browsers keep their unsent content. From apply version 17 on.
      *
      * @generated from field: repeated bytes ended_by_password = 38;
      */
@@ -298,7 +303,7 @@ export type AccountSession = Message<"folkmoot.v1.AccountSession"> & {
  */
 export declare const AccountSessionSchema: GenMessage<AccountSession>;
 /**
- * What a node needs to ask a provider whether a person is still there.
+ * What a node needs to ask an identity provider whether the person still has access.
  *
  * @generated from message folkmoot.v1.ProviderGrant
  */
@@ -352,8 +357,8 @@ export type ChangeSignIn = Message<"folkmoot.v1.ChangeSignIn"> & {
      */
     change: {
         /**
-         * Takes `name` and `password`, or `issuer` and `sub`, and `email`. `already_exists`: somebody else
-         * was first.
+         * Creates the credentials from `name` and `password`, or from `issuer` and `sub`, and from
+         * `email`. Fails with `already_exists` if somebody else created them first.
          *
          * @generated from field: folkmoot.v1.CredentialsValue create = 1;
          */
@@ -415,7 +420,7 @@ export type ChangeSignIn = Message<"folkmoot.v1.ChangeSignIn"> & {
         case: "endSessions";
     } | {
         /**
-         * These five: from apply version 16 on.
+         * The changes from `attach_identity` to `return_grant` need apply version 16.
          *
          * replaces the one of its realm
          *
@@ -476,7 +481,7 @@ export type ChangeSignIn = Message<"folkmoot.v1.ChangeSignIn"> & {
  */
 export declare const ChangeSignInSchema: GenMessage<ChangeSignIn>;
 /**
- * Also ends the sessions of the person. Needs `former` or `link_hash`.
+ * Sets a new password, and ends the person's sessions. Needs `former` or `link_hash`.
  *
  * @generated from message folkmoot.v1.SetPassword
  */
@@ -512,7 +517,8 @@ export type SetPassword = Message<"folkmoot.v1.SetPassword"> & {
  */
 export declare const SetPasswordSchema: GenMessage<SetPassword>;
 /**
- * Refused unless the challenge is newer than the last one, so that each works once on all nodes.
+ * Records the use of a passkey. Refused unless the challenge is newer than the last one, so that
+ * each challenge works only once in the whole cluster.
  *
  * @generated from message folkmoot.v1.UsePasskey
  */
@@ -532,8 +538,8 @@ export type UsePasskey = Message<"folkmoot.v1.UsePasskey"> & {
  */
 export declare const UsePasskeySchema: GenMessage<UsePasskey>;
 /**
- * Refused if the account has lost what the node has checked: a slow sign-in with an old password
- * must not outlast the change of the password.
+ * Begins a session. Refused if the account no longer has the credential that the node checked: a
+ * slow sign-in with an old password must not succeed after a password change.
  *
  * @generated from message folkmoot.v1.BeginSession
  */
@@ -551,13 +557,14 @@ export type BeginSession = Message<"folkmoot.v1.BeginSession"> & {
      */
     password: string;
     /**
-     * the id of the passkey; without both, `session` names a provider
+     * the id of the passkey; without it and `password`, `session` names a provider
      *
      * @generated from field: bytes passkey = 3;
      */
     passkey: Uint8Array;
     /**
-     * In place of a proof: the id of a session that vouches for the new one. From apply version 16 on.
+     * Instead of a password or passkey: the id of an existing session that vouches for the new one.
+     * From apply version 16 on.
      *
      * @generated from field: fixed64 parent = 240;
      */
@@ -609,8 +616,8 @@ export type DetachIdentity = Message<"folkmoot.v1.DetachIdentity"> & {
  */
 export declare const DetachIdentitySchema: GenMessage<DetachIdentity>;
 /**
- * Lets one node use the refresh token of a session. `already_exists`: another node has the claim, or
- * the token has been used since the sender read it.
+ * Lets one node use the refresh token of a session. Fails with `already_exists` if another node
+ * holds the claim, or if the token has been used since the sender read it.
  *
  * @generated from message folkmoot.v1.ClaimGrant
  */
@@ -666,7 +673,7 @@ export type ReturnGrant = Message<"folkmoot.v1.ReturnGrant"> & {
  */
 export declare const ReturnGrantSchema: GenMessage<ReturnGrant>;
 /**
- * The link with which somebody becomes an owner of the cluster. In the meta shard.
+ * The link with which somebody becomes an owner of the cluster. Stored in the meta shard.
  *
  * @generated from message folkmoot.v1.OwnerLink
  */
@@ -698,8 +705,8 @@ export type OwnerLink = Message<"folkmoot.v1.OwnerLink"> & {
  */
 export declare const OwnerLinkSchema: GenMessage<OwnerLink>;
 /**
- * Who has made a link, a key, a hook or a join token; from apply version 16 on. Missing: a command on
- * the machine of a node, or an earlier release.
+ * Who created a link, an API key, a hook or a join token; from apply version 16 on. Missing if it
+ * was created by a command on a node's machine, or by an earlier release.
  *
  * @generated from message folkmoot.v1.Creator
  */

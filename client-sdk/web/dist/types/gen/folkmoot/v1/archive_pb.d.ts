@@ -35,7 +35,7 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
      */
     size: number;
     /**
-     * These three: of the last entry.
+     * `count`, `at_all` and `chain` are those of the part's last entry.
      *
      * @generated from field: uint64 count = 5;
      */
@@ -69,7 +69,8 @@ export type PartValue = Message<"folkmoot.v1.PartValue"> & {
      */
     files: EntryFiles[];
     /**
-     * These two: for unread counts, which do not read the object either. From apply version 18 on.
+     * `recalled` and `mentions` let nodes compute unread counts without reading the object. From
+     * apply version 18 on.
      *
      * the messages whose texts the object lacks, ascending
      *
@@ -133,7 +134,8 @@ export type EntryFiles = Message<"folkmoot.v1.EntryFiles"> & {
  */
 export declare const EntryFilesSchema: GenMessage<EntryFiles>;
 /**
- * The entries of one part that refer to one message. The key of the row has both seqs.
+ * The entries of one archive part that refer to one message. The row's key contains the seqs of the
+ * part and of the message.
  *
  * @generated from message folkmoot.v1.LinksValue
  */
@@ -155,13 +157,13 @@ export type LinksValue = Message<"folkmoot.v1.LinksValue"> & {
      */
     repliers: Replier[];
     /**
-     * the latest one; 0: none
+     * the seq of the latest edit; 0: none
      *
      * @generated from field: uint64 edit = 4;
      */
     edit: bigint;
     /**
-     * the same
+     * the seq of the latest recall; 0: none
      *
      * @generated from field: uint64 recall = 5;
      */
@@ -191,7 +193,8 @@ export type Replier = Message<"folkmoot.v1.Replier"> & {
  */
 export declare const ReplierSchema: GenMessage<Replier>;
 /**
- * What the object of a part still has, and readers must not get. The key is that of the part.
+ * Content that a part's object still contains, but that readers must not get. The row's key is that
+ * of the part.
  *
  * @generated from message folkmoot.v1.StalePartValue
  */

@@ -5,7 +5,7 @@ import type { Message } from "@bufbuild/protobuf";
  */
 export declare const file_folkmoot_v1_balances: GenFile;
 /**
- * The account of a user in the built-in ledger. In the user's self group. The value with the
+ * The account of a user in the built-in ledger. Stored in the user's self group. The value with the
  * higher `change` wins.
  *
  * @generated from message folkmoot.v1.AccountValue
@@ -34,7 +34,8 @@ export type AccountValue = Message<"folkmoot.v1.AccountValue"> & {
  */
 export declare const AccountValueSchema: GenMessage<AccountValue>;
 /**
- * Money for a red packet that is not confirmed yet. It returns to the account by itself.
+ * Money reserved for a red packet that is not confirmed yet. Without a confirmation, it returns to
+ * the account automatically.
  *
  * @generated from message folkmoot.v1.Hold
  */
@@ -62,7 +63,7 @@ export type Hold = Message<"folkmoot.v1.Hold"> & {
  */
 export declare const HoldSchema: GenMessage<Hold>;
 /**
- * A payment that the account contains already, so that it never counts twice.
+ * Records a payment that was already applied to the account, so that it is never applied twice.
  *
  * @generated from message folkmoot.v1.PaymentValue
  */

@@ -42,8 +42,8 @@ export type GroupBots = Message<"folkmoot.v1.GroupBots"> & {
  */
 export declare const GroupBotsSchema: GenMessage<GroupBots>;
 /**
- * A member runs a command with a message that begins with a slash and the name of the command. The
- * group does not get this message, and the answer is Sent with seq 0.
+ * A bot and its commands. A member runs a command by sending a message that begins with a slash and
+ * the command's name. The group does not get that message, and the answer is Sent with seq 0.
  *
  * @generated from message folkmoot.v1.Bot
  */

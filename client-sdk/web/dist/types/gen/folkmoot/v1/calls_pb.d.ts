@@ -1,13 +1,14 @@
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
-import type { RunningCall } from "./entry_pb.js";
+import type { RunningCall } from "./call_state_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
  * Describes the file folkmoot/v1/calls.proto.
  */
 export declare const file_folkmoot_v1_calls: GenFile;
 /**
- * Begins a call with a message, which mentions those whom it rings. Answered with Sent, whose seq
- * names the call. The caller then joins it. `already_exists`: a call is running, so join that one.
+ * Starts a call by posting a message that mentions the members to ring. Answered with Sent, whose
+ * seq identifies the call. The caller then joins it. Fails with `already_exists` if a call is
+ * running: join that one instead.
  *
  * @generated from message folkmoot.v1.StartCall
  */
@@ -33,8 +34,9 @@ export type StartCall = Message<"folkmoot.v1.StartCall"> & {
      */
     ring: Uint8Array[];
     /**
-     * These three: only in an encrypted conversation, and there always. The message of the call, as in
-     * Send. It is bound to those whom it mentions: `ring` without the caller, or the other one.
+     * `body`, `key` and `key_check` are the call's message, as in Send. They are required in an
+     * encrypted conversation, and not used elsewhere. The body is bound to the users whom it
+     * mentions: `ring` without the caller, or the other user of a direct conversation.
      *
      * @generated from field: bytes body = 5;
      */
@@ -48,7 +50,7 @@ export type StartCall = Message<"folkmoot.v1.StartCall"> & {
      */
     keyCheck: bigint;
     /**
-     * The seq of the running call: the message begins none, and rings people into that one.
+     * To ring people into a running call instead of starting a new one: the seq of that call.
      *
      * @generated from field: uint64 running = 33;
      */
@@ -60,8 +62,9 @@ export type StartCall = Message<"folkmoot.v1.StartCall"> & {
  */
 export declare const StartCallSchema: GenMessage<StartCall>;
 /**
- * Ends the ringing on all devices of this user. `already_exists`: another device was first.
- * `target_not_found`: the call has ended.
+ * Accepts or declines a call, which ends the ringing on all devices of this user. Fails with
+ * `already_exists` if another device answered first, and with `target_not_found` if the call has
+ * ended.
  *
  * @generated from message folkmoot.v1.AnswerRing
  */
@@ -173,7 +176,7 @@ export type CallSeat = Message<"folkmoot.v1.CallSeat"> & {
  */
 export declare const CallSeatSchema: GenMessage<CallSeat>;
 /**
- * Hangs up. A direct call then ends, and another one with its last person.
+ * Hangs up. This ends a direct call; a group call ends when its last person leaves.
  *
  * @generated from message folkmoot.v1.LeaveCall
  */
@@ -231,12 +234,14 @@ export type CallInfo = Message<"folkmoot.v1.CallInfo"> & {
      */
     ringMs: number;
     /**
-     * these two: only with `ring_ms`
+     * set only with `ring_ms`
      *
      * @generated from field: bytes caller = 3;
      */
     caller: Uint8Array;
     /**
+     * set only with `ring_ms`
+     *
      * @generated from field: string caller_name = 4;
      */
     callerName: string;
@@ -277,16 +282,20 @@ export type CallPerson = Message<"folkmoot.v1.CallPerson"> & {
      */
     name: string;
     /**
-     * these three: the others get it
+     * the others in the call get this person's sound
      *
      * @generated from field: bool microphone = 4;
      */
     microphone: boolean;
     /**
+     * the others in the call get this person's video
+     *
      * @generated from field: bool camera = 5;
      */
     camera: boolean;
     /**
+     * the others in the call get this person's screen
+     *
      * @generated from field: bool screen = 6;
      */
     screen: boolean;

@@ -17,6 +17,7 @@ import type { EditScheduled, GetScheduled, Reschedule, Schedule, ScheduledValue 
 import type { AddSticker, GetStickers, RemoveSticker, StickersValue } from "./stickers_pb.js";
 import type { Directory, GetDirectory, Rights, TeamInfo } from "./team_pb.js";
 import type { GetInbox, Inbox, MarkThread, ThreadsChanged } from "./threads_pb.js";
+import type { Presences, Typing, WatchPresence } from "./watch_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
  * Describes the file folkmoot/v1/client.proto.
@@ -27,7 +28,8 @@ export declare const file_folkmoot_v1_client: GenFile;
  */
 export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
     /**
-     * Repeated in the reply; unique among the open requests of the session. Only SendSignal may have 0.
+     * The request's id, which the reply repeats. Must be unique among the session's open requests.
+     * Only SendSignal may use 0.
      *
      * @generated from field: uint64 id = 1;
      */
@@ -962,8 +964,9 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
         case: "marked";
     } | {
         /**
-         * With the feature "deflate": the ServerFrame of a large answer, compressed in the format of
-         * zlib (RFC 1950). Inflated, it has at most `Welcome.max_frame` bytes and another body.
+         * With the feature "deflate": the ServerFrame of a large answer, compressed with zlib (RFC
+         * 1950). The inflated frame has at most `Welcome.max_frame` bytes, and its body is never
+         * `deflated`.
          *
          * @generated from field: bytes deflated = 81;
          */
@@ -971,7 +974,7 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
         case: "deflated";
     } | {
         /**
-         * pushes
+         * The following bodies are pushes.
          *
          * @generated from field: folkmoot.v1.Deliver deliver = 32;
          */
@@ -1093,9 +1096,10 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
         case: "keysChanged";
     } | {
         /**
-         * With the feature "faces": `user`, `name`, `picture` and `erased` of people. They come with the
-         * new entries and the pages of a group with more than 200 members, for their senders, and when
-         * those of a member of an active group change. A client asks for those that do not arrive.
+         * With the feature "faces": the `user`, `name`, `picture` and `erased` of people. In a group
+         * with more than 200 members, they are pushed for the senders of new entries and of history
+         * pages. They are also pushed when they change for a member of an active group. A client
+         * requests those that do not arrive.
          *
          * @generated from field: folkmoot.v1.People faces = 83;
          */
@@ -1156,7 +1160,7 @@ export type Error = Message<"folkmoot.v1.Error"> & {
  */
 export declare const ErrorSchema: GenMessage<Error>;
 /**
- * Names a case of an error code, so that an application can show it in its own words.
+ * The specific reason behind an error code, so that an application can show it in its own words.
  *
  * @generated from message folkmoot.v1.ErrorReason
  */
@@ -1230,15 +1234,15 @@ export type Hello = Message<"folkmoot.v1.Hello"> & {
      */
     away: boolean;
     /**
-     * A short session without the user, such as one that fetches a message for a notification.
-     * It does not make the user online, holds no push notifications back, and gets neither
-     * bumps nor presence.
+     * Marks a short background session, such as one that fetches a message for a notification. It
+     * does not make the user online, does not suppress push notifications, and gets neither bumps nor
+     * presence.
      *
      * @generated from field: bool visit = 10;
      */
     visit: boolean;
     /**
-     * These four ask for the fields of the same names in Welcome.
+     * `own`, `contacts`, `me` and `keys` request the fields of the same names in Welcome.
      *
      * @generated from field: folkmoot.v1.GetOwn own = 11;
      */
@@ -1316,7 +1320,7 @@ export type GetOpening = Message<"folkmoot.v1.GetOpening"> & {
      */
     responses: number;
     /**
-     * it wants its mentions and threads in this group
+     * the client wants the user's mentions and threads in this group
      *
      * @generated from field: bool inbox = 3;
      */
@@ -1328,7 +1332,8 @@ export type GetOpening = Message<"folkmoot.v1.GetOpening"> & {
  */
 export declare const GetOpeningSchema: GenMessage<GetOpening>;
 /**
- * What a client needs to show a group, read after the activation. A push that follows can be older.
+ * What a client needs to show a group. It is read after the activation, so a push that follows it
+ * can be older.
  *
  * @generated from message folkmoot.v1.Opening
  */
@@ -1460,8 +1465,9 @@ export type Welcome = Message<"folkmoot.v1.Welcome"> & {
      */
     calls: boolean;
     /**
-     * The answers to GetOwn, GetContacts, GetDetails for this user, and GetOwnKeys, if Hello asks for them.
-     * Missing: the edge could not read one at once, and the client sends that request.
+     * `own`, `contacts`, `me` and `keys` are the answers to GetOwn, GetContacts, GetDetails for this
+     * user, and GetOwnKeys, if Hello asks for them. If one is missing, the edge could not read it at
+     * once, and the client sends that request itself.
      *
      * @generated from field: folkmoot.v1.OwnStates own = 13;
      */
@@ -1532,8 +1538,8 @@ export type Goodbye = Message<"folkmoot.v1.Goodbye"> & {};
  */
 export declare const GoodbyeSchema: GenMessage<Goodbye>;
 /**
- * Says whether the user has turned away from this session. Only a session in use holds push
- * notifications back. The user stays online.
+ * Says whether the user is away from this session. Only a session that is in use suppresses push
+ * notifications. The user stays online.
  *
  * @generated from message folkmoot.v1.SetAway
  */
@@ -1588,8 +1594,8 @@ export declare const RoundTripSchema: GenMessage<RoundTrip>;
  */
 export type Edges = Message<"folkmoot.v1.Edges"> & {
     /**
-     * The best one first. The client should move there if it is another one than the edge that
-     * answers.
+     * The edges, best first. The client should move to the first one, unless it is already connected
+     * to it.
      *
      * @generated from field: repeated folkmoot.v1.EdgeInfo edges = 1;
      */
@@ -1713,25 +1719,27 @@ export type Send = Message<"folkmoot.v1.Send"> & {
      */
     alsoInGroup: boolean;
     /**
-     * these two: as in EntryHeader
+     * as in EntryHeader
      *
      * @generated from field: repeated bytes removed_mentions = 244;
      */
     removedMentions: Uint8Array[];
     /**
+     * as in EntryHeader
+     *
      * @generated from field: bool removes_mention_of_all = 245;
      */
     removesMentionOfAll: boolean;
     /**
-     * For an edit that changes only the text: the seq of the message or edit from which it repeats the
-     * rest. If a later edit has replaced that, the answer is `conflict`.
+     * For an edit that changes only the text: the seq of the message or edit whose other content it
+     * repeats. Fails with `conflict` if a later edit has replaced that version.
      *
      * @generated from field: uint64 based_on = 260;
      */
     basedOn: bigint;
     /**
-     * WRITING in a message: it is streamed, and its text is a placeholder. FINISHED in an edit: the
-     * whole text of such a message. Only nodes set the other states.
+     * WRITING in a message starts a streamed message, whose text is a placeholder. FINISHED in an
+     * edit supplies the complete text of such a message. Only nodes set the other states.
      *
      * @generated from field: folkmoot.v1.Streaming streaming = 500;
      */
@@ -1743,7 +1751,7 @@ export type Send = Message<"folkmoot.v1.Send"> & {
      */
     follows: Uint8Array;
     /**
-     * The rest: only in encrypted conversations.
+     * The remaining fields are used only in encrypted conversations.
      *
      * the number of the group key
      *
@@ -1849,9 +1857,8 @@ export type Activated = Message<"folkmoot.v1.Activated"> & {
      */
     head?: Head;
     /**
-     * True: this history contains the (seq, chain) from which the client resumes, and the
-     * following entries are pushed. False: the client must drop its copy of the group and
-     * read it again.
+     * True: the group's log contains the (seq, chain) from which the client resumes, and later
+     * entries are pushed. False: the client must drop its copy of the group and read it again.
      *
      * @generated from field: bool resumed = 3;
      */
@@ -1881,8 +1888,9 @@ export type Activated = Message<"folkmoot.v1.Activated"> & {
      */
     error?: Error;
     /**
-     * Clients delete entries of this age; 0: of no age. It is the period of the group within the
-     * limits of the operator. After an entry that changes the period, activate the group again.
+     * Clients delete entries that reach this age; 0: no age limit. It is the group's retention
+     * period, within the operator's limits. After an entry that changes the period, activate the
+     * group again.
      *
      * @generated from field: uint64 keep_ms = 110;
      */
@@ -2004,8 +2012,9 @@ export type MarkRead = Message<"folkmoot.v1.MarkRead"> & {
  */
 export declare const MarkReadSchema: GenMessage<MarkRead>;
 /**
- * The edge would pass no further mark of this group on for this time, so the client can keep it until
- * then. It sends a waiting mark before SetAway, Deactivate and Goodbye.
+ * Answers MarkRead. For `pause_ms`, the edge would not forward another read mark of this group, so
+ * the client can delay its next one. The client sends a delayed mark before SetAway, Deactivate and
+ * Goodbye.
  *
  * @generated from message folkmoot.v1.Marked
  */
@@ -2083,9 +2092,8 @@ export type Cursors = Message<"folkmoot.v1.Cursors"> & {
  */
 export declare const CursorsSchema: GenMessage<Cursors>;
 /**
- * Asks for each entry how many members have read it or a later one. The sender of an entry
- * counts as a reader. A member who joined later and for whom the entry is not unread does
- * not.
+ * Asks for each entry how many members have read it or a later one. The sender of an entry counts
+ * as a reader. A member who joined after the entry, and never had it as unread, does not count.
  *
  * @generated from message folkmoot.v1.GetReceipts
  */
@@ -2232,7 +2240,8 @@ export type GetMessages = Message<"folkmoot.v1.GetMessages"> & {
      */
     limit: number;
     /**
-     * Asks only for Messages.seq_at_time: a time in milliseconds since 1970; 0: none.
+     * If not 0, the request asks only for Messages.seq_at_time at this time, in milliseconds since
+     * 1970.
      *
      * @generated from field: uint64 at_ms = 240;
      */
@@ -2252,7 +2261,7 @@ export type Messages = Message<"folkmoot.v1.Messages"> & {
      */
     group: Uint8Array;
     /**
-     * Ordered by seq. The chain does not prove them.
+     * The messages, ordered by seq. The client cannot verify them against the hash chain.
      *
      * @generated from field: repeated folkmoot.v1.SealedEntry entries = 2;
      */
@@ -2282,8 +2291,9 @@ export type Messages = Message<"folkmoot.v1.Messages"> & {
  */
 export declare const MessagesSchema: GenMessage<Messages>;
 /**
- * Asks the edge to read a page. Answered with a LinkPreview for Content.preview, which is empty if
- * the page has none or cannot be reached. `forbidden`: the operator has turned previews off.
+ * Asks the edge to fetch a web page. Answered with a LinkPreview for Content.preview, which is
+ * empty if the page has no preview or cannot be reached. Fails with `forbidden` if the operator has
+ * turned previews off.
  *
  * @generated from message folkmoot.v1.PreviewLink
  */
@@ -2315,8 +2325,8 @@ export type GetPeople = Message<"folkmoot.v1.GetPeople"> & {
  */
 export declare const GetPeopleSchema: GenMessage<GetPeople>;
 /**
- * As GetPeople, with all fields of each Person. Names in the answer to GetPeople can be five minutes
- * old; these come from no cache.
+ * Like GetPeople, but returns all fields of each Person, and uses no cache. Names from GetPeople
+ * can be up to five minutes old.
  *
  * @generated from message folkmoot.v1.GetDetails
  */
@@ -2338,7 +2348,8 @@ export declare const GetDetailsSchema: GenMessage<GetDetails>;
  */
 export type UpdateDetails = Message<"folkmoot.v1.UpdateDetails"> & {
     /**
-     * A picture that the user has uploaded to their self group. Without `object`: the user has none.
+     * A picture that the user has uploaded to their self group. An Attachment without `object`
+     * removes the picture.
      *
      * @generated from field: folkmoot.v1.Attachment picture = 1;
      */
@@ -2350,8 +2361,8 @@ export type UpdateDetails = Message<"folkmoot.v1.UpdateDetails"> & {
      */
     status?: string;
     /**
-     * Others do not learn what has reached this user and what this user has read. In return, this
-     * user does not learn it of them.
+     * Hides this user's delivery and read receipts from others. In return, this user does not see
+     * theirs.
      *
      * @generated from field: optional bool hides_receipts = 150;
      */
@@ -2385,7 +2396,8 @@ export type FindUser = Message<"folkmoot.v1.FindUser"> & {
  */
 export declare const FindUserSchema: GenMessage<FindUser>;
 /**
- * Without users whose home is unreachable. Unknown users and those without a name have an empty one.
+ * A list of users. It omits those whose home is unreachable. Unknown users and those without a name
+ * have an empty `name`.
  *
  * @generated from message folkmoot.v1.People
  */
@@ -2413,7 +2425,8 @@ export type Person = Message<"folkmoot.v1.Person"> & {
      */
     name: string;
     /**
-     * These three: only in the answer to GetDetails, as in PersonValue.
+     * `picture`, `status` and `data` are as in PersonValue, and are set only in the answer to
+     * GetDetails.
      *
      * @generated from field: bytes picture = 3;
      */
@@ -2445,7 +2458,8 @@ export type Person = Message<"folkmoot.v1.Person"> & {
      */
     disabled: boolean;
     /**
-     * These two: as in Rights, only in the answer to GetDetails. Empty in a cluster without kinds.
+     * `kind` and `until_ms` are as in Rights, and are set only in the answer to GetDetails. They are
+     * empty in a cluster without kinds of users.
      *
      * @generated from field: string kind = 261;
      */
@@ -2495,8 +2509,9 @@ export type GetMembers = Message<"folkmoot.v1.GetMembers"> & {
      */
     role: Role;
     /**
-     * For MEMBER_ORDER_NICK: first the nicks that begin with this text, then those in which each of
-     * its words begins a word. A page can be short although more follow. Empty: all members.
+     * For MEMBER_ORDER_NICK: a search text. Nicks that begin with it come first, then nicks in which
+     * each search word is the beginning of a word. A page can be short although more follow. Empty:
+     * all members.
      *
      * @generated from field: string prefix = 6;
      */
@@ -2576,8 +2591,8 @@ export type Members = Message<"folkmoot.v1.Members"> & {
      */
     next: Uint8Array;
     /**
-     * The number of members of each role that has any. Only on the first page by role or by
-     * nick.
+     * The number of members in each role, omitting empty roles. Only on the first page of a list by
+     * role or by nick.
      *
      * @generated from field: repeated folkmoot.v1.RoleCount counts = 4;
      */
@@ -2588,96 +2603,6 @@ export type Members = Message<"folkmoot.v1.Members"> & {
  * Use `create(MembersSchema)` to create a new message.
  */
 export declare const MembersSchema: GenMessage<Members>;
-/**
- * Watches the presence of the members whom the client shows, in one active group, or that of
- * friends, with the id of the user's own private group, which need not be active. Replaces
- * earlier requests for this group. Changes are pushed until the next request or the end of
- * the session. The answer contains the members who are not simply offline.
- *
- * @generated from message folkmoot.v1.WatchPresence
- */
-export type WatchPresence = Message<"folkmoot.v1.WatchPresence"> & {
-    /**
-     * @generated from field: bytes group = 1;
-     */
-    group: Uint8Array;
-    /**
-     * @generated from field: repeated bytes users = 2;
-     */
-    users: Uint8Array[];
-};
-/**
- * Describes the message folkmoot.v1.WatchPresence.
- * Use `create(WatchPresenceSchema)` to create a new message.
- */
-export declare const WatchPresenceSchema: GenMessage<WatchPresence>;
-/**
- * @generated from message folkmoot.v1.Presences
- */
-export type Presences = Message<"folkmoot.v1.Presences"> & {
-    /**
-     * @generated from field: bytes group = 1;
-     */
-    group: Uint8Array;
-    /**
-     * @generated from field: repeated folkmoot.v1.UserPresence users = 2;
-     */
-    users: UserPresence[];
-};
-/**
- * Describes the message folkmoot.v1.Presences.
- * Use `create(PresencesSchema)` to create a new message.
- */
-export declare const PresencesSchema: GenMessage<Presences>;
-/**
- * @generated from message folkmoot.v1.UserPresence
- */
-export type UserPresence = Message<"folkmoot.v1.UserPresence"> & {
-    /**
-     * @generated from field: bytes user = 1;
-     */
-    user: Uint8Array;
-    /**
-     * the user has a session, or had one some seconds ago
-     *
-     * @generated from field: bool online = 2;
-     */
-    online: boolean;
-    /**
-     * the user is typing in this group
-     *
-     * @generated from field: bool typing = 3;
-     */
-    typing: boolean;
-};
-/**
- * Describes the message folkmoot.v1.UserPresence.
- * Use `create(UserPresenceSchema)` to create a new message.
- */
-export declare const UserPresenceSchema: GenMessage<UserPresence>;
-/**
- * The user is typing in an active group of up to 200 members. Repeat this every few
- * seconds; otherwise it ends by itself.
- *
- * @generated from message folkmoot.v1.Typing
- */
-export type Typing = Message<"folkmoot.v1.Typing"> & {
-    /**
-     * @generated from field: bytes group = 1;
-     */
-    group: Uint8Array;
-    /**
-     * the user has stopped typing
-     *
-     * @generated from field: bool stopped = 2;
-     */
-    stopped: boolean;
-};
-/**
- * Describes the message folkmoot.v1.Typing.
- * Use `create(TypingSchema)` to create a new message.
- */
-export declare const TypingSchema: GenMessage<Typing>;
 /**
  * @generated from message folkmoot.v1.CreateGroup
  */
@@ -2783,7 +2708,7 @@ export type OpenDirect = Message<"folkmoot.v1.OpenDirect"> & {
  */
 export declare const OpenDirectSchema: GenMessage<OpenDirect>;
 /**
- * Asks why this user is banned from a group. `not_found`: the user is not.
+ * Asks why this user is banned from a group. Fails with `not_found` if the user is not banned.
  *
  * @generated from message folkmoot.v1.GetBan
  */
@@ -2967,16 +2892,20 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      */
     peer: Uint8Array;
     /**
-     * these three: the user's settings, as in MemberSelf
+     * the user's setting, as in MemberSelf
      *
      * @generated from field: bool muted = 11;
      */
     muted: boolean;
     /**
+     * the user's setting, as in MemberSelf
+     *
      * @generated from field: bool pinned = 12;
      */
     pinned: boolean;
     /**
+     * the user's setting, as in MemberSelf
+     *
      * @generated from field: bool hidden = 13;
      */
     hidden: boolean;
@@ -2987,7 +2916,7 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      */
     picture: Uint8Array;
     /**
-     * the same
+     * as in GroupValue
      *
      * @generated from field: string data = 23;
      */
@@ -2999,7 +2928,7 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      */
     notify: NotifyAbout;
     /**
-     * their number; 0: the node cannot tell
+     * the number of members; 0: the node cannot tell
      *
      * @generated from field: uint32 members = 14;
      */
@@ -3017,7 +2946,7 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      */
     threads: number;
     /**
-     * those in which an unread reply mentions or answers the user
+     * followed threads in which an unread reply mentions or answers the user
      *
      * @generated from field: uint32 thread_mentions = 241;
      */
@@ -3029,7 +2958,8 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      */
     editMentions: number;
     /**
-     * The last entry before the user was a member, or that of the join. Missing if the node cannot tell.
+     * The seq of the last entry before the user became a member, or of the join entry. Missing if the
+     * node cannot tell.
      *
      * @generated from field: optional uint64 joined = 260;
      */
@@ -3079,8 +3009,8 @@ export type LastMessage = Message<"folkmoot.v1.LastMessage"> & {
      */
     text: string;
     /**
-     * When it disappears, by its timer or the period of the group; 0: never. 1: it has disappeared,
-     * and no earlier one is left.
+     * When the message disappears, by its timer or the group's retention period. 0: never. 1: it has
+     * already disappeared, and no earlier message is left.
      *
      * @generated from field: uint64 erase_at_ms = 110;
      */
@@ -3090,7 +3020,8 @@ export type LastMessage = Message<"folkmoot.v1.LastMessage"> & {
      */
     recalled: boolean;
     /**
-     * These two: in an encrypted conversation, the message and its latest edit, if each has at most 2 KiB.
+     * In an encrypted conversation, `entry` is the message and `change` its latest edit, if each has
+     * at most 2 KiB.
      *
      * @generated from field: folkmoot.v1.SealedEntry entry = 180;
      */
@@ -3252,8 +3183,8 @@ export type Settings = Message<"folkmoot.v1.Settings"> & {
  */
 export declare const SettingsSchema: GenMessage<Settings>;
 /**
- * The content of the profile document. Also a push when it changes in an active group, for
- * sessions with the feature "chat".
+ * The content of a group's profile document. Sessions with the feature "chat" also get it as a push
+ * when it changes in an active group.
  *
  * @generated from message folkmoot.v1.GroupProfile
  */
@@ -3524,7 +3455,7 @@ export type Bump = Message<"folkmoot.v1.Bump"> & {
  */
 export declare const BumpSchema: GenMessage<Bump>;
 /**
- * The bumps of several groups. It means the same as one frame for each of them, in this order.
+ * The bumps of several groups. Equivalent to one Bump frame for each of them, in this order.
  *
  * @generated from message folkmoot.v1.Bumps
  */
@@ -3648,8 +3579,8 @@ export type StreamHeader = Message<"folkmoot.v1.StreamHeader"> & {
  */
 export declare const StreamHeaderSchema: GenMessage<StreamHeader>;
 /**
- * On the first stream: read the given stream to its end before continuing; 0: continue at
- * once.
+ * Sent on the first stream. The client reads `stream` to its end before it continues; with 0, it
+ * continues at once.
  *
  * @generated from message folkmoot.v1.Barrier
  */
@@ -3676,7 +3607,8 @@ export type Tentative = Message<"folkmoot.v1.Tentative"> & {
      */
     group: Uint8Array;
     /**
-     * Not sealed into a chain: their headers have no seq. Ordered by hlc.
+     * The tentative messages, ordered by hlc. They are not in the hash chain yet, and their headers
+     * have no seq.
      *
      * @generated from field: repeated folkmoot.v1.SealedEntry entries = 2;
      */

@@ -23,7 +23,7 @@ export type SetCard = Message<"folkmoot.v1.SetCard"> & {
      */
     unlisted?: boolean;
     /**
-     * Only friends may write to this user and add it to groups; missing: as before.
+     * Only friends may write to this user or add them to groups. Missing: unchanged.
      *
      * @generated from field: optional bool friends_only = 3;
      */
@@ -35,8 +35,8 @@ export type SetCard = Message<"folkmoot.v1.SetCard"> & {
  */
 export declare const SetCardSchema: GenMessage<SetCard>;
 /**
- * Changes what this user decided about another one. Missing fields stay as they are. The answer
- * is the contact.
+ * Changes this user's relation to another user. Missing fields stay as they are. The answer is the
+ * updated contact.
  *
  * @generated from message folkmoot.v1.UpdateContact
  */
@@ -46,8 +46,8 @@ export type UpdateContact = Message<"folkmoot.v1.UpdateContact"> & {
      */
     user: Uint8Array;
     /**
-     * True: sends a request, or accepts that of the other user. False: declines it, withdraws
-     * one's own, or ends the friendship.
+     * True: sends a friend request, or accepts the other user's request. False: declines that
+     * request, withdraws one's own, or ends the friendship.
      *
      * @generated from field: optional bool friend = 2;
      */
@@ -65,7 +65,7 @@ export type UpdateContact = Message<"folkmoot.v1.UpdateContact"> & {
      */
     remark?: string;
     /**
-     * A blocked user cannot write to this user or add it to groups, and is no friend any more.
+     * A blocked user cannot write to this user or add them to groups, and is no longer a friend.
      *
      * @generated from field: optional bool blocked = 5;
      */
@@ -83,7 +83,8 @@ export type UpdateContact = Message<"folkmoot.v1.UpdateContact"> & {
  */
 export declare const UpdateContactSchema: GenMessage<UpdateContact>;
 /**
- * Asks for friends, requests, and other users about whom this user has decided something.
+ * Asks for this user's contacts: friends, friend requests, and other users with a setting, such as
+ * a block.
  *
  * @generated from message folkmoot.v1.GetContacts
  */
@@ -107,8 +108,8 @@ export type GetContacts = Message<"folkmoot.v1.GetContacts"> & {
  */
 export declare const GetContactsSchema: GenMessage<GetContacts>;
 /**
- * As an answer, or as a push when contacts change. After a Gap for the user's private group,
- * clients have to ask again.
+ * The answer to GetContacts, and a push when contacts change. After a Gap for the user's self
+ * group, clients must request the contacts again.
  *
  * @generated from message folkmoot.v1.Contacts
  */

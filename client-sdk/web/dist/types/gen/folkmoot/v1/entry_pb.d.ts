@@ -2,6 +2,7 @@ import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2"
 import type { CredentialsValue, SessionsValue } from "./accounts_pb.js";
 import type { LinksValue, PartValue, StalePartValue } from "./archive_pb.js";
 import type { AccountValue, PaymentValue } from "./balances_pb.js";
+import type { Callers, CallValue, RingAnswer, RunningCall, UnansweredCalls } from "./call_state_pb.js";
 import type { ForgottenValue, SweepValue, TraceValue } from "./erasure_pb.js";
 import type { ExpiredMark, LateImportValue, SentFileValue, TimerValue } from "./expiry_pb.js";
 import type { DevicesValue, GroupKeysValue, KeyCopiesValue, KeyTreeValue, OwnKeysValue } from "./keys_pb.js";
@@ -151,8 +152,8 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      */
     cipher: Cipher;
     /**
-     * Only in imported entries: when it was said, in milliseconds since 1970. The HLC has the same
-     * time, unless the log already had later entries. From apply version 15 on.
+     * Only in imported entries: when the message was originally sent, in milliseconds since 1970. The
+     * HLC has the same time, unless the log already had later entries. From apply version 15 on.
      *
      * @generated from field: uint64 said_ms = 140;
      */
@@ -202,9 +203,8 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      */
     webhookBy: Uint8Array;
     /**
-     * The rest: from apply version 16 on.
-     * The user whom the message answers, which counts like a mention: the author of `reply_to`.
-     * Empty: nobody.
+     * The user whom the message replies to, which counts like a mention: the author of `reply_to`.
+     * Empty: nobody. This field and the following ones exist from apply version 16 on.
      *
      * @generated from field: bytes answers = 240;
      */
@@ -258,7 +258,7 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      */
     onlyForgets: boolean;
     /**
-     * Of a streamed message, and of the edits that write it. From apply version 17 on.
+     * Set in a streamed message, and in the edits that write its text. From apply version 17 on.
      *
      * @generated from field: folkmoot.v1.Streaming streaming = 500;
      */
@@ -270,20 +270,21 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      */
     followsInterruption: boolean;
     /**
-     * Of a reply that is only in its thread, or an edit without files or other mentions: so many entries
-     * right before it are of these two sorts too. From apply version 18 on, and never if encrypted.
+     * Set in a reply that shows only in its thread, and in an edit without files or changed mentions:
+     * the number of entries directly before it that are also of these two sorts. From apply version
+     * 18 on, and never in encrypted conversations.
      *
      * @generated from field: uint64 skippable = 560;
      */
     skippable: bigint;
     /**
-     * the same for edits alone
+     * like `skippable`, but for edits alone
      *
      * @generated from field: uint64 skippable_edits = 561;
      */
     skippableEdits: bigint;
     /**
-     * These two: only in encrypted conversations.
+     * `key` and `files` are used only in encrypted conversations.
      *
      * the number of the key that encrypts the body, or that a rekey makes
      *
@@ -377,8 +378,7 @@ export type Content = Message<"folkmoot.v1.Content"> & {
      */
     text: string;
     /**
-     * The text only says in words what the other fields contain, for clients that do not know
-     * them.
+     * True if `text` only describes the other fields, for clients that do not know them.
      *
      * @generated from field: bool fallback = 2;
      */
@@ -400,14 +400,14 @@ export type Content = Message<"folkmoot.v1.Content"> & {
      */
     poll?: Poll;
     /**
-     * the same; only SendPacket creates such messages
+     * only in messages whose header says that they hold one; only SendPacket creates them
      *
      * @generated from field: folkmoot.v1.Packet packet = 6;
      */
     packet?: Packet;
     /**
-     * These two belong to the application. A message with either also has a text, for readers that
-     * do not know them. An edit replaces both.
+     * `kind` and `data` are defined by the application. A message with either also has a text, for
+     * readers that do not know them. An edit replaces both.
      *
      * such as "shop.order", at most 64 bytes
      *
@@ -439,7 +439,7 @@ export type Content = Message<"folkmoot.v1.Content"> & {
  */
 export declare const ContentSchema: GenMessage<Content>;
 /**
- * What a page says about itself. The sender can write anything here: show the host of `url` too.
+ * The preview of a linked page. The sender can write anything here, so also show the host of `url`.
  *
  * @generated from message folkmoot.v1.LinkPreview
  */
@@ -673,7 +673,7 @@ export type Attachment = Message<"folkmoot.v1.Attachment"> & {
      */
     thumbnail: Uint8Array;
     /**
-     * The rest: only in encrypted bodies.
+     * The remaining fields are used only in encrypted bodies.
      *
      * opens the file
      *
@@ -767,14 +767,16 @@ export type CreateBody = Message<"folkmoot.v1.CreateBody"> & {
      */
     open: boolean;
     /**
-     * These three: from apply version 16 on.
+     * `threads_apart`, `members_pin` and `members_add` need apply version 16.
      *
-     * these two: as in GroupValue
+     * as in GroupValue
      *
      * @generated from field: bool threads_apart = 240;
      */
     threadsApart: boolean;
     /**
+     * as in GroupValue
+     *
      * @generated from field: bool members_pin = 241;
      */
     membersPin: boolean;
@@ -805,7 +807,7 @@ export type RoleBody = Message<"folkmoot.v1.RoleBody"> & {
  */
 export declare const RoleBodySchema: GenMessage<RoleBody>;
 /**
- * All members can read the `reason` of a moderator. It has at most 300 characters.
+ * Mutes a member. All members can read the moderator's `reason`, which has at most 300 characters.
  *
  * @generated from message folkmoot.v1.MuteBody
  */
@@ -825,7 +827,8 @@ export type MuteBody = Message<"folkmoot.v1.MuteBody"> & {
  */
 export declare const MuteBodySchema: GenMessage<MuteBody>;
 /**
- * `until_ms` 0: without an end. Before apply version 15, no ban has an end.
+ * Bans a user until `until_ms`; 0 means permanently. Before apply version 15, all bans are
+ * permanent.
  *
  * @generated from message folkmoot.v1.BanBody
  */
@@ -863,7 +866,7 @@ export type SlowBody = Message<"folkmoot.v1.SlowBody"> & {
  */
 export declare const SlowBodySchema: GenMessage<SlowBody>;
 /**
- * Has either changes of the profile document or `settings`.
+ * A change of a group's profile. It has either `changes` to the profile document or `settings`.
  *
  * @generated from message folkmoot.v1.ProfileBody
  */
@@ -885,8 +888,8 @@ export type ProfileBody = Message<"folkmoot.v1.ProfileBody"> & {
  */
 export declare const ProfileBodySchema: GenMessage<ProfileBody>;
 /**
- * The body of an entry of KIND_PROFILE that has the field 3. It is a message of its own, so that
- * nodes of all versions decode a ProfileBody alike.
+ * The body of a KIND_PROFILE entry in which field 3 is set. It is a separate message, so that nodes
+ * of all versions decode a ProfileBody in the same way.
  *
  * @generated from message folkmoot.v1.GroupDataBody
  */
@@ -902,7 +905,7 @@ export type GroupDataBody = Message<"folkmoot.v1.GroupDataBody"> & {
  */
 export declare const GroupDataBodySchema: GenMessage<GroupDataBody>;
 /**
- * Missing fields stay as they are.
+ * A change of a group's settings. Missing fields stay as they are.
  *
  * @generated from message folkmoot.v1.SettingsChange
  */
@@ -933,25 +936,26 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
      */
     announcementVersion: Uint8Array;
     /**
-     * seq of a message; 0: none
+     * the seq of a message to pin; 0: none
      *
      * @generated from field: uint64 pin = 5;
      */
     pin: bigint;
     /**
-     * the same
+     * the seq of a message to unpin; 0: none
      *
      * @generated from field: uint64 unpin = 6;
      */
     unpin: bigint;
     /**
-     * A picture that the user has uploaded to the group. Without `object`: the group has none.
+     * A picture that the user has uploaded to the group. An Attachment without `object` removes the
+     * picture.
      *
      * @generated from field: folkmoot.v1.Attachment picture = 10;
      */
     picture?: Attachment;
     /**
-     * Only the owner changes these:
+     * Only the owner can change `open`, `member_cap` and `rules`.
      *
      * @generated from field: optional bool open = 7;
      */
@@ -967,7 +971,8 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
      */
     rules?: GroupRules;
     /**
-     * Like those of GroupValue. In a direct group, both members change them.
+     * `keep_ms` and `keep_messages` are as in GroupValue. In a direct group, both members can change
+     * them.
      *
      * 0, or 1 second to 100 years
      *
@@ -979,7 +984,8 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
      */
     keepMessages?: bigint;
     /**
-     * Like those of GroupValue; from apply version 16 on. Only the owner changes them.
+     * The next three fields are as in GroupValue, from apply version 16 on. Only the owner can change
+     * them.
      *
      * true: turns it on for good. In a direct group, both members can
      *
@@ -995,7 +1001,8 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
      */
     callers?: Callers;
     /**
-     * Like those of GroupValue; from apply version 17 on. Admins change them.
+     * `watchable` and `members_send_values` are as in GroupValue, from apply version 17 on. Admins
+     * can change them.
      *
      * @generated from field: optional bool watchable = 500;
      */
@@ -1035,7 +1042,7 @@ export type GroupRules = Message<"folkmoot.v1.GroupRules"> & {
      */
     editWithinMs: bigint;
     /**
-     * the same for recalls
+     * how long members can recall their own messages; 0: at any time
      *
      * @generated from field: uint64 recall_within_ms = 4;
      */
@@ -1191,16 +1198,15 @@ export type Head = Message<"folkmoot.v1.Head"> & {
      */
     rowsCount: bigint;
     /**
-     * Version at which tombstones of the group were last collected; 0: never. An older copy
-     * may contain rows that were deleted since, and only a comparison of all rows shows
-     * this.
+     * The `version` at which the group's tombstones were last collected; 0: never. An older replica
+     * may contain rows that were deleted since, and only a comparison of all rows shows this.
      *
      * @generated from field: uint64 tombstones = 11;
      */
     tombstones: bigint;
     /**
-     * In a copy that began with the newest entries: the entry before them. Only the home of
-     * the group has earlier ones. Never sent to other nodes.
+     * In a replica that began with only the newest entries: the entry before them. Only the group's
+     * home has earlier ones. Never sent to other nodes.
      *
      * @generated from field: folkmoot.v1.Floor start = 12;
      */
@@ -1285,15 +1291,15 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
      */
     mutedUntilMs: bigint;
     /**
-     * The first entry that this member may see. 2^52: the member waits for the keys of an encrypted
-     * conversation, and sees none.
+     * The seq of the first entry that this member may see. The value 2^52 means that the member waits
+     * for the keys of an encrypted conversation, and sees no entries.
      *
      * @generated from field: uint64 visible_from = 5;
      */
     visibleFrom: bigint;
     /**
-     * 0: the entry `seq` wrote this. Otherwise this was written without an entry, and is the
-     * group's change with this number since the entry `seq`.
+     * Orders changes that make no entry. 0: the entry `seq` wrote this value. N: it was written by
+     * the group's Nth change without an entry since the entry `seq`.
      *
      * @generated from field: uint64 quiet = 6;
      */
@@ -1313,40 +1319,42 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
      */
     postedMs: bigint;
     /**
-     * Set if `seq` is only that of a message of the member: the seq at which the other fields
+     * Set if `seq` is merely that of a message by the member: the seq at which the other fields last
      * changed. 0: they changed at `seq`.
      *
      * @generated from field: uint64 changed_seq = 9;
      */
     changedSeq: bigint;
     /**
-     * Another user added the member, which has posted nothing since: other members do not
-     * learn there whether it is online.
+     * True if another user added the member, who has not posted since. The group then hides whether
+     * the member is online.
      *
      * @generated from field: bool only_added = 10;
      */
     onlyAdded: boolean;
     /**
-     * Of a banned user: from this time on, the user counts as one who has left; 0: never.
+     * When the ban ends; the user then counts as having left. 0: never.
      *
      * @generated from field: uint64 banned_until_ms = 170;
      */
     bannedUntilMs: bigint;
     /**
-     * A ban has ended the membership, so a team adds the user again after it. From apply version 17 on.
+     * True if a ban ended the membership, so that the team adds the user again after the ban. From
+     * apply version 17 on.
      *
      * @generated from field: bool banned_as_member = 186;
      */
     bannedAsMember: boolean;
     /**
-     * The team has added the member, and removes it when it leaves the provider's group. These two:
-     * from apply version 18 on.
+     * True if the team added the member; it removes them when they leave the identity provider's
+     * group. This field and `removed_by_team` exist from apply version 18 on.
      *
      * @generated from field: bool added_by_team = 187;
      */
     addedByTeam: boolean;
     /**
-     * The team has ended the membership, and adds the user again when it returns to that group.
+     * True if the team ended the membership; it adds the user again when they return to the identity
+     * provider's group.
      *
      * @generated from field: bool removed_by_team = 188;
      */
@@ -1424,7 +1432,7 @@ export type MemberValue = Message<"folkmoot.v1.MemberValue"> & {
  */
 export declare const MemberValueSchema: GenMessage<MemberValue>;
 /**
- * The value with the higher (seq, quiet) wins.
+ * The row with a group's settings and state. The value with the higher (seq, quiet) wins.
  *
  * @generated from message folkmoot.v1.GroupValue
  */
@@ -1458,8 +1466,8 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      */
     memberCount: number;
     /**
-     * The current name. Of groups that were renamed before apply version 14: name at the
-     * creation, and the profile contains the current one.
+     * The current name. For a group that was renamed before apply version 14, this is the name at
+     * creation, and the profile has the current one.
      *
      * @generated from field: string name = 8;
      */
@@ -1475,7 +1483,8 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      */
     imported: boolean;
     /**
-     * The messages that imports have added, from apply version 16 on. `Head.count` lacks them.
+     * The number of messages that imports have added, from apply version 16 on. `Head.count` does not
+     * include them.
      *
      * @generated from field: uint64 imported_messages = 280;
      */
@@ -1499,8 +1508,8 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      */
     rules?: GroupRules;
     /**
-     * The period of the group: entries go at this age, or when this many messages follow them.
-     * 0: no such limit. The limits of the operator come first.
+     * The group's retention period: entries are deleted at the age `keep_ms`, or once `keep_messages`
+     * messages follow them. 0: no such limit. The operator's limits take precedence.
      *
      * @generated from field: uint64 keep_ms = 110;
      */
@@ -1528,7 +1537,7 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      */
     data: string;
     /**
-     * The rest: from apply version 16 on.
+     * The following fields exist from apply version 16 on.
      *
      * replies count as unread only for the followers of their thread
      *
@@ -1578,7 +1587,7 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      */
     frozenHlc: bigint;
     /**
-     * These two: from apply version 17 on.
+     * `watchable` and `members_send_values` exist from apply version 17 on.
      *
      * while the group is open, others read it without joining
      *
@@ -1684,7 +1693,8 @@ export type Invite = Message<"folkmoot.v1.Invite"> & {
      */
     madeMs: bigint;
     /**
-     * These two: of the accounts that the link creates, as in PersonValue. From apply version 16 on.
+     * The kind and the expiry of the accounts that the link creates, as in PersonValue. From apply
+     * version 16 on.
      *
      * @generated from field: string account_kind = 241;
      */
@@ -1700,7 +1710,8 @@ export type Invite = Message<"folkmoot.v1.Invite"> & {
  */
 export declare const InviteSchema: GenMessage<Invite>;
 /**
- * What posts into a group without being a member. The value with the higher `change` wins.
+ * The webhooks and bots of a group, which post without being members. The value with the higher
+ * `change` wins.
  *
  * @generated from message folkmoot.v1.BotsValue
  */
@@ -1758,8 +1769,8 @@ export type IncomingWebhook = Message<"folkmoot.v1.IncomingWebhook"> & {
      */
     createdMs: bigint;
     /**
-     * From apply version 18 on: the name of the API key that created it, and the person who had created
-     * that key, if any.
+     * `key` is the name of the API key that created the webhook, and `key_creator` the person who
+     * created that key, if any. From apply version 18 on.
      *
      * @generated from field: string key = 5;
      */
@@ -1876,8 +1887,8 @@ export type DepartureValue = Message<"folkmoot.v1.DepartureValue"> & {
  */
 export declare const DepartureValueSchema: GenMessage<DepartureValue>;
 /**
- * What other users see of a user. In the user's self group. The value with the higher
- * (hlc, node) wins.
+ * What other users see of a user. Stored in the user's self group. The value with the higher (hlc,
+ * node) wins.
  *
  * @generated from message folkmoot.v1.PersonValue
  */
@@ -1915,7 +1926,7 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
      */
     friendsOnly: boolean;
     /**
-     * These three: only SetAccess changes them.
+     * Only SetAccess changes `disabled`, `signed_out_ms` and `sub`.
      *
      * nodes refuse the tokens of this user
      *
@@ -1935,7 +1946,8 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
      */
     sub: string;
     /**
-     * Only SetDetails changes the rest. Each timestamp is that of the latest change of its field.
+     * Only SetDetails changes the fields from `picture` to `data_hlc`. Each timestamp is that of the
+     * latest change of its field.
      *
      * object id of a file in the self group; empty: none
      *
@@ -1975,14 +1987,14 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
      */
     dataHlc: bigint;
     /**
-     * When SetAccess last disabled or enabled the user; from apply version 16 on. What the user held
-     * before has ended.
+     * When SetAccess last disabled or enabled the user; from apply version 16 on. Whatever was
+     * granted to the user before this time is no longer valid.
      *
      * @generated from field: uint64 disabled_ms = 240;
      */
     disabledMs: bigint;
     /**
-     * These three: only SetKind changes them.
+     * Only SetKind changes `kind`, `until_ms` and `kind_hlc`.
      *
      * decides what the user may do; empty: the default kind
      *
@@ -2000,7 +2012,7 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
      */
     kindHlc: bigint;
     /**
-     * These two: only SetQuietTime changes them.
+     * Only SetQuietTime changes `quiet_time` and `quiet_hlc`.
      *
      * @generated from field: folkmoot.v1.QuietTime quiet_time = 241;
      */
@@ -2028,8 +2040,9 @@ export declare const PersonValueSchema: GenMessage<PersonValue>;
  */
 export type QuietTime = Message<"folkmoot.v1.QuietTime"> & {
     /**
-     * Each day, in minutes since midnight: 0 to 1,439. `to` is exclusive, and lies on the next day if it
-     * is lower. Equal: no such time.
+     * The daily quiet time, in minutes since midnight: 0 to 1,439. `to_minute` is exclusive, and lies
+     * on the next day if it is lower than `from_minute`. If both are equal, there is no daily quiet
+     * time.
      *
      * @generated from field: uint32 from_minute = 1;
      */
@@ -2063,8 +2076,9 @@ export type QuietTime = Message<"folkmoot.v1.QuietTime"> & {
  */
 export declare const QuietTimeSchema: GenMessage<QuietTime>;
 /**
- * In the private group of a user: another user. They are friends if both want it. In a direct
- * group, the row of a member says only whether the other member has blocked it.
+ * A user's relation to another user, stored in the first user's self group. They are friends if
+ * both want it. A direct group has this row for a member too, where it says only whether the other
+ * member has blocked them.
  *
  * @generated from message folkmoot.v1.ContactValue
  */
@@ -2156,7 +2170,7 @@ export type InvitationValue = Message<"folkmoot.v1.InvitationValue"> & {
  */
 export declare const InvitationValueSchema: GenMessage<InvitationValue>;
 /**
- * What one of two users wants.
+ * One user's side of a friendship or a friend request.
  *
  * @generated from message folkmoot.v1.ContactHalf
  */
@@ -2186,8 +2200,9 @@ export type ContactHalf = Message<"folkmoot.v1.ContactHalf"> & {
      */
     name: string;
     /**
-     * This user ended a friendship, for which the other one decided at this time or earlier. The
-     * other user's home then ends it too. Later decisions repeat this value.
+     * Set when this user ends a friendship: it cancels the other user's consent from this time or
+     * earlier. The other user's home then ends the friendship too. Later changes by this user repeat
+     * this value.
      *
      * @generated from field: fixed64 ended = 5;
      */
@@ -2199,7 +2214,7 @@ export type ContactHalf = Message<"folkmoot.v1.ContactHalf"> & {
  */
 export declare const ContactHalfSchema: GenMessage<ContactHalf>;
 /**
- * What a user keeps for themselves about a group. In the user's self group.
+ * A user's private state about a group, such as a draft. Stored in the user's self group.
  *
  * @generated from message folkmoot.v1.OwnValue
  */
@@ -2408,7 +2423,7 @@ export type ReactionsValue = Message<"folkmoot.v1.ReactionsValue"> & {
      */
     replacedBy: bigint;
     /**
-     * only of a message that has begun a call; the same
+     * only of a message that has begun a call; from apply version 16 on
      *
      * @generated from field: folkmoot.v1.CallValue call = 190;
      */
@@ -2419,130 +2434,6 @@ export type ReactionsValue = Message<"folkmoot.v1.ReactionsValue"> & {
  * Use `create(ReactionsValueSchema)` to create a new message.
  */
 export declare const ReactionsValueSchema: GenMessage<ReactionsValue>;
-/**
- * What the line of a call says. Times are in milliseconds since 1970.
- *
- * @generated from message folkmoot.v1.CallValue
- */
-export type CallValue = Message<"folkmoot.v1.CallValue"> & {
-    /**
-     * @generated from field: bool camera = 1;
-     */
-    camera: boolean;
-    /**
-     * when the first other member accepted; 0: nobody has
-     *
-     * @generated from field: uint64 answered_ms = 2;
-     */
-    answeredMs: bigint;
-    /**
-     * 0: it is running
-     *
-     * @generated from field: uint64 ended_ms = 3;
-     */
-    endedMs: bigint;
-    /**
-     * the caller, and all who have accepted; 0: the message only rings into a call
-     *
-     * @generated from field: uint32 people = 4;
-     */
-    people: number;
-    /**
-     * a direct call that the other one has ended in this way
-     *
-     * @generated from field: bool declined = 5;
-     */
-    declined: boolean;
-    /**
-     * with `declined`: they were in another call
-     *
-     * @generated from field: bool busy = 31;
-     */
-    busy: boolean;
-    /**
-     * a direct call that was accepted, and never connected both
-     *
-     * @generated from field: bool failed = 32;
-     */
-    failed: boolean;
-};
-/**
- * Describes the message folkmoot.v1.CallValue.
- * Use `create(CallValueSchema)` to create a new message.
- */
-export declare const CallValueSchema: GenMessage<CallValue>;
-/**
- * The call of a group. It goes on if its message is recalled or expires.
- *
- * @generated from message folkmoot.v1.RunningCall
- */
-export type RunningCall = Message<"folkmoot.v1.RunningCall"> & {
-    /**
-     * of its message
-     *
-     * @generated from field: uint64 seq = 1;
-     */
-    seq: bigint;
-    /**
-     * @generated from field: bool camera = 2;
-     */
-    camera: boolean;
-    /**
-     * @generated from field: uint64 started_ms = 3;
-     */
-    startedMs: bigint;
-    /**
-     * the node that leads devices to their seats, and ends the call
-     *
-     * @generated from field: uint32 forwarder = 4;
-     */
-    forwarder: number;
-    /**
-     * when that node took the call over; 0: it began there
-     *
-     * @generated from field: uint64 moved_ms = 5;
-     */
-    movedMs: bigint;
-    /**
-     * the last message that has rung people into the call; 0: none
-     *
-     * @generated from field: uint64 rang_seq = 31;
-     */
-    rangSeq: bigint;
-    /**
-     * @generated from field: uint64 rang_ms = 32;
-     */
-    rangMs: bigint;
-};
-/**
- * Describes the message folkmoot.v1.RunningCall.
- * Use `create(RunningCallSchema)` to create a new message.
- */
-export declare const RunningCallSchema: GenMessage<RunningCall>;
-/**
- * The last calls with a ring, all by one member, which nobody has accepted.
- *
- * @generated from message folkmoot.v1.UnansweredCalls
- */
-export type UnansweredCalls = Message<"folkmoot.v1.UnansweredCalls"> & {
-    /**
-     * @generated from field: bytes caller = 1;
-     */
-    caller: Uint8Array;
-    /**
-     * @generated from field: uint32 count = 2;
-     */
-    count: number;
-    /**
-     * @generated from field: uint64 last_ms = 3;
-     */
-    lastMs: bigint;
-};
-/**
- * Describes the message folkmoot.v1.UnansweredCalls.
- * Use `create(UnansweredCallsSchema)` to create a new message.
- */
-export declare const UnansweredCallsSchema: GenMessage<UnansweredCalls>;
 /**
  * What the members have taken out of a red packet.
  *
@@ -2693,13 +2584,13 @@ export type ReactionValue = Message<"folkmoot.v1.ReactionValue"> & {
      */
     shareAtMs: bigint;
     /**
-     * these two: of a call, from apply version 16 on
+     * the member's response to a call; from apply version 16 on
      *
      * @generated from field: folkmoot.v1.RingAnswer ring_answer = 190;
      */
     ringAnswer: RingAnswer;
     /**
-     * the device that answered first
+     * the device that answered the call first; from apply version 16 on
      *
      * @generated from field: fixed64 ring_device = 191;
      */
@@ -3044,8 +2935,8 @@ export type Tombstone = Message<"folkmoot.v1.Tombstone"> & {
      */
     key: Uint8Array;
     /**
-     * The seq of the row: of the entry that wrote it, or at which a cursor is. A value with
-     * the same key and a greater (seq, quiet) is newer and stays.
+     * The row's seq: that of the entry that wrote the row, or the position of a cursor. A value with
+     * the same key and a greater (seq, quiet) is newer, and is kept.
      *
      * @generated from field: uint64 seq = 2;
      */
@@ -3357,54 +3248,6 @@ export declare enum GroupFeature {
  * Describes the enum folkmoot.v1.GroupFeature.
  */
 export declare const GroupFeatureSchema: GenEnum<GroupFeature>;
-/**
- * Who may start a call in a group, among those who may post.
- *
- * @generated from enum folkmoot.v1.Callers
- */
-export declare enum Callers {
-    /**
-     * @generated from enum value: CALLERS_EVERYBODY = 0;
-     */
-    EVERYBODY = 0,
-    /**
-     * @generated from enum value: CALLERS_ADMINS = 1;
-     */
-    ADMINS = 1,
-    /**
-     * @generated from enum value: CALLERS_NOBODY = 2;
-     */
-    NOBODY = 2
-}
-/**
- * Describes the enum folkmoot.v1.Callers.
- */
-export declare const CallersSchema: GenEnum<Callers>;
-/**
- * How a member has met a call.
- *
- * @generated from enum folkmoot.v1.RingAnswer
- */
-export declare enum RingAnswer {
-    /**
-     * @generated from enum value: RING_ANSWER_NONE = 0;
-     */
-    NONE = 0,
-    /**
-     * also the caller, and a member who joins without a ring
-     *
-     * @generated from enum value: RING_ANSWER_ACCEPTED = 1;
-     */
-    ACCEPTED = 1,
-    /**
-     * @generated from enum value: RING_ANSWER_DECLINED = 2;
-     */
-    DECLINED = 2
-}
-/**
- * Describes the enum folkmoot.v1.RingAnswer.
- */
-export declare const RingAnswerSchema: GenEnum<RingAnswer>;
 /**
  * @generated from enum folkmoot.v1.PacketState
  */

@@ -5,7 +5,8 @@ import type { Message } from "@bufbuild/protobuf";
  */
 export declare const file_folkmoot_v1_erasure: GenFile;
 /**
- * The latest sweep of a person. In the person's self group. The value with the higher `change` wins.
+ * The latest sweep of a person. Stored in the person's self group. The value with the higher
+ * `change` wins.
  *
  * @generated from message folkmoot.v1.SweepValue
  */
@@ -35,8 +36,8 @@ export type SweepValue = Message<"folkmoot.v1.SweepValue"> & {
      */
     allGroups: boolean;
     /**
-     * Older messages stay. In an erasure, that holds only while a hold names the person, and this is the
-     * highest number unless a moderator has asked for a sweep too.
+     * Messages from before this time are kept. An erasure respects this only while a legal hold names
+     * the person, and sets it to the maximum value unless a moderator has also requested a sweep.
      *
      * @generated from field: uint64 since_ms = 5;
      */
@@ -100,7 +101,7 @@ export type SweepProgress = Message<"folkmoot.v1.SweepProgress"> & {
  */
 export declare const SweepProgressSchema: GenMessage<SweepProgress>;
 /**
- * The group takes nothing more from the erased user in the key.
+ * Marks the user in the row's key as erased, so that the group accepts nothing more from them.
  *
  * @generated from message folkmoot.v1.ForgottenValue
  */
@@ -111,8 +112,8 @@ export type ForgottenValue = Message<"folkmoot.v1.ForgottenValue"> & {};
  */
 export declare const ForgottenValueSchema: GenMessage<ForgottenValue>;
 /**
- * The user of this self group has left a text outside of any log. The key has a group and a user: the
- * own one for a request to join, otherwise the receiver of a private notice.
+ * Records that the user of this self group has left a text outside of any log. The row's key has a
+ * group and a user: this user for a request to join, otherwise the receiver of a private notice.
  *
  * @generated from message folkmoot.v1.TraceValue
  */

@@ -5,7 +5,8 @@ import type { Message } from "@bufbuild/protobuf";
  */
 export declare const file_folkmoot_v1_expiry: GenFile;
 /**
- * What had expired in a group at the last change of its period, or at the last import. It stays expired.
+ * Marks what had already expired at the last change of a group's retention period, or at its last
+ * import. Those entries stay expired.
  *
  * @generated from message folkmoot.v1.ExpiredMark
  */
@@ -23,7 +24,8 @@ export type ExpiredMark = Message<"folkmoot.v1.ExpiredMark"> & {
      */
     saidMs: bigint;
     /**
-     * The times of the FormerLimits that this mark includes. Only later times hide more.
+     * The times of the FormerLimits that this mark already accounts for. Only later times hide
+     * further entries.
      *
      * @generated from field: uint64 expired_until_ms = 3;
      */
@@ -39,7 +41,7 @@ export type ExpiredMark = Message<"folkmoot.v1.ExpiredMark"> & {
  */
 export declare const ExpiredMarkSchema: GenMessage<ExpiredMark>;
 /**
- * A message with a timer. The key of the row has the time and the seq.
+ * Marks a message that has a timer. The row's key contains the time and the seq.
  *
  * @generated from message folkmoot.v1.TimerValue
  */
@@ -50,7 +52,8 @@ export type TimerValue = Message<"folkmoot.v1.TimerValue"> & {};
  */
 export declare const TimerValueSchema: GenMessage<TimerValue>;
 /**
- * An imported message behind newer entries. The key of the row has its time and its seq.
+ * Marks an imported message that was appended after newer entries. The row's key contains its time
+ * and its seq.
  *
  * @generated from message folkmoot.v1.LateImportValue
  */
@@ -61,8 +64,9 @@ export type LateImportValue = Message<"folkmoot.v1.LateImportValue"> & {};
  */
 export declare const LateImportValueSchema: GenMessage<LateImportValue>;
 /**
- * A file that an entry has named on one of the last days. The key of the row has the day and the
- * file. It outlasts a recall or a cut of the entry, and so tells a removed file from an unsent one.
+ * Marks a file that an entry referred to in the last few days. The row's key contains the day and
+ * the file. The row outlasts a recall or a cut of the entry, and so distinguishes a removed file
+ * from one that was never sent.
  *
  * @generated from message folkmoot.v1.SentFileValue
  */

@@ -6,8 +6,8 @@ import type { Message } from "@bufbuild/protobuf";
  */
 export declare const file_folkmoot_v1_invites: GenFile;
 /**
- * Asks what a group is, before the user joins. `not_found`: the group is not open, and the user has
- * no valid invitation.
+ * Asks for a group's summary before the user joins. Fails with `not_found` if the group is not open
+ * and the user has no valid invitation.
  *
  * @generated from message folkmoot.v1.PreviewGroup
  */
@@ -81,8 +81,8 @@ export type GroupPreview = Message<"folkmoot.v1.GroupPreview"> & {
  */
 export declare const GroupPreviewSchema: GenMessage<GroupPreview>;
 /**
- * Joins a group, or asks its admins if they decide about this invitation. A repeated request changes
- * nothing.
+ * Joins a group, or applies to its admins if the invitation needs their approval. A repeated
+ * request changes nothing.
  *
  * @generated from message folkmoot.v1.JoinBy
  */
@@ -187,15 +187,15 @@ export type ChangeInvite = Message<"folkmoot.v1.ChangeInvite"> & {
      */
     withdraw: boolean;
     /**
-     * People without an account can create one with the link. Only for admins of the group whom the
-     * cluster allows this. Older nodes ignore it: the answer shows whether the link has it.
+     * Lets people without an account create one with the link. Only admins of the group can set this,
+     * and only if the cluster allows them to. Older nodes ignore it, so check the link in the answer.
      *
      * @generated from field: bool accounts = 8;
      */
     accounts: boolean;
     /**
-     * With `accounts`: the kind of these accounts, such as "guest", and when they end, in milliseconds
-     * since 1970. Older nodes ignore them: the answer shows whether the link has them.
+     * With `accounts`: the kind of the new accounts, such as "guest", and when they expire, in
+     * milliseconds since 1970. Older nodes ignore both fields, so check the link in the answer.
      *
      * @generated from field: string account_kind = 240;
      */
@@ -211,8 +211,8 @@ export type ChangeInvite = Message<"folkmoot.v1.ChangeInvite"> & {
  */
 export declare const ChangeInviteSchema: GenMessage<ChangeInvite>;
 /**
- * Asks for the valid invitations that this user has made, and for those of all members and the
- * applicants if the user is an admin.
+ * Asks for the valid invitations that this user has made. An admin gets those of all members, and
+ * the applicants too.
  *
  * @generated from message folkmoot.v1.GetInvites
  */

@@ -91,7 +91,8 @@ export type RekeyBody = Message<"folkmoot.v1.RekeyBody"> & {
      */
     restart: boolean;
     /**
-     * Derived from the new key. It tells two keys of one number apart, as after a restored backup.
+     * A check value derived from the new key. It distinguishes two keys with the same number, as can
+     * occur after a backup is restored.
      *
      * @generated from field: fixed64 check = 8;
      */
@@ -175,7 +176,8 @@ export type Rekey = Message<"folkmoot.v1.Rekey"> & {
  */
 export declare const RekeySchema: GenMessage<Rekey>;
 /**
- * This user has new own keys, so their leaves in a group must go. Answered with Ok.
+ * Requests the removal of this user's leaves from a group's MLS tree, because the user has new own
+ * keys. Answered with Ok.
  *
  * @generated from message folkmoot.v1.GiveUpLeaves
  */
@@ -197,7 +199,7 @@ export type GiveUpLeaves = Message<"folkmoot.v1.GiveUpLeaves"> & {
  */
 export declare const GiveUpLeavesSchema: GenMessage<GiveUpLeaves>;
 /**
- * Asks who has the keys of a group. Also for members who wait.
+ * Asks who has the keys of a group. Members who are still waiting for the keys may ask too.
  *
  * @generated from message folkmoot.v1.GetGroupKeys
  */
@@ -311,12 +313,14 @@ export type OwnKeyCopy = Message<"folkmoot.v1.OwnKeyCopy"> & {
      */
     check: bigint;
     /**
-     * these two: as in KeyCopy
+     * as in KeyCopy
      *
      * @generated from field: uint64 history = 4;
      */
     history: bigint;
     /**
+     * as in KeyCopy
+     *
      * @generated from field: bytes copy = 5;
      */
     copy: Uint8Array;
@@ -327,8 +331,8 @@ export type OwnKeyCopy = Message<"folkmoot.v1.OwnKeyCopy"> & {
  */
 export declare const OwnKeyCopySchema: GenMessage<OwnKeyCopy>;
 /**
- * A push for sessions with the feature "encrypted": the GroupKeysValue of an active group has changed,
- * or, with the id of the user's self group, their devices.
+ * A push for sessions with the feature "encrypted". The GroupKeysValue of an active group has
+ * changed or, if `group` is the user's self group, the user's devices have.
  *
  * @generated from message folkmoot.v1.KeysChanged
  */
@@ -344,7 +348,8 @@ export type KeysChanged = Message<"folkmoot.v1.KeysChanged"> & {
  */
 export declare const KeysChangedSchema: GenMessage<KeysChanged>;
 /**
- * The value with the higher `change` wins.
+ * The current key of an encrypted conversation, and who holds it. The value with the higher
+ * `change` wins.
  *
  * @generated from message folkmoot.v1.GroupKeysValue
  */
@@ -402,7 +407,8 @@ export type GroupKeysValue = Message<"folkmoot.v1.GroupKeysValue"> & {
      */
     restarted: bigint;
     /**
-     * Of the waiting members who have had no leaf since they joined. From apply version 17 on.
+     * The joins of those waiting members who have had no leaf since they joined. From apply version
+     * 17 on.
      *
      * @generated from field: repeated folkmoot.v1.WaitingJoin joins = 16;
      */
@@ -414,7 +420,8 @@ export type GroupKeysValue = Message<"folkmoot.v1.GroupKeysValue"> & {
  */
 export declare const GroupKeysValueSchema: GenMessage<GroupKeysValue>;
 /**
- * How a membership began, so that a device applies an approval to no other one.
+ * Identifies how a membership began, so that a device cannot apply an approval to a different
+ * membership.
  *
  * @generated from message folkmoot.v1.WaitingJoin
  */
@@ -442,7 +449,7 @@ export type WaitingJoin = Message<"folkmoot.v1.WaitingJoin"> & {
  */
 export declare const WaitingJoinSchema: GenMessage<WaitingJoin>;
 /**
- * A user with leaves.
+ * A user who has leaves in the MLS tree.
  *
  * @generated from message folkmoot.v1.KeyHolder
  */
@@ -492,22 +499,26 @@ export type KeyTreeValue = Message<"folkmoot.v1.KeyTreeValue"> & {
  */
 export declare const KeyTreeValueSchema: GenMessage<KeyTreeValue>;
 /**
- * The copies of one key. The key of the row has its number.
+ * The encrypted copies of one group key. The row's key contains the number of the group key.
  *
  * @generated from message folkmoot.v1.KeyCopiesValue
  */
 export type KeyCopiesValue = Message<"folkmoot.v1.KeyCopiesValue"> & {
     /**
-     * these three: GroupKeysValue after this rekey
+     * as in GroupKeysValue after this rekey
      *
      * @generated from field: uint64 seq = 1;
      */
     seq: bigint;
     /**
+     * as in GroupKeysValue after this rekey
+     *
      * @generated from field: uint64 oldest = 2;
      */
     oldest: bigint;
     /**
+     * as in GroupKeysValue after this rekey
+     *
      * @generated from field: fixed64 check = 3;
      */
     check: bigint;
@@ -615,8 +626,9 @@ export type OwnKeys = Message<"folkmoot.v1.OwnKeys"> & {
  */
 export declare const OwnKeysSchema: GenMessage<OwnKeys>;
 /**
- * Replaces both, and ties this device to the session of its account. Answered with OwnKeys.
- * `conflict`: another device was first. Repeating it changes nothing.
+ * Replaces the user's device list and own keys, and ties this device to the session of its account.
+ * Answered with OwnKeys. Fails with `conflict` if another device changed them first. A repeated
+ * request changes nothing.
  *
  * @generated from message folkmoot.v1.SetDevices
  */
@@ -644,7 +656,8 @@ export type SetDevices = Message<"folkmoot.v1.SetDevices"> & {
  */
 export declare const SetDevicesSchema: GenMessage<SetDevices>;
 /**
- * In the user's self group, like the next row. The value with the higher `change` wins.
+ * A user's devices and public keys. Stored in the user's self group, like OwnKeysValue. The value
+ * with the higher `change` wins.
  *
  * @generated from message folkmoot.v1.DevicesValue
  */
@@ -692,8 +705,9 @@ export type KeyDevice = Message<"folkmoot.v1.KeyDevice"> & {
      */
     device: bigint;
     /**
-     * `signed` has the key package. Until the next change, a device that was just linked can find
-     * here the readers whom the approving device has seen, encrypted.
+     * Despite its name, this is not the key package, which is in `signed`. For a device that was just
+     * linked, it can hold the readers that the approving device has seen, encrypted, until the next
+     * change.
      *
      * @generated from field: bytes key_package = 2;
      */
@@ -739,7 +753,8 @@ export type OwnKeysValue = Message<"folkmoot.v1.OwnKeysValue"> & {
  */
 export declare const OwnKeysValueSchema: GenMessage<OwnKeysValue>;
 /**
- * Counts messages that this device should read and cannot, for a metric. Answered with Ok.
+ * Reports, for a metric, messages that this device should be able to decrypt but cannot. Answered
+ * with Ok.
  *
  * @generated from message folkmoot.v1.ReportUnreadable
  */
@@ -761,36 +776,44 @@ export type ReportUnreadable = Message<"folkmoot.v1.ReportUnreadable"> & {
  */
 export declare const ReportUnreadableSchema: GenMessage<ReportUnreadable>;
 /**
- * What an Append has only in an encrypted conversation.
+ * The fields that an Append has only in an encrypted conversation.
  *
  * @generated from message folkmoot.v1.EncryptedParts
  */
 export type EncryptedParts = Message<"folkmoot.v1.EncryptedParts"> & {
     /**
-     * these three: as in Send
+     * as in Send
      *
      * @generated from field: uint64 key = 1;
      */
     key: bigint;
     /**
+     * as in Send
+     *
      * @generated from field: fixed64 key_check = 2;
      */
     keyCheck: bigint;
     /**
+     * as in Send
+     *
      * @generated from field: repeated bytes files = 3;
      */
     files: Uint8Array[];
     /**
-     * these three: as in Rekey
+     * as in Rekey
      *
      * @generated from field: bytes info = 4;
      */
     info: Uint8Array;
     /**
+     * as in Rekey
+     *
      * @generated from field: bytes tree = 5;
      */
     tree: Uint8Array;
     /**
+     * as in Rekey
+     *
      * @generated from field: repeated folkmoot.v1.KeyCopy copies = 6;
      */
     copies: KeyCopy[];
@@ -861,19 +884,19 @@ export declare enum EncryptionMode {
      */
     UNSPECIFIED = 0,
     /**
-     * none
+     * no new conversation is encrypted
      *
      * @generated from enum value: ENCRYPTION_MODE_OFF = 1;
      */
     OFF = 1,
     /**
-     * those for which the user chooses it
+     * the user chooses whether a new conversation is encrypted
      *
      * @generated from enum value: ENCRYPTION_MODE_OFFER = 2;
      */
     OFFER = 2,
     /**
-     * the same, and apps preselect it for direct chats
+     * the user chooses, and apps preselect encryption for direct chats
      *
      * @generated from enum value: ENCRYPTION_MODE_DIRECT = 3;
      */

@@ -5,10 +5,10 @@ import type { Message } from "@bufbuild/protobuf";
  */
 export declare const file_folkmoot_v1_live: GenFile;
 /**
- * Sends a signal to the viewers of a group. The answer Ok says that the edge has taken it. It may
- * still be lost. Encrypted conversations refuse it.
- * In a ClientFrame with id 0 it gets no answer, not even an error. Send it so only if Welcome has
- * the feature "signals": an older edge ends the session.
+ * Sends a signal to the viewers of a group. The answer Ok means that the edge has accepted it, but
+ * it may still be lost. Encrypted conversations refuse signals. In a ClientFrame with id 0 it gets
+ * no answer, not even an error. Use id 0 only if Welcome has the feature "signals", because an
+ * older edge would end the session.
  *
  * @generated from message folkmoot.v1.SendSignal
  */
@@ -76,7 +76,7 @@ export type Signals = Message<"folkmoot.v1.Signals"> & {
      */
     pieces: StreamPiece[];
     /**
-     * The sessions that have the group active, in all regions. Missing: no news.
+     * The number of sessions that have the group active, in all regions. Missing: no update.
      *
      * @generated from field: optional uint64 viewers = 5;
      */
@@ -142,8 +142,8 @@ export type StreamPiece = Message<"folkmoot.v1.StreamPiece"> & {
      */
     seq: bigint;
     /**
-     * Greater whenever the writer has replaced the text instead of adding to it. A viewer ignores a
-     * lower one, and for a greater one drops the text that it has.
+     * Increases whenever the writer replaces the text instead of adding to it. A viewer ignores a
+     * piece with a lower revision, and drops its own text when it gets a higher one.
      *
      * @generated from field: fixed64 revision = 2;
      */
@@ -171,8 +171,8 @@ export type StreamPiece = Message<"folkmoot.v1.StreamPiece"> & {
  */
 export declare const StreamPieceSchema: GenMessage<StreamPiece>;
 /**
- * Adds text to a streamed message of this user. The group need not be active. A writer has one such
- * request open for each message. Without text, it only asks for the state.
+ * Adds text to a streamed message of this user. The group need not be active. A writer has only one
+ * such request in flight for each message. Without text, the request only asks for the state.
  *
  * @generated from message folkmoot.v1.AppendPiece
  */
@@ -206,8 +206,9 @@ export declare const AppendPieceSchema: GenMessage<AppendPiece>;
  */
 export type Appended = Message<"folkmoot.v1.Appended"> & {
     /**
-     * The bytes that the edge has. Less than `offset`: it has taken nothing, and the writer sends the
-     * rest from there. That happens after a change of edges.
+     * The number of bytes of the text that the edge has. If it is less than `offset`, the edge has
+     * ignored the piece, and the writer resends from this length. That happens after the writer has
+     * moved to another edge.
      *
      * @generated from field: uint32 length = 1;
      */
@@ -226,7 +227,7 @@ export type Appended = Message<"folkmoot.v1.Appended"> & {
 export declare const AppendedSchema: GenMessage<Appended>;
 /**
  * Asks for the text so far, when a viewer arrives late or has missed a piece. The answer is a
- * StreamPiece with offset 0. Without text, no node has more than the log.
+ * StreamPiece with offset 0. If its text is empty, no node has more text than the log contains.
  *
  * @generated from message folkmoot.v1.GetStreamText
  */
@@ -246,8 +247,8 @@ export type GetStreamText = Message<"folkmoot.v1.GetStreamText"> & {
  */
 export declare const GetStreamTextSchema: GenMessage<GetStreamText>;
 /**
- * Ends a streamed message with the text so far. For its writer, the user whom it answers, and admins.
- * The answer is Ok, also if the message had ended.
+ * Ends a streamed message with the text so far. Allowed for its writer, the user whom it answers,
+ * and admins. The answer is Ok, even if the message had already ended.
  *
  * @generated from message folkmoot.v1.StopStream
  */
@@ -267,8 +268,8 @@ export type StopStream = Message<"folkmoot.v1.StopStream"> & {
  */
 export declare const StopStreamSchema: GenMessage<StopStream>;
 /**
- * Asks for the group to which the application has given this key. `not_found`: there is none, or
- * this user may not know of it.
+ * Asks for the group to which the application has given this key. Fails with `not_found` if there
+ * is none, or if this user may not know of it.
  *
  * @generated from message folkmoot.v1.FindGroup
  */

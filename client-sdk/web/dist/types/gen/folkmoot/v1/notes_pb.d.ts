@@ -17,7 +17,8 @@ export type NoteValue = Message<"folkmoot.v1.NoteValue"> & {
      */
     change: bigint;
     /**
-     * From 1 on. When the history is full, the home begins the next generation with only the text.
+     * Starts at 1. When the history is full, the home begins the next generation, which keeps only
+     * the text.
      *
      * @generated from field: uint64 generation = 2;
      */
@@ -83,7 +84,8 @@ export type NoteValue = Message<"folkmoot.v1.NoteValue"> & {
  */
 export declare const NoteValueSchema: GenMessage<NoteValue>;
 /**
- * When a write happened, to compare it with a join: as `seq` and `quiet` of MemberAuthority.
+ * The position of a write, for comparing it with a join. `seq` and `quiet` are as in
+ * MemberAuthority.
  *
  * @generated from message folkmoot.v1.NoteMoment
  */
@@ -231,8 +233,8 @@ export type GetNote = Message<"folkmoot.v1.GetNote"> & {
  */
 export declare const GetNoteSchema: GenMessage<GetNote>;
 /**
- * Adds changes to a note. `conflict`: they do not fit its history. Read the note from its beginning,
- * and repeat the edits there. `busy`: many members write at once.
+ * Adds changes to a note. Fails with `conflict` if they do not fit its history: read the note from
+ * its beginning, and redo the edits there. Fails with `busy` if many members write at once.
  *
  * @generated from message folkmoot.v1.WriteNote
  */
@@ -258,7 +260,7 @@ export type WriteNote = Message<"folkmoot.v1.WriteNote"> & {
      */
     changes: Uint8Array[];
     /**
-     * A random number. Repeat a write unchanged until you have its answer.
+     * A random idempotency key. Retry a write unchanged until you have its answer.
      *
      * @generated from field: fixed64 write = 5;
      */
@@ -282,7 +284,7 @@ export type WriteNote = Message<"folkmoot.v1.WriteNote"> & {
  */
 export declare const WriteNoteSchema: GenMessage<WriteNote>;
 /**
- * Only its creator, admins and both members of a direct chat can delete a note.
+ * Deletes a note. Allowed only for its creator, admins, and both members of a direct chat.
  *
  * @generated from message folkmoot.v1.DeleteNote
  */
@@ -302,8 +304,9 @@ export type DeleteNote = Message<"folkmoot.v1.DeleteNote"> & {
  */
 export declare const DeleteNoteSchema: GenMessage<DeleteNote>;
 /**
- * As an answer, or as a push without `changes` when notes of an active group change. Pushes are only
- * for sessions with the feature "chat". In large groups, they are sent once a second.
+ * The answer to requests for notes. Also a push, without `changes`, when notes of an active group
+ * change. Pushes are only for sessions with the feature "chat". In large groups, they are sent once
+ * a second.
  *
  * @generated from message folkmoot.v1.Notes
  */
@@ -337,7 +340,8 @@ export type NoteState = Message<"folkmoot.v1.NoteState"> & {
      */
     id: bigint;
     /**
-     * Without `writes` and `busy_until_ms`. An answer can be older than a push: compare `change`.
+     * The note's row, without `writes` and `busy_until_ms`. An answer can be older than a push, so
+     * compare `change`.
      *
      * @generated from field: folkmoot.v1.NoteValue value = 2;
      */

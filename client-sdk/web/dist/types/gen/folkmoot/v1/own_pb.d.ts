@@ -6,8 +6,8 @@ import type { Message } from "@bufbuild/protobuf";
  */
 export declare const file_folkmoot_v1_own: GenFile;
 /**
- * Changes what this user keeps for themselves about a group. Other members do not notice. Missing
- * fields stay as they are. The answer is the new state.
+ * Changes this user's private state about a group. Other members do not see it. Missing fields stay
+ * as they are. The answer is the new state.
  *
  * @generated from message folkmoot.v1.UpdateOwn
  */
@@ -17,8 +17,8 @@ export type UpdateOwn = Message<"folkmoot.v1.UpdateOwn"> & {
      */
     group: Uint8Array;
     /**
-     * What the user has written and not sent, at most 4 KiB. It replaces the draft with this
-     * `drafted`. If another device has changed the draft since, it stays: show both texts to the user.
+     * The user's unsent text, at most 4 KiB. It replaces the draft whose `drafted` equals `after`. If
+     * another device has changed the draft since, that draft is kept, so show both texts to the user.
      *
      * @generated from field: optional string draft = 2;
      */
@@ -46,7 +46,7 @@ export type UpdateOwn = Message<"folkmoot.v1.UpdateOwn"> & {
      */
     muteForMs?: bigint;
     /**
-     * These two need apply version 15; before it, they stay as they are.
+     * `folder` and `marked_unread` need apply version 15, and are ignored before it.
      *
      * at most 32 characters; empty: none
      *
@@ -70,7 +70,7 @@ export type UpdateOwn = Message<"folkmoot.v1.UpdateOwn"> & {
  */
 export declare const UpdateOwnSchema: GenMessage<UpdateOwn>;
 /**
- * Asks for what this user keeps for themselves in all groups.
+ * Asks for this user's private state in all groups.
  *
  * @generated from message folkmoot.v1.GetOwn
  */
@@ -94,8 +94,8 @@ export type GetOwn = Message<"folkmoot.v1.GetOwn"> & {
  */
 export declare const GetOwnSchema: GenMessage<GetOwn>;
 /**
- * As an answer, or as a push when something changes. After a Gap for the user's private group,
- * clients have to ask again.
+ * The answer to GetOwn and UpdateOwn, and a push when the private state changes. After a Gap for
+ * the user's self group, clients must send GetOwn again.
  *
  * @generated from message folkmoot.v1.OwnStates
  */
@@ -143,8 +143,8 @@ export type OwnState = Message<"folkmoot.v1.OwnState"> & {
  */
 export declare const OwnStateSchema: GenMessage<OwnState>;
 /**
- * Sends a line of text to a member of a group that nobody else sees. Only admins can do this, and
- * only once a second.
+ * Sends a line of text that only one member of a group sees. Only admins can do this, and only once
+ * a second.
  *
  * @generated from message folkmoot.v1.TellMember
  */

@@ -61,8 +61,9 @@ export type PushTarget = Message<"folkmoot.v1.PushTarget"> & {
      */
     hideText: boolean;
     /**
-     * 32 random bytes, or none; not for browsers. Nodes seal the notifications with it, and never
-     * return it. The device then gets one notification for each conversation, and the number for its icon.
+     * An optional key of 32 random bytes; not for browsers. Nodes encrypt the notifications with it,
+     * and never return it. With a key, the device gets one notification for each conversation, and a
+     * badge count.
      *
      * @generated from field: bytes key = 7;
      */
@@ -80,7 +81,7 @@ export type PushTarget = Message<"folkmoot.v1.PushTarget"> & {
      */
     sandbox: boolean;
     /**
-     * APNs: the token of PushKit, in hex. Rings go to it instead of `apns`.
+     * APNs: the PushKit token, in hex. Notifications of incoming calls go to it instead of `apns`.
      *
      * @generated from field: string call = 190;
      */
@@ -187,7 +188,7 @@ export type PushOffer = Message<"folkmoot.v1.PushOffer"> & {
  */
 export declare const PushOfferSchema: GenMessage<PushOffer>;
 /**
- * Tells how this device receives push notifications. It replaces what the device said before.
+ * Registers how this device receives push notifications, replacing its previous registration.
  *
  * @generated from message folkmoot.v1.SetPush
  */
@@ -205,8 +206,8 @@ export type SetPush = Message<"folkmoot.v1.SetPush"> & {
  */
 export declare const SetPushSchema: GenMessage<SetPush>;
 /**
- * The devices of a user that receive push notifications. In the user's self group. The value with
- * the higher `changed` wins.
+ * The devices of a user that receive push notifications. Stored in the user's self group. The value
+ * with the higher `changed` wins.
  *
  * @generated from message folkmoot.v1.PushValue
  */
@@ -224,8 +225,8 @@ export type PushValue = Message<"folkmoot.v1.PushValue"> & {
      */
     devices: PushDevice[];
     /**
-     * A device may lack a notification about the messages from this time on, in milliseconds since 1970.
-     * 0: none waits.
+     * Notifications about messages from this time on may not have reached a device yet, in
+     * milliseconds since 1970. 0: none are pending.
      *
      * @generated from field: uint64 waiting_since_ms = 3;
      */
@@ -249,7 +250,8 @@ export type PushDevice = Message<"folkmoot.v1.PushDevice"> & {
      */
     target?: PushTarget;
     /**
-     * The directory names this user as the owner of the token, so the next owner removes this device.
+     * True if the directory records this user as the token's owner, so that the token's next owner
+     * will remove this device.
      *
      * @generated from field: bool claimed = 3;
      */
@@ -303,7 +305,7 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
      */
     claimed: boolean;
     /**
-     * the same
+     * as in PushDevice; from apply version 15 on
      *
      * @generated from field: fixed64 session = 5;
      */
@@ -315,8 +317,8 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
      */
     waitingSinceMs?: bigint;
     /**
-     * As in PushDevice. With `ended`, it only becomes the creator of each device that has neither a creator
-     * nor a session; from apply version 18 on.
+     * As in PushDevice. With `ended`, the command does nothing but set this creator on each device
+     * that has neither a creator nor a session. From apply version 18 on.
      *
      * @generated from field: folkmoot.v1.Creator creator = 7;
      */
@@ -328,8 +330,8 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
  */
 export declare const ChangePushSchema: GenMessage<ChangePush>;
 /**
- * Makes a user the owner of a token in the directory, unless another user than `former` owns it.
- * Answered with Resolved: the owner afterwards.
+ * Makes a user the owner of a push token in the directory, unless a user other than `former` owns
+ * it. Answered with Resolved, which names the resulting owner.
  *
  * @generated from message folkmoot.v1.ClaimPushToken
  */

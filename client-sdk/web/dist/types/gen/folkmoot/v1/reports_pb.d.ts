@@ -6,7 +6,8 @@ import type { Message } from "@bufbuild/protobuf";
 export declare const file_folkmoot_v1_reports: GenFile;
 /**
  * Reports a message (`group` and `seq`), a group (`group`) or a person (`user`) to the moderators.
- * Repeating it changes nothing. With another reason or comment it gets `already_exists`.
+ * An identical repetition changes nothing; one with another reason or comment fails with
+ * `already_exists`.
  *
  * @generated from message folkmoot.v1.SendReport
  */
@@ -47,8 +48,8 @@ export type SendReport = Message<"folkmoot.v1.SendReport"> & {
      */
     quote: string;
     /**
-     * Of an encrypted message: what the device has opened, with the signature; at most 64 KiB. Nodes
-     * keep it and do not check it.
+     * For an encrypted message: the content that the device decrypted, with its signature; at most 64
+     * KiB. Nodes store it without checking it.
      *
      * @generated from field: bytes proof = 180;
      */
@@ -84,7 +85,8 @@ export type AnswerNotice = Message<"folkmoot.v1.AnswerNotice"> & {
  */
 export declare const AnswerNoticeSchema: GenMessage<AnswerNotice>;
 /**
- * What a PrivateNotice of the moderators is about. Its `text` has their words, and may be empty.
+ * The case that a PrivateNotice from the moderators is about. The notice's `text` has the
+ * moderators' explanation, and may be empty.
  *
  * @generated from message folkmoot.v1.CaseNotice
  */
@@ -144,7 +146,7 @@ export type CaseNotice = Message<"folkmoot.v1.CaseNotice"> & {
  */
 export declare const CaseNoticeSchema: GenMessage<CaseNotice>;
 /**
- * What was reported, as in CaseNotice.
+ * Identifies a case by what was reported. The fields are as in CaseNotice.
  *
  * @generated from message folkmoot.v1.CaseId
  */
@@ -236,7 +238,8 @@ export type CaseVerdict = Message<"folkmoot.v1.CaseVerdict"> & {
  */
 export declare const CaseVerdictSchema: GenMessage<CaseVerdict>;
 /**
- * The value with the higher `changed` wins, also in the next three.
+ * The row of a case. The value with the higher `changed` wins, as in CasePlaceValue,
+ * AuthorCasesValue and CaseCountValue.
  *
  * @generated from message folkmoot.v1.CaseValue
  */
@@ -342,7 +345,7 @@ export type CaseValue = Message<"folkmoot.v1.CaseValue"> & {
  */
 export declare const CaseValueSchema: GenMessage<CaseValue>;
 /**
- * The place of a case among the open or the decided ones.
+ * An index row that lists a case among the open or the decided ones.
  *
  * @generated from message folkmoot.v1.CasePlaceValue
  */
@@ -495,20 +498,26 @@ export declare enum CaseDecision {
      */
     REMOVE = 2,
     /**
-     * these four also remove the reported message
+     * also removes the reported message
      *
      * @generated from enum value: CASE_DECISION_MUTE = 3;
      */
     MUTE = 3,
     /**
+     * also removes the reported message
+     *
      * @generated from enum value: CASE_DECISION_BAN = 4;
      */
     BAN = 4,
     /**
+     * also removes the reported message
+     *
      * @generated from enum value: CASE_DECISION_DISABLE = 5;
      */
     DISABLE = 5,
     /**
+     * also removes the reported message
+     *
      * @generated from enum value: CASE_DECISION_REMOVE_ALL = 6;
      */
     REMOVE_ALL = 6,

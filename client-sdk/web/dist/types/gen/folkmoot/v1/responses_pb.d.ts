@@ -1,5 +1,6 @@
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
-import type { CallValue, PacketValue, PollValue, ReactionCount, RingAnswer } from "./entry_pb.js";
+import type { CallValue, RingAnswer } from "./call_state_pb.js";
+import type { PacketValue, PollValue, ReactionCount } from "./entry_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
  * Describes the file folkmoot/v1/responses.proto.
@@ -83,8 +84,8 @@ export type EndPoll = Message<"folkmoot.v1.EndPoll"> & {
  */
 export declare const EndPollSchema: GenMessage<EndPoll>;
 /**
- * Sends a red packet: a message with money from the account of this user. Answered with Sent.
- * `too_large`: the account contains less.
+ * Sends a red packet: a message with money from this user's account. Answered with Sent. Fails with
+ * `too_large` if the account has too little money.
  *
  * @generated from message folkmoot.v1.SendPacket
  */
@@ -134,8 +135,9 @@ export type SendPacket = Message<"folkmoot.v1.SendPacket"> & {
  */
 export declare const SendPacketSchema: GenMessage<SendPacket>;
 /**
- * Takes this user's share out of the red packet of a message. Answered with Taken. The second
- * request gets the same share again. `busy`: the ledger has not confirmed the payment yet.
+ * Takes this user's share out of the red packet of a message. Answered with Taken. A repeated
+ * request returns the same share. Fails with `busy` if the ledger has not confirmed the payment
+ * yet.
  *
  * @generated from message folkmoot.v1.TakeShare
  */
@@ -205,8 +207,8 @@ export type GetResponses = Message<"folkmoot.v1.GetResponses"> & {
  */
 export declare const GetResponsesSchema: GenMessage<GetResponses>;
 /**
- * As an answer, or as a push when reactions or votes in an active group change. Pushes are only
- * for sessions with the feature "chat". In large groups, they are sent once a second.
+ * The answer to GetResponses, and a push when reactions or votes in an active group change. Pushes
+ * are only for sessions with the feature "chat". In large groups, they are sent once a second.
  *
  * @generated from message folkmoot.v1.Responses
  */
@@ -276,7 +278,8 @@ export type MessageResponses = Message<"folkmoot.v1.MessageResponses"> & {
  */
 export declare const MessageResponsesSchema: GenMessage<MessageResponses>;
 /**
- * An answer can be older than a push before it: keep the value with the highest `change`.
+ * The totals of all members' responses to a message. An answer can be older than an earlier push,
+ * so keep the value with the highest `change`.
  *
  * @generated from message folkmoot.v1.MessageReactions
  */

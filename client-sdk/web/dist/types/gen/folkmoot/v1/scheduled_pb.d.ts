@@ -5,7 +5,8 @@ import type { Message } from "@bufbuild/protobuf";
  */
 export declare const file_folkmoot_v1_scheduled: GenFile;
 /**
- * The row of a member, and the answer to GetScheduled. The value with the higher `change` wins.
+ * The row with one member's scheduled messages, and the answer to GetScheduled. The value with the
+ * higher `change` wins.
  *
  * @generated from message folkmoot.v1.ScheduledValue
  */
@@ -51,7 +52,8 @@ export type ScheduledMessage = Message<"folkmoot.v1.ScheduledMessage"> & {
      */
     atMs: bigint;
     /**
-     * These five: as in Send, for KIND_MESSAGE. The body cannot contain a poll.
+     * The fields from `body` to `reply_to` are as in Send, for KIND_MESSAGE. The body cannot contain
+     * a poll.
      *
      * @generated from field: bytes body = 3;
      */
@@ -79,7 +81,7 @@ export type ScheduledMessage = Message<"folkmoot.v1.ScheduledMessage"> & {
      */
     refused: number;
     /**
-     * These three: as in Append. The edge sets them.
+     * `holds`, `salt` and `sender_name` are as in Append. The edge sets them.
      *
      * @generated from field: uint32 holds = 9;
      */
@@ -143,8 +145,8 @@ export type Schedule = Message<"folkmoot.v1.Schedule"> & {
  */
 export declare const ScheduleSchema: GenMessage<Schedule>;
 /**
- * Replaces the waiting or refused message that has the same `id`. `target_not_found`: it is already
- * sent. From apply version 16 on.
+ * Replaces the pending or refused message that has the same `id`. Fails with `target_not_found` if
+ * it was already sent. From apply version 16 on.
  *
  * @generated from message folkmoot.v1.EditScheduled
  */
@@ -164,7 +166,8 @@ export type EditScheduled = Message<"folkmoot.v1.EditScheduled"> & {
  */
 export declare const EditScheduledSchema: GenMessage<EditScheduled>;
 /**
- * Gives a waiting or refused message another time. `target_not_found`: it is already sent.
+ * Changes the time of a pending or refused message. Fails with `target_not_found` if it was already
+ * sent.
  *
  * @generated from message folkmoot.v1.Reschedule
  */

@@ -44,7 +44,7 @@ export type Search = Message<"folkmoot.v1.Search"> & {
      */
     beforeMs: bigint;
     /**
-     * the same
+     * exclusive, in milliseconds since 1970; 0: no limit
      *
      * @generated from field: uint64 after_ms = 6;
      */
@@ -103,7 +103,7 @@ export type SearchResults = Message<"folkmoot.v1.SearchResults"> & {
      */
     incompleteRegions: string[];
     /**
-     * The reader can read messages that are in the archive, which no search covers.
+     * True if the user can read archived messages, which the search does not cover.
      *
      * @generated from field: bool archived = 330;
      */
@@ -133,8 +133,8 @@ export type SearchHit = Message<"folkmoot.v1.SearchHit"> & {
      */
     change?: SealedEntry;
     /**
-     * The message has a word that differs by a letter or two. Such hits follow the others, if there
-     * are fewer than 10 of those.
+     * True for a fuzzy match: the message has a word that differs by a letter or two. Fuzzy hits
+     * follow the exact ones, if there are fewer than 10 exact ones.
      *
      * @generated from field: bool similar = 4;
      */

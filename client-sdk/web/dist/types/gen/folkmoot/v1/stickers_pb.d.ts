@@ -5,7 +5,8 @@ import type { Message } from "@bufbuild/protobuf";
  */
 export declare const file_folkmoot_v1_stickers: GenFile;
 /**
- * The row of the group, and the answer to GetStickers. The value with the higher `change` wins.
+ * The row with a group's stickers and emoji, and the answer to GetStickers. The value with the
+ * higher `change` wins.
  *
  * @generated from message folkmoot.v1.StickersValue
  */
@@ -55,7 +56,7 @@ export type Sticker = Message<"folkmoot.v1.Sticker"> & {
      */
     addedMs: bigint;
     /**
-     * These five: as in the Attachment of a picture that was uploaded to the group.
+     * The remaining fields are as in the Attachment of a picture that was uploaded to the group.
      *
      * @generated from field: bytes object = 4;
      */
@@ -97,7 +98,7 @@ export type GetStickers = Message<"folkmoot.v1.GetStickers"> & {
  */
 export declare const GetStickersSchema: GenMessage<GetStickers>;
 /**
- * `already_exists`: another picture has the name.
+ * Adds a sticker or emoji to a group. Fails with `already_exists` if another picture has the name.
  *
  * @generated from message folkmoot.v1.AddSticker
  */
@@ -117,7 +118,8 @@ export type AddSticker = Message<"folkmoot.v1.AddSticker"> & {
  */
 export declare const AddStickerSchema: GenMessage<AddSticker>;
 /**
- * Only the member who added a sticker, admins and both members of a direct chat can remove it.
+ * Removes a sticker or emoji. Allowed only for the member who added it, admins, and both members of
+ * a direct chat.
  *
  * @generated from message folkmoot.v1.RemoveSticker
  */

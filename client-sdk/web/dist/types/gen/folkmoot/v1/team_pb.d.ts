@@ -61,8 +61,8 @@ export type Rights = Message<"folkmoot.v1.Rights"> & {
  */
 export declare const RightsSchema: GenMessage<Rights>;
 /**
- * Lists the colleagues or the open groups of the team, by name. The list can be a minute old.
- * `forbidden`: there is no team, or the user is no colleague.
+ * Lists the team's colleagues or open groups, by name. The list can be a minute old. Fails with
+ * `forbidden` if there is no team, or if the user is not a colleague.
  *
  * @generated from message folkmoot.v1.GetDirectory
  */

@@ -21,8 +21,8 @@ export type MarkThread = Message<"folkmoot.v1.MarkThread"> & {
      */
     root: bigint;
     /**
-     * The user has read the thread up to this seq, which may belong to any entry; 0: no news. It
-     * changes nothing in a thread that the user does not follow.
+     * Marks the thread as read up to this seq, which may belong to any entry; 0: no change. Has no
+     * effect in a thread that the user does not follow.
      *
      * @generated from field: uint64 read = 3;
      */
@@ -40,7 +40,7 @@ export type MarkThread = Message<"folkmoot.v1.MarkThread"> & {
  */
 export declare const MarkThreadSchema: GenMessage<MarkThread>;
 /**
- * Asks what concerns this user in up to 50 groups.
+ * Asks for this user's mentions and followed threads in up to 50 groups.
  *
  * @generated from message folkmoot.v1.GetInbox
  */
@@ -119,24 +119,26 @@ export declare const GroupInboxSchema: GenMessage<GroupInbox>;
  */
 export type ThreadState = Message<"folkmoot.v1.ThreadState"> & {
     /**
-     * these four: as in FollowedThread
+     * as in FollowedThread
      *
      * @generated from field: uint64 root = 1;
      */
     root: bigint;
     /**
-     * never before the member's history
+     * as in FollowedThread, but never before the member's history
      *
      * @generated from field: uint64 read = 2;
      */
     read: bigint;
     /**
-     * 0 if that reply was recalled, or an edit has removed the mention
+     * as in FollowedThread; 0 if that reply was recalled, or an edit has removed the mention
      *
      * @generated from field: uint64 named = 3;
      */
     named: bigint;
     /**
+     * as in FollowedThread
+     *
      * @generated from field: bool off = 4;
      */
     off: boolean;
@@ -283,7 +285,8 @@ export type FollowedThread = Message<"folkmoot.v1.FollowedThread"> & {
  */
 export declare const FollowedThreadSchema: GenMessage<FollowedThread>;
 /**
- * Whom a reply may notify: a hint. The value with the higher `changed` wins.
+ * The followers of a thread, as a hint about whom a reply may notify. The value with the higher
+ * `changed` wins.
  *
  * @generated from message folkmoot.v1.FollowersValue
  */

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-CF6US4ON.js";import"./part-WPPEMOBI.js";import"./part-RHFVSD5I.js";import"./part-FFTD3HKB.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

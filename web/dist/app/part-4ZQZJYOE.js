@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-XMH4G4ZO.js";import"./part-557XN42C.js";import"./part-227DGSSS.js";import"./part-JWI7FFPW.js";import"./part-LJ7OGVX7.js";import"./part-RHFVSD5I.js";import"./part-FFTD3HKB.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-LPDUB3JV.js";import"./part-MJ56KKEC.js";import"./part-25YBHFOL.js";import"./part-GOJOEQR4.js";import"./part-BFRQXZ27.js";import"./part-LJ7OGVX7.js";import"./part-RHFVSD5I.js";import"./part-FFTD3HKB.js";export{r as EncryptionPanel,o as EncryptionSummary};

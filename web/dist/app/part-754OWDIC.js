@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-JEOAJBSQ.js";import"./part-LMJW65IU.js";import"./part-3FGSP6MX.js";import"./part-RHFVSD5I.js";import"./part-FFTD3HKB.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-P2FCPYSD.js";import"./part-CF6US4ON.js";import"./part-WPPEMOBI.js";import"./part-RHFVSD5I.js";import"./part-FFTD3HKB.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-GRVYXKJO.js";import"./part-LJ7OGVX7.js";import"./part-RHFVSD5I.js";import"./part-FFTD3HKB.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-Z6NCWEJB.js";import"./part-ROFXBBXD.js";import"./part-3MSYEVN2.js";import"./part-5FXG4GRJ.js";import"./part-AOICWHOQ.js";import"./part-TTBUUIJM.js";import"./part-LJ7OGVX7.js";import"./part-RHFVSD5I.js";import"./part-FFTD3HKB.js";export{r as ApproveLink,o as PasteLink};

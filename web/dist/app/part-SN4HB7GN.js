@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-2IBJTE2W.js";import"./part-557XN42C.js";import"./part-227DGSSS.js";import"./part-LJ7OGVX7.js";import"./part-RHFVSD5I.js";import"./part-FFTD3HKB.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-OQTQEZN2.js";import"./part-LJ7OGVX7.js";import"./part-RHFVSD5I.js";import"./part-FFTD3HKB.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-W3TK2YB4.js";import"./part-PVZSLTCZ.js";import"./part-QGVJKFFY.js";import"./part-INIDPLL5.js";import"./part-QTVZ2LTK.js";import"./part-FQ6TPVL3.js";import"./part-HTWKGESK.js";import"./part-Y4ATBF7B.js";import"./part-FQU3I22P.js";import"./part-VHYWORW3.js";import"./part-RHFVSD5I.js";import"./part-FFTD3HKB.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-AF2C2DHW.js";import"./part-A6MGO5SI.js";import"./part-5FXG4GRJ.js";import"./part-AOICWHOQ.js";import"./part-TTBUUIJM.js";import"./part-LJ7OGVX7.js";import"./part-RHFVSD5I.js";import"./part-FFTD3HKB.js";export{o as Devices};
