@@ -21,6 +21,7 @@ export interface components {
             hooks?: number[];
             keys?: string[];
             old_webhooks?: boolean;
+            settings?: string[];
         };
         AgeLimits: {
             at_least_seconds: number;
@@ -353,6 +354,7 @@ export interface components {
             providers: components["schemas"]["ProviderConnection"][];
             push: components["schemas"]["PushConnection"][];
             push_waiting: number;
+            unconfirmed_settings?: string[];
             unreached: components["schemas"]["Unreached"];
         };
         ConsoleLink: {
@@ -376,6 +378,7 @@ export interface components {
             hooks: number[];
             keys: string[];
             old_webhooks: boolean;
+            settings?: string[];
         };
         CurrentAuthor: components["schemas"]["CaseAuthor"] & {
             disabled: boolean | null;
@@ -630,6 +633,7 @@ export interface components {
         GroupPageQuery: {
             after?: string;
             limit?: number;
+            name?: string;
         };
         GroupRole: "owner" | "admin" | "member";
         GroupSettings: {
@@ -802,6 +806,7 @@ export interface components {
             keys: string[];
             old_webhooks: boolean;
             revoked_keys: string[];
+            settings?: string[];
             without_maker: components["schemas"]["WithoutMaker"];
         };
         LeftHook: {
@@ -1620,6 +1625,7 @@ export interface components {
             join_tokens: number;
             keys: string[];
             owner_link: boolean;
+            settings?: string[];
         };
         WordAction: "count" | "report" | "refuse";
         WordFile: {
