@@ -3,7 +3,7 @@
  * stores it, and then tells the others.
  */
 import { dataFromWire } from "./app_data.ts";
-import { closedError, FolkmootError } from "./errors.ts";
+import { closedError, FolkmootError, LocalCode } from "./errors.ts";
 import { OUTBOX_MAX } from "./limits.ts";
 import {
   decode,
@@ -85,6 +85,10 @@ function outcome(): Pick<Item, "done" | "resolve" | "reject"> {
 /** The key of a record in `#ended`. It includes `order`, because a program can reuse a `handoverId`. */
 const endedKey = ({ id, order }: Waiting): string => `${id} ${order}`;
 
+/** Whether an item is a message that has been sent, and for which no answer of a server is known. */
+const isUnanswered = ({ record, state }: Item): boolean =>
+  record.kind === "message" && state === "sending" && record.clientMsgId !== undefined && !record.isAccepted;
+
 export abstract class OutboxItems {
   protected session: Session | undefined;
   protected closed: FolkmootError | undefined;
@@ -99,6 +103,8 @@ export abstract class OutboxItems {
    * back.
    */
   readonly #ended = new Set<string>();
+  /** The results that wait for the answer to an earlier message, by group and in the order of writing. */
+  readonly #held = new Map<string, { readonly record: Waiting; settle(): void }[]>();
   #channel: BroadcastChannel | undefined;
   #nextKey = 1;
   #lastOrder = 0;
@@ -269,7 +275,7 @@ export abstract class OutboxItems {
     this.#forget(record, isHeard ? undefined : result);
     if (typeof result === "number") {
       Object.assign(item, { state: "committed", seq: result, error: undefined });
-      item.resolve(result);
+      this.#settleInOrder(item, result);
     } else if (item.state !== "failed") this.fail(item, result);
     // The item stays listed in place of its entry, until that entry arrives.
     const awaitsEntry =
@@ -281,7 +287,32 @@ export abstract class OutboxItems {
 
   protected fail(item: Item, error: FolkmootError): void {
     Object.assign(item, { state: "failed", error });
-    item.reject(error);
+    this.#settleInOrder(item, error);
+  }
+
+  /**
+   * Settles `done`, for a sent message only after the messages before it have their answers. Its echo, its answer or
+   * the note of another tab can overtake those. The state of the item does not wait, so a view shows the message once.
+   */
+  #settleInOrder({ record, resolve, reject }: Item, result: number | FolkmootError): void {
+    const settle = (): void => (typeof result === "number" ? resolve(result) : reject(result));
+    const isCancelled = typeof result !== "number" && result.code === LocalCode.Closed;
+    if (record.kind !== "message" || record.clientMsgId === undefined || isCancelled) settle();
+    else {
+      const held = [...(this.#held.get(record.group) ?? []), { record, settle }];
+      held.sort((one, other) => inOrder(one.record, other.record));
+      this.#held.set(record.group, held);
+    }
+    this.#release(record.group);
+  }
+
+  /** Settles the held results that no unanswered message precedes. */
+  #release(group: string): void {
+    const held = this.#held.get(group);
+    if (held === undefined) return;
+    const first = this.of(group).find(isUnanswered)?.record;
+    while (held[0] !== undefined && (first === undefined || inOrder(held[0].record, first) < 0)) held.shift()?.settle();
+    if (held.length === 0) this.#held.delete(group);
   }
 
   /**
@@ -345,6 +376,7 @@ export abstract class OutboxItems {
       if (item.state === "failed") Object.assign(item, outcome(), { became: undefined });
       Object.assign(item, { state: isAccepted && !asksAgain ? "accepted" : "sending", error: undefined });
     } else if (item.state !== "failed") this.fail(item, errorOf(error));
+    this.#release(group);
     this.#hooks.changed(item);
   }
 

@@ -176,3 +176,44 @@ test("a command for a bot and a repeated message leave alone", async () => {
   assert.deepEqual(await Promise.all(sent), range(1, 7));
   assert.deepEqual(rounds, [["a"], ["b", "c"], ["b"], ["c"], ["d"], ["/sum"], ["e", "f"]]);
 });
+
+test("messages settle in the order of writing, although echoes and answers overtake a refusal", async () => {
+  for (const ending of ["refusal", "cancel", "close"]) {
+    const w = world();
+    const client = w.connect();
+    const group = client.group(GROUP);
+    await until(() => group.tip?.seq === 2, "the head");
+    let refuse!: (code: number) => void;
+    const late = new Promise<number>((resolve) => (refuse = resolve));
+    // The third round has the last four messages.
+    w.edge.refuseLater = [undefined, undefined, undefined, late, undefined, Promise.resolve(Code.Forbidden)];
+    const sent = range(0, 6).map((number) => group.send(`${number}`));
+    const settled: string[] = [];
+    for (const one of sent) void one.done.catch(() => {}).then(() => settled.push(`${one.text} ${one.state}`));
+    await until(() => group.tip?.seq === 7 && sent[5]?.state === "failed", "the rest of the round");
+    assert.deepEqual(settled, ["0 committed", "1 committed", "2 committed"]);
+    assert.deepEqual(group.outgoing.map(({ text }) => text), ["3", "5"], "no message of the log is shown twice");
+    if (ending === "refusal") refuse(Code.Forbidden);
+    else if (ending === "cancel") group.cancel(sent[3]!);
+    else client.close();
+    await until(() => settled.length === 7, "all results");
+    assert.deepEqual(settled.slice(3), ["3 failed", "4 committed", "5 failed", "6 committed"]);
+    w.close();
+  }
+});
+
+test("the refusal of a message waits until the one before it is accepted, and not for its result", async () => {
+  let accept!: () => void;
+  const { outbox, send, connect } = bareOutbox(async (_, record, follows) => {
+    if (follows !== undefined) throw FolkmootError.of(Code.Forbidden);
+    if ("text" in record && record.text === "slow") await new Promise<void>((resolve) => (accept = resolve));
+    return { accepted: true };
+  });
+  const [, slow, refused] = [send("first"), send("slow"), send("refused")];
+  const seen = refused.done.catch(() => slow.state);
+  connect(["follows"]);
+  await until(() => refused.state === "failed", "the refusal");
+  accept();
+  assert.equal(await seen, "accepted");
+  outbox.close(closedError());
+});

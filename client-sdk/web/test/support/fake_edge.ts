@@ -34,6 +34,8 @@ export class EdgeSettings {
   copies = 1;
   /** Error codes that answer the next messages. */
   refuseSends: number[] = [];
+  /** Error codes with which the group's home refuses the next messages. Later messages pass while such an answer is due. */
+  refuseLater: (Promise<number> | undefined)[] = [];
   /** Error codes that answer the next requests, by the name of the request. */
   refuse: { [request: string]: number[] } = {};
   /** Number of the next messages that are committed, but whose answer is lost with the connection. */
@@ -384,6 +386,13 @@ export class FakeSession {
       return answer({ case: "error", value: create(ErrorSchema, { ...fault, retryAfterMs: 1n }) });
     }
     this.#lastSend = hex(send.clientMsgId);
+    const due = settings.refuseLater.shift();
+    if (due !== undefined) {
+      void due.then((code) => {
+        answer({ case: "error", value: create(ErrorSchema, { ...FolkmootError.of(code), retryAfterMs: 0n }) });
+      });
+      return;
+    }
     if (log.typing.has(this.#user)) log.is(this.#user, true);
     const key = this.#user + hex(send.clientMsgId);
     let seq = log.byClientMsgId.get(key);
