@@ -134,7 +134,8 @@ test("the app shows an answer as it grows, and a group before one joins it", { t
 
   await step("the asker stops an answer in a thread", async () => {
     const inThread = await ask("And then?", { thread: question });
-    await browser.value(`void (${TIMELINE}.scrollTop = 0)`);
+    // Until the timeline has noticed the scroll, a message that arrives takes it back to its end.
+    await ann.sees(`(${TIMELINE}.scrollTop = 0, document.querySelector(".jump-down"))`, "the arrow");
     await ann.click(".thread-link");
     const answer = await group.stream({ replyTo: inThread, thread: question });
     const aborted = new Promise((resolve) => answer.signal.addEventListener("abort", resolve));
@@ -165,6 +166,9 @@ test("the app shows an answer as it grows, and a group before one joins it", { t
 
   await step("the asker, who has seen the start and gone elsewhere, is told of the end", async () => {
     await open(group.id);
+    // The timeline returns to the top, where she left it. An answer below the screen would stay unread.
+    await ann.click(".jump-down");
+    await ann.sees(isAtEnd(TIMELINE), "the end");
     const answer = await group.stream({ replyTo: await ask("Will it take long?") });
     answer.append("It takes ");
     await ann.reads("It takes", rowOf(answer));
