@@ -13898,6 +13898,7 @@ function outcome() {
   return { done: done2, resolve, reject };
 }
 var endedKey = ({ id, order }) => `${id} ${order}`;
+var isUnanswered = ({ record, state }) => record.kind === "message" && state === "sending" && record.clientMsgId !== void 0 && !record.isAccepted;
 var OutboxItems = class {
   session;
   closed;
@@ -13912,6 +13913,8 @@ var OutboxItems = class {
    * back.
    */
   #ended = /* @__PURE__ */ new Set();
+  /** The results that wait for the answer to an earlier message, by group and in the order of writing. */
+  #held = /* @__PURE__ */ new Map();
   #channel;
   #nextKey = 1;
   #lastOrder = 0;
@@ -14054,7 +14057,7 @@ var OutboxItems = class {
     this.#forget(record, isHeard ? void 0 : result2);
     if (typeof result2 === "number") {
       Object.assign(item, { state: "committed", seq: result2, error: void 0 });
-      item.resolve(result2);
+      this.#settleInOrder(item, result2);
     } else if (item.state !== "failed") this.fail(item, result2);
     const awaitsEntry = ["message", "edit", "recall"].includes(record.kind) && (item.seq ?? 0) > this.#hooks.tip(record.group);
     if (awaitsEntry) this.#hooks.changed(item);
@@ -14063,7 +14066,30 @@ var OutboxItems = class {
   }
   fail(item, error) {
     Object.assign(item, { state: "failed", error });
-    item.reject(error);
+    this.#settleInOrder(item, error);
+  }
+  /**
+   * Settles `done`, for a sent message only after the messages before it have their answers. Its echo, its answer or
+   * the note of another tab can overtake those. The state of the item does not wait, so a view shows the message once.
+   */
+  #settleInOrder({ record, resolve, reject }, result2) {
+    const settle = () => typeof result2 === "number" ? resolve(result2) : reject(result2);
+    const isCancelled = typeof result2 !== "number" && result2.code === LocalCode.Closed;
+    if (record.kind !== "message" || record.clientMsgId === void 0 || isCancelled) settle();
+    else {
+      const held = [...this.#held.get(record.group) ?? [], { record, settle }];
+      held.sort((one, other) => inOrder(one.record, other.record));
+      this.#held.set(record.group, held);
+    }
+    this.#release(record.group);
+  }
+  /** Settles the held results that no unanswered message precedes. */
+  #release(group) {
+    const held = this.#held.get(group);
+    if (held === void 0) return;
+    const first = this.of(group).find(isUnanswered)?.record;
+    while (held[0] !== void 0 && (first === void 0 || inOrder(held[0].record, first) < 0)) held.shift()?.settle();
+    if (held.length === 0) this.#held.delete(group);
   }
   /**
    * Reloads the record of `only`, or all records, from the store. The store shows the changes of other tabs whose notes
@@ -14122,6 +14148,7 @@ var OutboxItems = class {
       if (item.state === "failed") Object.assign(item, outcome(), { became: void 0 });
       Object.assign(item, { state: isAccepted && !asksAgain ? "accepted" : "sending", error: void 0 });
     } else if (item.state !== "failed") this.fail(item, errorOf(error));
+    this.#release(group);
     this.#hooks.changed(item);
   }
   /** Removes a record from memory and from the store. If there is a `result`, tells it to the other tabs. */

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-2FFS4VYP.js";import"./part-JVBSH3KR.js";import"./part-K2AJVNSB.js";import"./part-QSNJ2RGC.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-WBIW5HVR.js";import"./part-MTWSPIGX.js";import"./part-24JPR4V7.js";import"./part-JVBSH3KR.js";import"./part-K2AJVNSB.js";import"./part-QSNJ2RGC.js";export{o as Report,r as ReportMessage};

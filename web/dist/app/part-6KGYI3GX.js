@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-SNAE6IYU.js";import"./part-MNB2N2GR.js";import"./part-K2AJVNSB.js";import"./part-QSNJ2RGC.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-XN4C2BSB.js";import"./part-JVBSH3KR.js";import"./part-K2AJVNSB.js";import"./part-QSNJ2RGC.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-FXEBLYKU.js";import"./part-262JXANA.js";import"./part-3MSYEVN2.js";import"./part-VT3FPQKV.js";import"./part-E2235QN4.js";import"./part-UMEOBJ4D.js";import"./part-JVBSH3KR.js";import"./part-K2AJVNSB.js";import"./part-QSNJ2RGC.js";export{r as ApproveLink,o as PasteLink};

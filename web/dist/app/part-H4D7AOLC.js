@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-DI6AD3UJ.js";import"./part-MTWSPIGX.js";import"./part-24JPR4V7.js";import"./part-NZC2BFXY.js";import"./part-JVBSH3KR.js";import"./part-K2AJVNSB.js";import"./part-QSNJ2RGC.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

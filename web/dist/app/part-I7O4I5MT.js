@@ -1,1 +1,0 @@
-import{a as o}from"./part-MK4YDKER.js";import"./part-XKSDG3UF.js";import"./part-VT3FPQKV.js";import"./part-E2235QN4.js";import"./part-UMEOBJ4D.js";import"./part-JVBSH3KR.js";import"./part-K2AJVNSB.js";import"./part-QSNJ2RGC.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-QIFPBGZJ.js";import"./part-7WXHTNVR.js";import"./part-DMRDHG3F.js";import"./part-M4HOYDLW.js";import"./part-7N2VSLFR.js";import"./part-JVBSH3KR.js";import"./part-K2AJVNSB.js";import"./part-QSNJ2RGC.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-2LC34BNX.js";import"./part-JVQFCHIB.js";import"./part-MTPXKWWD.js";import"./part-INIDPLL5.js";import"./part-VKVRQINU.js";import"./part-J4R56C43.js";import"./part-IFOVTYFY.js";import"./part-24K7SAGU.js";import"./part-M5HSV2TC.js";import"./part-W4CKE32C.js";import"./part-K2AJVNSB.js";import"./part-QSNJ2RGC.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-RSEFYGJ2.js";import"./part-64Y2VPF7.js";import"./part-7C46VC7L.js";import"./part-K2AJVNSB.js";import"./part-QSNJ2RGC.js";export{o as NAMED_MOST,r as membersFor,m as search};

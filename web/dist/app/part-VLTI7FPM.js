@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-G5VAOF2P.js";import"./part-SNAE6IYU.js";import"./part-MNB2N2GR.js";import"./part-K2AJVNSB.js";import"./part-QSNJ2RGC.js";export{r as beginStream,o as ending,m as streamInGroup};
