@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-72FTBDDG.js";import"./part-CZX7MIT4.js";import"./part-5CZI2D45.js";import"./part-EQMRGJ64.js";export{r as setNotifications,o as showNotification,m as useNotifications};

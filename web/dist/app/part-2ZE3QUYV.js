@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-KOVNZL4B.js";import"./part-CZX7MIT4.js";import"./part-5CZI2D45.js";import"./part-EQMRGJ64.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-I5UIDBOM.js";import"./part-7J7AMWUP.js";import"./part-Z5QHF3GA.js";import"./part-5CZI2D45.js";import"./part-EQMRGJ64.js";export{r as beginStream,o as ending,m as streamInGroup};

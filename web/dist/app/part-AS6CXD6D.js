@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-KCA74RVL.js";import"./part-GEIEF2VF.js";import"./part-3MSYEVN2.js";import"./part-TGB3Q6OE.js";import"./part-NZSPKWL5.js";import"./part-4NHFG6QA.js";import"./part-CZX7MIT4.js";import"./part-5CZI2D45.js";import"./part-EQMRGJ64.js";export{r as ApproveLink,o as PasteLink};

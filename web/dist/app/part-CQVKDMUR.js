@@ -1,1 +1,0 @@
-import{a as o}from"./part-WOMR2M35.js";import"./part-5CIDI5GI.js";import"./part-LC5EF3AE.js";import"./part-INIDPLL5.js";import"./part-YP57W3J4.js";import"./part-DVF657QW.js";import"./part-JJA42TQR.js";import"./part-U4JJOQFI.js";import"./part-OJLSI3PU.js";import"./part-KAU5X7FF.js";import"./part-5CZI2D45.js";import"./part-EQMRGJ64.js";export{o as notebookOf};

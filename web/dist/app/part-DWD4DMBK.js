@@ -1,1 +1,0 @@
-import{a as o}from"./part-4NHFG6QA.js";import"./part-5CZI2D45.js";import"./part-EQMRGJ64.js";export{o as words};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-A2HFAGQO.js";import"./part-SHGVBFVX.js";import"./part-6FEZP7FE.js";import"./part-SPSK4JTN.js";import"./part-OEEPCWE4.js";import"./part-CZX7MIT4.js";import"./part-5CZI2D45.js";import"./part-EQMRGJ64.js";export{r as EncryptionPanel,o as EncryptionSummary};

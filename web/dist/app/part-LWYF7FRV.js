@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-GGHPWPIS.js";import"./part-MQ7YK5R6.js";import"./part-3266SPF6.js";import"./part-2DOV3JOI.js";import"./part-CZX7MIT4.js";import"./part-5CZI2D45.js";import"./part-EQMRGJ64.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

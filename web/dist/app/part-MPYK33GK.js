@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-OB2J36L3.js";import"./part-AFOHBQLV.js";import"./part-QQCVONC5.js";import"./part-5CZI2D45.js";import"./part-EQMRGJ64.js";export{o as NAMED_MOST,r as membersFor,m as search};

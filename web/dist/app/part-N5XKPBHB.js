@@ -1,1 +1,0 @@
-import{a as o}from"./part-MDU3UFPA.js";import"./part-5QCHL5OL.js";import"./part-TGB3Q6OE.js";import"./part-NZSPKWL5.js";import"./part-4NHFG6QA.js";import"./part-CZX7MIT4.js";import"./part-5CZI2D45.js";import"./part-EQMRGJ64.js";export{o as Devices};

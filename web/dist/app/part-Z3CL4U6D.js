@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-7J7AMWUP.js";import"./part-Z5QHF3GA.js";import"./part-5CZI2D45.js";import"./part-EQMRGJ64.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};
