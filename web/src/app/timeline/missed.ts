@@ -69,10 +69,9 @@ export function useMissed(
   useLayoutEffect(() => {
     if (!isMoving) return;
     let isShown = false;
-    let isLanding = false;
     const move = (): void => {
-      const { rows, box, isAtEnd, marked, virtualizer, show, toEnd, landed } = latest.current.list;
-      if (isLanding || isElsewhere(client) || box.current === null || isCovered(box.current)) return;
+      const { rows, box, isAtEnd, marked, virtualizer, show, toEnd } = latest.current.list;
+      if (isElsewhere(client) || box.current === null || isCovered(box.current)) return;
       const key = firstUnread(rows, latest.current.readTo(gap.after), Infinity, me);
       const at = rows.findIndex((row) => row.key === key);
       if (at >= 0) setLine(key);
@@ -81,16 +80,8 @@ export function useMissed(
         if (isShown && at > (virtualizer.range?.startIndex ?? 0)) toEnd();
         else show(Math.max(0, at - 1));
       }
-      if (isShown) {
-        setMoving(false);
-        return;
-      }
+      if (isShown) setMoving(false);
       isShown = true;
-      isLanding = true;
-      // A busy page runs timers before it draws a frame. Until then, the list reports its position before the scroll.
-      void landed().then(() => {
-        isLanding = false;
-      });
     };
     move();
     const timer = setInterval(move, SETTLE_MS); // no event says that a panel has gone
