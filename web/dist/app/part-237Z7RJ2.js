@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-JRRPS4W5.js";import"./part-SYMW27Y4.js";import"./part-HEXET7RJ.js";import"./part-WVFV6TR4.js";import"./part-CSFBDRVW.js";import"./part-DQOA2CR5.js";import"./part-HPZX3JLT.js";import"./part-VBG6P66A.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-YC2L5BRI.js";import"./part-IV445LDW.js";import"./part-HPZX3JLT.js";import"./part-VBG6P66A.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-SRW6B4H3.js";import"./part-DQOA2CR5.js";import"./part-HPZX3JLT.js";import"./part-VBG6P66A.js";export{r as setNotifications,o as showNotification,m as useNotifications};

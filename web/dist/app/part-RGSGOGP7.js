@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-IZBXJPRD.js";import"./part-HAND2JDO.js";import"./part-WU3JU3OV.js";import"./part-HPZX3JLT.js";import"./part-VBG6P66A.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-CN4HK2OI.js";import"./part-JWRRNWTO.js";import"./part-3MSYEVN2.js";import"./part-36FU53HT.js";import"./part-OIZ5PQXX.js";import"./part-NDAUT2SP.js";import"./part-DQOA2CR5.js";import"./part-HPZX3JLT.js";import"./part-VBG6P66A.js";export{r as ApproveLink,o as PasteLink};

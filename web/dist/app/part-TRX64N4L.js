@@ -1,1 +1,0 @@
-import{a as o}from"./part-B4LKDWOO.js";import"./part-RUJUPPEW.js";import"./part-36FU53HT.js";import"./part-OIZ5PQXX.js";import"./part-NDAUT2SP.js";import"./part-DQOA2CR5.js";import"./part-HPZX3JLT.js";import"./part-VBG6P66A.js";export{o as Devices};

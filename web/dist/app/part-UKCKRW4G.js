@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-V6IQI2HK.js";import"./part-YC2L5BRI.js";import"./part-IV445LDW.js";import"./part-HPZX3JLT.js";import"./part-VBG6P66A.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-7RC6YTJQ.js";import"./part-2WJD62TP.js";import"./part-7WKX6UNK.js";import"./part-KQ67IZ2B.js";import"./part-DQOA2CR5.js";import"./part-HPZX3JLT.js";import"./part-VBG6P66A.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-QGMGK4CE.js";import"./part-DQOA2CR5.js";import"./part-HPZX3JLT.js";import"./part-VBG6P66A.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-ATCNRJO6.js";import"./part-D257AP34.js";import"./part-G3TYIZ2K.js";import"./part-INIDPLL5.js";import"./part-FK772WCD.js";import"./part-ANJU2HTV.js";import"./part-YQMYUGN6.js";import"./part-TDHZ36P4.js";import"./part-4AIRADHB.js";import"./part-L6OVJ25I.js";import"./part-HPZX3JLT.js";import"./part-VBG6P66A.js";export{o as notebookOf};
