@@ -200,15 +200,9 @@ export class Group extends GroupLive {
     }
     return this.#view;
   }
-  /** The loaded part of the log, oldest first. It lacks only expired entries, overwritten edits if there are hundreds, and replies before `repliesFrom`. */
+  /** The loaded part of the log, oldest first. It lacks only expired entries, and overwritten edits if there are hundreds. */
   get entries(): readonly Entry[] {
     return this.#timeline.entries;
-  }
-  /** From this seq on, `entries` and `view` have all replies. `thread` reads the earlier ones. */
-  get repliesFrom(): number {
-    const [run] = this.#timeline.skipped;
-    if (run !== undefined) return run.to + 1;
-    return this.complete ? 0 : (this.entries[0]?.seq ?? Infinity);
   }
   /** Seq and chain value of the newest entry in the timeline; undefined before the first page. */
   get tip(): { readonly seq: number; readonly chain: Uint8Array } | undefined {

@@ -250,7 +250,8 @@ export class Sync {
     if (!this.timeline.started || this.complete) return false;
     const before = this.timeline.first;
     const [oldest] = this.timeline.entries;
-    const run = oldest?.seq === before ? Number(oldest.header.skippable) : 0;
+    // Replies are not skipped, because applications count the unread ones in the view.
+    const run = oldest?.seq === before ? Number(oldest.header.skippableEdits) : 0;
     const end = run < PAGE ? before : Math.max(before - run, this.start + 1);
     const hasSkipped = end < before || this.timeline.skipped.length > 0;
     /** Adds a page that ends before `end`, with the latest changes of its messages. */

@@ -1,5 +1,5 @@
 /**
- * The timeline of one group: a part of its log, from `first` to `tip`, without long runs of edits and replies. The chain
+ * The timeline of one group: a part of its log, from `first` to `tip`, without long runs of edits. The chain
  * values prove that each entry follows the previous one. This module does no I/O.
  */
 import { bySeq, follows, isMessage, isOverwritten, readEntry, type Entry } from "./entry.ts";
@@ -111,7 +111,7 @@ export class Timeline {
   #tipChain: Uint8Array | undefined; // undefined if the server left out the entry at the tip
   #resume: Point | undefined;
   #max: number;
-  /** The runs of edits and replies that were skipped, the newest first. */
+  /** The runs of edits that were skipped, the newest first. */
   skipped: { readonly from: number; readonly to: number }[] = [];
 
   constructor(max: number = TIMELINE_ENTRIES) {

@@ -192,11 +192,11 @@ test("a timeline is complete when the server has deleted the older entries", asy
   w.close();
 });
 
-test("behind 400 or 6,700 edits and replies, a group opens with the same few entries, and again from its store", async (t) => {
+test("behind 400 or 6,700 edits, a group opens with the same few entries, and again from its store", async (t) => {
   for (const size of [400, 6_700]) {
     const w = world(150);
     for (let skippable = 0; skippable < size; skippable++) {
-      const what = skippable < size - 300 ? { kind: Kind.EDIT, target: skippable < 50 ? 3 : 152 } : { thread: 152 };
+      const what = { kind: Kind.EDIT, target: skippable < 50 ? 3 : 152 };
       w.log.append({ sender: BOB, nick: "bob", text: `new ${skippable}`, skippable, ...what });
     }
     const phone = new Phone();
@@ -207,13 +207,24 @@ test("behind 400 or 6,700 edits and replies, a group opens with the same few ent
       const client = w.connect({ store });
       const group = client.group(GROUP);
       await until(() => group.view.get(3) !== undefined, "the messages");
-      assert.deepEqual([3, 4, 152].map((seq) => group.view.get(seq)?.text), ["new 49", "old 1", `new ${size - 301}`]);
-      assert.deepEqual([group.entries.length, group.repliesFrom], [152 + 2 + 50, 152 + size - 49]);
-      await until(() => !isOnline || group.view.get(152)?.replies === 300, "the number of replies");
+      assert.deepEqual([3, 4, 152].map((seq) => group.view.get(seq)?.text), ["new 49", "old 1", `new ${size - 1}`]);
+      assert.equal(group.entries.length, 152 + 1 + 50);
       client.close();
       await store.written;
       await store.close();
     }
     w.close();
   }
+});
+
+test("a long run of replies is not skipped, so that its unread ones can be counted", async () => {
+  const w = world(10);
+  for (let skippable = 0; skippable < 600; skippable++) {
+    w.log.append({ sender: BOB, nick: "bob", text: "answer", thread: 5, skippable });
+  }
+  const group = w.connect().group(GROUP);
+  await until(() => group.entries.length > 0, "the first page");
+  while (await group.loadOlder());
+  assert.equal(group.view.messages.filter(({ thread }) => thread === 5).length, 600);
+  w.close();
 });

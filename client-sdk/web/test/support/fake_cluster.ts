@@ -123,6 +123,7 @@ export class FakeLog {
       subject: said.subject === undefined ? new Uint8Array() : userIdBytes(said.subject),
       target: BigInt(said.target ?? 0), thread: BigInt(said.thread ?? 0), replyTo: BigInt(said.replyTo ?? 0),
       streaming: said.streaming, skippable: BigInt(said.skippable ?? 0),
+      skippableEdits: BigInt(said.kind === Kind.EDIT ? (said.skippable ?? 0) : 0),
     }));
     const salt = new Uint8Array(16).fill(seq);
     this.entries.push(seal(this.chain(seq - 1), header, salt, body));

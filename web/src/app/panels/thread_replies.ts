@@ -38,7 +38,7 @@ function useVersion(group: Group, fetched: readonly Message[] | undefined): numb
   useEffect(() => {
     const outdate = (): void => setVersion((now) => now + 1);
     const isFetched = (seq: number): boolean =>
-      seq < group.repliesFrom && fetched?.some((one) => one.seq === seq) === true;
+      seq < (group.entries[0]?.seq ?? Infinity) && fetched?.some((one) => one.seq === seq) === true;
     const ends = [
       group.on("entries", (entries) => entries.some(({ header }) => isFetched(Number(header.target))) && outdate()),
       group.view.on(
@@ -62,7 +62,7 @@ export function useReplies(group: Group, root: number, from: number): Replies {
   const [fetched, setFetched] = useState<Fetched>();
   const [hasFailed, setFailed] = useState(false);
   const version = useVersion(group, fetched?.messages);
-  const isInView = group.repliesFrom <= root;
+  const isInView = group.complete || (group.entries[0]?.seq ?? Infinity) <= root;
   const isCurrent = fetched?.version === version;
   const isEnough = isInView || (isCurrent && (!fetched.hasMore || fetched.from <= from));
   const isLoading = !isEnough && !hasFailed && client.state === "online";
@@ -102,11 +102,11 @@ export function useReplies(group: Group, root: number, from: number): Replies {
   }, [hasFailed]);
 
   const replies = useMemo(() => {
-    const first = isInView ? 0 : group.repliesFrom;
+    const first = isInView ? 0 : (group.entries[0]?.seq ?? Infinity);
     const older = fetched?.messages.filter(({ seq }) => seq < first) ?? [];
-    return [...older, ...messages.filter(({ seq, thread, recalled }) => seq >= first && thread === root && !recalled)];
+    return [...older, ...messages.filter(({ thread, recalled }) => thread === root && !recalled)];
   }, [group, root, messages, fetched, isInView]);
   const isComplete = isInView || fetched?.hasMore === false;
-  const start = Math.min(group.repliesFrom - 1, fetched?.from ?? Infinity);
+  const start = Math.min((group.entries[0]?.seq ?? Infinity) - 1, fetched?.from ?? Infinity);
   return { replies, isComplete, isLoading, reaches: (seq) => isComplete || start <= seq };
 }
