@@ -12464,7 +12464,7 @@ var init_timeline = __esm({
       // undefined if the server left out the entry at the tip
       #resume;
       #max;
-      /** The runs of edits and replies that were skipped, the newest first. */
+      /** The runs of edits that were skipped, the newest first. */
       skipped = [];
       constructor(max = TIMELINE_ENTRIES) {
         this.#max = max;
@@ -17926,7 +17926,7 @@ var Sync = class {
     if (!this.timeline.started || this.complete) return false;
     const before = this.timeline.first;
     const [oldest] = this.timeline.entries;
-    const run = oldest?.seq === before ? Number(oldest.header.skippable) : 0;
+    const run = oldest?.seq === before ? Number(oldest.header.skippableEdits) : 0;
     const end2 = run < PAGE ? before : Math.max(before - run, this.start + 1);
     const hasSkipped = end2 < before || this.timeline.skipped.length > 0;
     const prepend = (batch2, verified2, changes2) => {
@@ -18523,15 +18523,9 @@ var Group = class extends GroupLive {
     }
     return this.#view;
   }
-  /** The loaded part of the log, oldest first. It lacks only expired entries, overwritten edits if there are hundreds, and replies before `repliesFrom`. */
+  /** The loaded part of the log, oldest first. It lacks only expired entries, and overwritten edits if there are hundreds. */
   get entries() {
     return this.#timeline.entries;
-  }
-  /** From this seq on, `entries` and `view` have all replies. `thread` reads the earlier ones. */
-  get repliesFrom() {
-    const [run] = this.#timeline.skipped;
-    if (run !== void 0) return run.to + 1;
-    return this.complete ? 0 : this.entries[0]?.seq ?? Infinity;
   }
   /** Seq and chain value of the newest entry in the timeline; undefined before the first page. */
   get tip() {

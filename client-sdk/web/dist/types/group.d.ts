@@ -39,10 +39,8 @@ export declare class Group extends GroupLive {
     constructor(bytes: Uint8Array, options: LiveOptions, incoming: Group["incoming"]);
     /** The loaded messages as users see them, with edits and recalls applied. */
     get view(): View;
-    /** The loaded part of the log, oldest first. It lacks only expired entries, overwritten edits if there are hundreds, and replies before `repliesFrom`. */
+    /** The loaded part of the log, oldest first. It lacks only expired entries, and overwritten edits if there are hundreds. */
     get entries(): readonly Entry[];
-    /** From this seq on, `entries` and `view` have all replies. `thread` reads the earlier ones. */
-    get repliesFrom(): number;
     /** Seq and chain value of the newest entry in the timeline; undefined before the first page. */
     get tip(): {
         readonly seq: number;

@@ -1,5 +1,5 @@
 /**
- * The timeline of one group: a part of its log, from `first` to `tip`, without long runs of edits and replies. The chain
+ * The timeline of one group: a part of its log, from `first` to `tip`, without long runs of edits. The chain
  * values prove that each entry follows the previous one. This module does no I/O.
  */
 import { type Entry } from "./entry.js";
@@ -34,7 +34,7 @@ export type Outcome = {
 export declare function verifyOlder(batch: Batch, pause: () => Promise<void>): Promise<readonly Entry[]>;
 export declare class Timeline {
     #private;
-    /** The runs of edits and replies that were skipped, the newest first. */
+    /** The runs of edits that were skipped, the newest first. */
     skipped: {
         readonly from: number;
         readonly to: number;

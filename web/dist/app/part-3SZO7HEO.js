@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-MXMV7XQZ.js";import"./part-A242IRVV.js";import"./part-YYCC7KTS.js";import"./part-7TGF2GUP.js";import"./part-F6DHWA3B.js";import"./part-7TBXXPWZ.js";import"./part-3DKREZ6B.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

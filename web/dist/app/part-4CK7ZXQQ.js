@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7CFIT7X6.js";import"./part-7ECH6FEB.js";import"./part-3MSYEVN2.js";import"./part-ERVYCMQQ.js";import"./part-UGYQRP3S.js";import"./part-NDYAYFAV.js";import"./part-F6DHWA3B.js";import"./part-7TBXXPWZ.js";import"./part-3DKREZ6B.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-MOOW4AIS.js";import"./part-BPT3UYER.js";import"./part-BYFGT5SN.js";import"./part-7TBXXPWZ.js";import"./part-3DKREZ6B.js";export{r as beginStream,o as ending,m as streamInGroup};

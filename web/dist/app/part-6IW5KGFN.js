@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-WI545LIF.js";import"./part-F6DHWA3B.js";import"./part-7TBXXPWZ.js";import"./part-3DKREZ6B.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

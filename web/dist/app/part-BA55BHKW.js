@@ -1,1 +1,0 @@
-import{a as o}from"./part-WLTSUTLW.js";import"./part-7PJ7ICFM.js";import"./part-ERVYCMQQ.js";import"./part-UGYQRP3S.js";import"./part-NDYAYFAV.js";import"./part-F6DHWA3B.js";import"./part-7TBXXPWZ.js";import"./part-3DKREZ6B.js";export{o as Devices};

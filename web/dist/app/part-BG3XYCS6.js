@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-T5H7ZSUX.js";import"./part-A242IRVV.js";import"./part-YYCC7KTS.js";import"./part-F6DHWA3B.js";import"./part-7TBXXPWZ.js";import"./part-3DKREZ6B.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-USER72ZL.js";import"./part-EALNEOAF.js";import"./part-KDDCD3BS.js";import"./part-INIDPLL5.js";import"./part-WH62Z2GG.js";import"./part-Q4GTLLV4.js";import"./part-T6CKVLVF.js";import"./part-4B44RNQL.js";import"./part-XV5NJMAM.js";import"./part-AS24U3WR.js";import"./part-7TBXXPWZ.js";import"./part-3DKREZ6B.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-A6HOB3WY.js";import"./part-F6DHWA3B.js";import"./part-7TBXXPWZ.js";import"./part-3DKREZ6B.js";export{r as setNotifications,o as showNotification,m as useNotifications};

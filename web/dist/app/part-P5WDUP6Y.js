@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-BPT3UYER.js";import"./part-BYFGT5SN.js";import"./part-7TBXXPWZ.js";import"./part-3DKREZ6B.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

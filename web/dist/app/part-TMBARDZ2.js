@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-GOCMLUFY.js";import"./part-DKAYJLH5.js";import"./part-WJWZKMJY.js";import"./part-7TBXXPWZ.js";import"./part-3DKREZ6B.js";export{o as NAMED_MOST,r as membersFor,m as search};

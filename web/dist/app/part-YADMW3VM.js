@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-OVE6DYRU.js";import"./part-3FNAKLTJ.js";import"./part-6N3UNGDB.js";import"./part-DVUKCACE.js";import"./part-6FIDKMDT.js";import"./part-F6DHWA3B.js";import"./part-7TBXXPWZ.js";import"./part-3DKREZ6B.js";export{r as EncryptionPanel,o as EncryptionSummary};
