@@ -60,7 +60,7 @@ export const BACKOFF_CAP_MS = 10_000;
 export const OUTBOX_MAX = 10_000;
 /** Messages of one group that leave together. */
 export const SENDS_AT_ONCE = 64;
-/** Entries of one history page. A timeline skips a run of as many edits and replies. */
+/** Entries of one history page. A timeline skips a run of as many edits. */
 export const PAGE = 200;
 /** Entries with which a timeline begins: enough for a screen. */
 export const FIRST_PAGE = 50;
