@@ -28,7 +28,8 @@ function call(visitor, node, path, body) {
   return until(`an answer to ${path}`, async () => {
     const answer = await visitor.fetch(`http://${node.local}${path}`, options);
     const result = { status: answer.status, ...(await answer.json()) };
-    return (result.status !== 503 || result.error.name === "provider_unavailable") && result;
+    const isTemporary = result.status === 503 && result.error.name !== "provider_unavailable" && !/paused/.test(result.error.message);
+    return !isTemporary && result;
   });
 }
 
@@ -410,7 +411,7 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
     assert.equal(waiting.status, 503, "the app tries again, and keeps its store");
     assert.match(waiting.error.message, /paused.*folkmoot adopt --setting/);
     await command(us, ["adopt", "--setting", "provider:company"]);
-    assert.ok(await isSignedIn(founder), "its sessions work again");
+    await until("its sessions work again", () => isSignedIn(founder));
     assert.equal((await start()).status, 200);
   });
 });
