@@ -4,6 +4,7 @@
 mod tests;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_consensus::{ProposeError, Sequencer};
@@ -12,6 +13,7 @@ use folkmoot_wire::proto::{NotLeader, Outcome, Outcomes};
 use folkmoot_wire::{Code, Fault, ShardId, limits, safeguard};
 use prost::Message;
 use tokio::sync::{Semaphore, mpsc, oneshot};
+use tokio::time::{Instant, sleep_until};
 
 use crate::environment::Stamps;
 use crate::replica::encoded_commands::{EncodedCommands, Party, payload, split_outcomes};
@@ -19,6 +21,13 @@ use crate::replica::fair_queue::{Bounds, QueueReceiver, Size};
 
 /// Maximum number of payloads of one shard in flight at once.
 const IN_FLIGHT: usize = 8;
+
+/// A small round waits for more calls until at most this long after the previous round has left.
+const PACE: Duration = Duration::from_millis(4);
+
+/// Number of commands from which a round is not small: they cost more than the round itself, so
+/// waiting for more would gain little.
+const ENOUGH: usize = 32;
 
 /// Bounds of the queue in front of a shard.
 pub(crate) const QUEUE: Bounds = Bounds {
@@ -120,20 +129,39 @@ impl Round {
     }
 }
 
-/// Collects the commands for the next payload. A full round is returned at once. A partial one
-/// waits until no other payload is in flight: each payload costs a round trip to the voters and an
-/// fsync on each of them, so on a busy shard a few large payloads are faster than many small ones.
-/// Returns `None` when the queue is closed.
+/// What a round needs to know about the round before it.
+#[derive(Clone, Copy)]
+struct Previous {
+    left: Instant,
+    calls: usize,
+}
+
+/// Collects the commands for the next payload. Returns `None` when the queue is closed.
+///
+/// Each payload costs a round trip to the voters and an fsync on each of them, so a few large
+/// payloads are cheaper than many small ones. A full round is returned at once. Any other round
+/// waits until no payload is in flight.
+///
+/// A small round then also waits, within [`PACE`], for as many calls as the shard has just had at
+/// once: those of the previous round, and those that arrived while it was in flight. So a lone
+/// caller never waits, callers who each wait for their answer leave as soon as all are back, and
+/// the rounds of a steady stream of messages grow until they leave at the pace.
 async fn next_round(
     queue: &QueueReceiver<Party, Waiting>,
     held: &mut Option<Waiting>,
     in_flight: &Semaphore,
+    previous: Previous,
 ) -> Option<Round> {
+    // All permits except the one that this round already holds.
+    const OTHERS: usize = IN_FLIGHT - 1;
     let mut round = Round::default();
     let mut next = match held.take() {
         Some(waiting) => Some(waiting),
         None => Some(queue.recv().await?),
     };
+    let due = previous.left + PACE;
+    // The number of calls to wait for, which is unknown while a payload is in flight.
+    let mut expected = (in_flight.available_permits() == OTHERS).then_some(previous.calls);
     loop {
         while let Some(waiting) = next.take() {
             if let Err(waiting) = round.add(waiting) {
@@ -153,10 +181,17 @@ async fn next_round(
             next = Some(waiting);
             continue;
         }
+        let calls = round.waiting.len();
+        let is_enough = |expected| calls >= expected || round.count >= ENOUGH;
+        if expected.is_some_and(|expected| is_enough(expected) || Instant::now() >= due) {
+            return Some(round);
+        }
         tokio::select! {
             biased;
-            // Waits for all permits except the one that this round already holds.
-            _ = in_flight.acquire_many(IN_FLIGHT as u32 - 1) => return Some(round),
+            _ = in_flight.acquire_many(OTHERS as u32), if expected.is_none() => {
+                expected = Some(previous.calls + calls);
+            }
+            () = sleep_until(due), if expected.is_some() => return Some(round),
             more = queue.recv() => match more {
                 Some(waiting) => next = Some(waiting),
                 None => return Some(round),
@@ -175,15 +210,23 @@ pub(crate) async fn gather(
     stamps.begun().await;
     let in_flight = Arc::new(Semaphore::new(IN_FLIGHT));
     let mut held: Option<Waiting> = None;
+    let mut previous = Previous {
+        left: Instant::now(),
+        calls: 0,
+    };
     loop {
         // Wait for a permit first, so that more commands can accumulate in the meantime.
         let Ok(place) = Arc::clone(&in_flight).acquire_owned().await else {
             return;
         };
-        let Some(round) = next_round(&queue, &mut held, &in_flight).await else {
+        let Some(round) = next_round(&queue, &mut held, &in_flight, previous).await else {
             return;
         };
         let round = round.waiting;
+        previous = Previous {
+            left: Instant::now(),
+            calls: round.len(),
+        };
         let stamp = match stamps.tick() {
             Ok(stamp) => stamp,
             Err(error) => {

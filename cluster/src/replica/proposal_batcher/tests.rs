@@ -1,11 +1,11 @@
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
 
 use async_trait::async_trait;
 use folkmoot_consensus::{ProposeError, Proposed, Status};
 use folkmoot_storage::{MemStore, Store};
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::{Append, Command, CommandBatch, Outcome, RaftMessage, command};
+use futures_util::future::join_all;
 use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::time::sleep;
@@ -30,6 +30,8 @@ impl Clock for Noon {
 /// A log that takes a payload only with permission.
 struct Slow {
     let_in: Semaphore,
+    /// How long a commit takes after its permission.
+    commit: Duration,
     /// The senders of the commands in each payload.
     payloads: Mutex<Vec<Vec<u8>>>,
     index: AtomicU64,
@@ -47,6 +49,9 @@ impl Sequencer for Slow {
         let senders = batch.commands.into_iter().map(sender).collect();
         self.payloads.lock().push(senders);
         self.let_in.acquire().await.expect("open").forget();
+        if !self.commit.is_zero() {
+            sleep(self.commit).await;
+        }
         let outcomes = vec![Outcome::default(); count];
         Ok(Proposed {
             index: self.index.fetch_add(1, Ordering::Relaxed),
@@ -85,8 +90,18 @@ struct Shard {
 
 impl Shard {
     fn new() -> Self {
+        Self::with(0, Duration::ZERO)
+    }
+
+    /// A shard whose log takes each payload in a millisecond.
+    fn quick() -> Self {
+        Self::with(Semaphore::MAX_PERMITS, Duration::from_millis(1))
+    }
+
+    fn with(permits: usize, commit: Duration) -> Self {
         let log = Arc::new(Slow {
-            let_in: Semaphore::new(0),
+            let_in: Semaphore::new(permits),
+            commit,
             payloads: Mutex::default(),
             index: AtomicU64::new(1),
         });
@@ -124,6 +139,17 @@ impl Shard {
     async fn settled(&self) -> usize {
         sleep(Duration::from_millis(1)).await;
         self.log.payloads.lock().len()
+    }
+
+    /// Proposes one command, and waits for its answer.
+    async fn say(&self, sender: u8) {
+        let (_, answered) = self.call((sender, sender), 1);
+        assert_eq!(count(answered.await.expect("an answer")), 1);
+    }
+
+    /// The number of commands in each payload.
+    fn rounds(&self) -> Vec<usize> {
+        self.log.payloads.lock().iter().map(Vec::len).collect()
     }
 }
 
@@ -180,8 +206,63 @@ async fn a_round_waits_until_it_is_full_or_alone() {
         drop(shard.call((1, 1), commands));
         assert_eq!(shard.settled().await, payloads);
     }
+    sleep(PACE).await;
+    assert_eq!(shard.settled().await, 2);
     shard.log.let_in.add_permits(2);
     assert_eq!(shard.settled().await, 3);
+}
+
+/// Time is virtual in these tests, so it counts the commits and the waits of the batcher.
+#[tokio::test(start_paused = true)]
+async fn a_lone_caller_waits_only_for_the_commit() {
+    let shard = Shard::quick();
+    let start = Instant::now();
+    for sender in 0..100 {
+        shard.say(sender).await;
+    }
+    assert_eq!(start.elapsed(), shard.log.commit * 100);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_message_after_a_silence_leaves_at_once() {
+    let shard = Shard::quick();
+    join_all((0..10).map(|sender| shard.say(sender))).await;
+    sleep(PACE).await;
+    let start = Instant::now();
+    shard.say(1).await;
+    assert_eq!(start.elapsed(), shard.log.commit);
+}
+
+#[tokio::test(start_paused = true)]
+async fn callers_who_wait_for_their_answers_share_a_round_and_are_not_paced() {
+    let shard = &Shard::quick();
+    let start = Instant::now();
+    // Half of the callers are a millisecond further away.
+    let converse = |sender: u8| async move {
+        for _ in 0..100 {
+            if sender >= 8 {
+                sleep(Duration::from_millis(1)).await;
+            }
+            shard.say(sender).await;
+        }
+    };
+    join_all((0..16).map(converse)).await;
+    let rounds = shard.rounds();
+    assert!(rounds.len() <= 103, "{rounds:?}");
+    assert!(start.elapsed() < PACE * 60, "{:?}", start.elapsed());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_steady_stream_leaves_in_rounds_at_the_pace() {
+    let shard = Shard::with(Semaphore::MAX_PERMITS, Duration::from_millis(2));
+    for number in 0..1_000 {
+        drop(shard.call((1, (number % 200) as u8), 1));
+        sleep(Duration::from_millis(1)).await;
+    }
+    sleep(PACE * 2).await;
+    let rounds = shard.rounds();
+    assert_eq!(rounds.iter().sum::<usize>(), 1_000);
+    assert!((245..=260).contains(&rounds.len()), "{rounds:?}");
 }
 
 /// A group with many senders, none of which sends much.
