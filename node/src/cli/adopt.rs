@@ -42,7 +42,24 @@ fn advice(adopted: &CredentialNames) -> Vec<&'static str> {
 }
 
 pub(super) fn print_paused(names: Option<&CredentialNames>) -> anyhow::Result<()> {
-    print("paused until an owner runs `folkmoot adopt`", names)
+    print("paused until an owner runs `folkmoot adopt`", names)?;
+    for setting in names.iter().flat_map(|names| &names.settings) {
+        if let Some(effect) = effect_of_pause(setting) {
+            out!("{}: {effect}", printable(setting))?;
+        }
+    }
+    Ok(())
+}
+
+/// What users notice while this setting is paused.
+fn effect_of_pause(setting: &str) -> Option<&'static str> {
+    Some(match setting {
+        _ if setting.starts_with("provider:") => {
+            "nobody can sign in through it. If no owner can sign in another way, run `folkmoot adopt --setting provider:NAME` on a node's machine"
+        }
+        _ if setting.starts_with("jwt_") => "the client tokens that it verifies are refused",
+        _ => return None,
+    })
 }
 
 fn print(title: &str, names: Option<&CredentialNames>) -> anyhow::Result<()> {

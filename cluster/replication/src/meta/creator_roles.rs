@@ -9,7 +9,7 @@ use folkmoot_wire::version;
 
 use super::checks::supports;
 use super::creators::{Credential, OWNER, creating_key, has_owner_left_since, role_of_person};
-use super::times;
+use super::{setting_creators, times};
 
 /// Drops the creators and sessions from a command while older voters, which do not know them, may
 /// apply it too.
@@ -115,6 +115,7 @@ pub(super) fn note_owner_left(state: &mut MetaState, now: u64) {
         // The clock of the node that noted the upgrade may be ahead.
         let upgraded = times::upgraded_ms(state).unwrap_or(0);
         times::raise(state, times::OWNER_LEFT, now.max(upgraded));
+        setting_creators::pause_unknown(state);
         return;
     }
     let unknown = (state.api_keys.iter()).filter(|key| has_unknown_creator(state, key));

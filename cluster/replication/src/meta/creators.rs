@@ -112,8 +112,11 @@ impl<'a> Credential<'a> {
         if matches!(self, Self::Setting(setting) if !setting_creators::can_pause(&setting.name)) {
             return None;
         }
-        // A stopped backup risks all data, and a paused setting locks users out, so an unknown
-        // creator does not pause them.
+        if (self.creator()).is_some_and(|by| by.user[..] == *setting_creators::ANY_FORMER_OWNER) {
+            return Some(Pause::CreatorUnknown);
+        }
+        // A stopped backup risks all data, so an unknown creator does not pause it. For a setting,
+        // only a departure after the upgrade counts, which the check above covers.
         let is_vital = matches!(self, Self::Backup(_) | Self::Setting(_));
         let by_person = |one: Self| {
             let pause = one.pause_by_person(state);

@@ -48,9 +48,10 @@ pub(super) fn claim(state: &mut MetaState, now: u64, claim: ClaimRole) -> Result
         groups: claim.groups,
         given: providers::given_role(record).to_owned(),
     });
+    let would_pause = setting_creators::provider_depends_on(state, &claim.provider, &claim.user);
     settle(state, now);
-    if is_source && was_owner && role_of_person(state, &claim.user) != OWNER {
-        setting_creators::release_provider(state, &claim.provider, &claim.user);
+    if is_source && would_pause && was_owner && role_of_person(state, &claim.user) != OWNER {
+        setting_creators::release_provider(state, &claim.provider);
     }
     Ok(0)
 }

@@ -12,6 +12,9 @@ use folkmoot_wire::{UserId, version};
 use super::checks::supports;
 
 const PROVIDER: &str = "provider:";
+/// Stands in for the unknown creator of a setting once an owner has left. No person has this id, so
+/// the setting is paused until an owner adopts or replaces it.
+pub(super) const ANY_FORMER_OWNER: &[u8] = b"a former owner";
 /// The keys of the shared configuration whose values verify client tokens.
 pub const TOKEN_KEYS: [&str; 4] = [
     "jwt_secret",
@@ -69,12 +72,29 @@ pub(super) fn record_role(state: &mut MetaState, holder: &[u8], user: Option<Byt
     }
 }
 
-/// A provider that has itself ended the role of its creator is not under their control, and must not
+/// Pauses the settings whose creator is unknown, because the owner who leaves now may have set them.
+/// Departures before apply version 18 do not count: the upgrade alone must lock nobody out.
+pub(super) fn pause_unknown(state: &mut MetaState) {
+    for held in &mut state.setting_creators {
+        if held.by.is_none() {
+            held.by = Some(person(Bytes::from_static(ANY_FORMER_OWNER)));
+        }
+    }
+}
+
+/// Whether this provider would pause if this person left.
+pub(super) fn provider_depends_on(state: &MetaState, provider: &str, user: &Bytes) -> bool {
+    let name = of_provider(provider);
+    let mut all = state.setting_creators.iter();
+    all.any(|held| held.name == name && held.by.as_ref().is_none_or(|by| by.user == *user))
+}
+
+/// A provider that has itself ended the role of an owner is not under their control, and must not
 /// lock everybody else out. It counts as of an unknown creator: it works, and is reported until adopted.
-pub(super) fn release_provider(state: &mut MetaState, provider: &str, user: &Bytes) {
+pub(super) fn release_provider(state: &mut MetaState, provider: &str) {
     let name = of_provider(provider);
     if let Some(held) = (state.setting_creators.iter_mut()).find(|held| held.name == name) {
-        held.by.take_if(|by| by.user == *user);
+        held.by = None;
     }
 }
 

@@ -12,7 +12,7 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::keys::{Adoption, CredentialNames};
 use folkmoot_ops::api::people::{LeftBehind, LeftHook, WithoutMaker};
 use folkmoot_ports::ReadPort;
-use folkmoot_replication::meta::creators::{Credential, settings_in_doubt};
+use folkmoot_replication::meta::creators::{Credential, is_setting_paused, settings_in_doubt};
 use folkmoot_replication::meta::{self, setting_creators};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{AdoptCredentials, Creator, MarkPerson, MetaCommand, MetaState};
@@ -45,7 +45,7 @@ impl Effect {
         let revoked = state.api_keys.iter();
         let revoked = revoked.filter(|key| !after.api_keys.contains(key));
         let stops = |one: &Credential<'_>| {
-            one.pause(state, now_ms).is_none() && one.pause(&after, now_ms).is_some()
+            one.pause(state, now_ms).is_none() && is_paused_after(*one, &after, now_ms)
         };
         Self {
             revoked: revoked.map(|key| key.name.clone()).collect(),
@@ -67,10 +67,19 @@ impl Effect {
         let stops = |one: &Credential<'_>| {
             let is_theirs = one.creator().is_some_and(|by| by.user == user);
             (is_theirs || one.pause(state, now_ms).is_none())
-                && one.pause(&effect.after, now_ms).is_some()
+                && is_paused_after(*one, &effect.after, now_ms)
         };
         let paused = credential_names(all_credentials(state, now_ms).filter(stops));
         Self { paused, ..effect }
+    }
+}
+
+/// Whether a credential from before a change is paused in the state `after` it.
+fn is_paused_after(one: Credential<'_>, after: &MetaState, now_ms: u64) -> bool {
+    match one {
+        // A departure changes the record of a setting whose creator is unknown.
+        Credential::Setting(setting) => is_setting_paused(after, &setting.name),
+        _ => one.pause(after, now_ms).is_some(),
     }
 }
 
@@ -226,7 +235,7 @@ fn without_person(state: &MetaState, now_ms: u64) -> WithoutMaker {
 #[cfg(test)]
 mod tests {
     use folkmoot_audit::Way;
-    use folkmoot_wire::proto::{ApiKey, RoleRecord, SetRole, Setting};
+    use folkmoot_wire::proto::{ApiKey, RoleRecord, SetRole, Setting, SettingCreator};
     use folkmoot_wire::{RegionId, Slot};
     use serde_json::json;
 
@@ -288,5 +297,42 @@ mod tests {
         let refused = check_nothing_pauses(&demote, &state, 5).unwrap_err();
         assert!(refused.detail.contains("pause: key bobs."), "{refused}");
         assert!(check_nothing_pauses(&demote, &disabled, 5).is_ok());
+    }
+
+    #[test]
+    fn disabling_an_owner_names_the_old_settings_and_the_roles_that_this_owner_gave() {
+        let [ann, bob] = [3, 4].map(|number| UserId::new(RegionId(1), Slot(2), [number; 11]));
+        let owner = |user: UserId| RoleRecord {
+            user: user.to_bytes(),
+            role: meta::OWNER.into(),
+            ..RoleRecord::default()
+        };
+        let old_provider = SettingCreator {
+            name: "provider:work".into(),
+            by: None,
+        };
+        let given_role = SettingCreator {
+            name: format!("role:{ann}"),
+            by: Some(Creator {
+                user: bob.to_bytes(),
+                ..Creator::default()
+            }),
+        };
+        let state = MetaState {
+            apply_version: version::APPLY_18,
+            roles: vec![owner(ann), owner(bob)],
+            setting_creators: vec![old_provider, given_role],
+            ..MetaState::default()
+        };
+        let left = leaves_behind(&callers::owner(Way::Machine, 0), &state, bob, 5).unwrap();
+        assert_eq!(left.settings, ["provider:work"]);
+        assert_eq!(left.without_maker.settings, [format!("role:{ann}")]);
+
+        let demote = Op::SetRole(SetRole {
+            user: bob.to_bytes(),
+            ..SetRole::default()
+        });
+        let refused = check_nothing_pauses(&demote, &state, 5).unwrap_err();
+        assert!(refused.detail.contains("provider:work"), "{refused}");
     }
 }

@@ -538,7 +538,7 @@ fn the_settings_of_a_leaver_pause_or_are_in_doubt_until_adopted_or_replaced() {
 }
 
 #[test]
-fn a_departure_ends_the_tokens_of_an_earlier_release_and_puts_its_settings_in_doubt() {
+fn a_departure_ends_the_tokens_of_an_earlier_release_and_pauses_its_settings() {
     let state = &mut cluster(version::APPLY_17);
     must(state, set_provider("bob", "https://bob.example"));
     set_config(state, "bob", &["jwt_secret", "sends_burst"], "of Bob");
@@ -549,8 +549,29 @@ fn a_departure_ends_the_tokens_of_an_earlier_release_and_puts_its_settings_in_do
     must(state, set_role("bob", ""));
     assert!(has_token_ended(state, &unknown, NOW));
     assert!(!has_token_ended(state, &by("ann", ""), NOW));
+    assert_eq!(paused_settings(state), ["provider:work", "jwt_secret"]);
+    let provider = Credential::Setting(&state.setting_creators[0]);
+    assert_eq!(provider.pause(state, NOW), Some(Pause::CreatorUnknown));
+
+    // A command on a node's machine needs no sign-in.
+    must(state, adopt_setting("", "provider:work"));
+    must(state, adopt_setting("ann", "jwt_secret"));
+    assert!(paused_settings(state).is_empty() && settings_in_doubt(state).is_empty());
+}
+
+#[test]
+fn a_departure_before_the_upgrade_only_puts_old_settings_in_doubt() {
+    let state = &mut cluster(version::APPLY_17);
+    must(state, set_provider("bob", "https://bob.example"));
+    must(state, disable("bob"));
+    must(state, Op::RaiseApplyVersion(version::APPLY_18));
+    // As the search of the audit log does.
+    times::raise(state, times::OWNER_LEFT, NOW + 1);
+    must(state, disable("eve"));
     assert!(paused_settings(state).is_empty());
-    assert_eq!(settings_in_doubt(state), ["provider:work", "jwt_secret"]);
+    assert_eq!(settings_in_doubt(state), ["provider:work"]);
+    must(state, disable("ann"));
+    assert_eq!(paused_settings(state), ["provider:work"]);
 }
 
 #[test]
@@ -607,6 +628,14 @@ fn a_provider_that_has_itself_ended_the_role_of_its_creator_does_not_pause() {
     for user in ["zoe", "max"] {
         must(&mut start, claim(user, &["admins"]));
     }
+    let mut old = start.clone();
+    old.setting_creators[0].by = None;
+    must(&mut old, claim("zoe", &[]));
+    assert!(paused_settings(&old).is_empty());
+    must(&mut old, disable("bob"));
+    must(&mut old, claim("max", &[]));
+    assert_eq!(paused_settings(&old), ["provider:work"]);
+
     // How many settings are paused, and how many are in doubt.
     for (ops, expected) in [
         (vec![claim("zoe", &[])], (0, 1)),
