@@ -216,7 +216,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
   const threads = useUnreadThreads(group);
 
   // The first page can arrive before the number of members.
-  const mayBeLarge = isLarge(group) || (online && group.memberCount === undefined);
+  const mayBeLarge = isLarge(group) || (client.state === "online" && group.memberCount === undefined);
   // No row is above the screen until the list has scrolled to its place.
   const staysAtEnd = mayBeLarge && (isAtEnd || missed.isMoving) && list.virtualizer.getTotalSize() > (box.current?.clientHeight ?? 0);
   // After a page has arrived, the list needs a frame to be at its end again.
