@@ -18,7 +18,7 @@ use crate::port::{Carrier, Connection, ConnectionStats, FramedStream, PeerKind};
 
 pub(super) struct WsConnection {
     shared: Arc<Shared>,
-    /// The TLS or TCP stream below the WebSocket, to which `try_send` writes directly.
+    /// The TLS or TCP stream below the WebSocket, to which frames are written directly.
     direct: Option<Arc<dyn WriteNow>>,
 }
 
@@ -72,7 +72,7 @@ impl WsConnection {
         }
         self.shared.reading.store(true, SeqCst);
         Some(FramedStream {
-            tx: Box::new(WsSend::new(self.shared.clone())),
+            tx: Box::new(WsSend::new(self.shared.clone(), self.direct.clone())),
             rx: Box::new(WsRecv::new(self.shared.clone())),
         })
     }

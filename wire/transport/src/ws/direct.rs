@@ -1,8 +1,10 @@
-//! Writes small frames straight into the TLS or TCP stream below a WebSocket.
+//! Writes frames straight into the TLS or TCP stream below a WebSocket.
 //!
-//! In a large group, the state of a connection has left the processor's caches before the next
-//! message comes. Passing through the session's task and the WebSocket library would then cost
-//! nearly as much as the system call itself.
+//! - The write buffer of the WebSocket library never shrinks. After one page of history, it would
+//!   be the largest part of a connection's memory.
+//! - In a large group, the state of a connection has left the processor's caches before the next
+//!   message comes. Passing through the session's task and the library would then cost nearly as
+//!   much as the system call itself.
 
 use std::io::{self, IoSlice};
 use std::pin::Pin;
@@ -17,6 +19,8 @@ use futures_util::future::{BoxFuture, FutureExt};
 use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tower_layer::Layer;
+
+use super::WRITE_BUFFER;
 
 /// The first byte of an unfragmented binary message (RFC 6455, section 5.2).
 const BINARY: u8 = 0x82;
@@ -64,6 +68,9 @@ pub(super) enum Written {
 
 pub(super) trait WriteNow: Send + Sync {
     fn write_now(&self, bytes: &[u8]) -> Written;
+    /// Buffers the first frames, until they exceed [`WRITE_BUFFER`]. The next flush writes them and
+    /// frees the buffer. Returns their number, which is 0 if the stream is not flushed.
+    fn buffer(&self, frames: &[Bytes]) -> usize;
 }
 
 /// Encodes the frames as a server's WebSocket messages, which are unmasked.
@@ -128,6 +135,21 @@ impl<S: AsyncWrite + Unpin + Send> WriteNow for Mutex<State<S>> {
         state.rest = Bytes::copy_from_slice(&bytes[taken..]);
         state.is_flushed = false;
         Written::Part
+    }
+
+    fn buffer(&self, frames: &[Bytes]) -> usize {
+        let state = &mut *self.lock();
+        if !state.is_flushed {
+            return 0;
+        }
+        let (mut count, mut bytes) = (0, 0);
+        while count < frames.len() && bytes <= WRITE_BUFFER {
+            bytes += frames[count].len();
+            count += 1;
+        }
+        state.rest = Bytes::from(messages(&frames[..count]));
+        state.is_flushed = false;
+        count
     }
 }
 

@@ -9,6 +9,7 @@ use folkmoot_wire::limits;
 use futures_util::{SinkExt, StreamExt};
 use tokio::time::timeout;
 
+use super::direct::WriteNow;
 use super::shared::{CLOSE_WAIT, In, Out, Shared};
 use super::{PING_AFTER, close};
 use crate::error::{Result, TransportError};
@@ -16,13 +17,16 @@ use crate::port::{FrameRecv, FrameSend};
 
 pub(super) struct WsSend {
     shared: Arc<Shared>,
+    /// The stream below the WebSocket, if frames may bypass the library.
+    direct: Option<Arc<dyn WriteNow>>,
     finished: bool,
 }
 
 impl WsSend {
-    pub(super) fn new(shared: Arc<Shared>) -> Self {
+    pub(super) fn new(shared: Arc<Shared>, direct: Option<Arc<dyn WriteNow>>) -> Self {
         Self {
             shared,
+            direct,
             finished: false,
         }
     }
@@ -38,18 +42,33 @@ impl WsSend {
                 max: shared.max,
             });
         }
+        let direct = self.direct.as_ref();
         let write = async {
             let mut sink = shared.sink.lock().await;
-            for frame in frames {
-                sink.feed(Out::Frame(frame.clone())).await?;
-                let header = Shared::header(frame.len(), shared.dialled);
-                shared.meter.sent(frame.len(), header);
+            // Checked under the lock, so that no frame follows the close frame.
+            if let Some(why) = shared.ended.get().cloned() {
+                return Err(why);
+            }
+            let mut left = frames;
+            while !left.is_empty() {
+                let mut count = 0;
+                if let Some(direct) = direct {
+                    sink.flush().await?;
+                    // Takes nothing if the reader has just begun to answer a ping.
+                    count = direct.buffer(left);
+                }
+                if count == 0 {
+                    sink.feed(Out::Frame(left[0].clone())).await?;
+                    count = 1;
+                }
+                for frame in &left[..count] {
+                    let header = Shared::header(frame.len(), shared.dialled);
+                    shared.meter.sent(frame.len(), header);
+                }
+                left = &left[count..];
             }
             sink.flush().await
         };
-        if let Some(why) = shared.ended.get().cloned() {
-            return Err(why);
-        }
         // Usually the buffer has room, and the write completes at once.
         let written = tokio::select! {
             biased;

@@ -1,14 +1,21 @@
+use std::future::ready;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use bytes::Bytes;
 use folkmoot_wire::limits;
 use futures_util::{SinkExt, StreamExt, stream};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
+use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::Role;
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
 
 use super::close::{decode, encode};
 use super::connection::WsConnection;
-use super::shared::{In, Out};
+use super::direct::SharedStream;
+use super::shared::{In, InStream, Out, OutSink};
 use crate::counters::Counters;
 use crate::error::TransportError;
 use crate::port::{Connection, PeerKind};
@@ -107,4 +114,40 @@ async fn a_server_pings_a_quiet_client() {
     }
     let first = minute + super::PING_AFTER;
     assert_eq!(pings, [first, first + minute]);
+}
+
+/// The library would keep a buffer of the size of its largest write.
+#[tokio::test]
+async fn the_frames_of_a_server_bypass_the_library_also_at_a_slow_client() {
+    let (near, far) = tokio::io::duplex(1_000);
+    let (near, writer) = SharedStream::new(near);
+    let library = WebSocketStream::from_raw_socket(near, Role::Server, None).await;
+    let mut client = WebSocketStream::from_raw_socket(far, Role::Client, None).await;
+    let through_library = Arc::new(AtomicUsize::new(0));
+    let counter = Arc::clone(&through_library);
+    let sink: OutSink = Box::pin(library.with(move |_: Out| {
+        counter.fetch_add(1, Ordering::SeqCst);
+        ready(Ok::<_, TransportError>(Message::Ping(Bytes::new())))
+    }));
+    let silent: InStream = Box::pin(stream::pending());
+    let (remote, max) = ("127.0.0.1:1".parse().unwrap(), limits::CLIENT_FRAME_MAX);
+    let halves = (sink, silent);
+    let connection = WsConnection::new(PeerKind::Client, remote, max, Counters::new(), halves);
+    let connection = connection.with_direct(Some(writer));
+    let mut stream = connection.accept().await.unwrap().unwrap();
+
+    let frame = |n: usize| Bytes::from(vec![n as u8; [1, 9_000, 126, 70_000][n % 4]]);
+    let frames: Vec<Bytes> = (1..12).map(frame).collect();
+    // Only a part of this frame fits into the pipe.
+    assert!(connection.try_send(&frames[..1]));
+    let read = async {
+        for sent in &frames {
+            let received = client.next().await.unwrap().unwrap();
+            assert_eq!(received, Message::Binary(sent.clone()));
+        }
+    };
+    let (written, ()) = tokio::join!(stream.tx.send_many(&frames[1..]), read);
+    written.unwrap();
+    assert_eq!(through_library.load(Ordering::SeqCst), 0);
+    assert_eq!(connection.stats().frames_sent, 11);
 }
