@@ -52,7 +52,7 @@ pub struct Outbound {
     is_idle: AtomicBool,
     /// Whether the writer waits for a [`turns::Turn`], so that pushes do not wake it.
     waits_for_turn: AtomicBool,
-    /// Whether further replies are likely to follow at once, so that the writer yields before it
+    /// Whether further frames are likely to follow at once, so that the writer yields before it
     /// writes.
     more: AtomicBool,
     /// Wakes the replies that wait for room: there may be room, or the queue was closed.
@@ -178,6 +178,12 @@ impl Outbound {
     pub async fn reply(&self, frame: Bytes) {
         self.with_room(frame.len(), |queue| queue.reply(frame))
             .await;
+    }
+
+    /// Announces that the next frame is likely to be followed at once by another one, which should
+    /// share its write. See [`Outbound::filled`].
+    pub(crate) fn expect_more(&self) {
+        self.more.store(true, Ordering::Relaxed);
     }
 
     /// Queues a reply before everything else. `more` says that the client waits for further
@@ -309,12 +315,14 @@ impl Outbound {
     /// Waits until there may be frames to take, or the queue is closed. Supports one waiting
     /// task.
     ///
-    /// A shard leader commits many messages at once, and their answers arrive one after the
-    /// other. Without the yield, the first reply would leave in a packet of its own.
+    /// A shard leader commits many messages at once, and their answers and entries arrive one after
+    /// the other, from different tasks. Without the yield, the first frame would leave in a packet
+    /// of its own. The yield waits only for tasks that can already run, never for a timer.
     pub async fn filled(&self) {
         self.filled.notified().await;
-        if self.more.swap(false, Ordering::Relaxed) {
+        if self.more.load(Ordering::Relaxed) {
             yield_now().await;
+            self.more.store(false, Ordering::Relaxed);
         }
     }
 

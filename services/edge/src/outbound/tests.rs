@@ -1,10 +1,12 @@
 mod group_streams;
 
 use std::collections::BTreeMap;
+use std::pin::pin;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{Covers, Deliver, Head, ServerFrame, server_frame};
 use folkmoot_wire::{Code, GroupId, RegionId, Slot};
+use futures_util::poll;
 use proptest::prelude::*;
 use prost::Message;
 
@@ -397,4 +399,21 @@ fn a_client_whose_queue_is_crowded_before_each_write_gets_its_bumps() {
         received.extend(bumps_of(&mut queue).into_iter().flatten());
     }
     assert_eq!(received, [(group(2).to_bytes(), 1)]);
+}
+
+#[tokio::test]
+async fn an_echo_waits_one_turn_for_its_answer_and_another_push_does_not_wait() {
+    let outbound = Outbound::new(Limits::default(), false);
+    let (echo, answer) = (deliver(1, 1, 10), reply(7, 10));
+    outbound.expect_more();
+    outbound.push(group(1), &head(1), echo.clone());
+    let mut filled = pin!(outbound.filled());
+    assert!(poll!(filled.as_mut()).is_pending());
+    outbound.expect_more();
+    outbound.reply_first(answer.clone(), false).await;
+    filled.await;
+    assert_eq!(outbound.take(|_| true).unwrap().frames, [answer, echo]);
+
+    outbound.push(group(1), &head(2), deliver(1, 2, 10));
+    assert!(poll!(Box::pin(outbound.filled())).is_ready());
 }

@@ -1,5 +1,6 @@
 //! Which entries a session receives: around its activation, after a ban, and in batches.
 
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -316,4 +317,31 @@ async fn a_client_resumes_in_an_archive_that_does_not_answer() {
         let answer = ann.activate(group, seq, chain(chain_of)).await;
         assert_eq!((answer.error, answer.resumed), (None, seq == chain_of));
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_answer_and_its_echo_share_a_write() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    let group = ann.create("tea", |_| {}).await;
+    ann.activate(group, 0, Bytes::new()).await;
+    tokio::time::sleep(Duration::from_millis(2_500)).await;
+    while ann.end.rx.try_recv().is_ok() {}
+    let before = ann.end.writes.load(Ordering::SeqCst);
+
+    let commit = Duration::from_millis(10);
+    *world.latency.lock() = commit;
+    world.hold_pushes.store(true, Ordering::SeqCst);
+    let publisher = Arc::clone(&world);
+    // As on a node, the entry passes through other tasks than the answer.
+    tokio::spawn(async move {
+        tokio::time::sleep(commit).await;
+        for _ in 0..3 {
+            tokio::spawn(async {}).await.unwrap();
+        }
+        publisher.release_pushes();
+    });
+    let seq = ann.say(group, "hello").await;
+    ann.delivered(seq, seq).await;
+    assert_eq!(ann.end.writes.load(Ordering::SeqCst) - before, 1);
 }

@@ -2,6 +2,7 @@
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use async_trait::async_trait;
 use bytes::Bytes;
@@ -26,9 +27,11 @@ pub(super) struct ClientEnd {
     pub(super) tx: mpsc::Sender<Result<Bytes>>,
     pub(super) rx: mpsc::Receiver<Bytes>,
     pub(super) closed: watch::Receiver<Option<(u32, String)>>,
+    /// How often the session's writer has written a batch of frames.
+    pub(super) writes: Arc<AtomicUsize>,
 }
 
-struct Send(Option<mpsc::Sender<Bytes>>);
+struct Send(Option<mpsc::Sender<Bytes>>, Arc<AtomicUsize>);
 struct Recv(mpsc::Receiver<Result<Bytes>>);
 
 /// Creates a connection. `open`: the client has opened its stream.
@@ -37,9 +40,10 @@ pub(super) fn pipe(open: bool) -> (Arc<Pipe>, ClientEnd) {
     let (stream, streams) = mpsc::channel(1);
     let (to_edge, from_client) = mpsc::channel(64);
     let (to_client, from_edge) = mpsc::channel(HELD);
+    let writes = Arc::new(AtomicUsize::new(0));
     if open {
         let framed = FramedStream {
-            tx: Box::new(Send(Some(to_client))),
+            tx: Box::new(Send(Some(to_client), Arc::clone(&writes))),
             rx: Box::new(Recv(from_client)),
         };
         stream.try_send(framed).unwrap();
@@ -59,6 +63,7 @@ pub(super) fn pipe(open: bool) -> (Arc<Pipe>, ClientEnd) {
         tx: to_edge,
         rx: from_edge,
         closed: watching,
+        writes,
     };
     (Arc::new(pipe), end)
 }
@@ -73,6 +78,7 @@ impl FrameSend for Send {
     }
 
     async fn send_many(&mut self, frames: &[Bytes]) -> Result<()> {
+        self.1.fetch_add(1, Ordering::SeqCst);
         for frame in frames {
             self.send(frame.clone()).await?;
         }
