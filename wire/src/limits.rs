@@ -8,6 +8,7 @@ pub mod keys;
 pub mod live;
 pub mod packs;
 pub mod search;
+pub mod splits;
 pub mod streamed;
 
 use std::time::Duration;

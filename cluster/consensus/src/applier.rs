@@ -3,6 +3,7 @@
 
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
@@ -12,6 +13,7 @@ use futures_util::{Stream, TryStreamExt};
 use openraft::alias::SnapshotOf;
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{OptionalSend, RaftSnapshotBuilder};
+use tokio::time::Instant;
 
 use crate::codec::damaged;
 use crate::durable::sync;
@@ -57,6 +59,10 @@ pub(crate) struct Applier {
     applied: SnapshotMeta,
     max_bytes: usize,
     gate: Gate,
+    /// See [`RaftShard::apply_time`](crate::RaftShard::apply_time).
+    pub(crate) apply_nanos: Arc<AtomicU64>,
+    /// The start of the work that `apply_nanos` does not include yet.
+    busy_since: Instant,
 }
 
 /// Effects of applied entries that are not written yet.
@@ -100,6 +106,8 @@ impl Applier {
             applied: applied.unwrap_or_default(),
             max_bytes,
             gate: Gate::default(),
+            apply_nanos: Arc::default(),
+            busy_since: Instant::now(),
         })
     }
 
@@ -131,6 +139,11 @@ impl Applier {
             .map_err(io::Error::other)
     }
 
+    fn count_busy_time(&self) {
+        let nanos = self.busy_since.elapsed().as_nanos() as u64;
+        self.apply_nanos.fetch_add(nanos, Ordering::Relaxed);
+    }
+
     async fn write(&mut self, unwritten: &mut Unwritten) -> io::Result<()> {
         let Unwritten {
             mut batch,
@@ -141,10 +154,12 @@ impl Applier {
         let Some(last) = applied else {
             return Ok(());
         };
+        self.count_busy_time();
         // The engine applies an entry once a quorum has it on disk, even if this
         // replica's own append is not durable yet. A crash must not keep the effects
         // of an entry and lose the entry: another entry could take its place.
         self.log.durable(last.index).await?;
+        self.busy_since = Instant::now();
         let room = self.machine().room();
         room.await;
         let gate = Arc::clone(&self.gate).lock_owned().await;
@@ -210,6 +225,7 @@ impl RaftStateMachine<Types> for Applier {
     where
         S: Stream<Item = Result<EntryResponder<Types>, io::Error>> + Unpin + OptionalSend,
     {
+        self.busy_since = Instant::now();
         let mut unwritten = Unwritten::default();
         while let Some((entry, responder)) = entries.try_next().await? {
             let outcome = match entry.payload {
@@ -250,7 +266,9 @@ impl RaftStateMachine<Types> for Applier {
                 self.write(&mut unwritten).await?;
             }
         }
-        self.write(&mut unwritten).await
+        self.write(&mut unwritten).await?;
+        self.count_busy_time();
+        Ok(())
     }
 
     async fn get_snapshot_builder(&mut self) -> Builder {

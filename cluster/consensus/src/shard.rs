@@ -53,6 +53,7 @@ pub struct RaftShard {
     /// The highest index up to which a purge has been requested.
     purge_wanted: AtomicU64,
     gate: Gate,
+    apply_nanos: Arc<AtomicU64>,
     waiting: Arc<Semaphore>,
     waiting_bytes: Arc<Semaphore>,
     max_payload: usize,
@@ -103,6 +104,7 @@ impl RaftShard {
         .await?;
         let pristine = log.is_pristine() && applier.is_pristine();
         let (kept, gate) = (log.clone(), applier.gate());
+        let apply_nanos = Arc::clone(&applier.apply_nanos);
         let network = Network::new(
             shard,
             me,
@@ -166,6 +168,7 @@ impl RaftShard {
             kept_after: AtomicU64::new(u64::MAX),
             purge_wanted: AtomicU64::new(0),
             gate,
+            apply_nanos,
             waiting: Arc::new(Semaphore::new(options.max_inflight)),
             waiting_bytes: Arc::new(Semaphore::new(options.max_inflight_bytes)),
             max_payload: options.max_payload,
@@ -272,6 +275,13 @@ impl RaftShard {
     /// Snapshots sent and received here since the start.
     pub fn snapshots(&self) -> SnapshotStats {
         self.counters.read()
+    }
+
+    /// The time that this replica has spent on applying entries since the start. It includes waits
+    /// for the readers of the changes, who also work in order. It excludes waits for the journal,
+    /// which all shards share.
+    pub fn apply_time(&self) -> Duration {
+        Duration::from_nanos(self.apply_nanos.load(Ordering::Relaxed))
     }
 
     /// Appends of older terms that were refused here since the start.

@@ -2,6 +2,7 @@
 //! state of the meta shard.
 
 pub mod outage;
+pub mod overload;
 pub mod plan;
 
 use std::collections::{BTreeMap, BTreeSet};

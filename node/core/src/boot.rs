@@ -85,7 +85,7 @@ use crate::edge_directory::DirectoryKeeper;
 use crate::file_budget::FileBudget;
 use crate::join_secret::JoinSecret;
 use crate::node::{Node, NodeParts};
-use crate::shared_round_trips;
+use crate::{auto_split, shared_round_trips};
 
 use joining::{follows_all, record};
 use sockets::{Sockets, SystemNames};
@@ -484,6 +484,8 @@ async fn open(
     }
     let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
     let audit = Arc::new(AuditLog::open(cluster_port, folder.path(), is_public));
+    let splits = auto_split::run(Arc::clone(&node.cluster), Arc::clone(&audit));
+    tasks.push(AbortOnDropHandle::new(tokio::spawn(splits)));
     let host = Arc::new(folkmoot_erasure::Host {
         cluster: Opaque::new(Arc::clone(&node.cluster)),
         services: node.clone(),

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_storage::{Batch, Direction, Read, Store, Table, keys};
 use folkmoot_wire::ShardId;
 
-use crate::{Inspector, InvalidState, Machine, MachineError, Position, Range, StateOrigin};
+use crate::{Inspector, InvalidState, Machine, MachineError, Position, Range, Room, StateOrigin};
 
 /// Deletes all payloads so far.
 pub(super) const FORGET: &str = "forget";
@@ -19,6 +20,8 @@ pub(super) const INVALID: &str = "invalid";
 pub(super) const INVALID_THERE: &str = "invalid there";
 /// Makes the machine panic.
 pub(super) const PANIC: &str = "panic";
+/// Makes the machine wait a second for its readers.
+pub(super) const SLOW: &str = "slow";
 
 #[derive(Default)]
 pub(super) struct Counters {
@@ -31,6 +34,7 @@ pub(super) struct Ledger {
     store: Arc<dyn Store>,
     count: u64,
     last: Option<Position>,
+    is_slow: bool,
     counters: Arc<Counters>,
 }
 
@@ -63,6 +67,7 @@ impl Ledger {
             count: count(shard, &*store),
             store,
             last: None,
+            is_slow: false,
             counters,
         }
     }
@@ -85,6 +90,7 @@ impl Machine for Ledger {
             assert_eq!(last.leader, at.leader, "two leaders in term {}", at.term);
         }
         self.last = Some(at);
+        self.is_slow = payload == SLOW.as_bytes();
         if payload == POISON.as_bytes() {
             return Err(MachineError::new("poisoned"));
         }
@@ -104,6 +110,13 @@ impl Machine for Ledger {
     fn applied(&mut self) {
         assert_eq!(count(self.shard, &*self.store), self.count);
         self.counters.published.store(self.count, Ordering::Relaxed);
+    }
+
+    fn room(&self) -> Room {
+        match self.is_slow {
+            true => Box::pin(tokio::time::sleep(Duration::from_secs(1))),
+            false => Box::pin(std::future::ready(())),
+        }
     }
 
     fn ranges(&self) -> Vec<Range> {

@@ -49,6 +49,17 @@ async fn large_payloads_are_applied_whole_and_do_not_wait_in_memory() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_apply_time_includes_waits_for_readers_but_not_for_the_journal() {
+    let cluster = Cluster::new(1, RaftOptions::default()).await;
+    cluster.leader().await;
+    number(cluster.propose(1, "quick").await);
+    assert!(cluster.shard(1).apply_time().is_zero());
+    number(cluster.propose(1, ledger::SLOW).await);
+    number(cluster.propose(1, "quick").await);
+    assert_eq!(cluster.shard(1).apply_time().as_secs(), 1);
+}
+
+#[tokio::test(start_paused = true)]
 async fn proposals_are_numbered_without_gaps() {
     let cluster = Cluster::new(1, RaftOptions::default()).await;
     cluster.leader().await;

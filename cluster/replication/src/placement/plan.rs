@@ -235,8 +235,10 @@ fn shape<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
 /// Moves leadership to the home region, and balances it there.
 fn lead(view: &View<'_>, moved: &BTreeSet<ShardId>, actions: &mut Vec<Action>) {
     let mut led: BTreeMap<NodeId, usize> = BTreeMap::new();
-    for leader in view.leaders.values() {
-        *led.entry(*leader).or_default() += 1;
+    // Leading the meta shard costs almost nothing, so it neither counts nor is balanced.
+    let weight = |shard: ShardId| usize::from(shard != ShardId::META);
+    for (shard, leader) in view.leaders {
+        *led.entry(*leader).or_default() += weight(*shard);
     }
     for shard in view.placement.all_shards() {
         let Some(&leader) = view.leaders.get(&shard.id) else {
@@ -262,13 +264,12 @@ fn lead(view: &View<'_>, moved: &BTreeSet<ShardId>, actions: &mut Vec<Action>) {
         };
         let returns = at_home(best) && !at_home(leader);
         let leaves = !view.serves(leader);
-        // Leading the meta shard costs almost nothing, so do not balance it.
         let evens = shard.id != ShardId::META
             && at_home(best) == at_home(leader)
             && count(leader) >= count(best) + 2;
         if returns || leaves || evens {
-            *led.entry(leader).or_default() -= 1;
-            *led.entry(best).or_default() += 1;
+            *led.entry(leader).or_default() -= weight(shard.id);
+            *led.entry(best).or_default() += weight(shard.id);
             actions.push(Action::Lead {
                 shard: shard.id,
                 to: best,

@@ -8,6 +8,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_chat::rows::digest_key;
+use folkmoot_cluster::Cluster;
 use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
 use folkmoot_cluster::environment::{Clock, SeededRandom, Threads};
 use folkmoot_cluster::join::{Authority, JoinToken, Joining, Numeric, ask};
@@ -52,6 +53,10 @@ pub struct Nodes {
 
 impl Nodes {
     pub async fn start() -> Self {
+        Self::with_shards(limits::SHARDS_PER_REGION).await
+    }
+
+    pub async fn with_shards(shards: u32) -> Self {
         let mut nodes = Self {
             net: SimNet::new(|_, _| LATENCY),
             clock: Arc::new(VirtualClock(Instant::now())),
@@ -63,7 +68,7 @@ impl Nodes {
             cluster: Bytes::from_static(&CLUSTER),
             name: "test".into(),
             first: Some(record(0)),
-            shards: limits::SHARDS_PER_REGION,
+            shards,
             voters: COUNT as u32,
             ..InitCluster::default()
         };
@@ -180,6 +185,10 @@ impl Nodes {
         };
         let node = Node::start(parts).await.unwrap();
         self.running.push((node, write_back));
+    }
+
+    pub fn cluster(&self, number: usize) -> Arc<Cluster> {
+        Arc::clone(&self.running[number].0.cluster)
     }
 
     /// Connects a client to the node with this number.

@@ -269,6 +269,15 @@ fn a_new_node_gets_its_share() {
 }
 
 #[test]
+fn the_leader_of_the_meta_shard_gets_its_share_of_the_other_shards() {
+    let mut world = World::new([3, 0, 0], 3, 3, SurvivalGoal::Node);
+    world.leaders.insert(ShardId::META, NodeId(3));
+    world.rest();
+    world.leaders.remove(&ShardId::META);
+    assert_eq!(world.leads(1..=3), [1; 3]);
+}
+
+#[test]
 fn a_node_with_an_older_build_gets_no_voters() {
     let mut world = World::new([4, 0, 0], 4, 3, SurvivalGoal::Node);
     world.behind.insert(NodeId(4));

@@ -1,0 +1,150 @@
+//! Decides whether an overloaded shard splits by itself, and at which slot. A split cannot be
+//! undone, so the rules refuse whenever its gain is in doubt.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use folkmoot_storage::keys::slots::Slots;
+use folkmoot_wire::limits::splits::{BUSY_CHECKS, BUSY_SHARE, SMALLER_SHARE, UPTIME_MIN};
+use folkmoot_wire::proto::NodeStatus;
+use folkmoot_wire::{GroupId, NodeId, Slot, version};
+
+use super::plan::takes_votes;
+use super::{Placement, Shard};
+use crate::meta::supports;
+
+/// Counts the checks in a row at which a shard was busy.
+#[derive(Debug, Default)]
+pub struct BusyChecks {
+    /// The total apply time at the last check.
+    last: Option<Duration>,
+    count: u32,
+}
+
+impl BusyChecks {
+    /// Takes the replica's total apply time, and the time since the last check. Returns whether the
+    /// shard is overloaded; the count then starts again.
+    pub fn check(&mut self, apply_time: Duration, elapsed: Duration) -> bool {
+        let last = self.last.replace(apply_time).unwrap_or(apply_time);
+        let is_busy = apply_time.saturating_sub(last) > elapsed.mul_f64(BUSY_SHARE);
+        self.count = if is_busy { self.count + 1 } else { 0 };
+        let is_overloaded = self.count == BUSY_CHECKS;
+        self.count %= BUSY_CHECKS;
+        is_overloaded
+    }
+}
+
+/// The rates of a shard's recent entries, in any one unit.
+#[derive(Debug)]
+pub struct Rates {
+    /// The rate of the whole shard.
+    pub total: f64,
+    /// The rates of single groups. The rest of `total` counts as spread evenly over the slots.
+    pub groups: BTreeMap<GroupId, f64>,
+}
+
+/// Why an overloaded shard stays whole.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Obstacle {
+    /// A node does not answer, has just started, or must not lead.
+    Outage,
+    /// The nodes run different versions, or the cluster still applies older rules.
+    Upgrade,
+    /// A shard of the region is splitting or changing its voters.
+    OtherChange,
+    /// The region has no cores for another shard.
+    NoCores,
+    /// No slot divides the recent entries.
+    Indivisible,
+}
+
+impl Obstacle {
+    /// The explanation for an operator.
+    #[must_use]
+    pub fn reason(self) -> &'static str {
+        match self {
+            Self::Outage => "a node is down or has just started: see `folkmoot status`",
+            Self::Upgrade => "the cluster is being upgraded",
+            Self::OtherChange => "a shard of the region is splitting or changing its voters",
+            Self::NoCores => "the region has no cores for another shard: add nodes or cores",
+            Self::Indivisible => "its load cannot be divided, as when one group causes most of it",
+        }
+    }
+}
+
+/// The first slot of the shard that should be split off from an overloaded one. `statuses` are
+/// those of the nodes with votes that have answered. Each node is assumed to have `cores` cores.
+///
+/// # Errors
+/// When the shard should stay whole for now.
+pub fn split_slot(
+    placement: &Placement,
+    shard: &Shard,
+    rates: &Rates,
+    statuses: &[NodeStatus],
+    cores: usize,
+) -> Result<Slot, Obstacle> {
+    check_nodes(placement, statuses)?;
+    check_region(placement, shard, cores)?;
+    dividing_slot(shard.slots, rates).ok_or(Obstacle::Indivisible)
+}
+
+fn check_nodes(placement: &Placement, statuses: &[NodeStatus]) -> Result<(), Obstacle> {
+    let is_steady = |status: &NodeStatus| {
+        !status.must_not_lead && Duration::from_millis(status.uptime_ms) >= UPTIME_MIN
+    };
+    if statuses.len() < placement.nodes_with_votes().count() || !statuses.iter().all(is_steady) {
+        return Err(Obstacle::Outage);
+    }
+    let is_same_build = |status: &NodeStatus| {
+        status.apply_version == version::APPLY && status.version == statuses[0].version
+    };
+    match supports(placement.state(), version::APPLY) && statuses.iter().all(is_same_build) {
+        true => Ok(()),
+        false => Err(Obstacle::Upgrade),
+    }
+}
+
+/// Every voter applies all commands, so each voter of a busy shard needs a core, and not only the
+/// leader. A node with several cores keeps one for its clients, the network and the disk.
+fn check_region(placement: &Placement, shard: &Shard, cores: usize) -> Result<(), Obstacle> {
+    let home = placement.region_name(shard.region);
+    let is_home = |other: &&Shard| placement.region_name(other.region) == home;
+    let shards: Vec<&Shard> = placement.shards().filter(is_home).collect();
+    if shards.iter().any(|it| it.splitting || !it.next.is_empty()) {
+        return Err(Obstacle::OtherChange);
+    }
+    // The new shard starts with the voters of the old one.
+    let voters = shards.iter().flat_map(|it| &it.voters).chain(&shard.voters);
+    let is_at_home = |node: &&NodeId| placement.region_of_node(**node) == home;
+    let nodes = placement.nodes_in(home.unwrap_or_default());
+    let nodes = nodes.filter(|(_, node)| takes_votes(node)).count();
+    match voters.filter(is_at_home).count() <= nodes * cores.saturating_sub(1).max(1) {
+        true => Ok(()),
+        false => Err(Obstacle::NoCores),
+    }
+}
+
+/// Of the slots that leave enough entries on both sides, the one nearest to the middle: future
+/// groups spread evenly over the slots.
+fn dividing_slot((first, last): Slots, rates: &Rates) -> Option<Slot> {
+    let width = usize::from(last.0 - first.0) + 1;
+    let rest = (rates.total - rates.groups.values().sum::<f64>()).max(0.0);
+    let mut by_slot = vec![rest / width as f64; width];
+    for (group, rate) in &rates.groups {
+        if (first..=last).contains(&group.slot()) {
+            by_slot[usize::from(group.slot().0 - first.0)] += rate;
+        }
+    }
+    let total: f64 = by_slot.iter().sum();
+    let mut below = 0.0_f64;
+    let dividing = (1..width).filter(|kept| {
+        below += by_slot[kept - 1];
+        below.min(total - below) > total * SMALLER_SHARE
+    });
+    let kept = dividing.min_by_key(|kept| kept.abs_diff(width / 2))?;
+    Some(Slot(first.0 + kept as u16))
+}
