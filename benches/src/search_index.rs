@@ -95,7 +95,8 @@ async fn measure(options: &Options, folder: &Path, machine: Machine) -> anyhow::
     let index = IndexOptions {
         folder: folder.join("search"),
         purge_every: Duration::from_secs(86_400),
-        commit_every: limits::search::COMMIT_EVERY,
+        index_every: limits::search::INDEX_EVERY,
+        commit_after: limits::search::COMMIT_AFTER,
         changes: Arc::default(),
         free_bytes: |_| u64::MAX,
     };

@@ -220,7 +220,7 @@ impl Node {
     pub async fn shutdown(&self, goodbye: bool) -> Result<(), StoreError> {
         self.edge.drain().await;
         if let Some(search) = &self.search {
-            search.stop();
+            search.stop().await;
         }
         self.cluster.leave(goodbye).await;
         self.stop.cancel();

@@ -89,13 +89,17 @@ impl LocalSearch {
             below: Position::decode(&search.page)?,
             limit: page_size(&search),
         });
+        // The search waits whichever groups are uncommitted, so that the response time does not
+        // reveal who writes.
+        let coverage = self.indexer.committed_coverage().await;
+        let coverage = coverage.ok_or(Code::Unavailable)?;
         let turn = Arc::clone(&self.turns).acquire_owned();
         let turn = tokio::time::timeout(limits::search::NODE_WAIT, turn).await;
         let turn = turn.map_err(|_| Code::Busy)?;
         let (this, shared) = (Arc::clone(&self), Arc::clone(&wanted));
         let found = tokio::task::spawn_blocking(move || {
             let _turn = turn;
-            this.candidates(&shared, question.groups)
+            this.candidates(&shared, question.groups, &coverage)
         });
         let (candidates, mut answer) = found.await.map_err(|error| self.damaged(&error))??;
         self.read_hits(&wanted, &candidates, &mut answer).await;
@@ -114,10 +118,10 @@ impl LocalSearch {
         &self,
         wanted: &Wanted,
         groups: Vec<SearchedGroup>,
+        coverage: &Coverage,
     ) -> Result<(Vec<Position>, IndexHits), Fault> {
-        let coverage = self.indexer.coverage().ok_or(Code::Unavailable)?;
         let mut answer = IndexHits::default();
-        let groups = self.searched_groups(wanted, groups, &coverage, &mut answer)?;
+        let groups = self.searched_groups(wanted, groups, coverage, &mut answer)?;
         if groups.is_empty() {
             return Ok((Vec::new(), answer));
         }

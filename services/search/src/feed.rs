@@ -55,11 +55,19 @@ pub(crate) struct Coverage {
     pub(crate) index: Arc<Index>,
     complete: Vec<Area>,
     behind: BTreeSet<GroupId>,
+    uncommitted: BTreeSet<GroupId>,
 }
 
 impl Coverage {
     pub(crate) fn has_all_of(&self, place: &Place) -> bool {
-        !self.behind.contains(&place.group) && self.complete.iter().any(|area| area.has(place))
+        !self.behind.contains(&place.group)
+            && !self.uncommitted.contains(&place.group)
+            && self.complete.iter().any(|area| area.has(place))
+    }
+
+    /// Whether a commit would let a search find more.
+    pub(crate) fn needs_commit(&self) -> bool {
+        !self.uncommitted.is_empty()
     }
 }
 
@@ -145,11 +153,12 @@ impl Feed {
             index: Arc::clone(&self.writer.index),
             complete: self.complete_areas(),
             behind: &self.behind | &self.stalled,
+            uncommitted: self.writer.uncommitted_groups(),
         }
     }
 
-    /// Indexes the groups in `changed`, then works on the backlog until the deadline `end`, and
-    /// commits.
+    /// Indexes the groups in `changed`, then works on the backlog until the deadline `end`. Commits
+    /// only after a backlog or many changes, because a commit costs far more than a few messages.
     pub(crate) fn pass(
         &mut self,
         changed: &BTreeSet<GroupId>,
@@ -161,6 +170,7 @@ impl Feed {
             }
             self.step(*group)?;
         }
+        let had_backlog = self.has_work();
         while self.has_work() && !self.writer.is_full() && Instant::now() < end {
             match self.behind.first().copied() {
                 Some(group) => self.step(group)?,
@@ -168,12 +178,18 @@ impl Feed {
                 None => break,
             }
         }
-        self.writer.commit()
+        if had_backlog || self.writer.has_many_changes() {
+            self.writer.commit()?;
+        }
+        Ok(())
     }
 
     /// Deletes the groups that this node no longer indexes, and queues the stalled ones again.
+    /// Afterwards all changes are committed.
     pub(crate) fn delete_other_groups(&mut self) -> tantivy::Result<()> {
         self.behind.append(&mut self.stalled);
+        // The list of groups has only the committed ones.
+        self.writer.commit()?;
         for group in self.writer.index.groups()? {
             if matches!(self.copy_of(group), Ok(None)) && self.writer.progress(group)?.is_some() {
                 self.writer.delete_group(group)?;

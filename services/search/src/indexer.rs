@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_storage::Store;
+use folkmoot_wire::limits;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -23,8 +24,10 @@ pub struct IndexOptions {
     pub folder: PathBuf,
     /// Interval between purges, which remove the words of deleted messages from the files.
     pub purge_every: Duration,
-    /// Shortest time between two commits.
-    pub commit_every: Duration,
+    /// Interval at which new messages are added to the index.
+    pub index_every: Duration,
+    /// How long added messages stay uncommitted, unless a search needs them.
+    pub commit_after: Duration,
     /// Reports which groups have changed in the store.
     pub changes: Arc<Changes>,
     /// Returns the free bytes on the disk that holds the given folder.
@@ -125,6 +128,28 @@ impl Indexer {
         true
     }
 
+    /// Indexes the latest messages and commits them now. Returns what the index covers when that is
+    /// done, or after `COMMIT_WAIT`.
+    pub(crate) async fn commit(&self) -> Option<Arc<Coverage>> {
+        let (request, done) = tokio::sync::oneshot::channel();
+        (self.changes).request(|work| work.commit_requests.push(request));
+        match tokio::time::timeout(limits::search::COMMIT_WAIT, done).await {
+            Ok(Ok(coverage)) => coverage,
+            _ => self.coverage(),
+        }
+    }
+
+    /// Lets readers see the messages that were added to the index, and returns what it then covers.
+    /// Only a regular pass leaves something uncommitted, so any number of searches causes about one
+    /// commit in `index_every`.
+    pub(crate) async fn committed_coverage(&self) -> Option<Arc<Coverage>> {
+        let coverage = self.coverage()?;
+        if !coverage.needs_commit() {
+            return Some(coverage);
+        }
+        self.commit().await
+    }
+
     /// Ends the thread after its current pass. Call it before the store closes.
     pub fn stop(&self) {
         self.changes.request(|work| work.stops = true);
@@ -143,7 +168,7 @@ impl Indexer {
         }
     }
 
-    pub(crate) fn coverage(&self) -> Option<Arc<Coverage>> {
+    fn coverage(&self) -> Option<Arc<Coverage>> {
         self.published.lock().coverage.clone()
     }
 

@@ -108,9 +108,11 @@ impl NodeSearch {
         Ok(())
     }
 
-    /// Stops indexing. Call it before the store closes.
-    pub fn stop(&self) {
+    /// Commits the index, so that the next start has nothing to catch up on, and stops indexing.
+    /// Call it before the store closes.
+    pub async fn stop(&self) {
         if let Some(indexer) = &self.indexer {
+            indexer.commit().await;
             indexer.stop();
         }
     }
@@ -123,6 +125,8 @@ async fn answer_operator(
     let Some(indexer) = indexer else {
         return Ok(IndexStatus::default());
     };
+    // The status counts only committed messages.
+    indexer.committed_coverage().await;
     if request.rebuild {
         indexer.rebuild();
     }

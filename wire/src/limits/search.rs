@@ -20,5 +20,11 @@ pub const AT_ONCE: usize = 4;
 /// How long an edge waits for an indexing node. Then it asks another one, or names the region as
 /// incomplete.
 pub const NODE_WAIT: Duration = Duration::from_millis(1_500);
-/// Shortest time between two commits of an index. Each commit writes a segment and syncs it.
-pub const COMMIT_EVERY: Duration = Duration::from_secs(2);
+/// Interval at which a node adds new messages to its index.
+pub const INDEX_EVERY: Duration = Duration::from_secs(2);
+/// How long added messages stay uncommitted while nobody searches. Each commit writes a segment and
+/// syncs it.
+pub const COMMIT_AFTER: Duration = Duration::from_secs(30);
+/// How long a search waits for the commit of the index. Then it searches what is committed, and
+/// names the other groups as incomplete.
+pub const COMMIT_WAIT: Duration = Duration::from_secs(1);

@@ -33,7 +33,8 @@ pub(super) fn options(
     let index = IndexOptions {
         folder,
         purge_every: Duration::from_secs(config.number("purge_every")?.max(1).into()),
-        commit_every: limits::search::COMMIT_EVERY,
+        index_every: limits::search::INDEX_EVERY,
+        commit_after: limits::search::COMMIT_AFTER,
         changes,
         free_bytes: |folder| {
             let disk = rustix::fs::statvfs(folder);

@@ -1,6 +1,6 @@
 //! Changes an index.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Bound, RangeInclusive};
 use std::sync::Arc;
 
@@ -22,6 +22,9 @@ const SEGMENT_MEMORY: usize = 32_000_000;
 /// Number of bytes of uncommitted terms beyond which a commit is due. Tantivy's own queue limits
 /// only the number of documents.
 const PENDING_BYTES: usize = 16_000_000;
+/// Number of uncommitted documents that are worth a commit of their own. A search would have to
+/// wait too long for the commit of many more.
+const MANY_DOCUMENTS: usize = 10_000;
 
 /// A rewrite of a segment that runs in the background.
 pub(crate) type Rewrite = FutureResult<Option<SegmentMeta>>;
@@ -33,6 +36,7 @@ pub(crate) struct Writer {
     /// The changes of groups' progress that are not yet committed. `None`: the group was deleted.
     progress: BTreeMap<GroupId, Option<Progress>>,
     pending_bytes: usize,
+    pending_messages: usize,
     has_changes: bool,
     /// Whether tantivy's automatic merges are off because disk space is short.
     is_paused: bool,
@@ -45,6 +49,7 @@ impl Writer {
             writer: None,
             progress: BTreeMap::new(),
             pending_bytes: 0,
+            pending_messages: 0,
             has_changes: false,
             is_paused: false,
         }
@@ -108,6 +113,7 @@ impl Writer {
             .collect();
         let words = terms(&message.text);
         self.pending_bytes += words.len();
+        self.pending_messages += 1;
         let mut document = TantivyDocument::default();
         document.add_bytes(fields.key, &key(group, header.seq));
         document.add_bytes(fields.group, group.as_bytes());
@@ -152,6 +158,21 @@ impl Writer {
         self.pending_bytes > PENDING_BYTES
     }
 
+    /// Whether so many documents are uncommitted that waiting for more would save little.
+    pub(crate) fn has_many_changes(&self) -> bool {
+        self.is_full() || self.pending_messages + self.progress.len() >= MANY_DOCUMENTS
+    }
+
+    /// Whether readers see all changes.
+    pub(crate) fn is_committed(&self) -> bool {
+        !self.has_changes && self.progress.is_empty()
+    }
+
+    /// The groups with changes that readers do not see yet.
+    pub(crate) fn uncommitted_groups(&self) -> BTreeSet<GroupId> {
+        self.progress.keys().copied().collect()
+    }
+
     /// Makes the changes durable and visible. Costs nothing without changes.
     pub(crate) fn commit(&mut self) -> tantivy::Result<()> {
         let fields = self.index.fields;
@@ -171,7 +192,7 @@ impl Writer {
             writer.add_document(document)?;
         }
         if std::mem::take(&mut self.has_changes) {
-            self.pending_bytes = 0;
+            (self.pending_bytes, self.pending_messages) = (0, 0);
             self.open()?.commit()?;
             self.index.reload()?;
         }

@@ -9,7 +9,7 @@ use folkmoot_wire::GroupId;
 use parking_lot::{Condvar, Mutex};
 use tokio::sync::oneshot;
 
-use crate::feed::{Area, is_conversation};
+use crate::feed::{Area, Coverage, is_conversation};
 
 /// Maximum number of changed groups in the queue. Beyond it, the thread compares all heads instead.
 const GROUPS_MAX: usize = 100_000;
@@ -28,6 +28,8 @@ pub(super) struct Work {
     /// A request for an immediate purge. The channel gets a message only if the purge has left no
     /// deleted words.
     pub(super) purge_request: Option<oneshot::Sender<()>>,
+    /// Requests for an immediate pass with a commit. Each channel gets what the index then covers.
+    pub(super) commit_requests: Vec<oneshot::Sender<Option<Arc<Coverage>>>>,
     pub(super) stops: bool,
     /// The areas to index. Unlike the other fields, this and `is_paused` are not reset when the
     /// thread takes the work.
@@ -82,7 +84,9 @@ impl Changes {
     pub(super) fn request(&self, change: impl FnOnce(&mut Work)) {
         let mut work = self.work.lock();
         change(&mut work);
-        self.wake(&mut work);
+        work.is_waiting = true;
+        // The thread may know of other work already, for which it does not end its rest.
+        self.arrived.notify_one();
     }
 
     pub(super) fn set_areas(&self, areas: Vec<Area>, is_paused: bool) {
@@ -93,10 +97,20 @@ impl Changes {
         }
     }
 
-    /// Waits for work, at most until `end`, and takes it.
-    pub(super) fn take(&self, end: Instant) -> Work {
+    /// Rests until `earliest`, then waits for work at most until `latest`, and takes it. A request
+    /// to commit or to stop ends the rest.
+    pub(super) fn take(&self, earliest: Instant, latest: Instant) -> Work {
         let mut work = self.work.lock();
-        while !work.is_waiting && !self.arrived.wait_until(&mut work, end).timed_out() {}
+        while work.commit_requests.is_empty() && !work.stops {
+            let end = match work.is_waiting {
+                true => earliest,
+                false => latest.max(earliest),
+            };
+            if Instant::now() >= end {
+                break;
+            }
+            self.arrived.wait_until(&mut work, end);
+        }
         let lasting = Work {
             areas: work.areas.clone(),
             is_paused: work.is_paused,

@@ -61,13 +61,35 @@ impl Node {
     }
 
     fn start_on_disk(&self, purge_every: Duration, free_bytes: fn(&Path) -> u64) -> Indexer {
-        let options = IndexOptions {
-            folder: self.folder.path().to_owned(),
+        self.start_with(IndexOptions {
             purge_every,
-            commit_every: Duration::from_millis(20),
-            changes: Arc::clone(&self.changes),
             free_bytes,
-        };
+            ..self.options()
+        })
+    }
+
+    /// Starts an index whose timers never commit, and waits until it has the existing messages.
+    fn start_without_timers(&self) -> Indexer {
+        let indexer = self.start_with(IndexOptions {
+            commit_after: NEVER,
+            ..self.options()
+        });
+        until("the index", || indexer.status().state == IndexState::Ready);
+        indexer
+    }
+
+    fn options(&self) -> IndexOptions {
+        IndexOptions {
+            folder: self.folder.path().to_owned(),
+            purge_every: NEVER,
+            index_every: Duration::from_millis(20),
+            commit_after: Duration::from_millis(20),
+            changes: Arc::clone(&self.changes),
+            free_bytes: |_| u64::MAX,
+        }
+    }
+
+    fn start_with(&self, options: IndexOptions) -> Indexer {
         let indexer = Indexer::start(options, Arc::clone(&self.store)).unwrap();
         indexer.set_areas(vec![area(0, 99)], false);
         indexer
@@ -150,6 +172,12 @@ impl Node {
         paths
             .filter(|path| path.extension().is_some_and(|end| end == extension))
             .collect()
+    }
+
+    /// The number of committed segments of the first index. Each commit of messages adds one.
+    fn segments(&self) -> usize {
+        let index = tantivy::Index::open_in_dir(self.folder.path().join("1")).unwrap();
+        index.searchable_segment_ids().unwrap().len()
     }
 
     /// Whether a file of the first index may still have this word, also of a deleted message.
@@ -397,6 +425,61 @@ async fn a_requested_purge_says_whether_words_are_left() {
     let purged = async { while !indexer.purge().await {} };
     tokio::time::timeout(PATIENCE, purged).await.unwrap();
     assert!(!has_word());
+}
+
+/// Waits until the group has changes that the index has not committed.
+fn until_uncommitted(indexer: &Indexer, group: GroupId) {
+    until("uncommitted changes", || {
+        let coverage = indexer.coverage().unwrap();
+        coverage.needs_commit() && !coverage.has_all_of(&Place::of_origin(group))
+    });
+}
+
+#[tokio::test]
+async fn the_messages_of_many_passes_share_the_commit_that_a_search_asks_for() {
+    let node = Node::new();
+    let indexer = node.start_without_timers();
+    for slot in [1, 2, 3, 60] {
+        node.say(group(slot), &["tea"]);
+        until_uncommitted(&indexer, group(slot));
+    }
+    assert_eq!((node.segments(), indexer.status().messages), (0, 0));
+    assert_eq!(found(&indexer, "tea", false), None);
+
+    let committed = async { while indexer.committed_coverage().await.unwrap().needs_commit() {} };
+    tokio::time::timeout(PATIENCE, committed).await.unwrap();
+    assert_eq!(found(&indexer, "tea", false), Some(vec![(60, 1), (1, 1)]));
+    assert_eq!((node.segments(), indexer.status().messages), (1, 4));
+}
+
+#[tokio::test]
+async fn a_request_for_a_commit_ends_the_rest_between_two_passes() {
+    let node = Node::new();
+    node.say(group(1), &["tea"]);
+    let indexer = node.start_with(IndexOptions {
+        index_every: NEVER,
+        commit_after: NEVER,
+        ..node.options()
+    });
+    finds(&indexer, "tea", &[(1, 1)]);
+    node.say(group(1), &["tea"]);
+    indexer.commit().await;
+    finds(&indexer, "tea", &[(1, 2), (1, 1)]);
+}
+
+#[tokio::test]
+async fn a_purge_removes_words_whose_recall_is_uncommitted() {
+    let node = Node::new();
+    node.say(group(1), &["secret", "public"]);
+    let indexer = node.start_without_timers();
+    node.say(group(1), &["private"]);
+    node.append(group(1), Kind::Recall, 1, "");
+    node.append(group(1), Kind::Recall, 3, "");
+    until_uncommitted(&indexer, group(1));
+    let purged = async { while !indexer.purge().await {} };
+    tokio::time::timeout(PATIENCE, purged).await.unwrap();
+    assert!(!node.may_have("secret") && !node.may_have("private"));
+    assert_eq!(indexer.status().messages, 1);
 }
 
 #[test]

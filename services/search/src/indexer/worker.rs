@@ -43,6 +43,8 @@ pub(super) struct Worker {
     next: Option<Feed>,
     /// Number of consecutive failed passes.
     failures: u32,
+    /// When the uncommitted changes of the current index are due, if it has any.
+    commit_at: Option<Instant>,
     purge_at: Instant,
     /// The segments that the running purge has still to rewrite.
     to_rewrite: Option<Vec<SegmentId>>,
@@ -68,6 +70,7 @@ impl Worker {
             current: None,
             next: None,
             failures: 0,
+            commit_at: None,
             to_rewrite: None,
             purging: None,
             requested: None,
@@ -75,18 +78,19 @@ impl Worker {
     }
 
     pub(super) fn run(mut self) {
-        let mut has_work = false;
+        let (mut has_work, mut rest_end) = (false, Instant::now());
         loop {
             let until = match has_work {
                 true => Instant::now(),
-                false => self.purge_at,
+                false => self.purge_at.min(self.commit_at.unwrap_or(self.purge_at)),
             };
-            let mut work = self.options.changes.take(until);
+            let mut work = self.options.changes.take(rest_end, until);
             let request = work.purge_request.take();
             if work.stops {
                 return;
             }
-            let end = Instant::now() + self.options.commit_every;
+            let began = Instant::now();
+            let end = began + self.options.index_every;
             let Some(areas) = &work.areas else {
                 // The work can be dropped until the areas are known, because the first pass
                 // compares all heads.
@@ -111,12 +115,19 @@ impl Worker {
                 }
             }
             self.publish(areas.len(), work.is_paused);
+            for waiting in work.commit_requests.drain(..) {
+                let _ = waiting.send(self.published.lock().coverage.clone());
+            }
+            self.commit_at = (self.current.as_ref())
+                .filter(|feed| !feed.writer.is_committed())
+                .map(|_| self.commit_at.unwrap_or(began + self.options.commit_after));
             let is_behind = self.current.as_ref().is_none_or(Feed::has_work);
             has_work = !work.is_paused && (is_behind || self.next.is_some());
             if self.failures > 1 {
                 thread::sleep(RETRY);
-            } else if has_work || !work.groups.is_empty() || work.sweeps {
-                thread::sleep(end.saturating_duration_since(Instant::now()));
+            } else if began >= rest_end && (has_work || !work.groups.is_empty() || work.sweeps) {
+                // A pass that interrupted the rest does not prolong it.
+                rest_end = end;
             }
         }
     }
@@ -126,6 +137,8 @@ impl Worker {
         if purges {
             self.purge_at = Instant::now() + self.options.purge_every;
         }
+        let commits = !work.commit_requests.is_empty()
+            || self.commit_at.is_some_and(|due| Instant::now() >= due);
         if work.suspects_damage {
             (self.current, self.next) = (None, None);
         }
@@ -146,6 +159,9 @@ impl Worker {
             }
             if !work.is_paused {
                 feed.pass(&work.groups, end)?;
+            }
+            if commits {
+                feed.writer.commit()?;
             }
             if purges {
                 feed.delete_other_groups()?;
