@@ -167,6 +167,7 @@ fn view(
     region: &RegionRecord,
 ) -> ListedRegion {
     let here = || placement.nodes().filter(|(_, n)| n.region == region.name);
+    let is_own = |shard: &&Shard| u32::from(shard.region.0) == region.id;
     ListedRegion {
         region: region.name.clone(),
         id: region.id,
@@ -177,7 +178,10 @@ fn view(
         },
         nodes: here().count(),
         nodes_alive: here().filter(|(id, _)| cluster.reaches(*id)).count(),
-        shards: region.shards,
+        shards: match region.made {
+            true => placement.shards().filter(is_own).count() as u32,
+            false => region.shards,
+        },
         survival_goal: region.goal().into(),
         voters: region.voters,
         survives: of_region(cluster, placement, region)
