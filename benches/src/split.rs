@@ -142,7 +142,9 @@ async fn measure(options: &Options, cores: Cores) -> anyhow::Result<Report> {
     if !(1.0..=1_000.0).contains(&options.rate) {
         bail!("--rate must be between 1 and 1000 messages per second");
     }
-    let mut product = Folkmoot::new(options.common.folkmoot.clone())?;
+    // Each split takes another shard, and is compared with shards that stay whole.
+    let shards = splits.next_power_of_two().max(4);
+    let mut product = Folkmoot::new(options.common.folkmoot.clone())?.with_shards(shards);
     product.prepare().await?;
     let folder = run::folder(options.common.data.as_deref())?;
     let progress = Progress::show(splits);

@@ -34,7 +34,7 @@ use report::Report;
 
 /// The group.
 const GROUP: &str = "storm";
-const SHARDS: u32 = 4;
+const SHARDS: u32 = 1;
 /// Time in which all regions and listeners must have everything, after the last
 /// message.
 const AGREE: Duration = Duration::from_secs(120);

@@ -75,7 +75,7 @@ pub(super) struct Options {
     #[arg(long, default_value = "0")]
     pub(super) port: u16,
     /// Number of shards in each region
-    #[arg(long, value_name = "N", default_value = "4")]
+    #[arg(long, value_name = "N", default_value = "1")]
     #[arg(value_parser = value_parser!(u32).range(1..=64))]
     pub(super) shards: u32,
     /// Also create a group with this many members, some of whom chat [default: no such group]

@@ -19,7 +19,7 @@ pub(crate) use cluster::{Cluster, Node};
 pub(crate) use limits::flags_without_limits;
 
 /// Number of shards of a new region, unless its first node sets another one.
-const SHARDS: usize = 4;
+const SHARDS: usize = 1;
 
 /// The peer.
 #[derive(Clone)]

@@ -11,7 +11,7 @@ let first: RealNode;
 let second: RealNode;
 
 before(async () => {
-  first = await RealNode.start({ region: "eu" });
+  first = await RealNode.start({ region: "eu", flags: ["--shards=4"] });
   second = await RealNode.start({ region: "eu", join: first });
   // A shard forgets its meetings when it moves to the new node.
   await first.shardsSharedBy(2);

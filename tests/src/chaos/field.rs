@@ -195,8 +195,8 @@ async fn lacks(machine: &Machine, layout: Layout) -> anyhow::Result<Option<Strin
         return Ok(Some(format!("sees {alive} nodes alive")));
     }
     let shards = list(&api.get("/v1/shards").await?, "shards");
-    // At least one shard in each region, and the meta shard.
-    if shards.len() <= layout.regions {
+    // At least one shard in each region. The list leaves out the meta shard.
+    if shards.len() < layout.regions {
         return Ok(Some(format!("sees {} shards", shards.len())));
     }
     let changing = |shard: &Value| {

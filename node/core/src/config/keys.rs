@@ -181,8 +181,9 @@ pub const KEYS: &[Key] = &[
     ),
     key(
         "shards",
-        "4",
-        "number of shards in the region; applies only when this node is the first of its region",
+        "1",
+        "number of shards with which the region begins, a power of two; applies only when this node \
+         is the first of its region. An overloaded shard splits by itself",
     ),
     key(
         "survival_goal",

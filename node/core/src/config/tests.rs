@@ -54,7 +54,7 @@ fn an_empty_text_is_the_default() {
     let text = "app_title = ''\nlocal_http = ''\nshards = 8\njoin = 'a:1'\n";
     let config = layers(text, &[], &[("shards", ""), ("join", "")]).expect("valid");
     assert_eq!(config.text("app_title"), "Folkmoot");
-    assert_eq!(config.text("shards"), "4");
+    assert_eq!(config.text("shards"), "1");
     assert_eq!(config.optional("join"), None);
     assert!(!config.is_set("local_http"));
     layers("", &[], &[("app_title", &"ழ".repeat(64))]).expect("64 letters");
