@@ -69,8 +69,11 @@ impl JournalFile {
         Ok((Self::open(folder, start, true)?, salt))
     }
 
-    pub(super) fn read_all(&self) -> Result<Vec<u8>, StoreError> {
-        fs::read(&self.path).map_err(|error| failed("read", &self.path, &error))
+    /// The position after its last byte.
+    pub(super) fn end(&self) -> Result<u64, StoreError> {
+        let metadata = self.file.metadata();
+        let metadata = metadata.map_err(|error| failed("read", &self.path, &error))?;
+        Ok(self.start + metadata.len())
     }
 
     pub(super) fn read(&self, position: u64, length: usize) -> Result<Vec<u8>, StoreError> {

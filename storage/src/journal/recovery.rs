@@ -16,6 +16,10 @@ use super::index::Index;
 use super::record::{self, HEADER, Header};
 use crate::StoreError;
 
+/// Number of bytes that are read at once, unless a record is larger. The allocator would keep the
+/// memory for a whole file long after the start.
+pub(super) const PIECE_BYTES: usize = 256 * 1024;
+
 /// What the files contain.
 pub(super) struct Recovered {
     pub(super) index: Index,
@@ -58,16 +62,15 @@ pub(super) fn recover(
     for (number, &start) in starts.iter().enumerate() {
         let file = Arc::new(JournalFile::open(folder, start, is_writable)?);
         index.add_file(Arc::clone(&file));
-        let bytes = file.read_all()?;
-        let header = replay(&file, &bytes, &mut index)?;
+        let header = replay(&file, &mut index)?;
         // A file is synced before the next one begins.
         let next = starts.get(number + 1);
         if next.is_some_and(|next| *next != index.end()) {
             return Err(file.damaged(index.end(), "is not continued by the next file"));
         }
-        last = Some((file, header, bytes));
+        last = Some((file, header));
     }
-    let Some((newest, header, bytes)) = last else {
+    let Some((newest, header)) = last else {
         return Err(damaged("is missing".into()));
     };
     if header.first < starts[0] {
@@ -79,10 +82,9 @@ pub(super) fn recover(
             index.end()
         )));
     }
-    let offset = |position: u64| position.saturating_sub(newest.start) as usize;
-    let unsynced = bytes.get(offset(synced.max(header.synced))..offset(index.end()));
+    let from = synced.max(header.synced).max(newest.start).min(index.end());
     Ok(Recovered {
-        unsynced: unsynced.unwrap_or_default().to_vec(),
+        unsynced: newest.read(from, (index.end() - from) as usize)?,
         index,
         newest,
         header,
@@ -90,18 +92,31 @@ pub(super) fn recover(
 }
 
 /// Adds the records of a file to the index, up to the first gap. Returns the last header.
-fn replay(file: &JournalFile, bytes: &[u8], index: &mut Index) -> Result<Header, StoreError> {
-    let (mut rest, mut last) = (bytes, None);
-    while let Some((header, Some(body))) = record::decode(index.end(), rest) {
-        let position = index.end();
-        let added = index.add_record(body);
-        added.ok_or_else(|| file.damaged(position, "has a malformed record"))?;
-        rest = &rest[HEADER + body.len()..];
-        last = Some(header);
-    }
+fn replay(file: &JournalFile, index: &mut Index) -> Result<Header, StoreError> {
+    let (end, mut piece_bytes, mut last) = (file.end()?, PIECE_BYTES, None);
+    let rest = loop {
+        let from = index.end();
+        let left = (end - from) as usize;
+        let piece = file.read(from, left.min(piece_bytes))?;
+        let mut records = &piece[..];
+        while let Some((header, Some(body))) = record::decode(index.end(), records) {
+            let position = index.end();
+            let added = index.add_record(body);
+            added.ok_or_else(|| file.damaged(position, "has a malformed record"))?;
+            records = &records[HEADER + body.len()..];
+            last = Some(header);
+        }
+        if index.end() == from {
+            // Only the whole rest of the file tells a gap from a record that is larger than a piece.
+            if piece.len() == left {
+                break piece;
+            }
+            piece_bytes *= 2;
+        }
+    };
     let gap = index.end();
     let is_synced = |last: &Header| {
-        let later = memmem::find_iter(rest, &last.salt);
+        let later = memmem::find_iter(&rest, &last.salt);
         let mut later = later.filter_map(|at| record::decode(gap + at as u64, &rest[at..]));
         later.any(|(header, _)| header.synced > gap)
     };

@@ -8,6 +8,7 @@ use bytes::Bytes;
 use tempfile::TempDir;
 
 use super::file::JournalFile;
+use super::recovery::PIECE_BYTES;
 use super::{FILE_BYTES, Journal, SMALL_RECORD_BYTES, ZEROS_BYTES};
 use crate::conformance::Harness;
 use crate::{Batch, Direction, MemStore, Pair, Read, Store, StoreError, Table, keys};
@@ -428,4 +429,24 @@ fn old_records_leave_the_page_cache_and_stay_readable() {
         let found = journal.get(Table::Raft, &number.to_be_bytes()).unwrap();
         assert!(found.unwrap() == value(number), "value {number}");
     }
+}
+
+#[test]
+fn recovery_reads_records_across_pieces_and_notices_damage_pieces_before_the_end() {
+    let (_parent, folder, journal) = create(FILE_BYTES);
+    let third = PIECE_BYTES / 3;
+    for (number, bytes) in (0..).zip([third, third, third, 3 * PIECE_BYTES, 1, third]) {
+        commit(&journal, put(number, vec![7_u8; bytes]));
+    }
+    let written = all(&journal);
+    assert_eq!(written.len(), 6);
+    journal.close().unwrap();
+    assert!(all(&Journal::open_read_only(&folder, 0).unwrap()) == written);
+
+    // Only the records after the large one show that it was synced.
+    let path = &files(&folder)[0];
+    let mut bytes = fs::read(path).unwrap();
+    bytes[2 * PIECE_BYTES] ^= 1;
+    fs::write(path, bytes).unwrap();
+    assert!(damage(&folder, 0).contains("was synced, but has a damaged record"));
 }
