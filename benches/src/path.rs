@@ -17,6 +17,7 @@ use serde::Serialize;
 
 use crate::fanout;
 use crate::flags::{Common, NatsAt, RedisAt};
+use crate::load::payload::Texts;
 use crate::machine::{Cores, Machine};
 use crate::peer::{Folkmoot, JetStream, Redis};
 use crate::run;
@@ -76,6 +77,10 @@ pub(crate) struct Options {
     /// which gets none, this shows what the list costs
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u16).range(1..=20_000))]
     words: Option<u16>,
+    /// What Folkmoot's publishers write. `chat` serves profile-guided optimisation: the other
+    /// systems, and the size in the report, stay those of `fixed`
+    #[arg(long, value_enum, default_value = "fixed")]
+    texts: Texts,
     /// Measure only these
     #[arg(long, value_delimiter = ',', value_name = "PEERS")]
     only: Vec<Which>,
@@ -155,6 +160,7 @@ impl Options {
     fn build(&self, program: Option<PathBuf>) -> anyhow::Result<Folkmoot> {
         let folkmoot = Folkmoot::new(program)?
             .with_search(self.search)
+            .with_texts(self.texts)
             .with_window_ms(self.window_ms);
         Ok(match self.shards {
             Some(shards) => folkmoot.with_shards(shards),
@@ -167,6 +173,7 @@ impl Options {
         let flags = [
             self.search.then_some("--search"),
             self.words.map(|_| "--words"),
+            (self.texts != Texts::Fixed).then_some("--texts"),
             self.shards.map(|_| "--shards"),
             self.window_ms.map(|_| "--window-ms"),
         ];

@@ -68,6 +68,13 @@ train() {
     echo "==> Counting what nodes run under load, on loopback"
     rm -rf "$counts" "$profile"
     load path --only folkmoot --replicas 3 --runs 1 --seconds 4 --cells latency,window256,window256-many,mixed
+    # Ordinary chat: each publisher waits for its answer. Groups and texts differ from those of the
+    # published measurements.
+    for replicas in 1 3; do
+        load path --only folkmoot --replicas "$replicas" --runs 1 --seconds 8 --cells window1-many --groups 300 --texts chat --search
+    done
+    # New users sign in, join a room, open it and talk.
+    load room --viewers 600 --phases chat --seconds 3
     # One at a time, because this command succeeds if any of its measurements does.
     for carrier in websocket quic; do
         for rate in 100 10; do

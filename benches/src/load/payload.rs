@@ -1,5 +1,5 @@
-//! Message texts of a fixed length. Each begins with the message's number and does not
-//! repeat, so that no system gains by compression.
+//! Message texts. Each begins with the message's number. Those of the measurements have a fixed
+//! length and do not repeat, so that no system gains by compression.
 
 #[cfg(test)]
 mod tests;
@@ -10,16 +10,49 @@ use crate::peer::Tag;
 pub(crate) const PAYLOAD: usize = 256;
 const DIGITS: usize = 16;
 const POOL: usize = 64 * 1024;
+/// The words of [`Texts::Chat`].
+const WORDS: [&str; 13] = [
+    "are",
+    "we",
+    "still",
+    "meeting",
+    "tomorrow?",
+    "I",
+    "think",
+    "so,",
+    "the",
+    "café",
+    "opens",
+    "明天",
+    "👍",
+];
+/// The numbers of words in [`Texts::Chat`], in turns. Most messages of a chat are short.
+const WORD_COUNTS: [usize; 8] = [1, 4, 9, 2, 24, 6, 13, 70];
+
+/// What follows the number of a message.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+pub(crate) enum Texts {
+    /// Random characters, 256 bytes in all
+    Fixed,
+    /// From 1 to 70 words
+    Chat,
+}
 
 /// Makes payloads.
 pub(crate) struct Payloads {
+    texts: Texts,
     pool: String,
     text: String,
 }
 
 impl Payloads {
     pub(crate) fn new() -> Self {
+        Self::with(Texts::Fixed)
+    }
+
+    pub(crate) fn with(texts: Texts) -> Self {
         Self {
+            texts,
             pool: pool(),
             text: String::with_capacity(PAYLOAD),
         }
@@ -33,7 +66,17 @@ impl Payloads {
         let _ = write!(self.text, "{tag:016x}");
         let rest = PAYLOAD - DIGITS;
         let at = (tag.wrapping_mul(7_919) % (POOL - rest) as u64) as usize;
-        self.text.push_str(&self.pool[at..at + rest]);
+        match self.texts {
+            Texts::Fixed => self.text.push_str(&self.pool[at..at + rest]),
+            Texts::Chat => {
+                let count = WORD_COUNTS[tag as usize % WORD_COUNTS.len()];
+                let words = WORDS.iter().cycle().skip(at % WORDS.len());
+                for word in words.step_by(1 + at % 5).take(count) {
+                    self.text.push(' ');
+                    self.text.push_str(word);
+                }
+            }
+        }
         &self.text
     }
 }

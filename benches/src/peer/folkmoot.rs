@@ -12,6 +12,7 @@ use async_trait::async_trait;
 use folkmoot_client::{Client, GroupId, Start};
 
 use super::{Peer, Publisher, Replicated, Servers, Setup, Subscriber, User};
+use crate::load::payload::Texts;
 use crate::process;
 pub(crate) use clients::publisher;
 use clients::{Reader, Sender};
@@ -34,6 +35,8 @@ pub(crate) struct Folkmoot {
     window_ms: Option<u16>,
     /// The length of a word list that no message matches.
     words: Option<u16>,
+    /// What the publishers write.
+    texts: Texts,
 }
 
 impl Folkmoot {
@@ -50,6 +53,7 @@ impl Folkmoot {
             has_search: true,
             window_ms: None,
             words: None,
+            texts: Texts::Fixed,
         })
     }
 
@@ -80,6 +84,12 @@ impl Folkmoot {
     /// The same with a word list of this length.
     pub(crate) fn with_words(mut self, words: Option<u16>) -> Self {
         self.words = words;
+        self
+    }
+
+    /// The same with publishers that write these texts.
+    pub(crate) fn with_texts(mut self, texts: Texts) -> Self {
+        self.texts = texts;
         self
     }
 
@@ -161,6 +171,7 @@ impl Folkmoot {
             cluster,
             groups,
             publishers: setup.publishers,
+            texts: self.texts,
         })
     }
 }
@@ -169,6 +180,7 @@ struct Running {
     cluster: Cluster,
     groups: Vec<GroupId>,
     publishers: usize,
+    texts: Texts,
 }
 
 impl Running {
@@ -195,7 +207,11 @@ impl Servers for Running {
         for number in 0..self.publishers {
             let node = &self.cluster.nodes[edges[number % edges.len()]];
             let client: Client = clients::publisher(&[node], number).await?;
-            all.push(Box::new(Sender::new(client, &self.groups[..targets])));
+            all.push(Box::new(Sender::new(
+                client,
+                &self.groups[..targets],
+                self.texts,
+            )));
         }
         Ok(all)
     }

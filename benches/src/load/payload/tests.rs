@@ -1,4 +1,4 @@
-use super::{PAYLOAD, Payloads, tag_of};
+use super::{PAYLOAD, Payloads, Texts, WORD_COUNTS, tag_of};
 
 #[test]
 fn a_payload_has_its_length_and_names_its_message() {
@@ -15,6 +15,16 @@ fn payloads_differ_after_the_number_too() {
     let mut payloads = Payloads::new();
     let first = payloads.of(1).to_owned();
     assert_ne!(first[16..], payloads.of(2)[16..]);
+}
+
+#[test]
+fn chat_texts_differ_in_length_and_name_their_message() {
+    let mut payloads = Payloads::with(Texts::Chat);
+    for (tag, words) in (0..).zip(WORD_COUNTS) {
+        let text = payloads.of(tag);
+        assert_eq!(text.split(' ').count(), 1 + words);
+        assert_eq!(tag_of(text.as_bytes()), Some(tag));
+    }
 }
 
 #[test]

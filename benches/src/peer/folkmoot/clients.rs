@@ -11,7 +11,7 @@ use futures_util::stream::{FuturesUnordered, StreamExt, TryStreamExt};
 use futures_util::{FutureExt, stream};
 
 use super::cluster::{Cluster, Node};
-use crate::load::payload::{Payloads, tag_of};
+use crate::load::payload::{Payloads, Texts, tag_of};
 use crate::peer::{Publisher, Setup, Subscriber, Tag};
 
 /// The largest window of all measurements.
@@ -126,12 +126,12 @@ pub(super) struct Sender {
 }
 
 impl Sender {
-    pub(super) fn new(client: Client, groups: &[GroupId]) -> Self {
+    pub(super) fn new(client: Client, groups: &[GroupId], texts: Texts) -> Self {
         Self {
             groups: groups.iter().map(|group| client.group(*group)).collect(),
             client,
             awaited: FuturesUnordered::new(),
-            payloads: Payloads::new(),
+            payloads: Payloads::with(texts),
         }
     }
 }

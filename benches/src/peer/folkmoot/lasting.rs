@@ -16,7 +16,7 @@ impl Replicated for Running {
             let mut nodes: Vec<_> = self.cluster.nodes.iter().collect();
             nodes.rotate_left(number % self.cluster.nodes.len());
             let client = clients::publisher(&nodes, number).await?;
-            all.push(Box::new(Sender::new(client, &self.groups[..1])));
+            all.push(Box::new(Sender::new(client, &self.groups[..1], self.texts)));
         }
         Ok(all)
     }
