@@ -30,7 +30,8 @@ pub async fn would_change(port: &dyn ReadPort, user: UserId, ops: &[Op]) -> bool
     }
     // Most new users bring a name in their token. For them, read this node's replica of the row,
     // not the home.
-    let by_token = matches!(ops, [Op::SetPerson(set)] if set.by_token);
+    let is_by_token = |op: &Op| matches!(op, Op::SetPerson(set) if set.by_token);
+    let by_token = ops.iter().all(|op| is_by_token(op) || !may_change(op));
     let read = match by_token {
         true => port.row(user.self_group(), RowKey::Person),
         false => port.row_at_home(user.self_group(), RowKey::Person),

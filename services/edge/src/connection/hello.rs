@@ -239,8 +239,7 @@ impl Session {
             tokio::join!(
                 biased;
                 session.core.check_session_again(&session.recipient),
-                people::learn_name(&session),
-                people::store_sub(&session),
+                people::store_name_and_sub(&session),
                 async {
                     if !is_visit && session.is_in_team() {
                         Box::pin(directory::join_team_groups(&session)).await;

@@ -3,7 +3,6 @@
 pub(super) mod faces;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -24,16 +23,14 @@ use tokio::time::{Instant, sleep};
 use super::arguments::{invalid, too_many, user_id};
 use super::blocks::shown_status;
 use super::files::check_form;
-use crate::session::Session;
 use crate::session::files::FileUse;
+use crate::session::{Session, not_yet, refuse_rejected};
 
 /// Number of names that are read at the same time.
 const AT_ONCE: usize = 32;
-/// Maximum number of attempts to store the name of a new user, and the pause between them.
-const TRIES: (u32, Duration) = (5, Duration::from_secs(2));
-/// The pauses after attempts to store the `sub` of a user. The first ones are short, because the
-/// events of a new user wait for it.
-const SUB_PAUSES_MS: [u64; 7] = [50, 150, 400, 1_000, 2_000, 4_000, 8_000];
+/// The pauses after attempts to store the name and the `sub` of a user. The first ones are short,
+/// because the events of a new user wait for the `sub`.
+const PAUSES_MS: [u64; 7] = [50, 150, 400, 1_000, 2_000, 4_000, 8_000];
 
 pub(super) async fn person(
     cluster_port: &dyn ClusterPort,
@@ -74,7 +71,7 @@ pub(super) async fn get_details(
     Ok(server_frame::Body::People(People { people }))
 }
 
-/// The details of the session's user, with the name that [`learn_name`] is about to store.
+/// The details of the session's user, with the name that [`store_name_and_sub`] is about to store.
 pub(super) async fn own_details(session: &Session) -> Result<Person, Fault> {
     let me = details(session, vec![session.user]).await.pop();
     let mut me = me.ok_or(Code::Unavailable)?;
@@ -227,7 +224,11 @@ pub(super) async fn set_card(
         friends_only: request.friends_only.unwrap_or(held.friends_only),
         ..PersonValue::default()
     };
-    store_person(session, card, false).await
+    let name = card.name.clone();
+    let op = set_person(session, card, false)?;
+    let answer = session.change_own(op).await?;
+    name_stored(session, name);
+    Ok(answer)
 }
 
 pub(super) async fn update_details(
@@ -292,81 +293,88 @@ fn check_quiet_time(time: &QuietTime) -> Result<(), Fault> {
     Ok(())
 }
 
-async fn store_person(
+fn set_person(
     session: &Session,
     person: PersonValue,
     by_token: bool,
-) -> Result<server_frame::Body, Fault> {
+) -> Result<command::Op, Fault> {
     let cluster_port = &session.core.cluster_port;
-    let name = person.name.clone();
-    let op = command::Op::SetPerson(SetPerson {
+    Ok(command::Op::SetPerson(SetPerson {
         person: Some(PersonValue {
             hlc: cluster_port.stamp()?.as_u64(),
             node: cluster_port.node().0,
             ..person
         }),
         by_token,
-    });
-    let answer = session.change_own(op).await?;
-    session.core.faces.expire(session.user);
-    *session.recipient.name.lock() = name;
-    Ok(answer)
+    }))
 }
 
-/// Stores the `sub` of the token in the row of the user, where events and the HTTP API find it. If
-/// this fails, the next session tries again.
-pub(crate) async fn store_sub(session: &Session) {
-    let cluster_port = &*session.core.cluster_port;
-    for pause_ms in SUB_PAUSES_MS {
-        match person(cluster_port, session.user).await {
-            Ok(held) if held.as_ref().is_none_or(|held| held.sub.is_empty()) => {}
-            _ => return,
-        }
-        let Ok(op) = commands::set_sub(&session.subject) else {
-            return;
-        };
-        match session.change(session.user.self_group(), op).await {
-            // Retry on `NotFound`, because the self group is created a moment after its user. Retry
-            // on `UnknownRequest`, because a leader of the previous release serves a new shard
-            // before it has raised the apply version.
-            Err(fault) if [Code::NotFound, Code::UnknownRequest].contains(&fault.code) => {}
+fn name_stored(session: &Session, name: String) {
+    session.core.faces.expire(session.user);
+    *session.recipient.name.lock() = name;
+}
+
+/// Reads the user's name for the messages of this session, and stores what the user's row lacks:
+/// the token's name, unless the user has chosen another one, and the token's `sub`, which events
+/// and the HTTP API need. If this fails, the next session tries again.
+pub(crate) async fn store_name_and_sub(session: &Session) {
+    let mut has_name = false;
+    for pause_ms in PAUSES_MS {
+        match store_missing(session, &mut has_name).await {
+            Err(fault) if is_worth_retrying(&fault) => {}
             _ => return,
         }
         sleep(Duration::from_millis(pause_ms)).await;
     }
 }
 
-/// Reads the user's name for the messages of this session. Stores the token's name as the user's
-/// name, unless the user has chosen another one.
-pub(crate) async fn learn_name(session: &Arc<Session>) {
-    for _ in 0..TRIES.0 {
-        let held = person(&*session.core.cluster_port, session.user).await;
-        if let Ok(Some(held)) = &held {
-            // The application may have disabled the user before this node followed the row.
-            session
-                .recipient
-                .update(held, session.core.cluster_port.wall_ms());
+/// Retry on `NotFound`, because the self group is created a moment after its user. Retry on
+/// `UnknownRequest`, because a leader of the previous release serves a new shard before it has
+/// raised the apply version.
+fn is_worth_retrying(fault: &Fault) -> bool {
+    fault.code.temporary() || [Code::NotFound, Code::UnknownRequest].contains(&fault.code)
+}
+
+/// One attempt of [`store_name_and_sub`], with at most one proposal. Sets `has_name` once the name
+/// needs no further attempt.
+async fn store_missing(session: &Session, has_name: &mut bool) -> Result<(), Fault> {
+    let (cluster_port, own) = (&*session.core.cluster_port, session.user.self_group());
+    let held = person(cluster_port, session.user).await;
+    let held = held.map_err(|_| not_yet())?;
+    // Do not spend a Raft round on commands that the shard would refuse.
+    if held.is_none() && cluster_port.head(own).await?.is_none() {
+        return Err(not_yet());
+    }
+    if !*has_name && let Some(held) = &held {
+        // The application may have disabled the user before this node followed the row.
+        session.recipient.update(held, cluster_port.wall_ms());
+        *has_name = held.chosen || held.name == session.token_nick;
+        if *has_name {
+            session.recipient.name.lock().clone_from(&held.name);
         }
-        match held {
-            Ok(Some(held)) if held.chosen || held.name == session.token_nick => {
-                *session.recipient.name.lock() = held.name;
-                return;
-            }
-            Ok(_) if session.token_nick.is_empty() => return,
-            Ok(held) => {
-                let named = PersonValue {
-                    name: session.token_nick.clone(),
-                    ..held.unwrap_or_default()
-                };
-                // Retry for the reasons given in `store_sub`: the self group may not exist yet, or
-                // its shard's apply version may still be too low.
-                match store_person(session, named, true).await {
-                    Err(fault) if fault.code.temporary() || fault.code == Code::UnknownRequest => {}
-                    _ => return,
-                }
-            }
+    }
+    *has_name |= session.token_nick.is_empty();
+    let held = held.unwrap_or_default();
+    let lacks_sub = held.sub.is_empty();
+    let mut ops = Vec::new();
+    if !*has_name {
+        let name = session.token_nick.clone();
+        ops.push(set_person(session, PersonValue { name, ..held }, true)?);
+    }
+    if lacks_sub {
+        ops.extend(commands::set_sub(&session.subject).ok());
+    }
+    if ops.is_empty() {
+        return Ok(());
+    }
+    let mut outcomes = cluster_port.propose_many(own, ops, false).await.into_iter();
+    if !*has_name && let Some(outcome) = outcomes.next() {
+        match outcome.and_then(refuse_rejected) {
+            Ok(_) => name_stored(session, session.token_nick.clone()),
+            Err(fault) if is_worth_retrying(&fault) => return Err(fault),
             Err(_) => {}
         }
-        sleep(TRIES.1).await;
+        *has_name = true;
     }
+    outcomes.try_for_each(|outcome| outcome.and_then(refuse_rejected).map(drop))
 }

@@ -68,14 +68,18 @@ pub(super) fn token_from_admin_api(subject: &str) -> String {
         user: CREATOR.into(),
         ..Creator::default()
     };
-    token_with(subject, Some(&creator))
+    token_with(subject, None, Some(&creator))
 }
 
 pub(super) fn token(subject: &str) -> String {
-    token_with(subject, None)
+    token_with(subject, None, None)
 }
 
-fn token_with(subject: &str, creator: Option<&Creator>) -> String {
+pub(super) fn token_with_name(subject: &str, name: &str) -> String {
+    token_with(subject, Some(name), None)
+}
+
+fn token_with(subject: &str, nick: Option<&str>, creator: Option<&Creator>) -> String {
     let grant = Grant {
         subject,
         issuer: "app",
@@ -83,7 +87,7 @@ fn token_with(subject: &str, creator: Option<&Creator>) -> String {
         expires_ms: EPOCH_MS + 3_600_000,
         issued_ms: None,
         not_before_ms: None,
-        nick: None,
+        nick,
     };
     let key = SigningKey::Hs256(SECRET.to_vec());
     issue_with_creator(&key, "k", &grant, None, creator).unwrap()

@@ -6,11 +6,13 @@ use std::time::Duration;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    FindUser, GetPeople, GroupSummary, ListGroups, MemberSelf, OpenDirect, SetCard, UpdateSelf,
+    FindUser, GetPeople, GroupSummary, Hello, ListGroups, MemberSelf, OpenDirect, SetCard,
+    UpdateSelf,
 };
 use folkmoot_wire::{Code, GroupId, limits};
 
-use super::client::{Client, error};
+use super::client::{Client, error, hello};
+use super::fixtures::token_with_name;
 use super::receipts::raise_apply_version;
 use super::world::World;
 use crate::EdgeOptions;
@@ -66,6 +68,25 @@ async fn users_find_each_other_by_the_ids_of_the_application() {
     let long = "x".repeat(limits::NICK_MAX + 1);
     for wrong in [&long[..], "two\nlines"] {
         assert_eq!(error(name(&mut bob, wrong, false).await).0, Code::Invalid);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn name_and_sub_of_a_new_user_share_a_proposal_and_a_later_session_needs_none() {
+    let (world, mut ann, _bob) = ann_and_bob(EdgeOptions::default()).await;
+    let several_retries = Duration::from_secs(2);
+    tokio::time::sleep(several_retries).await;
+    let mut sessions = Vec::new();
+    for (name, commands) in [("Cid", vec![2_usize]), ("Cid", vec![]), ("Sid", vec![1])] {
+        world.calls.lock().clear();
+        let named = Hello {
+            token: token_with_name("cid", name),
+            ..hello("cid")
+        };
+        sessions.push(Client::hello(&world, named).await);
+        tokio::time::sleep(several_retries).await;
+        assert_eq!(*world.calls.lock(), commands, "commands in each proposal");
+        assert_eq!(find(&mut ann, "cid").await, [name]);
     }
 }
 
