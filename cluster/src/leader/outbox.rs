@@ -1,5 +1,5 @@
 //! Delivers the outbox of a shard while this node leads it: in order and at least once.
-//! The receiver drops duplicates.
+//! The receiver drops duplicates, so the deliveries of a second can share one acknowledgement.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -11,11 +11,11 @@ use folkmoot_replication::placement::Shard;
 use folkmoot_storage::Store;
 use folkmoot_wire::proto::{Command, OutboxAck, command};
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, ShardId};
-use futures_util::future::{join_all, try_join_all};
+use futures_util::future::{FutureExt, join_all, try_join_all};
 use parking_lot::Mutex;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 use tokio::task::JoinSet;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 use crate::replica::local_replica::LocalReplica;
@@ -27,6 +27,8 @@ use crate::write::router::Router;
 const ROUND: usize = 1_024;
 /// The pause after a failure.
 const PAUSE: Duration = Duration::from_millis(500);
+/// How long a delivery waits for its acknowledgement, which costs a Raft round.
+const ACKNOWLEDGE_AFTER: Duration = Duration::from_secs(1);
 
 /// Delivers the outbox of one shard.
 #[derive(Clone)]
@@ -35,6 +37,8 @@ pub struct Outbox {
     pub voter: LocalReplica,
     /// Changes when the outbox may have new deliveries.
     pub added: watch::Receiver<(u64, u64)>,
+    /// Notified when a move or a split waits for the deliveries to be acknowledged.
+    pub awaited: Arc<Notify>,
     /// The store.
     pub store: Arc<dyn Store>,
     /// Sends commands to other shards.
@@ -140,11 +144,14 @@ impl Leader {
         let mut leader = self.outbox.voter.raft.watch_leader();
         // One task for each part that is behind. Dropping the set ends them.
         let mut late = JoinSet::new();
-        let mut acknowledged = 0;
+        let mut acknowledged = Acknowledged::default();
         while self.outbox.leads() {
             while late.try_join_next().is_some() {}
+            if self.outbox.awaited.notified().now_or_never().is_some() {
+                acknowledged.hurry();
+            }
             let done = self.round(&mut late, &mut acknowledged).await;
-            let is_behind = !late.is_empty();
+            let (is_behind, due) = (!late.is_empty(), acknowledged.due);
             match done {
                 Ok(0) => tokio::select! {
                     biased;
@@ -154,8 +161,8 @@ impl Leader {
                     Some(_) = late.join_next() => {}
                     // The next round acknowledges what the parts have taken so far.
                     () = sleep(PAUSE), if is_behind => {}
-                    // The replica has stopped.
-                    else => std::future::pending().await,
+                    () = sleep_until(due.unwrap_or_else(Instant::now)), if due.is_some() => {}
+                    () = self.outbox.awaited.notified() => acknowledged.hurry(),
                 },
                 Ok(_) => {}
                 Err(fault) => {
@@ -170,11 +177,14 @@ impl Leader {
     async fn round(
         self: &Arc<Self>,
         late: &mut JoinSet<()>,
-        acknowledged: &mut u64,
+        acknowledged: &mut Acknowledged,
     ) -> Result<usize, Fault> {
         let from = self.progress.lock().read();
         let waiting = self.page(from)?;
         let count = waiting.len();
+        if waiting.iter().any(may_have_personal_text) {
+            acknowledged.hurry();
+        }
         if let Some(last) = waiting.last() {
             let up_to = last.number;
             let refused = self.deliver(waiting).await;
@@ -212,11 +222,11 @@ impl Leader {
         join_all(each).await.into_iter().flatten().collect()
     }
 
-    async fn acknowledge(&self, acknowledged: &mut u64) -> Result<(), Fault> {
+    async fn acknowledge(&self, acknowledged: &mut Acknowledged) -> Result<(), Fault> {
         let delivered = self.progress.lock().delivered();
-        if delivered > *acknowledged {
+        if acknowledged.is_due(delivered, Instant::now()) {
             self.outbox.acknowledge(delivered).await?;
-            *acknowledged = delivered;
+            acknowledged.advance(delivered);
         }
         Ok(())
     }
@@ -243,6 +253,42 @@ impl Leader {
             self.outbox.deliver(waiting).await?;
         }
         Ok(to)
+    }
+}
+
+/// Whether a delivery may contain a person's text, such as the note of a friend request. It must
+/// leave the outbox before the purge that follows an erasure.
+fn may_have_personal_text(delivery: &Pending) -> bool {
+    matches!(delivery.command.op, Some(command::Op::NewDelivery(_)))
+}
+
+/// How far the deliveries are acknowledged, and when the next acknowledgement is due.
+#[derive(Debug, Default)]
+struct Acknowledged {
+    up_to: u64,
+    /// `None`: no delivery waits for its acknowledgement.
+    due: Option<Instant>,
+}
+
+impl Acknowledged {
+    /// Notes that everything up to `delivered` has arrived. Returns whether to acknowledge it now.
+    fn is_due(&mut self, delivered: u64, now: Instant) -> bool {
+        if delivered <= self.up_to {
+            self.due = None;
+            return false;
+        }
+        let due = *self.due.get_or_insert(now + ACKNOWLEDGE_AFTER);
+        // One command deletes all these deliveries, so their number needs a bound.
+        now >= due || delivered - self.up_to >= ROUND as u64
+    }
+
+    /// Makes the next round acknowledge its deliveries and all earlier ones.
+    fn hurry(&mut self) {
+        self.due = Some(Instant::now());
+    }
+
+    fn advance(&mut self, up_to: u64) {
+        (self.up_to, self.due) = (up_to, None);
     }
 }
 

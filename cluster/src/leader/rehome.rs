@@ -14,7 +14,7 @@ use folkmoot_storage::{Keyspace, Store, StoreError};
 use folkmoot_wire::proto::{Command, HomePhase, HomeState, StoredHome, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, limits};
 use futures_util::stream::{FuturesUnordered, StreamExt};
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
@@ -33,6 +33,8 @@ pub struct Rehomer {
     pub voter: LocalReplica,
     /// Whether the shard has records of moves.
     pub has_moves: watch::Receiver<bool>,
+    /// Asks the shard's outbox to acknowledge its deliveries at once.
+    pub outbox_awaited: Arc<Notify>,
     pub store: Arc<dyn Store>,
     pub router: Arc<Router>,
     pub view: Arc<ClusterView>,
@@ -170,7 +172,10 @@ impl Rehomer {
             }
             match rehoming.next(&keyspace, &home)? {
                 Next::Again => tokio::task::yield_now().await,
-                Next::Wait => sleep(limits::HOME_HOP_PAUSE).await,
+                Next::Wait => {
+                    self.outbox_awaited.notify_one();
+                    sleep(limits::HOME_HOP_PAUSE).await;
+                }
                 Next::Done => {
                     self.ended(&group, &home);
                     return Ok(None);

@@ -17,6 +17,7 @@ use folkmoot_wire::proto::{
     meta_command,
 };
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot};
+use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout_at};
 use tokio_util::sync::CancellationToken;
 
@@ -52,6 +53,8 @@ struct Done {
 /// Carries out splits of one shard, on each of its replicas.
 pub struct Splitter {
     pub voter: LocalReplica,
+    /// Asks the shard's outbox to acknowledge its deliveries at once.
+    pub outbox_awaited: Arc<Notify>,
     pub local_replicas: Arc<LocalReplicas>,
     pub store: Arc<dyn Store>,
     pub router: Arc<Router>,
@@ -207,6 +210,8 @@ impl Splitter {
             tracing::info!(shard = shard.id.0, child = child.id.0, %fault, "cannot split the shard now: trying again");
             return false;
         }
+        // The outbox of the new shard waits for that of this shard.
+        self.outbox_awaited.notify_one();
         if let Some(born) = self.local_replicas.get(child.id)
             && born.raft.status().leader.is_none()
         {

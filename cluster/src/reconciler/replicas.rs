@@ -253,6 +253,7 @@ impl Reconciler {
         let outbox = Outbox {
             voter: voter.clone(),
             added: work.outbox.subscribe(),
+            awaited: Arc::default(),
             store: Arc::clone(&self.shared.store),
             router: Arc::clone(&self.shared.router),
             view: Arc::clone(&self.shared.view),
@@ -307,12 +308,14 @@ impl Reconciler {
         let rehomer = Rehomer {
             voter: voter.clone(),
             has_moves: work.has_moves.subscribe(),
+            outbox_awaited: Arc::clone(&outbox.awaited),
             store: Arc::clone(&self.shared.store),
             router: Arc::clone(&self.shared.router),
             view: Arc::clone(&self.shared.view),
         };
         let splitter = Splitter {
             voter: voter.clone(),
+            outbox_awaited: Arc::clone(&outbox.awaited),
             local_replicas: Arc::clone(&self.shared.local_replicas),
             store: Arc::clone(&self.shared.store),
             router: Arc::clone(&self.shared.router),

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use folkmoot_chat::applied;
 use folkmoot_chat::rows::digest_key;
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
@@ -191,10 +192,19 @@ impl Nodes {
         Arc::clone(&self.running[number].0.cluster)
     }
 
-    /// Connects a client to the node with this number.
+    /// Connects the client with this number. The nodes get their clients in turns.
     pub async fn dial(&self, number: usize) -> Arc<dyn Connection> {
         let host = self.net.host(ip(100 + number), None, SimOptions::default());
-        host.dial_client(quic(number), "node").await.unwrap()
+        let node = quic(number % COUNT);
+        host.dial_client(node, "node").await.unwrap()
+    }
+
+    /// The number of Raft entries that the first node has applied, in all shards of groups.
+    pub fn raft_entries(&self) -> u64 {
+        let cluster = &self.running[0].0.cluster;
+        let placement = cluster.view.placement();
+        let index = |id| applied(&*cluster.store, id).unwrap().unwrap().index;
+        placement.shards().map(|shard| index(shard.id)).sum()
     }
 
     pub fn checkpoint(&self) {

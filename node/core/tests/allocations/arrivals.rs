@@ -1,0 +1,37 @@
+//! What the arrival of a new user commits. It is here because these tests have a whole cluster in
+//! virtual time.
+
+use std::time::Duration;
+
+use tokio::time::sleep;
+
+use crate::nodes::Nodes;
+use crate::sender::Sender;
+
+const ARRIVALS: u64 = 100;
+/// Long enough for delayed work, such as the acknowledgements of the outboxes.
+const SETTLE: Duration = Duration::from_secs(3);
+
+/// An arrival needs five rounds: for the user, the self group, the name together with the `sub`,
+/// the join, and the user's list of groups. Each shard adds at most one acknowledgement a second.
+#[tokio::test(start_paused = true)]
+async fn the_arrival_of_a_new_user_costs_fewer_than_six_raft_rounds() {
+    let nodes = Nodes::start().await;
+    let mut host = Sender::connect(&nodes, 0).await;
+    let room = host.create_groups(1).await;
+    sleep(SETTLE).await;
+    let before = nodes.raft_entries();
+    let mut guests = Vec::new();
+    for number in 1..=ARRIVALS as usize {
+        let mut guest = Sender::connect(&nodes, number).await;
+        guest.join(&room).await;
+        guests.push(guest);
+    }
+    sleep(SETTLE).await;
+    let rounds = nodes.raft_entries() - before;
+    nodes.halt().await;
+    assert!(
+        (2 * ARRIVALS..6 * ARRIVALS).contains(&rounds),
+        "{rounds} Raft rounds for {ARRIVALS} arrivals"
+    );
+}
