@@ -331,8 +331,7 @@ impl Core {
                     head: head.clone(),
                     visible_from: authority.visible_from.max(1),
                     member_version: MemberVersion::of(&authority),
-                    members: value.member_count,
-                    admits_watchers: value.admits_watchers(),
+                    value: value.clone(),
                     only_added: authority.only_added,
                     ..GroupInfo::default()
                 };

@@ -29,3 +29,7 @@ pub const MEMBER_PAGES: usize = 128;
 pub const WATCH_CHECK: Duration = Duration::from_secs(300);
 /// How long an edge caches a page of members.
 pub const MEMBER_PAGE_AGE: Duration = Duration::from_secs(1);
+/// Minimum time between two pushes of the number of members, or of the number of viewers, in a
+/// group that more than [`SMALL_GROUP`](super::SMALL_GROUP) sessions of an edge have open. Each
+/// push costs a write to every session.
+pub const CROWD_COUNT_PAUSE: Duration = Duration::from_secs(5);

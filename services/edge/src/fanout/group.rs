@@ -11,6 +11,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, limits};
 use tokio::time::Instant;
 
+use super::delayed::{CountPace, Delayed, quiet_member};
 use super::head_subscription::HeadSubscription;
 use super::revocations::Revocations;
 use super::senders::Senders;
@@ -131,6 +132,7 @@ pub(super) struct GroupState {
     /// The number of sessions on all nodes that have the group active. It is not updated for small
     /// changes.
     pub(super) viewers: Option<u64>,
+    pub(super) viewers_pace: CountPace,
     pub(super) passive: BTreeMap<SessionId, Passive>,
     pub(super) head: Option<Head>,
     /// Keeps `head` up to date. Created for the first passive session that gets bumps.
@@ -139,9 +141,7 @@ pub(super) struct GroupState {
     admits_watchers: bool,
     /// Whether a watcher may be among the active sessions.
     pub(super) has_watchers: bool,
-    /// Rows that the active sessions get once a second: the row of the group after members
-    /// joined without an entry, and in large groups the reactions to messages and the notes.
-    delayed: BTreeMap<Bytes, Row>,
+    delayed: Delayed,
     window: Window,
     /// Tracks the senders whose faces (name and picture) go out with their entries. Created for the
     /// first active session that accepts faces.
@@ -163,8 +163,11 @@ impl GroupState {
     }
 
     pub(super) fn update(&mut self, info: &GroupInfo) {
-        self.members = info.members;
-        self.admits_watchers = info.admits_watchers;
+        self.members = info.value.member_count;
+        self.admits_watchers = info.value.admits_watchers();
+        if !self.active.values().any(Subscriber::is_live) {
+            self.delayed.note_settings(&info.value);
+        }
         self.entries_to = self.entries_to.max(info.head.seq);
         self.update_head(&info.head);
     }
@@ -177,11 +180,12 @@ impl GroupState {
         }
     }
 
-    /// Distributes one push.
+    /// Distributes one push. `rows` is the result of [`Self::rows_to_push`] for it.
     pub(super) fn publish(
         &mut self,
         group: GroupId,
         push: &GroupPush,
+        rows: &[Row],
         now: Instant,
         options: &WindowOptions,
     ) -> PushEffects {
@@ -194,7 +198,6 @@ impl GroupState {
         if effects.bump {
             effects.mentions = push.mentions_after(known);
         }
-        let rows = self.rows_to_push(&push.rows);
         let seqs = seqs_of(push);
         if let Some(seqs) = &seqs {
             self.entries_to = self.entries_to.max(*seqs.end());
@@ -205,9 +208,9 @@ impl GroupState {
         }
         let seqs = seqs.into_iter().flatten();
         let entries: Vec<_> = seqs.zip(push.entries.iter().cloned()).collect();
-        let mut revocations = Revocations::of(&entries, &rows, &push.gone);
+        let mut revocations = Revocations::of(&entries, rows, &push.gone);
         if self.has_watchers {
-            revocations.read_for_watchers(&entries, &rows);
+            revocations.read_for_watchers(&entries, rows);
         }
         effects.left.extend(revocations.revoked.keys().copied());
         effects.visible.extend(rows.iter().filter_map(visible));
@@ -220,7 +223,7 @@ impl GroupState {
         }
         let small = self.is_small();
         let gathered = self.window.open(now);
-        gathered.add(&entries, &rows, head, small);
+        gathered.add(&entries, rows, head, small);
         if !small && let Some(senders) = &mut self.senders {
             senders.add(group, &entries);
             self.window.hold(senders.is_waiting());
@@ -234,39 +237,39 @@ impl GroupState {
     }
 
     /// Returns the changed rows to push now, and sets aside those that [`Self::push_delayed`] sends
-    /// later. Without active sessions, it returns none.
-    fn rows_to_push(&mut self, rows: &[Row]) -> Vec<Row> {
-        let mut pushed = Vec::new();
-        for row in rows {
+    /// later. `is_among` says whether one of the sessions belongs to a user.
+    pub(super) fn rows_to_push(
+        &mut self,
+        push: &GroupPush,
+        now: Instant,
+        is_among: impl Fn(&UserId, &BTreeMap<SessionId, Subscriber>) -> bool,
+    ) -> Vec<Row> {
+        for row in &push.rows {
             if let Some(row::Value::Group(value)) = &row.value {
                 self.members = value.member_count;
                 self.admits_watchers = value.admits_watchers();
-                self.delayed.remove(&row.key);
-                if value.quiet > 0 && (!self.has_watchers || value.admits_watchers()) {
-                    self.delayed.insert(row.key.clone(), row.clone());
-                    continue;
-                }
-            }
-            let changes_often = matches!(
-                row.value,
-                Some(row::Value::Reactions(_) | row::Value::Note(_))
-            );
-            if changes_often && !self.is_small() {
-                self.delayed.insert(row.key.clone(), row.clone());
-                continue;
-            }
-            if !self.active.is_empty() {
-                pushed.push(row.clone());
             }
         }
-        pushed
+        if self.active.is_empty() {
+            self.delayed = Delayed::default();
+            return Vec::new();
+        }
+        if self.has_watchers && !self.admits_watchers {
+            // The group's row ends the access of the watchers, so it must not wait.
+            self.delayed.forget_settings();
+        }
+        let small = self.is_small();
+        let mut rows = self.delayed.filter(push, small, now);
+        // A flush visits every session, so a row without a reader here must not cause one.
+        rows.retain(|row| only_reader(row, small).is_none_or(|user| is_among(&user, &self.active)));
+        rows
     }
 
     pub(super) fn has_delayed(&self) -> bool {
         !self.delayed.is_empty()
     }
 
-    /// Sends the delayed rows, together with everything that the batching window has gathered.
+    /// Sends the delayed rows that are due, with everything that the batching window has gathered.
     pub(super) fn push_delayed(
         &mut self,
         group: GroupId,
@@ -274,12 +277,23 @@ impl GroupState {
         options: &WindowOptions,
     ) -> PushEffects {
         let mut effects = PushEffects::default();
-        let Some(head) = self.head.clone().filter(|_| !self.active.is_empty()) else {
+        if self.active.is_empty() {
+            self.delayed = Delayed::default();
+        }
+        let Some(head) = self.head.clone() else {
             return effects;
         };
-        let rows: Vec<Row> = std::mem::take(&mut self.delayed).into_values().collect();
+        let rows = self.delayed.take_due(self.active.len(), now);
+        if rows.is_empty() {
+            return effects;
+        }
         let small = self.is_small();
-        self.window.open(now).add(&[], &rows, &head, small);
+        let gathered = self.window.open(now);
+        gathered.add(&[], &rows, &head, small);
+        // A first cursor stays public, even if its member has read with receipts off since.
+        let is_cursor = |one: &&Row| small && matches!(one.value, Some(row::Value::Cursor(_)));
+        let cursors = rows.iter().filter(is_cursor);
+        gathered.public.extend(cursors.map(|one| one.key.clone()));
         self.flush(group, now, options, &Revocations::default(), &mut effects);
         effects
     }
@@ -449,6 +463,16 @@ impl GroupState {
         if effects.delivered > 0 {
             effects.entries.extend(gathered.entries);
         }
+    }
+}
+
+/// The user of a row that no other user gets, and that revokes nothing: the row of a member who
+/// joined without an entry, or a cursor in a group that is not `small`.
+fn only_reader(row: &Row, small: bool) -> Option<UserId> {
+    match RowKey::from_slice(&row.key).ok()? {
+        RowKey::Member(user) if quiet_member(row).is_some() => Some(user),
+        RowKey::Cursor(user) if !small => Some(user),
+        _ => None,
     }
 }
 

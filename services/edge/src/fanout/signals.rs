@@ -49,7 +49,7 @@ impl Fanout {
 
     /// Queues one frame for each session that has something new to receive. `signals.pieces` must
     /// be sorted by seq. A session gets its first viewer count at once, and later ones only if
-    /// `is_round`.
+    /// `is_round`. A crowd skips some rounds.
     pub(crate) fn push_signals(
         &self,
         group: GroupId,
@@ -69,6 +69,7 @@ impl Fanout {
         }
         let viewers = state.viewers.filter(|_| state.shows_viewers());
         let sessions = state.active.len();
+        let is_round = is_round && state.viewers_pace.allows(sessions, tick);
         let pieces_before = |seq: u64| signals.pieces.partition_point(|piece| piece.seq < seq);
         // Nearly all sessions get the same frame.
         let mut frames = BTreeMap::new();
@@ -102,6 +103,9 @@ impl Fanout {
                 pushed.sent += u64::from(is_queued);
                 pushed.dropped += u64::from(!is_queued);
                 if is_queued && tells {
+                    if subscriber.told_viewers.is_some() {
+                        state.viewers_pace.note_push(tick);
+                    }
                     (subscriber.told_viewers, is_untold) = (viewers, false);
                 }
             }

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_actions::watching::Watching;
 use folkmoot_wire::keys::WAITING;
-use folkmoot_wire::proto::{Head, Kind, Row, row};
+use folkmoot_wire::proto::{GroupValue, Head, Kind, Row, row};
 use folkmoot_wire::{Code, GroupId, without};
 
 use super::encode::{
@@ -38,9 +38,8 @@ pub(crate) struct GroupInfo {
     /// The first seq that the member may see.
     pub(crate) visible_from: u64,
     pub(crate) member_version: MemberVersion,
-    /// The number of members.
-    pub(crate) members: u32,
-    pub(crate) admits_watchers: bool,
+    /// The group's own row.
+    pub(crate) value: GroupValue,
     /// Whether somebody else has added the member, and the member has not written anything yet.
     pub(crate) only_added: bool,
     /// Only for a watcher: the version of the group's row.
@@ -53,8 +52,7 @@ impl GroupInfo {
             head,
             visible_from,
             member_version: MemberVersion::of(&found.authority),
-            members: found.group.member_count,
-            admits_watchers: true,
+            value: found.group.clone(),
             only_added: false,
             group_version: MemberVersion::of_group(&found.group),
         }

@@ -206,6 +206,9 @@ impl Fanout {
             for group in std::mem::take(&mut stripe.delayed) {
                 if let Some(state) = stripe.groups.get_mut(&group) {
                     let effects = state.push_delayed(group, now, &self.options);
+                    if state.has_delayed() {
+                        stripe.delayed.insert(group);
+                    }
                     self.carry_out(stripe, group, effects);
                 }
             }

@@ -293,8 +293,7 @@ async fn read_state(
             head,
             visible_from: member.visible_from.max(1),
             member_version: MemberVersion::of(&member),
-            members: value.member_count,
-            admits_watchers: value.admits_watchers(),
+            value: value.clone(),
             only_added: member.only_added,
             ..GroupInfo::default()
         };

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_wire::limits::room::CROWD_COUNT_PAUSE;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
@@ -77,10 +78,38 @@ async fn members_get_the_new_count_once_a_second() {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
     let pushed = pushes(&mut ann).await;
-    let counts = counts(&pushed);
-    assert!((1..=3).contains(&counts.len()), "{counts:?}");
+    let (frames, counts) = (pushed.len(), counts(&pushed));
+    assert!((1..=3).contains(&frames), "{frames} frames: {counts:?}");
     assert_eq!(counts.last(), Some(&51));
     assert!(pushes(&mut ann).await.is_empty());
+}
+
+async fn arrive(world: &Arc<World>, group: GroupId, name: &str) -> Client {
+    let mut one = Client::connect(world, name).await;
+    one.join(group, name).await;
+    assert_eq!(one.activate(group, 0, Bytes::new()).await.error, None);
+    one
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_crowd_gets_few_frames_for_a_trickle_of_arrivals_and_then_the_exact_count() {
+    let (world, mut ann, group) = square().await;
+    let mut crowd = Vec::new();
+    for n in 0..limits::SMALL_GROUP + 10 {
+        crowd.push(arrive(&world, group, &format!("early{n}")).await);
+    }
+    tokio::time::sleep(CROWD_COUNT_PAUSE).await;
+    pushes(&mut ann).await;
+    // Nine seconds of arrivals: one count at the next second, and one after each of two pauses.
+    for n in 0..18 {
+        crowd.push(arrive(&world, group, &format!("late{n}")).await);
+        tokio::time::sleep(Duration::from_millis(500)).await;
+    }
+    tokio::time::sleep(CROWD_COUNT_PAUSE).await;
+    let pushed = pushes(&mut ann).await;
+    let (frames, counts) = (pushed.len(), counts(&pushed));
+    assert!(frames <= 3, "{frames} frames for 18 arrivals: {counts:?}");
+    assert_eq!(counts.last(), Some(&(crowd.len() as u32 + 1)));
 }
 
 #[tokio::test(start_paused = true)]
