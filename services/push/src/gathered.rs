@@ -95,9 +95,13 @@ impl Gathered {
         }
     }
 
-    pub fn add(&mut self, group: GroupId, message: Message, now: Instant) {
+    pub fn add(&mut self, group: GroupId, mut message: Message, now: Instant) {
         if let Some(waiting) = self.groups.get_mut(&group) {
             if let Some(edited) = waiting.iter_mut().find(|one| one.seq == message.seq) {
+                // A message that is queued again can arrive after its edit.
+                if edited.is_edited && !message.is_edited {
+                    std::mem::swap(edited, &mut message);
+                }
                 let mut mentions = message.mentions;
                 mentions.retain(|user| !edited.mentions.contains(user));
                 mentions.truncate(EDITED_MENTIONS.saturating_sub(edited.mentions.len()));
@@ -114,6 +118,12 @@ impl Gathered {
             self.ends.push_back((now + GATHER, group));
         } else {
             self.dropped += 1;
+        }
+    }
+
+    pub fn add_all(&mut self, group: GroupId, messages: Vec<Message>, now: Instant) {
+        for message in messages {
+            self.add(group, message, now);
         }
     }
 

@@ -17,6 +17,7 @@ mod catch_up;
 mod devices;
 mod encrypted;
 mod gathered;
+mod home;
 mod marks;
 mod members;
 mod notification;
@@ -48,7 +49,7 @@ use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::events::{Consumer, Consumers, Event, NotTaken, PUSH};
 use folkmoot_ports::push::{PushPort, PushService};
 use folkmoot_wire::proto::{AbsentNews, EntryHeader, Kind, PushOffer, PushTarget};
-use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
@@ -57,6 +58,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 use bounds::Bounds;
 use gathered::{GATHER, Gathered, Message};
+use home::Home;
 use recalls::Texts;
 use rings::Rings;
 use services::Services;
@@ -111,7 +113,7 @@ pub struct Push {
     /// Number of users whose home could not be told about new messages.
     untold: AtomicU64,
     /// The messages that are queued for unreachable homes of users, by home.
-    unreached: Mutex<BTreeMap<ShardId, Gathered>>,
+    unreached: Mutex<BTreeMap<Home, Gathered>>,
     holds: Mutex<Holds>,
     tickets: Mutex<Tickets>,
     is_paused: watch::Sender<bool>,
@@ -216,18 +218,17 @@ impl Push {
         let mut running = JoinSet::new();
         loop {
             sleep_until(self.cluster_port.next_beat(PROBE)).await;
-            let homes: Vec<ShardId> = self.unreached.lock().keys().copied().collect();
+            let homes: Vec<Home> = self.unreached.lock().keys().copied().collect();
             for home in homes {
                 let nothing = AbsentNews {
-                    shard: home.0,
+                    shard: home.shard.0,
                     ..AbsentNews::default()
                 };
-                let exists = self.cluster_port.placement().shard(home).is_some();
+                let exists = self.cluster_port.placement().shard(home.shard).is_some();
                 if exists && self.cluster.tell_absent(nothing).await.is_err() {
                     continue;
                 }
-                let groups = self.unreached.lock().remove(&home);
-                let Some(mut groups) = groups.filter(|_| exists) else {
+                let Some(mut groups) = self.unreached.lock().remove(&home) else {
                     continue;
                 };
                 while let Some(waiting) = groups.take(Instant::now() + GATHER) {
@@ -241,13 +242,20 @@ impl Push {
         self: &Arc<Self>,
         running: &mut JoinSet<()>,
         (group, messages): (GroupId, Vec<Message>),
-        only_for: Option<ShardId>,
+        only_for: Option<Home>,
     ) {
         make_room(running, self.bounds.groups_at_once).await;
         let push = Arc::clone(self);
         running.spawn(async move {
-            if let Err(fault) = push.tell_members(group, messages, only_for).await {
-                tracing::info!(%group, %fault, "members of a group get no push notifications for some messages");
+            match push.tell_members(group, messages.clone(), only_for).await {
+                Ok(()) => {}
+                Err(fault) if fault.code.temporary() => {
+                    tracing::debug!(%group, %fault, "cannot find the members to notify now: trying again");
+                    push.tell_later(group, messages, only_for);
+                }
+                Err(fault) => {
+                    tracing::info!(%group, %fault, "members of a group get no push notifications for some messages");
+                }
             }
         });
     }

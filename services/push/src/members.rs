@@ -13,7 +13,7 @@ use folkmoot_wire::proto::{
     NewMessage, SealedEntry, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Fault, GroupId, ShardId, UserId, limits, retry};
+use folkmoot_wire::{Fault, GroupId, UserId, limits, retry};
 use prost::Message as _;
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
@@ -21,6 +21,7 @@ use tokio::time::{Instant, sleep};
 use crate::Push;
 use crate::audience::{needs_mention, possibly_shown, wanted};
 use crate::gathered::{GATHER, Gathered, Message};
+use crate::home::Home;
 use crate::unseen::KEEP;
 
 /// Longest text in a notification, in bytes.
@@ -47,20 +48,20 @@ struct News {
     contents: Vec<NewMessage>,
     /// The ids of the recipients, grouped by their home and by the indexes of the messages that
     /// they should see.
-    users: BTreeMap<(ShardId, Vec<usize>), Vec<Bytes>>,
+    users: BTreeMap<(Home, Vec<usize>), Vec<Bytes>>,
     count: usize,
-    /// If set, only this home gets the news, because the others have it already.
-    only_for: Option<ShardId>,
+    /// If set, only the users of this home get the news, because the others have it already.
+    only_for: Option<Home>,
 }
 
 impl Push {
     /// Sends news to the homes of the members who have not read these messages. With `only_for`,
-    /// only to that home.
+    /// only for the users of that home.
     pub(crate) async fn tell_members(
         self: &Arc<Self>,
         group: GroupId,
         mut messages: Vec<Message>,
-        only_for: Option<ShardId>,
+        only_for: Option<Home>,
     ) -> Result<(), Fault> {
         let row = self.cluster_port.row(group, RowKey::Group).await?;
         let Some(row::Value::Group(value)) = row.and_then(|row| row.value) else {
@@ -114,7 +115,7 @@ impl Push {
         value: GroupValue,
         messages: Vec<Message>,
         contents: Vec<NewMessage>,
-        only_for: Option<ShardId>,
+        only_for: Option<Home>,
     ) -> Result<(), Fault> {
         let for_readers = messages
             .iter()
@@ -273,13 +274,12 @@ impl Push {
         let is_recall = news.contents.is_empty();
         let choose = if is_recall { possibly_shown } else { wanted };
         let wanted = choose(&news.value, &user, member, &news.messages);
-        let placement = self.cluster_port.placement();
-        let home = placement.shard_of_slot(user.region(), user.slot());
+        let home = Home::of_slot(&*self.cluster_port, user.region(), user.slot());
         if let Some(home) = home
             && !wanted.is_empty()
-            && news.only_for.is_none_or(|only| only == home.id)
+            && news.only_for.is_none_or(|only| only.had(&user))
         {
-            let users = news.users.entry((home.id, wanted)).or_default();
+            let users = news.users.entry((home, wanted)).or_default();
             users.push(user.to_bytes());
             news.count += 1;
         }
@@ -297,7 +297,7 @@ impl Push {
                 _ => news.value.name.clone(),
             };
             let mut told = AbsentNews {
-                shard: home.0,
+                shard: home.shard.0,
                 group: news.group.to_bytes(),
                 name,
                 messages: contents.cloned().collect(),
@@ -314,16 +314,16 @@ impl Push {
                 (earlier.header, earlier.body) = Default::default();
             }
             let Ok(place) = Arc::clone(&self.telling).try_acquire_owned() else {
-                self.note_unreached(news.group, &told, messages);
+                self.note_unreached(home, news.group, &told, messages);
                 tracing::info!(
-                    shard = home.0,
+                    shard = home.shard.0,
                     "users get push notifications late: too much news waits for unreachable homes"
                 );
                 continue;
             };
             let (push, group) = (Arc::clone(self), news.group);
             tokio::spawn(async move {
-                push.tell_home(group, told, messages).await;
+                push.tell_home(home, group, told, messages).await;
                 drop(place);
             });
         }
@@ -331,7 +331,13 @@ impl Push {
 
     /// Sends news to a home repeatedly, until that home has sent the notifications or has stored
     /// that they are pending.
-    async fn tell_home(&self, group: GroupId, mut news: AbsentNews, messages: Vec<Message>) {
+    async fn tell_home(
+        &self,
+        home: Home,
+        group: GroupId,
+        mut news: AbsentNews,
+        messages: Vec<Message>,
+    ) {
         let (mut pauses, start) = (AGAIN.iter(), Instant::now());
         while start.elapsed() < KEEP {
             let answer = self.cluster.tell_absent(news.clone()).await;
@@ -343,13 +349,20 @@ impl Push {
                     let Some(pause) = pauses.next() else {
                         let users = news.users.len();
                         tracing::info!(shard = news.shard, users, %fault, "users get push notifications late: their home is unreachable");
-                        return self.note_unreached(group, &news, messages);
+                        return self.note_unreached(home, group, &news, messages);
                     };
                     retry::pause(*pause, Duration::ZERO, self.random())
                 }
             };
             sleep(pause).await;
-            if is_recent || !news.recalled.is_empty() {
+            if !news.recalled.is_empty() {
+                continue;
+            }
+            if !home.is_current(&*self.cluster_port) {
+                // A split has given some of the users another home.
+                return self.tell_later(group, messages, Some(home));
+            }
+            if is_recent {
                 continue;
             }
             // The senders may have recalled or edited the messages during the pause.
@@ -363,16 +376,38 @@ impl Push {
     }
 
     /// Queues the messages of news that did not reach its home, until that home answers again.
-    fn note_unreached(&self, group: GroupId, news: &AbsentNews, messages: Vec<Message>) {
+    fn note_unreached(
+        &self,
+        home: Home,
+        group: GroupId,
+        news: &AbsentNews,
+        messages: Vec<Message>,
+    ) {
         self.note_untold(news.users.len());
         if news.recalled.is_empty() {
-            let mut homes = self.unreached.lock();
-            let groups = homes.entry(ShardId(news.shard));
-            let groups = groups.or_insert_with(|| Gathered::new(self.bounds.unreached_groups));
-            for message in messages {
-                groups.add(group, message, Instant::now());
-            }
+            self.tell_later(group, messages, Some(home));
         }
+    }
+
+    /// Queues messages for another call of [`Push::tell_members`].
+    pub(crate) fn tell_later(
+        &self,
+        group: GroupId,
+        mut messages: Vec<Message>,
+        only_for: Option<Home>,
+    ) {
+        let oldest_ms = self.oldest_ms();
+        messages.retain(|message| message.time_ms >= oldest_ms);
+        let Some(home) = only_for else {
+            self.gathered
+                .lock()
+                .add_all(group, messages, Instant::now());
+            return;
+        };
+        let mut homes = self.unreached.lock();
+        let groups = homes.entry(home);
+        let groups = groups.or_insert_with(|| Gathered::new(self.bounds.unreached_groups));
+        groups.add_all(group, messages, Instant::now());
     }
 }
 

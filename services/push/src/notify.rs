@@ -44,7 +44,8 @@ impl Push {
     pub(crate) async fn look_after(&self, user: UserId, mut unseen: Unseen) {
         let now = Instant::now();
         let is_connected = match self.cluster.connected(&user) {
-            Connected::Elsewhere => return,
+            // The sender may still ask this node: after a split, or if this node leads again.
+            Connected::Elsewhere => return self.tickets.lock().cancel(&unseen.tickets),
             Connected::Away => false,
             Connected::InUse | Connected::Unknown => true,
         };

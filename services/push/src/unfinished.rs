@@ -1,6 +1,6 @@
 //! Tracks the work that exists only in this node's memory. Each piece of work holds an `Arc`,
-//! called a *hold* or a *ticket*. It counts as finished when the last clone is dropped, for
-//! whatever reason.
+//! called a *hold* or a *ticket*. It counts as finished when the last clone is dropped, so work
+//! that is given up must be queued again, or its tickets cancelled.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Weak};
@@ -50,11 +50,11 @@ impl Holds {
 /// At the home of users: the `AbsentNews` that it has accepted, by the ticket number that the
 /// sender chose. Each has the time at which the sender last asked about it.
 #[derive(Debug, Default)]
-pub(crate) struct Tickets(BTreeMap<u64, (Instant, Weak<()>)>);
+pub(crate) struct Tickets(BTreeMap<u64, (Instant, Weak<u64>)>);
 
 impl Tickets {
-    pub fn add(&mut self, id: u64, now: Instant) -> Arc<()> {
-        let ticket = Arc::new(());
+    pub fn add(&mut self, id: u64, now: Instant) -> Arc<u64> {
+        let ticket = Arc::new(id);
         self.0.insert(id, (now, Arc::downgrade(&ticket)));
         ticket
     }
@@ -69,6 +69,14 @@ impl Tickets {
             self.0.remove(&id);
         }
         Some(is_finished)
+    }
+
+    /// Forgets tickets whose work this node gives up, so that their news counts as new when the
+    /// sender repeats it.
+    pub fn cancel(&mut self, tickets: &[Arc<u64>]) {
+        for ticket in tickets {
+            self.0.remove(&**ticket);
+        }
     }
 
     pub fn forget_abandoned(&mut self, now: Instant) {

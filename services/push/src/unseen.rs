@@ -134,7 +134,7 @@ pub(crate) struct Unseen {
     pub is_stored: bool,
     /// One ticket for each batch of new messages that is still being handled. As long as a ticket
     /// exists, the group's home repeats that batch to the next leader.
-    pub tickets: Vec<Arc<()>>,
+    pub tickets: Vec<Arc<u64>>,
 }
 
 impl Unseen {
@@ -257,7 +257,7 @@ impl Inbox {
 
     /// Holds the ticket of a user's new messages until the notification is sent, or the user's home
     /// has stored that one is pending.
-    pub fn keep_ticket(&mut self, user: &UserId, ticket: Option<Arc<()>>) {
+    pub fn keep_ticket(&mut self, user: &UserId, ticket: Option<Arc<u64>>) {
         if let Some((_, unseen)) = self.people.get_mut(user) {
             unseen.tickets.extend(ticket);
         }

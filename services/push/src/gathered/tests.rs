@@ -84,6 +84,24 @@ fn an_edit_that_adds_a_mention_stands_for_its_message() {
 }
 
 #[test]
+fn a_message_that_is_queued_again_after_its_edit_still_notifies_everybody() {
+    let bob = UserId::new(RegionId(1), Slot(1), [2; 11]);
+    let both = Message {
+        mentions: vec![bob],
+        ..message(5, false)
+    };
+    let edit = Message {
+        is_edited: true,
+        ..both.clone()
+    };
+    let (mut gathered, start) = (Gathered::new(10), Instant::now());
+    gathered.add(group(1), edit, start);
+    gathered.add_all(group(1), vec![message(4, false), message(5, false)], start);
+    let (_, messages) = gathered.take(start + GATHER).expect("a group");
+    assert_eq!(messages, [message(4, false), both]);
+}
+
+#[test]
 fn a_mention_that_an_edit_removes_in_time_notifies_nobody() {
     let bob = UserId::new(RegionId(1), Slot(1), [2; 11]);
     let (mut gathered, start) = (Gathered::new(10), Instant::now());

@@ -35,3 +35,13 @@ fn news_are_finished_when_no_user_has_their_ticket() {
     assert_eq!(tickets.ask(7, later), Some(true));
     assert!(tickets.0.is_empty());
 }
+
+#[test]
+fn news_that_a_former_leader_gave_up_does_not_count_as_finished() {
+    let (mut tickets, now) = (Tickets::default(), Instant::now());
+    let (given_up, done) = (tickets.add(7, now), tickets.add(8, now));
+    tickets.cancel(&[given_up]);
+    drop(done);
+    assert_eq!(tickets.ask(7, now), None);
+    assert_eq!(tickets.ask(8, now), Some(true));
+}

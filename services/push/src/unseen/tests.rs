@@ -136,7 +136,7 @@ fn further_news_keep_the_start_of_the_wait_and_have_to_be_stored() {
         ..Unseen::of(group(1), &at(50), start)
     };
     inbox.put(user(1), stored, start + KEEP);
-    let ticket = Arc::new(());
+    let ticket = Arc::new(7);
     inbox.tell(user(1), group(1), &at(70), start);
     inbox.keep_ticket(&user(1), Some(Arc::clone(&ticket)));
     let (_, unseen) = inbox.take(start + GATHER).expect("news");
