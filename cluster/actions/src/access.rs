@@ -71,7 +71,7 @@ pub enum End {
 }
 
 /// Why a paused provider signs nobody in, and what ends the pause.
-pub const PROVIDER_PAUSED: &str = "this provider is paused, because the owner who added it has left. An owner, or an operator on a node's machine, can resume it with `folkmoot adopt --setting provider:NAME`";
+pub const PROVIDER_PAUSED: &str = "this provider is paused, because the owner who added it has left, or because a restore has undone its removal. An owner, or an operator on a node's machine, can resume it with `folkmoot adopt --setting provider:NAME`";
 
 impl From<End> for Fault {
     fn from(end: End) -> Self {

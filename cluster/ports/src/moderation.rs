@@ -12,6 +12,9 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use crate::WritePort;
 
+/// The key of the setting with the word lists and the check, as JSON.
+pub const SETTING: &str = "moderation";
+
 /// Decides whether this node may send messages to the URL of the check.
 ///
 /// # Errors

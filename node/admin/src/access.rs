@@ -171,14 +171,15 @@ impl Caller {
 
 /// Returns the creator of an API key or a hook as lists show it: the person's id, or the name of
 /// the script's key if no person created that key. Returns `None` (`null` in JSON) if the node's
-/// machine or an earlier release created it.
+/// machine or an earlier release created it, or if a restore has paused it.
 #[must_use]
 pub fn creator_name(creator: Option<&Creator>) -> Option<String> {
-    let creator = creator.filter(|creator| !creator.user.is_empty() || !creator.key.is_empty());
-    creator.map(|creator| match UserId::from_slice(&creator.user) {
-        Ok(user) => user.to_string(),
-        Err(_) => format!("key:{}", creator.key),
-    })
+    let creator = creator?;
+    match UserId::from_slice(&creator.user) {
+        Ok(user) => Some(user.to_string()),
+        Err(_) if creator.key.is_empty() => None,
+        Err(_) => Some(format!("key:{}", creator.key)),
+    }
 }
 
 fn unchecked() -> Fault {

@@ -317,6 +317,11 @@ async fn restore(flags: &Flags, folder: &Folder) -> anyhow::Result<Config> {
     let (files, ended, meta) = restore.run(&mut show).await.map_err(unfinished)?;
     end_progress();
     note_ended_access(&ended);
+    if flags.at.is_some() && !is_copy {
+        note!(
+            "All other changes after {at} are undone: recalled messages are back, and so are members who were banned or removed from groups, with their webhooks and invitation links. Settings are as they were then. Repeat the changes that must stay"
+        );
+    }
     if restored_folder::shares_files(folder) {
         note!(
             "The original may still use {}. Uploads, and {} objects that are missing there, wait for --go-live",
@@ -368,7 +373,7 @@ async fn restore(flags: &Flags, folder: &Folder) -> anyhow::Result<Config> {
 fn note_ended_access(ended: &EndedAccess) {
     if !ended.kept.is_empty() {
         note!(
-            "This access has ended after that time. To give it back, use `folkmoot user enable`, `role set` or `key create`:"
+            "This access has ended after that time. To give it back, use `folkmoot user enable`, `role set`, `key create` or `adopt`, or make a password link in the console. If no owner can sign in, run `folkmoot owner`:"
         );
     }
     for line in &ended.kept {
@@ -376,7 +381,7 @@ fn note_ended_access(ended: &EndedAccess) {
     }
     for problem in &ended.problems {
         note!(
-            "A later part of the backup is unreadable, so check who has access, and which keys work: {problem}"
+            "A later part of the backup is unreadable, so check who has access, and which passwords, keys, hooks, bots and providers work: {problem}"
         );
     }
 }

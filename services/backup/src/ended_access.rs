@@ -1,7 +1,10 @@
 //! Keeps a restore from giving back access that has ended after its time.
 //!
-//! Roles and keys change in the restored meta state. People change as with [erasures](crate::erased):
-//! a file names them, and the node disables or signs them out before it serves anybody.
+//! Roles, keys, hooks, bots and providers change in the restored meta state. People and groups change
+//! as with [erasures](crate::erased): a file lists the changes, and the node makes them before it
+//! serves anybody.
+
+mod credentials;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,36 +12,70 @@ use bytes::Bytes;
 use folkmoot_consensus::export::batch_of_page;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_data_folder::Folder;
-use folkmoot_replication::meta::{end_access_as_in, role_record};
+use folkmoot_ports::moderation;
+use folkmoot_ports::restored::setting;
+use folkmoot_replication::meta::creators::{self, is_removed};
+use folkmoot_replication::meta::{
+    end_access_as_in, end_credentials_as_in, removed_creator, role_record,
+};
 use folkmoot_storage::value::decode_value;
 use folkmoot_storage::{Op, RocksOptions, RocksStore, Store, Table, keys};
-use folkmoot_wire::proto::{CommandBatch, MetaState, PersonValue, Row, command, row};
+use folkmoot_wire::proto::{
+    Command, CommandBatch, MetaState, PersonValue, Row, SetAccess, command, row,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, ShardId, UserId};
 use prost::Message;
 use serde::{Deserialize, Serialize};
 
-use crate::catalog::{CLOCKS_DIFFER_MS, Catalog, ShardObjects};
+use self::credentials::{Credential, RestoredCredentials};
+use crate::catalog::{CLOCKS_DIFFER_MS, Catalog, Dated, ShardObjects};
 use crate::contents::{Batches, Point};
 use crate::erased;
 use crate::named_files::each;
 use crate::repository::Reader;
 use crate::restore::Plan;
 
-/// The file in a restored data folder with the [`People`].
+/// The file in a restored data folder with the [`PendingChanges`].
 pub const FILE: &str = "ended-access.json";
 
-/// The ids of the people whose access the restored node must end.
-#[derive(Debug, Default, Serialize, Deserialize)]
-pub struct People {
+/// The access that the restored node must end.
+#[derive(Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PendingChanges {
+    /// The ids of the people to disable.
     pub disabled: Vec<String>,
+    /// The ids of the people to sign out.
     pub signed_out: Vec<String>,
+    /// Encoded `Command`s, in hexadecimal.
+    commands: Vec<String>,
+}
+
+impl PendingChanges {
+    fn add_command(&mut self, group: GroupId, op: command::Op) {
+        let (group, op) = (group.to_bytes(), Some(op));
+        let command = Command { group, op };
+        self.commands.push(hex::encode(command.encode_to_vec()));
+    }
+
+    /// The commands that the node must propose, in this order.
+    ///
+    /// # Errors
+    /// If the file is damaged.
+    pub fn commands(&self) -> anyhow::Result<Vec<(GroupId, command::Op)>> {
+        let mut all = Vec::new();
+        for text in &self.commands {
+            let command = Command::decode(Bytes::from(hex::decode(text)?))?;
+            let group = GroupId::from_slice(&command.group)?;
+            all.extend(command.op.map(|op| (group, op)));
+        }
+        Ok(all)
+    }
 }
 
 /// What a restore tells the operator.
 #[derive(Debug, Default)]
 pub struct EndedAccess {
-    /// One sentence for each person, role and key.
+    /// One sentence for each person, role and credential, and one for all sessions.
     pub kept: Vec<String>,
     /// Why later parts of the backup could not be read. They must not stop the restore: an earlier
     /// time is the way around such damage.
@@ -52,6 +89,8 @@ struct Access {
     decision: (u64, bool),
     /// When all their sessions last ended.
     ended_ms: u64,
+    /// When the links that they had made last ended, because they were disabled.
+    disabled_ms: u64,
 }
 
 impl Access {
@@ -59,6 +98,7 @@ impl Access {
         Self {
             decision: (person.disabled_ms, person.disabled),
             ended_ms: person.disabled_ms.max(person.signed_out_ms),
+            disabled_ms: person.disabled_ms,
         }
     }
 
@@ -67,6 +107,7 @@ impl Access {
         Self {
             decision: disabled.map_or((0, false), |disabled| (ms, disabled)),
             ended_ms: if has_ended { ms } else { 0 },
+            disabled_ms: if disabled == Some(true) { ms } else { 0 },
         }
     }
 
@@ -81,30 +122,35 @@ impl Access {
 
 /// Collects changes in any order, because the rows of a person can pass from shard to shard.
 #[derive(Default)]
-struct LaterAccess(BTreeMap<UserId, Access>);
+struct LaterAccess {
+    people: BTreeMap<UserId, Access>,
+    credentials: RestoredCredentials,
+}
 
 impl LaterAccess {
     fn add(&mut self, user: UserId, access: Access) {
         if access.decision != (0, false) || access.ended_ms > 0 {
-            let known = self.0.entry(user).or_default();
+            let known = self.people.entry(user).or_default();
             known.decision = known.decision.max(access.decision);
             known.ended_ms = known.ended_ms.max(access.ended_ms);
+            known.disabled_ms = known.disabled_ms.max(access.disabled_ms);
         }
     }
 
     fn add_batch(&mut self, batch: &CommandBatch) {
         let ms = Hlc::from_u64(batch.proposed_hlc).millis();
         for one in &batch.commands {
-            let access = match &one.op {
-                Some(command::Op::SetAccess(set)) => {
-                    Access::change(ms, set.disabled, set.end_sessions)
-                }
+            let (Ok(group), Some(op)) = (GroupId::from_slice(&one.group), &one.op) else {
+                continue;
+            };
+            self.credentials.add_command(group, op, ms);
+            let access = match op {
+                command::Op::SetAccess(set) => Access::change(ms, set.disabled, set.end_sessions),
                 // The backup notes no erasure while a legal hold keeps the person.
-                Some(command::Op::EraseUser(_)) => Access::change(ms, Some(true), true),
+                command::Op::EraseUser(_) => Access::change(ms, Some(true), true),
                 _ => continue,
             };
-            let group = GroupId::from_slice(&one.group).ok();
-            if let Some(user) = group.and_then(|group| group.self_user()) {
+            if let Some(user) = group.self_user() {
                 self.add(user, access);
             }
         }
@@ -117,18 +163,20 @@ impl LaterAccess {
         Ok(())
     }
 
-    async fn add_state(&mut self, reader: &Reader, name: &str) -> anyhow::Result<()> {
-        for page in Point::read(&reader.repository, name).await?.pages {
+    async fn add_state(&mut self, reader: &Reader, state: &Dated) -> anyhow::Result<()> {
+        for page in Point::read(&reader.repository, &state.name).await?.pages {
             for op in batch_of_page(reader.get(&page).await?)? {
                 if let Op::Put {
                     table: Table::Rows,
                     key,
                     value,
                 } = op
-                    && let Some((user, Some(person))) =
-                        own_row(&keys::migrated::group_key(&key), value)
                 {
-                    self.add(user, Access::of(&person));
+                    let key = keys::migrated::group_key(&key);
+                    self.credentials.add_later_row(&key, &value, state.ms);
+                    if let Some((user, Some(person))) = own_row(&key, value) {
+                        self.add(user, Access::of(&person));
+                    }
                 }
             }
         }
@@ -146,7 +194,7 @@ impl LaterAccess {
         let mark = objects.marks.iter().rfind(|mark| mark.ms < since_ms);
         let mut after = mark.map_or(0, |mark| mark.index);
         if let Some(state) = objects.points.last().filter(|state| state.ms >= since_ms) {
-            match self.add_state(reader, &state.name).await {
+            match self.add_state(reader, state).await {
                 Ok(()) => after = state.index,
                 Err(error) => problems.push(format!("{error:#}")),
             }
@@ -196,6 +244,32 @@ fn restored_people(
     Ok(people)
 }
 
+fn restored_credentials(folder: &Folder) -> anyhow::Result<RestoredCredentials> {
+    let mut credentials = RestoredCredentials::default();
+    let store = RocksStore::open(folder.store(), &RocksOptions::default())?;
+    each(&store, Table::Rows, |key, value| {
+        credentials.add_restored_row(key, &value);
+        Ok(())
+    })?;
+    store.close()?;
+    Ok(credentials)
+}
+
+/// Pauses the moderation check if a `later` state sends no messages to its URL. Returns whether it did.
+fn pause_removed_check(meta: &mut MetaState, later: &MetaState) -> bool {
+    let url_in = |state: &MetaState| {
+        let json = setting(state, moderation::SETTING);
+        let settings: serde_json::Value = serde_json::from_str(json).ok()?;
+        settings["check"]["url"].as_str().map(str::to_owned)
+    };
+    let url = url_in(meta);
+    let has_ended = url.is_some() && (url != url_in(later) || is_removed(later.check_by.as_ref()));
+    if has_ended {
+        meta.check_by = Some(removed_creator());
+    }
+    has_ended
+}
+
 /// Ends in a restored folder, and in its `meta` state, the access that the backup has ended later.
 pub(crate) async fn keep(
     reader: &Reader,
@@ -205,7 +279,13 @@ pub(crate) async fn keep(
     now_ms: u64,
 ) -> anyhow::Result<EndedAccess> {
     let catalog = Catalog::read(&reader.repository.storage).await?;
-    let (mut ended, mut later) = (EndedAccess::default(), LaterAccess::default());
+    let mut ended = EndedAccess::default();
+    let mut later = LaterAccess {
+        people: BTreeMap::new(),
+        credentials: restored_credentials(folder)?,
+    };
+    let mut all_series = catalog.series.keys();
+    later.credentials.is_from_older_series = all_series.any(|series| series.began_ms > plan.at_ms);
     let ends = plan.short_shards.iter().map(|(_, until_ms)| *until_ms);
     let since_ms = ends.fold(plan.at_ms, u64::min);
     let since_ms = since_ms.saturating_sub(CLOCKS_DIFFER_MS);
@@ -220,6 +300,10 @@ pub(crate) async fn keep(
     match Plan::newest_meta(reader, &catalog).await {
         Ok(newest) if newest.version > plan.meta.version => {
             end_access_as_in(meta, &newest, now_ms);
+            end_credentials_as_in(meta, &newest, now_ms);
+            if pause_removed_check(meta, &newest) {
+                ended.kept.push("the moderation check is paused".to_owned());
+            }
             // The home of such a person may have missed the disabling.
             let marked = newest.roles.iter().filter(|held| held.disabled);
             for user in marked.map(|held| &held.user).chain(&newest.disabling) {
@@ -237,28 +321,65 @@ pub(crate) async fn keep(
             roles.insert(UserId::from_slice(&held.user)?, (&held.role, role));
         }
     }
-    let mut users: BTreeSet<UserId> = later.0.keys().chain(roles.keys()).copied().collect();
+    let credentials = later.credentials.into_ended();
+    let mut users: BTreeSet<UserId> = later.people.keys().chain(roles.keys()).copied().collect();
+    users.extend(
+        credentials
+            .iter()
+            .filter_map(|(group, _)| group.self_user()),
+    );
     // The node erases these, and their names must not appear again.
     let erased = erased::list(&reader.repository).await?;
     for person in erased {
         users.remove(&person.user.parse::<UserId>()?);
     }
-    let mut people = People::default();
+    let (mut pending, mut names) = (PendingChanges::default(), BTreeMap::new());
     for (user, person) in restored_people(folder, &users)? {
         let who = format!("{} ({user})", person.name);
-        let access = later.0.get(&user);
-        if let Some(is_disabled) = access.and_then(|access| access.missed_by(&person)) {
+        let access = later.people.get(&user).copied().unwrap_or_default();
+        if let Some(is_disabled) = access.missed_by(&person) {
             let (list, state) = match is_disabled {
-                true => (&mut people.disabled, "disabled"),
-                false => (&mut people.signed_out, "signed out"),
+                true => (&mut pending.disabled, "disabled"),
+                false => (&mut pending.signed_out, "signed out"),
             };
             list.push(user.to_string());
             ended.kept.push(format!("{who} stays {state}"));
+            // A disabling ends the person's links for ever, also if they were enabled again.
+            if !is_disabled && access.disabled_ms > person.disabled_ms {
+                for disabled in [Some(true), Some(false)] {
+                    let set = SetAccess {
+                        disabled,
+                        ..SetAccess::default()
+                    };
+                    pending.add_command(user.self_group(), command::Op::SetAccess(set));
+                }
+            }
         }
         if let Some((former, role)) = roles.get(&user) {
             let line = format!("the role of {who} stays {role} instead of {former}");
             ended.kept.push(line);
         }
+        names.insert(user, who);
+    }
+    let mut sessions = 0_usize;
+    for (group, credential) in credentials {
+        let holder = match group.self_user() {
+            Some(user) => names.get(&user).cloned(),
+            None => Some(format!("the group {group}")),
+        };
+        let line = holder.and_then(|holder| credential.describe_end(&holder));
+        ended.kept.extend(line);
+        sessions += usize::from(matches!(credential, Credential::Session(_)));
+        pending.add_command(group, credential.ending());
+    }
+    if sessions > 0 {
+        ended
+            .kept
+            .push(format!("sessions that stay ended: {sessions}"));
+    }
+    for one in creators::Credential::all(meta, now_ms).filter(|one| is_removed(one.creator())) {
+        let (kind, name) = one.kind_and_name();
+        ended.kept.push(format!("the {kind} {name} is paused"));
     }
     for key in &before.api_keys {
         if meta.api_keys.iter().all(|held| held.hash != key.hash) {
@@ -266,15 +387,15 @@ pub(crate) async fn keep(
             ended.kept.push(line);
         }
     }
-    if !people.disabled.is_empty() || !people.signed_out.is_empty() {
-        folder.write(FILE, &serde_json::to_vec(&people)?)?;
+    if pending != PendingChanges::default() {
+        folder.write(FILE, &serde_json::to_vec(&pending)?)?;
     }
     Ok(ended)
 }
 
 #[cfg(test)]
 mod tests {
-    use folkmoot_wire::proto::{Command, SetAccess};
+    use folkmoot_wire::proto::Setting;
     use folkmoot_wire::{RegionId, Slot};
 
     use super::*;
@@ -297,7 +418,7 @@ mod tests {
                 }],
             });
         }
-        later.0[&user].missed_by(&PersonValue {
+        later.people[&user].missed_by(&PersonValue {
             disabled_ms: 5,
             ..PersonValue::default()
         })
@@ -312,5 +433,25 @@ mod tests {
         assert_eq!(missed(&[(6, sign_out)]), Some(false));
         assert_eq!(missed(&[(6, enable)]), None);
         assert_eq!(missed(&[(3, sign_out), (4, disable)]), None);
+    }
+
+    #[test]
+    fn a_check_that_was_turned_off_or_moved_is_paused() {
+        let state = |json: &str| MetaState {
+            settings: vec![Setting {
+                key: moderation::SETTING.to_owned(),
+                value: json.to_owned(),
+            }],
+            ..MetaState::default()
+        };
+        let (old, new) = (r#"{"check":{"url":"a"}}"#, r#"{"check":{"url":"b"}}"#);
+        let off = r#"{"check":null}"#;
+        let is_paused = |(before, later): (&str, &str)| {
+            let mut restored = state(before);
+            pause_removed_check(&mut restored, &state(later));
+            moderation::may_call_check(&restored, 0).is_err()
+        };
+        let cases = [(old, old), (off, new), (old, off), (old, new)];
+        assert_eq!(cases.map(is_paused), [false, false, true, true]);
     }
 }

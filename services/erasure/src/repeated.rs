@@ -1,5 +1,6 @@
-//! A restore can bring back people who were erased, disabled or signed out after its time. It leaves
-//! their ids in files, and the node repeats these changes before it serves anybody.
+//! A restore can bring back people who were erased, disabled or signed out after its time, and
+//! credentials that have ended. It lists these changes in files, and the node repeats them before it
+//! serves anybody.
 
 use std::io::ErrorKind;
 use std::net::SocketAddr;
@@ -12,7 +13,7 @@ use anyhow::Context;
 use async_trait::async_trait;
 use folkmoot_actions::access::{self, By, Change};
 use folkmoot_actions::erasure::progress;
-use folkmoot_backup::ended_access::{self, People};
+use folkmoot_backup::ended_access::{self, PendingChanges};
 use folkmoot_backup::erased::{Erased, FILE};
 use folkmoot_cluster::Cluster;
 use folkmoot_data_folder::Folder;
@@ -21,7 +22,7 @@ use folkmoot_replication::meta::role_record;
 use folkmoot_transport::{Connection, Listener, PeerKind};
 use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::proto::{EraseUser, SweepWait, command};
-use folkmoot_wire::{Code, Fault, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep};
 
@@ -39,6 +40,7 @@ pub struct RepeatedRemovals {
     people: Vec<UserId>,
     access_file: PathBuf,
     changes: Vec<(UserId, Change)>,
+    commands: Vec<(GroupId, command::Op)>,
     is_done: AtomicBool,
     listener: Arc<dyn Listener>,
 }
@@ -68,7 +70,9 @@ impl RepeatedRemovals {
             people.push(user.parse::<UserId>().with_context(|| unreadable(&file))?);
         }
         let access_file = folder.path().join(ended_access::FILE);
-        let ended: People = read_json(&access_file).with_context(|| unreadable(&access_file))?;
+        let ended: PendingChanges =
+            read_json(&access_file).with_context(|| unreadable(&access_file))?;
+        let commands = ended.commands().with_context(|| unreadable(&access_file))?;
         let mut changes = Vec::new();
         for (users, change) in [
             (ended.disabled, Change::Disable),
@@ -80,11 +84,12 @@ impl RepeatedRemovals {
             }
         }
         Ok(Arc::new(Self {
-            is_done: (people.is_empty() && changes.is_empty()).into(),
+            is_done: (people.is_empty() && changes.is_empty() && commands.is_empty()).into(),
             file,
             people,
             access_file,
             changes,
+            commands,
             listener,
         }))
     }
@@ -92,7 +97,7 @@ impl RepeatedRemovals {
     /// Repeats the erasures, and returns when the node may serve. After an interruption, the next
     /// start continues.
     pub async fn run(&self, cluster: &Cluster, erasures: &Erasures) -> anyhow::Result<()> {
-        if !self.changes.is_empty() {
+        if !self.changes.is_empty() || !self.commands.is_empty() {
             tokio::select! {
                 () = self.end_access(&*cluster.cluster_port) => remove(&self.access_file)?,
                 why = cluster.failed() => anyhow::bail!("the node stopped: {why}"),
@@ -114,6 +119,19 @@ impl RepeatedRemovals {
                 if logged.elapsed() >= LOG_EVERY {
                     logged = Instant::now();
                     tracing::warn!(%user, %fault, "the node serves nobody until it has ended the access of this person again");
+                }
+                sleep(LOOK_EVERY).await;
+            }
+        }
+        for (group, op) in &self.commands {
+            // A lasting refusal means that the group, the account or the creator is gone, and with
+            // it the credential.
+            while let Err(fault) = port.propose(*group, op.clone()).await
+                && fault.code.temporary()
+            {
+                if logged.elapsed() >= LOG_EVERY {
+                    logged = Instant::now();
+                    tracing::warn!(%group, %fault, "the node serves nobody until it has ended a credential in this group again");
                 }
                 sleep(LOOK_EVERY).await;
             }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::matcher::compared_form;
 
-pub(crate) const KEY: &str = "moderation";
+pub(crate) const KEY: &str = folkmoot_ports::moderation::SETTING;
 
 /// All rules of the operator.
 #[derive(Clone, Default, Serialize, Deserialize)]

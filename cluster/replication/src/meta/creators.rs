@@ -52,6 +52,8 @@ pub enum Pause {
     CreatingKeyEnded,
     /// An earlier release did not record its creator, who may be an owner who has left.
     CreatorUnknown,
+    /// It was removed or replaced, and a restore has brought it back.
+    Removed,
 }
 
 impl fmt::Display for Pause {
@@ -60,6 +62,7 @@ impl fmt::Display for Pause {
             Self::CreatorLeft => "its creator is disabled or has lost the necessary role",
             Self::CreatingKeyEnded => "the key that created it no longer works",
             Self::CreatorUnknown => "its creator is unknown, and an owner has left",
+            Self::Removed => "it was removed or replaced, and a restore has brought it back",
         })
     }
 }
@@ -111,6 +114,9 @@ impl<'a> Credential<'a> {
     pub fn pause(self, state: &'a MetaState, now_ms: u64) -> Option<Pause> {
         if matches!(self, Self::Setting(setting) if !setting_creators::can_pause(&setting.name)) {
             return None;
+        }
+        if is_removed(self.creator()) {
+            return Some(Pause::Removed);
         }
         if (self.creator()).is_some_and(|by| by.user[..] == *setting_creators::ANY_FORMER_OWNER) {
             return Some(Pause::CreatorUnknown);
@@ -195,6 +201,12 @@ impl<'a> Credential<'a> {
         let is_unknown = created_ms.is_none() || is_not_after(times::upgraded_ms(state));
         is_unknown && has_owner_left_since(state, created_ms.unwrap_or(0))
     }
+}
+
+/// Whether this creator marks a credential as [`Pause::Removed`].
+#[must_use]
+pub fn is_removed(creator: Option<&Creator>) -> bool {
+    creator.is_some_and(|by| by.user[..] == *setting_creators::REMOVED)
 }
 
 /// Whether an owner has lost the role or been disabled at this time or later, or may have.

@@ -15,6 +15,9 @@ const PROVIDER: &str = "provider:";
 /// Stands in for the unknown creator of a setting once an owner has left. No person has this id, so
 /// the setting is paused until an owner adopts or replaces it.
 pub(super) const ANY_FORMER_OWNER: &[u8] = b"a former owner";
+/// Stands in for the creator of a credential that a restore has brought back although it was removed or
+/// replaced. No person has this id either.
+pub(super) const REMOVED: &[u8] = b"removed";
 /// The keys of the shared configuration whose values verify client tokens.
 pub const TOKEN_KEYS: [&str; 4] = [
     "jwt_secret",
@@ -99,12 +102,18 @@ pub(super) fn release_provider(state: &mut MetaState, provider: &str) {
 }
 
 /// At the upgrade to version 18, records an unknown creator for all providers, and for those of
-/// these shared keys that give access.
+/// these shared keys that give access. Those that a restore has paused stay paused.
 pub(super) fn note_upgrade(state: &mut MetaState, keys: impl Iterator<Item = String>) {
     let providers = state.providers.iter().map(|held| of_provider(&held.name));
     let names = providers.chain(keys.filter(|key| gives_access(key)));
-    let unknown = names.map(|name| SettingCreator { name, by: None });
-    state.setting_creators = unknown.collect();
+    let mut all = std::mem::take(&mut state.setting_creators);
+    all.retain(|held| (held.by.as_ref()).is_some_and(|by| by.user[..] == *REMOVED));
+    for name in names {
+        if all.iter().all(|held| held.name != name) {
+            all.push(SettingCreator { name, by: None });
+        }
+    }
+    state.setting_creators = all;
 }
 
 fn gives_access(key: &str) -> bool {

@@ -17,7 +17,7 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
     // Report old webhooks only if one has been refused, because most clusters have none.
     paused.old_webhooks &= has_refused_old_webhook(state, survey.now_ms);
     let text = "Keys, hooks, bots, settings, the check or the backup are paused until an owner adopts them";
-    let meaning = "Their creators could no longer create them, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. A provider signs nobody in, a key verifies no client tokens, and a push service gets no notifications. Adopt those that you still need and trust, and remove the others.";
+    let meaning = "Their creators could no longer create them, or a restore has undone their removal, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. A provider signs nobody in, a key verifies no client tokens, and a push service gets no notifications. Adopt those that you still need and trust, and remove the others.";
     let finding = Finding::new(Area::Connections, "credentials_paused", text, meaning);
     (!paused.is_empty()).then(|| finding.because(&paused.to_string()).next("folkmoot adopt"))
 }
