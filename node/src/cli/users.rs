@@ -12,6 +12,7 @@ use folkmoot_ops::api::people::{
     MembershipList, Person, PersonDetails, PersonIdentity, PersonKind, PersonKindChange,
     PersonList, SignedInDevice,
 };
+use folkmoot_ops::api::roles::RoleList;
 use folkmoot_wire::duration::rounded;
 
 use super::output::{json_lines, out};
@@ -254,11 +255,31 @@ async fn set_disabled(
         out!("cannot list the groups that they own: {error}")?;
     }
     adopt::print_adopted(reply.body.adopted.as_ref())?;
-    reply
-        .body
-        .leaves_behind
-        .as_ref()
-        .map_or(Ok(()), print_left_behind)
+    let Some(left) = &reply.body.leaves_behind else {
+        return Ok(());
+    };
+    print_left_behind(left)?;
+    if let Err(error) = print_given_roles(api, &left.without_maker.settings).await {
+        out!("cannot name the people who have these roles: {error}")?;
+    }
+    Ok(())
+}
+
+/// Names the people whose roles are among these settings.
+async fn print_given_roles(api: &AdminClient, settings: &[String]) -> anyhow::Result<()> {
+    if !settings.iter().any(|name| name.starts_with("role:")) {
+        return Ok(());
+    }
+    for holder in api.read::<RoleList>("/v1/roles", &[]).await?.body.roles {
+        if settings.contains(&format!("role:{}", holder.user)) {
+            let name = table::text(holder.name.as_ref().unwrap_or(&holder.user));
+            let (id, role) = (table::text(&holder.user), table::text(&holder.role));
+            out!(
+                "{name} keeps the role {role} from a former owner: `folkmoot role remove {id}` ends it"
+            )?;
+        }
+    }
+    Ok(())
 }
 
 fn print_left_behind(left: &LeftBehind) -> anyhow::Result<()> {
