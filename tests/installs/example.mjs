@@ -10,7 +10,6 @@ const SECRET = "a secret that only this test uses to sign tokens";
 export async function startExample(t) {
   const { RealNode } = await realNode();
   process.env.FOLKMOOT_JWT_SECRET = SECRET;
-  process.env.FOLKMOOT_DEVELOPMENT = "loopback";
   const node = await RealNode.start();
   delete process.env.FOLKMOOT_JWT_SECRET;
   t.after(() => node.stop());

@@ -35,7 +35,6 @@ async function build() {
 test("a customer gets answers from the bot and an agent", { timeout: 300_000 }, async (t) => {
   const { RealNode, idOf } = await realNode();
   process.env.FOLKMOOT_JWT_SECRET = SECRET;
-  process.env.FOLKMOOT_DEVELOPMENT = "loopback";
   const node = await RealNode.start();
   t.after(() => node.stop());
   await build();

@@ -50,7 +50,6 @@ const shows = (group: Group, answer: string) => eventually(() => answersIn(group
 
 test("the assistant streams in two chats at once, stops, and outlasts a failing model and a crash", async (t) => {
   process.env.FOLKMOOT_JWT_SECRET = SECRET;
-  process.env.FOLKMOOT_DEVELOPMENT = "loopback";
   const [node, model] = [await RealNode.start(), await mockModel(t)];
   const folder = mkdtempSync(join(tmpdir(), "folkmoot-assistant-"));
   const chat = { CHAT_URL: `http://${node.local}`, CHAT_SECRET: SECRET };

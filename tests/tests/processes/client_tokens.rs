@@ -15,7 +15,6 @@ use super::node::{Node, command, until};
 use super::people;
 
 const SECRET: &str = "a secret for tests, and for nothing else";
-const DEVELOPMENT: &str = "--development=loopback";
 /// The public keys of an issuer, and a token for each.
 const ISSUER: &str = include_str!("../../../services/edge/src/auth/public_keys/issuer.json");
 
@@ -46,8 +45,7 @@ async fn connect(node: &Node, token: &str) -> Result<Client, ClientError> {
 #[test]
 fn an_expired_token_is_reported_or_replaced() {
     let folder = tempfile::tempdir().expect("a folder");
-    let flags = [DEVELOPMENT, "--jwt-secret", SECRET];
-    let node = Node::start(&folder.path().join("node"), &flags, &[]);
+    let node = Node::start(&folder.path().join("node"), &["--jwt-secret", SECRET], &[]);
     when_a_fixed_token_expires_messages_fail_with_the_reason(&node);
     chat_fetches_a_new_token_when_the_old_one_expires(&node);
 }
@@ -111,7 +109,7 @@ fn an_identity_provider_can_change_its_key() {
     let provider = serve(move |_, _| (200, answer.lock().expect("kept").clone()));
     let url = format!("http://{provider}/jwks.json");
     let folder = tempfile::tempdir().expect("a folder");
-    let flags = [DEVELOPMENT, "--issuer", "app", "--jwt-public-key-url", &url];
+    let flags = ["--issuer", "app", "--jwt-public-key-url", &url];
     let node = Node::start(&folder.path().join("node"), &flags, &[]);
     people::runtime().block_on(async {
         connect(&node, &token("rsa")).await.expect("a session");
@@ -133,13 +131,7 @@ fn public_keys_can_come_from_a_file_that_changes() {
     let token = |kind: &str| issuer[kind]["token"].as_str().expect("a token").to_owned();
     std::fs::write(&file, pem("ed25519")).expect("written");
     let path = file.to_str().expect("UTF-8");
-    let flags = [
-        DEVELOPMENT,
-        "--issuer",
-        "app",
-        "--jwt-public-key-file",
-        path,
-    ];
+    let flags = ["--issuer", "app", "--jwt-public-key-file", path];
     let node = Node::start(&folder.path().join("node"), &flags, &[]);
     people::runtime().block_on(async {
         connect(&node, &token("ed25519")).await.expect("a session");

@@ -101,16 +101,13 @@ fn obstacle(config: &Config) -> Result<Option<String>, ConfigError> {
         let needed = "needs `development = \"loopback\"` in the configuration file";
         return Ok(Some(needed.to_owned()));
     }
-    let is_on_loopback = config.addr("listen")?.ip().is_loopback();
-    if let Some(key) = TOKEN_KEYS.iter().find(|key| config.optional(key).is_some()) {
-        if !is_on_loopback {
-            return Ok(Some(format!("can only listen on loopback with `{key}`")));
-        }
-        // Behind a proxy that adds no header, a phone looks like a program on this machine.
-        let is_wanted = config.is_set("development") && config.text("development") == "loopback";
-        return Ok((!is_wanted).then(|| format!("needs `--development loopback` with `{key}`")));
+    if config.addr("listen")?.ip().is_loopback() {
+        return Ok(None);
     }
-    let may_listen = is_on_loopback || config.text("development") == "anywhere";
+    if let Some(key) = TOKEN_KEYS.iter().find(|key| config.optional(key).is_some()) {
+        return Ok(Some(format!("can only listen on loopback with `{key}`")));
+    }
+    let may_listen = config.text("development") == "anywhere";
     Ok((!may_listen).then(|| "can only listen on loopback".to_owned()))
 }
 
@@ -164,8 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_admits_the_users_of_an_application_has_to_ask_for_a_development_cluster() {
-        let loopback = ("development", "loopback");
+    fn a_container_that_admits_the_users_of_an_application_creates_no_development_cluster() {
         let (everywhere, anywhere) = (("listen", "0.0.0.0:1"), ("development", "anywhere"));
         for tokens in [
             (
@@ -175,12 +171,7 @@ mod tests {
             ("jwt_public_key_url", "https://shop.example.org/keys"),
         ] {
             let (issuer, audience) = (("issuer", "shop"), ("audience", "chat"));
-            assert!(is_refused(&[tokens, issuer, audience]));
-            assert!(is_refused(&[tokens, issuer, audience, anywhere]));
-            assert!(!is_refused(&[tokens, issuer, audience, loopback]));
-            assert!(is_refused(&[
-                tokens, issuer, audience, everywhere, loopback
-            ]));
+            assert!(!is_refused(&[tokens, issuer, audience]));
             assert!(is_refused(&[
                 tokens, issuer, audience, everywhere, anywhere
             ]));

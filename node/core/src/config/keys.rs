@@ -151,7 +151,7 @@ pub const KEYS: &[Key] = &[
         "loopback",
         "where a new node without `join` may create a development cluster: `loopback`, or `anywhere`; \
          never if `advertise`, `advertise_gossip` or `certificate` is set, or with a TOML file that lacks \
-         this key; with `jwt_secret` or a public key for tokens, only if you set this key to `loopback`; \
+         this key; only on loopback if `jwt_secret` or a public key for tokens is set; \
          with `loopback`, such a cluster also refuses requests that come through a proxy",
     ),
     key(
