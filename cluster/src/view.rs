@@ -14,6 +14,8 @@ use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use folkmoot_gossip::{Member, MemberState, candidates};
+use folkmoot_replication::meta::creators::is_setting_paused;
+use folkmoot_replication::meta::setting_creators::address_keys;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::Place;
 use folkmoot_transport::TransportError;
@@ -47,6 +49,8 @@ pub struct ClusterView {
     resolved: RwLock<BTreeMap<NodeId, Vec<SocketAddr>>>,
     /// Living nodes with less free disk space than their reserve.
     short_of_disk: RwLock<Vec<NodeId>>,
+    /// The shared configuration keys whose addresses this node uses, and that are paused.
+    paused_addresses: RwLock<Vec<&'static str>>,
     pub(crate) homes: Homes,
     /// Number of times that this node has learned that a group has another home.
     moves: AtomicU64,
@@ -64,12 +68,15 @@ impl ClusterView {
     /// Starts with the last known state of the meta shard.
     #[must_use]
     pub fn new(meta: MetaState) -> Self {
+        let paused = address_keys().filter(|key| is_setting_paused(&meta, key));
+        let paused_addresses = RwLock::new(paused.collect());
         Self {
             placement: ArcSwap::from_pointee(Placement::new(Arc::new(meta))),
             members: RwLock::default(),
             leaders: RwLock::default(),
             resolved: RwLock::default(),
             short_of_disk: RwLock::default(),
+            paused_addresses,
             homes: Homes::default(),
             moves: AtomicU64::new(0),
             slow_elections: Mutex::default(),
@@ -110,6 +117,20 @@ impl ClusterView {
             .store(Arc::new(Placement::new(Arc::new(meta))));
         self.changed.send_modify(|n| *n += 1);
         true
+    }
+
+    /// Sets the shared configuration keys to whose addresses this node must send nothing new. The
+    /// meta state alone cannot tell: a node uses a replaced address until it restarts, and may have
+    /// an address of its own.
+    pub fn set_paused_addresses(&self, keys: Vec<&'static str>) {
+        *self.paused_addresses.write() = keys;
+    }
+
+    /// Whether the address that this node has from this shared configuration key is paused.
+    pub(crate) fn is_address_paused(&self, key: &str) -> bool {
+        let guard = self.paused_addresses.read();
+        let paused: &[&str] = &guard;
+        paused.contains(&key)
     }
 
     /// Waits until this node has at least this version of the meta state.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use folkmoot_replication::meta::creators::is_setting_paused;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::proto::{MetaOutcome, meta_command};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId};
@@ -25,6 +26,12 @@ pub trait PlacementPort: Send + Sync + 'static {
     /// Whether it is worth calling this node: gossip does not report it as dead.
     fn is_alive(&self, _: NodeId) -> bool {
         true
+    }
+
+    /// Whether this node must send nothing new to the address that it has from this key of the shared
+    /// configuration, because the owner who set it has left.
+    fn is_address_paused(&self, key: &str) -> bool {
+        is_setting_paused(self.placement().state(), key)
     }
 
     /// Waits until the meta state in the placement has a version above `_version`. Without a

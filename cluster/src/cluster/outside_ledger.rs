@@ -1,4 +1,5 @@
-//! Keeps a restored cluster from paying with real money before its operator allows it.
+//! Holds back payments with real money: in a restored cluster until its operator allows them, and
+//! while the ledger may belong to a former owner.
 
 use std::fmt;
 use std::sync::Arc;
@@ -6,13 +7,14 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use folkmoot_ports::ledger::Ledger;
 use folkmoot_ports::restored::check_live;
+use folkmoot_replication::meta::setting_creators::LEDGER_KEY;
 use folkmoot_wire::proto::Payment;
-use folkmoot_wire::{Fault, UserId};
+use folkmoot_wire::{Code, Fault, UserId};
 
 use crate::view::ClusterView;
 
 /// Wraps a ledger so that its payments fail temporarily while the cluster is paused after a
-/// restore.
+/// restore, or the ledger's address is paused.
 pub(super) fn while_live(ledger: Arc<dyn Ledger>, view: &Arc<ClusterView>) -> Arc<dyn Ledger> {
     let view = Arc::clone(view);
     Arc::new(OutsideLedger { ledger, view })
@@ -33,6 +35,10 @@ impl fmt::Debug for OutsideLedger {
 impl Ledger for OutsideLedger {
     async fn pay(&self, payment: &Payment) -> Result<(), Fault> {
         check_live(self.view.placement().state())?;
+        if self.view.is_address_paused(LEDGER_KEY) {
+            let detail = "the ledger is paused, because it may belong to a former owner. An owner can run `folkmoot adopt --setting ledger_url`, or replace the address and restart the nodes";
+            return Err(Fault::new(Code::Unavailable, detail));
+        }
         self.ledger.pay(payment).await
     }
 
@@ -40,3 +46,6 @@ impl Ledger for OutsideLedger {
         self.ledger.balance(user).await
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -278,6 +278,7 @@ async fn open(
         None => folder.first_meta()?.unwrap_or_default(),
     };
     let config = &shared_config::at_start(own_config, &meta)?;
+    let creators = shared_config::address_creators(own_config, config, &meta);
     let last = meta.nodes.iter().find(|node| node.id == identity.node);
     joining::check_role(config, last)?;
     at.advertise
@@ -513,7 +514,7 @@ async fn open(
     let rechecks = Arc::clone(&providers).recheck();
     tasks.push(AbortOnDropHandle::new(tokio::spawn(rechecks)));
     let (own, keys) = (own_config.clone(), Arc::clone(&client_keys));
-    let changes = shared_config::follow(Arc::clone(&node), own, config.clone(), keys);
+    let changes = shared_config::follow(Arc::clone(&node), own, config.clone(), keys, creators);
     tasks.push(AbortOnDropHandle::new(tokio::spawn(changes)));
     let running = Running {
         config: config.clone(),

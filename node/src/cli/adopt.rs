@@ -54,6 +54,9 @@ pub(super) fn print_paused(names: Option<&CredentialNames>) -> anyhow::Result<()
 /// What users notice while this setting is paused.
 fn effect_of_pause(setting: &str) -> Option<&'static str> {
     Some(match setting {
+        "s3_bucket" | "s3_endpoint" => "archiving waits",
+        "media_url" => "the nodes send all files themselves",
+        "ledger_url" => "new red packets are refused, and payments wait",
         _ if setting.starts_with("provider:") => {
             "nobody can sign in through it. If no owner can sign in another way, run `folkmoot adopt --setting provider:NAME` on a node's machine"
         }

@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use folkmoot_replication::meta::setting_creators::CDN_KEY;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
 use futures_util::future::join_all;
 use moka::future::Cache;
@@ -128,7 +129,8 @@ impl Media {
         from: u64,
     ) -> Option<Value> {
         let cdn = self.cdn.as_ref()?;
-        if !is_worth_caching(group, size) || !from.is_multiple_of(PART) {
+        let is_paused = self.cluster_port.is_address_paused(CDN_KEY);
+        if is_paused || !is_worth_caching(group, size) || !from.is_multiple_of(PART) {
             return None;
         }
         let mut hashing = Vec::new();

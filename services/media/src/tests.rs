@@ -4,6 +4,7 @@ mod cluster;
 mod ending;
 mod many_files;
 mod node;
+mod paused;
 mod replicas;
 mod user_pictures;
 mod watchers;

@@ -46,7 +46,7 @@ pub fn end_credentials_as_in(state: &mut MetaState, later: &MetaState, now: u64)
     state.passkey_holders = holders;
 }
 
-/// Pauses the providers, the keys for client tokens and the addresses of push services.
+/// Pauses the providers, the keys for client tokens and the addresses that receive users' data.
 fn pause_settings(state: &mut MetaState, later: &MetaState, now: u64) {
     let stays = |name: &str| {
         let mut all = later.setting_creators.iter();

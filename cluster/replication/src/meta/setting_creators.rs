@@ -26,10 +26,20 @@ pub const TOKEN_KEYS: [&str; 4] = [
     "jwt_public_key_url",
 ];
 /// The keys of the shared configuration whose values are addresses that receive notifications.
-pub const PUSH_KEYS: [&str; 4] = ["push_url", "apns_url", "apns_sandbox_url", "fcm_url"];
-/// The keys of the shared configuration whose values are addresses without which files or money
-/// would be lost.
-const VITAL_KEYS: [&str; 4] = ["s3_bucket", "s3_endpoint", "media_url", "ledger_url"];
+const PUSH_KEYS: [&str; 4] = ["push_url", "apns_url", "apns_sandbox_url", "fcm_url"];
+/// The keys of the shared configuration whose values together are the address of the bucket.
+pub const BUCKET_KEYS: [&str; 2] = ["s3_bucket", "s3_endpoint"];
+/// The key of the shared configuration whose value is the address of the CDN.
+pub const CDN_KEY: &str = "media_url";
+/// The key of the shared configuration whose value is the address of the ledger.
+pub const LEDGER_KEY: &str = "ledger_url";
+
+/// The keys of the shared configuration whose values are addresses that receive users' data. A node
+/// uses the values with which it has started.
+pub fn address_keys() -> impl Iterator<Item = &'static str> {
+    let keys = PUSH_KEYS.into_iter().chain(BUCKET_KEYS);
+    keys.chain([CDN_KEY, LEDGER_KEY])
+}
 
 /// The name of the setting that stands for a provider.
 #[must_use]
@@ -37,9 +47,11 @@ pub fn of_provider(name: &str) -> String {
     format!("{PROVIDER}{name}")
 }
 
-/// Whether this setting may be paused: the cluster then loses no data and no owner.
+/// Whether this setting may be paused. A role may not, because the cluster could lose all its owners.
 pub(super) fn can_pause(name: &str) -> bool {
-    name.starts_with(PROVIDER) || TOKEN_KEYS.contains(&name) || PUSH_KEYS.contains(&name)
+    name.starts_with(PROVIDER)
+        || TOKEN_KEYS.contains(&name)
+        || address_keys().any(|key| key == name)
 }
 
 /// The `Creator` to record for this person. An empty `user` stands for the machine of a node.
@@ -63,7 +75,7 @@ pub(super) fn record(state: &mut MetaState, name: String, user: Option<Bytes>) {
 
 /// As [`record`], for a shared key. Most keys give no access, and are left out.
 pub(super) fn record_key(state: &mut MetaState, key: String, user: Option<Bytes>) {
-    if gives_access(&key) {
+    if can_pause(&key) {
         record(state, key, user);
     }
 }
@@ -105,7 +117,7 @@ pub(super) fn release_provider(state: &mut MetaState, provider: &str) {
 /// these shared keys that give access. Those that a restore has paused stay paused.
 pub(super) fn note_upgrade(state: &mut MetaState, keys: impl Iterator<Item = String>) {
     let providers = state.providers.iter().map(|held| of_provider(&held.name));
-    let names = providers.chain(keys.filter(|key| gives_access(key)));
+    let names = providers.chain(keys.filter(|key| can_pause(key)));
     let mut all = std::mem::take(&mut state.setting_creators);
     all.retain(|held| (held.by.as_ref()).is_some_and(|by| by.user[..] == *REMOVED));
     for name in names {
@@ -114,8 +126,4 @@ pub(super) fn note_upgrade(state: &mut MetaState, keys: impl Iterator<Item = Str
         }
     }
     state.setting_creators = all;
-}
-
-fn gives_access(key: &str) -> bool {
-    can_pause(key) || VITAL_KEYS.contains(&key)
 }

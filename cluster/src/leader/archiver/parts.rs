@@ -6,6 +6,7 @@ use folkmoot_chat::cut_plan::{CUT_BYTES, Planner};
 use folkmoot_chat::has_held_member;
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::meta::is_held_for_hook;
+use folkmoot_replication::meta::setting_creators::BUCKET_KEYS;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{StoreError, archive, log};
@@ -107,7 +108,9 @@ impl GroupParts<'_> {
             .archive
             .as_ref()
             .map_or(0, |setting| setting.after_ms);
-        if age_ms > 0 {
+        // A paused bucket gets no new parts. Rewrites go on, because they only remove content.
+        let is_paused = |key: &str| self.shared.view.is_address_paused(key);
+        if age_ms > 0 && !BUCKET_KEYS.into_iter().any(is_paused) {
             let (after, sizes) = (head.seq_before_stored(), self.shared.archive.sizes);
             let last = (after + sizes.most).min(head.seq.saturating_sub(sizes.newest));
             let first_owed = || self.cuts.first_owed(&read, group, &head, home.as_ref());

@@ -9,7 +9,7 @@ use folkmoot_cluster::questions;
 use folkmoot_object_store::Objects;
 use folkmoot_ops::Folder;
 use folkmoot_replication::meta::creators::{Credential, is_setting_paused};
-use folkmoot_replication::meta::setting_creators::{PUSH_KEYS, TOKEN_KEYS};
+use folkmoot_replication::meta::setting_creators::{TOKEN_KEYS, address_keys};
 use folkmoot_replication::meta::shared_config::{Values, values};
 use folkmoot_storage::{Direction, Table, keys};
 use folkmoot_wire::proto::{MetaState, SettingCreator};
@@ -106,6 +106,28 @@ pub(super) fn paused_keys(own: &Config, meta: &MetaState) -> Vec<&'static str> {
         .collect()
 }
 
+/// Who has set each address that a node has from the shared configuration, by its key.
+pub(super) type AddressCreators = BTreeMap<&'static str, SettingCreator>;
+
+/// The creators of the shared addresses with which this node has started, and that are still set.
+/// `started` is the result of [`at_start`].
+pub(super) fn address_creators(
+    own: &Config,
+    started: &Config,
+    meta: &MetaState,
+) -> AddressCreators {
+    let (values, mut creators) = (values_for(own, meta), AddressCreators::new());
+    for key in address_keys() {
+        let is_in_use =
+            !own.is_set(key) && (values.get(key)).is_some_and(|value| value == started.text(key));
+        let held = meta.setting_creators.iter().find(|held| held.name == key);
+        if is_in_use && let Some(held) = held {
+            creators.insert(key, held.clone());
+        }
+    }
+    creators
+}
+
 fn last_bucket(folder: &Folder) -> anyhow::Result<Values> {
     match folder.path().join(BUCKET_FILE).try_exists()? {
         true => Ok(serde_json::from_str(&folder.read(BUCKET_FILE)?)?),
@@ -172,19 +194,27 @@ struct Applied {
     /// The shared values, and the paused keys for tokens. `None`: nothing is applied yet.
     input: Option<(Values, Vec<&'static str>)>,
     differences: Differences,
-    /// For each push service address with which this node started, who set it.
-    push_creators: BTreeMap<&'static str, SettingCreator>,
+    creators: AddressCreators,
 }
 
 /// Applies changes of the shared configuration until the future is dropped. `started` is the result
-/// of [`at_start`].
-pub(super) async fn follow(node: Arc<Node>, own: Config, started: Config, keys: Arc<ClientKeys>) {
+/// of [`at_start`], and `creators` is that of [`address_creators`] for the same meta state.
+pub(super) async fn follow(
+    node: Arc<Node>,
+    own: Config,
+    started: Config,
+    keys: Arc<ClientKeys>,
+    creators: AddressCreators,
+) {
     let follower = Arc::new(Follower {
         node,
         own,
         started,
         keys,
-        applied: Mutex::default(),
+        applied: Mutex::new(Applied {
+            creators,
+            ..Applied::default()
+        }),
     });
     let (cluster, weak) = (&follower.node.cluster, Arc::downgrade(&follower));
     let mut changed = cluster.view.watch();
@@ -215,7 +245,7 @@ impl Follower {
         let placement = self.node.cluster.view.placement();
         let state = placement.state();
         let (values, paused) = (values_for(&self.own, state), paused_keys(&self.own, state));
-        self.pause_push(&mut applied.push_creators, state, &values);
+        self.pause_addresses(&mut applied.creators, state);
         let input = (values, paused);
         if applied.input.as_ref() != Some(&input) {
             applied.differences = self.apply(&input.0, &input.1);
@@ -224,29 +254,18 @@ impl Follower {
         applied.differences.clone()
     }
 
-    /// Pauses each push service address whose creator's credential is paused. The node keeps using
-    /// the addresses with which it started, so a replaced address depends on its last creator until
-    /// the node restarts.
-    fn pause_push(
-        &self,
-        creators: &mut BTreeMap<&'static str, SettingCreator>,
-        state: &MetaState,
-        values: &Values,
-    ) {
-        for key in PUSH_KEYS {
-            let is_in_use = !self.own.is_set(key)
-                && (values.get(key)).is_some_and(|value| value == self.started.text(key));
-            let held = state.setting_creators.iter().find(|held| held.name == key);
-            if is_in_use && let Some(held) = held {
-                creators.insert(key, held.clone());
-            }
-        }
+    /// Pauses each address whose creator has left. The node keeps using the addresses with which it
+    /// started, so a replaced address depends on its last creator until the node restarts.
+    fn pause_addresses(&self, creators: &mut AddressCreators, state: &MetaState) {
+        creators.extend(address_creators(&self.own, &self.started, state));
         let paused = creators
             .iter()
             .filter_map(|(key, held)| Credential::Setting(held).pause(state, 0).map(|_| *key));
+        let paused: Vec<&'static str> = paused.collect();
         if let Some(push) = &self.node.push {
-            push.set_paused_addresses(paused.collect());
+            push.set_paused_addresses(paused.clone());
         }
+        self.node.cluster.view.set_paused_addresses(paused);
     }
 
     fn apply(&self, values: &Values, paused: &[&'static str]) -> Differences {

@@ -16,9 +16,9 @@ use folkmoot_ports::{
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    Epoch, Floor, GetMessages, Head, LogSlice, MediaRequest, Messages, MetaOutcome, MetaState,
-    NodeRecord, Outcome, RegionRecord, Row, SealedEntry, Setting, ShardRecord, Threads, command,
-    media_reply, media_request, meta_command,
+    Creator, Epoch, Floor, GetMessages, Head, LogSlice, MediaRequest, Messages, MetaOutcome,
+    MetaState, NodeRecord, Outcome, RegionRecord, Row, SealedEntry, Setting, SettingCreator,
+    ShardRecord, Threads, command, media_reply, media_request, meta_command,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, UserId, version};
@@ -66,6 +66,8 @@ pub(super) struct State {
     /// Whether some node still runs the release before.
     pub(super) is_upgrading: bool,
     pub(super) setting: Option<Setting>,
+    /// The shared configuration keys that a former owner has set.
+    pub(super) paused_keys: Vec<&'static str>,
     pub(super) requests: Vec<media_request::What>,
 }
 
@@ -139,6 +141,13 @@ impl PlacementPort for Cluster {
             region: format!("r{}", 1 + id / 10),
             ..NodeRecord::default()
         };
+        let of_former_owner = |key: &&str| SettingCreator {
+            name: (*key).to_owned(),
+            by: Some(Creator {
+                user: "bob".into(),
+                ..Creator::default()
+            }),
+        };
         let state = self.0.lock();
         Arc::new(Placement::new(Arc::new(MetaState {
             apply_version: match state.is_upgrading {
@@ -149,6 +158,7 @@ impl PlacementPort for Cluster {
             next_node: state.nodes.keys().last().map_or(0, |last| last + 1),
             regions: vec![region(1), region(2)],
             settings: Vec::from_iter(state.setting.clone()),
+            setting_creators: state.paused_keys.iter().map(of_former_owner).collect(),
             ..MetaState::default()
         })))
     }

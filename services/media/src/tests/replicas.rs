@@ -28,7 +28,7 @@ fn content() -> Vec<u8> {
     (0..=250).cycle().take(2 * limits::MEDIA_PART + 5).collect()
 }
 
-async fn upload(node: &Node, bytes: &[u8]) -> ObjectId {
+pub(super) async fn upload(node: &Node, bytes: &[u8]) -> ObjectId {
     let file = NewFile {
         name: "contract".into(),
         media_type: String::new(),

@@ -508,6 +508,8 @@ fn the_settings_of_a_leaver_pause_or_are_in_doubt_until_adopted_or_replaced() {
     must(state, set_provider("bob", "https://bob.example"));
     let keys = ["jwt_secret", "push_url", "s3_bucket", "sends_burst"];
     set_config(state, "bob", &keys, "of Bob");
+    let addresses = ["s3_endpoint", "media_url", "ledger_url"];
+    set_config(state, "bob", &addresses, "of Bob");
     set_config(state, "", &["jwt_old_secret"], "of the machine");
     let give = SetRole {
         user: zoe.to_bytes(),
@@ -520,9 +522,13 @@ fn the_settings_of_a_leaver_pause_or_are_in_doubt_until_adopted_or_replaced() {
     assert!(paused_settings(state).is_empty() && settings_in_doubt(state).is_empty());
 
     must(state, disable("bob"));
-    let paused = ["provider:work", "jwt_secret", "push_url"];
-    assert_eq!(paused_settings(state), paused);
-    assert_eq!(settings_in_doubt(state), ["s3_bucket", role.as_str()]);
+    let paused = ["provider:work", "jwt_secret", "push_url", "s3_bucket"];
+    assert_eq!(
+        paused_settings(state),
+        [&paused[..], &addresses[..]].concat()
+    );
+    assert_eq!(settings_in_doubt(state), [role.as_str()]);
+    set_config(state, "ann", &addresses, "");
     let by_operator = run(state, adopt_setting("eve", "s3_bucket"));
     assert_eq!(by_operator, Some(Code::Forbidden));
     let misspelt = run(state, adopt_setting("ann", "s3"));
@@ -534,7 +540,8 @@ fn the_settings_of_a_leaver_pause_or_are_in_doubt_until_adopted_or_replaced() {
     set_config(state, "ann", &["push_url"], "");
     assert!(paused_settings(state).is_empty() && settings_in_doubt(state).is_empty());
     must(state, set_role("ann", ""));
-    assert_eq!(paused_settings(state), ["provider:work", "jwt_secret"]);
+    let paused = ["provider:work", "jwt_secret", "s3_bucket"];
+    assert_eq!(paused_settings(state), paused);
 }
 
 #[test]
