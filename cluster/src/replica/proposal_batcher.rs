@@ -12,7 +12,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{NotLeader, Outcome, Outcomes};
 use folkmoot_wire::{Code, Fault, ShardId, limits, safeguard};
 use prost::Message;
-use tokio::sync::{Semaphore, mpsc, oneshot};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};
 
 use crate::environment::Stamps;
@@ -236,13 +236,17 @@ pub(crate) async fn gather(
         };
         // Consensus takes the proposal at its first poll, which keeps the order. A separate
         // task waits for the answer.
-        let work = propose_round(id, Arc::clone(&sequencer), stamp, stamps.wall_ms(), round);
+        let work = propose_round(
+            id,
+            Arc::clone(&sequencer),
+            stamp,
+            stamps.wall_ms(),
+            round,
+            place,
+        );
         let mut work = Box::pin(work);
         if futures_util::poll!(work.as_mut()).is_pending() {
-            tokio::spawn(async move {
-                work.await;
-                drop(place);
-            });
+            tokio::spawn(work);
         }
     }
 }
@@ -253,6 +257,7 @@ async fn propose_round(
     stamp: Hlc,
     wall_ms: u64,
     mut round: Vec<Waiting>,
+    place: OwnedSemaphorePermit,
 ) {
     for late in round.extract_if(.., |waiting| is_late(waiting.commands.ahead_of(wall_ms))) {
         late.caller.refuse(drifted(late.commands.ahead_of(wall_ms)));
@@ -266,6 +271,8 @@ async fn propose_round(
         .map(|waiting| (waiting.commands.count(), waiting.caller))
         .collect();
     let proposed = sequencer.propose(payload).await;
+    // Before the answers, so that a caller who returns at once is not counted as a second one.
+    drop(place);
     let mut outcomes = proposed
         .map(|proposed| proposed.outcome)
         .map_err(|error| not_done(id, error));
