@@ -8,7 +8,9 @@ mod arrivals;
 mod auto_split;
 mod large_group;
 mod nodes;
+mod rounds;
 mod sender;
+mod sync_counter;
 
 use std::time::Duration;
 

@@ -3,6 +3,7 @@
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -14,23 +15,26 @@ use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
 use folkmoot_cluster::environment::{Clock, SeededRandom, Threads};
 use folkmoot_cluster::join::{Authority, JoinToken, Joining, Numeric, ask};
 use folkmoot_cluster::peers::rpc_client::Class;
-use folkmoot_consensus::RaftOptions;
+use folkmoot_consensus::{RaftOptions, entry_author};
 use folkmoot_edge::{Auth, DailyLimits, EdgeOptions, Grant, SigningKey, UserLimits, issue};
 use folkmoot_gossip::{Datagrams, Keyring, StateKind, SwimConfig};
 use folkmoot_node_core::node::{Node, NodeParts};
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_storage::{
-    CheckpointOptions, CommitOptions, Indexed, RocksOptions, RocksStore, Store, TaskCommit,
-    WriteBack,
+    CheckpointOptions, CommitOptions, Direction, Indexed, RocksOptions, RocksStore, Store, Table,
+    TaskCommit, WriteBack, keys,
 };
 use folkmoot_transport::sim::{SIM_CA, SimDatagrams, SimNet, SimOptions};
 use folkmoot_transport::{Connection, Dial};
 use folkmoot_wire::proto::{
-    InitCluster, JoinRequest, MetaCommand, MetaState, NodeRecord, meta_command,
+    CommandBatch, InitCluster, JoinRequest, MetaCommand, MetaState, NodeRecord, meta_command,
 };
 use folkmoot_wire::{Fault, NodeId, limits, version};
+use prost::Message;
 use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
+
+use crate::sync_counter::SyncCounter;
 
 pub const COUNT: usize = 3;
 
@@ -44,12 +48,16 @@ const TOKEN_NAME: &str = "test";
 const START_MS: u64 = 1_800_000_000_000;
 const LATENCY: Duration = Duration::from_millis(1);
 const SYNC: Duration = Duration::from_millis(2);
+/// The bytes of a stored Raft entry before its payload.
+const ENTRY_HEADER: usize = 14;
 
 pub struct Nodes {
     net: SimNet,
     clock: Arc<VirtualClock>,
     folder: TempDir,
     running: Vec<(Arc<Node>, Arc<WriteBack>)>,
+    journal_commits: Vec<Arc<TaskCommit>>,
+    journal_syncs: Arc<AtomicU64>,
 }
 
 impl Nodes {
@@ -63,6 +71,8 @@ impl Nodes {
             clock: Arc::new(VirtualClock(Instant::now())),
             folder: TempDir::new().unwrap(),
             running: Vec::new(),
+            journal_commits: Vec::new(),
+            journal_syncs: Arc::default(),
         };
         let init = InitCluster {
             apply_version: version::APPLY,
@@ -114,6 +124,11 @@ impl Nodes {
         let folder = self.folder.path().join(number.to_string());
         let files = Arc::new(RocksStore::open(folder, &RocksOptions::default()).unwrap());
         let journal = Arc::new(files.open_journal().unwrap());
+        let journal_commit = commit_of(Arc::new(SyncCounter {
+            store: journal.clone(),
+            syncs: Arc::clone(&self.journal_syncs),
+        }));
+        self.journal_commits.push(Arc::clone(&journal_commit));
         let write_back = WriteBack::over(files.clone(), CheckpointOptions::default());
         let store = Indexed::over(write_back.clone()).unwrap();
         let (store, sums) = RowSums::over(store, digest_key(&CLUSTER));
@@ -158,7 +173,7 @@ impl Nodes {
             store,
             sums,
             commit,
-            journal_commit: commit_of(journal.clone()),
+            journal_commit,
             journal,
             clock_commit: commit_of(files.clone()),
             clock_store: files,
@@ -205,6 +220,39 @@ impl Nodes {
         let placement = cluster.view.placement();
         let index = |id| applied(&*cluster.store, id).unwrap().unwrap().index;
         placement.shards().map(|shard| index(shard.id)).sum()
+    }
+
+    /// The number of commands in the first node's journal, in all shards of groups.
+    pub fn commands(&self) -> u64 {
+        let cluster = &self.running[0].0.cluster;
+        let placement = cluster.view.placement();
+        let mut commands = 0;
+        for shard in placement.shards() {
+            let (from, to) = keys::raft::entries_from(shard.id, 0);
+            let entries =
+                cluster
+                    .journal
+                    .scan(Table::Raft, &from, &to, usize::MAX, Direction::Forward);
+            for (_, entry) in entries.unwrap() {
+                // The entries of Raft itself have no proposer.
+                if let Some((_, Some(_))) = entry_author(&entry) {
+                    let batch = CommandBatch::decode(entry.slice(ENTRY_HEADER..));
+                    commands += batch.unwrap().commands.len() as u64;
+                }
+            }
+        }
+        commands
+    }
+
+    /// How often all nodes together have synced their journals.
+    pub fn journal_syncs(&self) -> u64 {
+        self.journal_syncs.load(Ordering::Relaxed)
+    }
+
+    pub fn set_journal_latency(&self, latency: Duration) {
+        for commit in &self.journal_commits {
+            commit.set_latency(latency);
+        }
     }
 
     pub fn checkpoint(&self) {
