@@ -54,7 +54,7 @@ pub(super) fn print_paused(names: Option<&CredentialNames>) -> anyhow::Result<()
 /// What users notice while this setting is paused.
 fn effect_of_pause(setting: &str) -> Option<&'static str> {
     Some(match setting {
-        "s3_bucket" | "s3_endpoint" => "archiving waits",
+        "s3_bucket" | "s3_endpoint" => "uploads are refused, and archiving waits",
         "media_url" => "the nodes send all files themselves",
         "ledger_url" => "new red packets are refused, and payments wait",
         _ if setting.starts_with("provider:") => {

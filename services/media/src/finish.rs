@@ -65,6 +65,7 @@ impl Media {
             r#type: new.media_type,
         };
         self.records.check_writable()?;
+        self.check_bucket_not_paused()?;
         self.uploads.create(&file, &record)?;
         let store = async {
             let open = self.uploads.take(&file, application).await?;
@@ -143,6 +144,7 @@ impl Media {
             Err(fault) if fault.code == Code::Unavailable => return Err(fault),
             Err(_) => {}
         }
+        self.check_bucket_not_paused()?;
         let state = open.state().await?;
         if state.offset != state.size {
             let detail = format!("{} of {} bytes have arrived", state.offset, state.size);

@@ -50,6 +50,7 @@ use std::time::Duration;
 
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::restored::{is_paused, shares_files};
+use folkmoot_replication::meta::setting_creators::BUCKET_KEYS;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, UserId};
 use moka::future::Cache;
 use tokio::sync::Semaphore;
@@ -291,6 +292,21 @@ impl Media {
             return Err(Fault::new(Code::TooLarge, detail));
         }
         Ok(())
+    }
+
+    /// Refuses to put new content into a bucket that may belong to a former owner. The records of
+    /// the files that it has can still change, because recalls and deletions need that.
+    fn check_bucket_not_paused(&self) -> Result<(), Fault> {
+        let mut keys = BUCKET_KEYS.into_iter();
+        match keys.find(|key| self.cluster_port.is_address_paused(key)) {
+            Some(key) if self.records.objects.is_shared() => {
+                let detail = format!(
+                    "the server takes no new files, because its bucket may belong to a former owner. An owner can run `folkmoot adopt --setting {key}`, or replace the bucket and restart the nodes"
+                );
+                Err(Fault::new(Code::Unavailable, detail))
+            }
+            _ => Ok(()),
+        }
     }
 
     fn new_id(&self) -> ObjectId {

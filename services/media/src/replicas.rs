@@ -98,6 +98,7 @@ impl Media {
     ) -> Result<(), Fault> {
         self.once(file, async {
             self.records.check_writable()?;
+            self.check_bucket_not_paused()?;
             if !matches!(self.records.replica(&file).await?, Replica::Missing) {
                 return Ok(());
             }
@@ -247,6 +248,7 @@ impl Media {
         };
         self.once(file, async {
             if matches!(self.records.replica(&file).await?, Replica::Missing) {
+                self.check_bucket_not_paused()?;
                 let (record, name) = (folder.verify(&file).await?, object_name(&file));
                 let stored = self
                     .records

@@ -191,6 +191,7 @@ async fn create(
     let size = number(&headers, "upload-length")?;
     media.check_size(size)?;
     media.records.check_writable()?;
+    media.check_bucket_not_paused()?;
     media.quota.take(user, size, Instant::now())?;
     let file = media.new_id();
     let mut record = StoredUpload {

@@ -346,6 +346,7 @@ impl Media {
                 Err(error) => return Err(failed(&error)),
             }
         }
+        self.check_bucket_not_paused()?;
         let source = self.locations.get(file).await.map(|found| found.node);
         let (scratch, checksums) = self.fetch_file(file, original, source, id).await?;
         let stored = objects.put_file(&to, &scratch.0).await;

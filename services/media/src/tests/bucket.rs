@@ -7,11 +7,14 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use folkmoot_object_store::{Bucket, Objects};
-use folkmoot_wire::NodeId;
+use folkmoot_ports::MediaService;
+use folkmoot_ports::media::NewFile;
+use folkmoot_wire::{Code, NodeId, ObjectId};
+use futures_util::stream::{self, StreamExt};
 use tokio::net::TcpListener;
 
 use super::cluster::Cluster;
-use super::node::Node;
+use super::node::{Node, group};
 use crate::{Media, MediaOptions};
 
 /// A service whose bucket is at the returned server, which never answers.
@@ -75,4 +78,32 @@ async fn the_search_for_unused_files_asks_the_bucket_only_once_the_cluster_owns_
     // The search waits for the answer to its first request, so no further round begins.
     let _request = server.accept().await.unwrap();
     assert_eq!(rounds.load(Ordering::Relaxed), 4);
+}
+
+#[tokio::test]
+async fn a_paused_bucket_takes_no_upload_and_no_replica() {
+    let node = Node::start();
+    let (media, _server) = with_bucket(Arc::clone(&node.cluster), node.folder.path()).await;
+    for key in ["s3_bucket", "s3_endpoint"] {
+        node.state().paused_keys = vec![key];
+        let upload = NewFile {
+            name: "empty".into(),
+            media_type: String::new(),
+            size: 0,
+            bytes: stream::empty().boxed(),
+        };
+        let file = ObjectId::new(NodeId(2), [1; 16]);
+        for refused in [
+            media.store(group(), upload).await.unwrap_err(),
+            media.receive_replica(file, NodeId(2)).await.unwrap_err(),
+        ] {
+            assert_eq!(refused.code, Code::Unavailable);
+            let command = format!("adopt --setting {key}");
+            assert!(refused.detail.contains(&command), "{refused}");
+        }
+        let without_bucket = node.media.check_bucket_not_paused();
+        assert!(without_bucket.is_ok());
+    }
+    node.state().paused_keys.clear();
+    assert!(media.check_bucket_not_paused().is_ok());
 }
