@@ -22,7 +22,7 @@ async function startCluster(t) {
   t.after(() => Promise.all([balancer.close(), ...nodes.map((node) => node.stop())]));
   const url = `http://localhost:${balancer.address().port}`;
   const addNode = async () => {
-    const flags = ["--url", url, "--acme", "off", "--name", `eu-${nodes.length + 1}`, "--location", "50.11,8.68"];
+    const flags = ["--url", url, "--acme", "off", "--name", `eu-${nodes.length + 1}`, "--location", "50.11,8.68", "--shards=4"];
     nodes.push(await RealNode.start({ region: "eu", join: nodes[0], flags }));
   };
   while (nodes.length < 3) await addNode();

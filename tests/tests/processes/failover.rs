@@ -42,6 +42,7 @@ impl Demo {
                 "--headless",
                 "--exit",
                 "--pipelined",
+                "--shards=4",
                 "--wan",
                 "0.2",
             ])

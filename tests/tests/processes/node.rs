@@ -390,7 +390,12 @@ impl Cluster {
             true => &[],
             false => &["--survival-goal", "node"],
         };
-        let flags = [&["--region", region, "--swim", "lan"], goal, flags].concat();
+        // Several shards, so that effects, lists and failovers span more than one.
+        let shards: &[&str] = match flags.iter().any(|flag| flag.starts_with("--shards")) {
+            true => &[],
+            false => &["--shards=4"],
+        };
+        let flags = [&["--region", region, "--swim", "lan"], goal, shards, flags].concat();
         let launch = at.launch(&data, &flags);
         let node = match self.nodes.first() {
             None => {
