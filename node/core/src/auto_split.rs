@@ -1,4 +1,4 @@
-//! Splits the overloaded shards that this node leads. The rules are in
+//! Splits the overloaded and the large shards that this node leads. The rules are in
 //! [`folkmoot_replication::placement::overload`].
 
 use std::collections::BTreeMap;
@@ -10,27 +10,91 @@ use folkmoot_audit::{AuditLog, Entry, Way};
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::leader::split::Split;
 use folkmoot_consensus::RaftShard;
-use folkmoot_replication::placement::overload::{BusyChecks, Rates, split_slot};
+use folkmoot_replication::placement::Shard;
+use folkmoot_replication::placement::overload::{
+    BusyChecks, Obstacle, Rates, check_steady, halves, is_large, split_slot, split_would_spread,
+};
 use folkmoot_storage::keys::slots::Slots;
-use folkmoot_wire::limits::splits::CHECK_EVERY;
-use folkmoot_wire::{Code, Fault, ShardId};
-use futures_util::future::join_all;
+use folkmoot_wire::limits::splits::{CHECK_EVERY, SIZE_CHECK_EVERY};
+use folkmoot_wire::proto::NodeStatus;
+use folkmoot_wire::{Code, Fault, ShardId, Slot};
+use futures_util::future::{join, join_all};
 use serde_json::json;
+use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
 
-/// Splits overloaded shards, and records each split in the audit log. Runs until it is dropped.
-pub(crate) async fn run(cluster: Arc<Cluster>, audit: Arc<AuditLog>) {
+use crate::disk_usage::DiskUsage;
+
+/// Splits shards, and records each split in the audit log. Runs until it is dropped.
+pub(crate) async fn run(cluster: Arc<Cluster>, disk: DiskUsage, audit: Arc<AuditLog>) {
+    let overloaded = split_overloaded(&cluster, &audit);
+    join(overloaded, split_large(&cluster, &disk, &audit)).await;
+}
+
+async fn split_overloaded(cluster: &Cluster, audit: &AuditLog) {
     let cores = std::thread::available_parallelism().map_or(1, NonZero::get);
     loop {
-        let split = next_split(&cluster, cores, RaftShard::apply_time).await;
-        let entry = Entry {
-            new: json!({ "at": split.slots.0.0, "new_shard": split.child.0 }),
-            reason: "automatic: the shard was overloaded".to_owned(),
-            ..Entry::new(Way::Machine, "shard.split")
-        };
-        // If this fails, the entry still appears in the node's own log.
-        let _ = audit.record(entry.target(split.shard.0.to_string())).await;
+        let split = next_split(cluster, cores, RaftShard::apply_time).await;
+        record(audit, split, "automatic: the shard was overloaded").await;
     }
+}
+
+async fn split_large(cluster: &Cluster, disk: &DiskUsage, audit: &AuditLog) {
+    loop {
+        sleep(SIZE_CHECK_EVERY).await;
+        let Some((shard, at)) = find_large(cluster, disk).await else {
+            continue;
+        };
+        match try_split_large(cluster, &shard, at).await {
+            Ok(split) => record(audit, split, "automatic: the shard was large").await,
+            Err(fault) => {
+                tracing::warn!(shard = shard.id.0, %fault, "the shard is large, but cannot be split now");
+            }
+        }
+    }
+}
+
+async fn record(audit: &AuditLog, split: Split, reason: &str) {
+    let entry = Entry {
+        new: json!({ "at": split.slots.0.0, "new_shard": split.child.0 }),
+        reason: reason.to_owned(),
+        ..Entry::new(Way::Machine, "shard.split")
+    };
+    // If this fails, the entry still appears in the node's own log.
+    let _ = audit.record(entry.target(split.shard.0.to_string())).await;
+}
+
+/// A large shard that this node leads and of which another node could take half, and the first slot
+/// of its upper half.
+async fn find_large(cluster: &Cluster, disk: &DiskUsage) -> Option<(Shard, Slot)> {
+    let (placement, short) = (cluster.view.placement(), cluster.view.short_of_disk());
+    let shards: Vec<Shard> = placement
+        .shards()
+        .filter(|shard| cluster.leads(shard.id) && split_would_spread(&placement, shard, &short))
+        .cloned()
+        .collect();
+    if shards.is_empty() {
+        return None;
+    }
+    let disk = disk.clone();
+    let measure = move || {
+        let (disk_bytes, _) = disk.size_and_free()?;
+        shards.into_iter().find_map(|shard| {
+            let [lower, upper] = halves(shard.slots)?;
+            let both_are_large = [lower, upper].into_iter().all(|half| {
+                let bytes = disk.slot_bytes(shard.region, half);
+                bytes.is_ok_and(|bytes| is_large(bytes, disk_bytes))
+            });
+            both_are_large.then_some((shard, upper.0))
+        })
+    };
+    spawn_blocking(measure).await.ok().flatten()
+}
+
+async fn try_split_large(cluster: &Cluster, shard: &Shard, at: Slot) -> Result<Split, Fault> {
+    let statuses = statuses(cluster).await;
+    check_steady(&cluster.view.placement(), shard, &statuses).map_err(refusal)?;
+    cluster.split_requests.start(shard.id, Some(at)).await
 }
 
 /// Watches the shards that this node leads, until it has started to split one. `apply_time` is
@@ -74,12 +138,21 @@ pub async fn next_split(
     }
 }
 
-async fn try_split(cluster: &Cluster, id: ShardId, cores: usize) -> Result<Split, Fault> {
+/// The statuses of the nodes with votes that answer.
+async fn statuses(cluster: &Cluster) -> Vec<NodeStatus> {
     let mut asked = Vec::new();
     for (node, _) in cluster.view.placement().nodes_with_votes() {
         asked.push(cluster.status_of(node));
     }
-    let statuses: Vec<_> = join_all(asked).await.into_iter().flatten().collect();
+    join_all(asked).await.into_iter().flatten().collect()
+}
+
+fn refusal(obstacle: Obstacle) -> Fault {
+    Fault::new(Code::Unavailable, obstacle.reason())
+}
+
+async fn try_split(cluster: &Cluster, id: ShardId, cores: usize) -> Result<Split, Fault> {
+    let statuses = statuses(cluster).await;
     // Another split may have begun while the nodes answered.
     let placement = cluster.view.placement();
     let shard = placement.shard(id).ok_or(Code::NotFound)?;
@@ -91,7 +164,6 @@ async fn try_split(cluster: &Cluster, id: ShardId, cores: usize) -> Result<Split
             groups: traffic.groups_per_minute(now),
         }
     };
-    let at = split_slot(&placement, shard, &rates, &statuses, cores)
-        .map_err(|obstacle| Fault::new(Code::Unavailable, obstacle.reason()))?;
+    let at = split_slot(&placement, shard, &rates, &statuses, cores).map_err(refusal)?;
     cluster.split_requests.start(id, Some(at)).await
 }

@@ -6,10 +6,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use folkmoot_replication::placement::Shard;
+use folkmoot_storage::keys::slots::Slots;
 use folkmoot_storage::{
     Direction, Keyspace, Place, RocksStore, Store, StoreError, Table, keys, log,
 };
-use folkmoot_wire::GroupId;
+use folkmoot_wire::{GroupId, RegionId};
 use rustix::fs::statvfs;
 
 /// The tables whose keys begin with a group. They hold nearly all data.
@@ -20,6 +21,7 @@ const PAIRS_MAX: usize = 1_000;
 const HEADS_PAGE: usize = 1_000;
 
 /// The disk with the data folder. All methods may wait for the disk.
+#[derive(Clone)]
 pub struct DiskUsage {
     pub data: PathBuf,
     /// The space that the node keeps free, in bytes.
@@ -39,7 +41,12 @@ impl DiskUsage {
 
     /// About how many bytes this node has of a shard.
     pub fn shard_bytes(&self, shard: &Shard) -> Result<u64, StoreError> {
-        let (from, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
+        self.slot_bytes(shard.region, shard.slots)
+    }
+
+    /// About how many bytes this node has in these slots of a region.
+    pub(crate) fn slot_bytes(&self, region: RegionId, slots: Slots) -> Result<u64, StoreError> {
+        let (from, to) = keys::slots::range(region, slots.0, slots.1);
         self.bytes(&from, &to)
     }
 

@@ -15,3 +15,9 @@ pub const SMALLER_SHARE: f64 = 0.3;
 /// No shard splits by itself until every node with votes has run for this long, because a recent
 /// start suggests an upgrade or a repair.
 pub const UPTIME_MIN: Duration = Duration::from_secs(300);
+/// Time between two checks of how large a shard is.
+pub const SIZE_CHECK_EVERY: Duration = Duration::from_secs(300);
+/// A shard is large if each half of its slots fills this part of the leader's disk.
+pub const HALF_DISK_PERCENT: u64 = 10;
+/// On a small disk, each half must still have this many bytes.
+pub const HALF_BYTES_MIN: u64 = 500_000_000;

@@ -1,4 +1,4 @@
-//! Decides whether an overloaded shard splits by itself, and at which slot. A split cannot be
+//! Decides whether a shard that overloads a core or a disk splits by itself. A split cannot be
 //! undone, so the rules refuse whenever its gain is in doubt.
 
 #[cfg(test)]
@@ -8,7 +8,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use folkmoot_storage::keys::slots::Slots;
-use folkmoot_wire::limits::splits::{BUSY_CHECKS, BUSY_SHARE, SMALLER_SHARE, UPTIME_MIN};
+use folkmoot_wire::limits::splits::{
+    BUSY_CHECKS, BUSY_SHARE, HALF_BYTES_MIN, HALF_DISK_PERCENT, SMALLER_SHARE, UPTIME_MIN,
+};
 use folkmoot_wire::proto::NodeStatus;
 use folkmoot_wire::{GroupId, NodeId, Slot, version};
 
@@ -87,9 +89,63 @@ pub fn split_slot(
     statuses: &[NodeStatus],
     cores: usize,
 ) -> Result<Slot, Obstacle> {
-    check_nodes(placement, statuses)?;
-    check_region(placement, shard, cores)?;
+    check_steady(placement, shard, statuses)?;
+    check_cores(placement, shard, cores)?;
     dividing_slot(shard.slots, rates).ok_or(Obstacle::Indivisible)
+}
+
+/// Whether a split would let another node take half of the shard from one of its voters. The nodes
+/// in `short_of_disk` cannot.
+#[must_use]
+pub fn split_would_spread(placement: &Placement, shard: &Shard, short_of_disk: &[NodeId]) -> bool {
+    let load = |node: NodeId| {
+        let shards = placement.shards();
+        shards.filter(|it| it.voters.contains(&node)).count()
+    };
+    let can_take = |node: NodeId| !shard.voters.contains(&node) && !short_of_disk.contains(&node);
+    shard.voters.iter().any(|voter| {
+        let mut nodes = placement.nodes_in(placement.region_of_node(*voter).unwrap_or_default());
+        // The placement evens out a difference of two shards without a split.
+        nodes.any(|(id, node)| takes_votes(node) && can_take(id) && load(id) + 1 == load(*voter))
+    })
+}
+
+/// The two halves of a shard's slots. `None` if it has only one slot.
+#[must_use]
+pub fn halves((first, last): Slots) -> Option<[Slots; 2]> {
+    let middle = first.0 + (last.0 - first.0) / 2;
+    (first < last).then(|| [(first, Slot(middle)), (Slot(middle + 1), last)])
+}
+
+/// Whether half of a shard is large enough to become a shard of its own, on a disk of this size.
+#[must_use]
+pub fn is_large(half_bytes: u64, disk_bytes: u64) -> bool {
+    half_bytes >= HALF_BYTES_MIN.max(disk_bytes / 100 * HALF_DISK_PERCENT)
+}
+
+/// Checks that neither the nodes nor the shards of the region are changing. `statuses` are as for
+/// [`split_slot`].
+///
+/// # Errors
+/// When the shard should stay whole for now.
+pub fn check_steady(
+    placement: &Placement,
+    shard: &Shard,
+    statuses: &[NodeStatus],
+) -> Result<(), Obstacle> {
+    check_nodes(placement, statuses)?;
+    let shards = shards_of_region(placement, shard);
+    match shards.iter().any(|it| it.splitting || !it.next.is_empty()) {
+        true => Err(Obstacle::OtherChange),
+        false => Ok(()),
+    }
+}
+
+/// All shards with the same home as `shard`.
+fn shards_of_region<'a>(placement: &'a Placement, shard: &Shard) -> Vec<&'a Shard> {
+    let home = placement.region_name(shard.region);
+    let is_home = |other: &&Shard| placement.region_name(other.region) == home;
+    placement.shards().filter(is_home).collect()
 }
 
 fn check_nodes(placement: &Placement, statuses: &[NodeStatus]) -> Result<(), Obstacle> {
@@ -110,13 +166,9 @@ fn check_nodes(placement: &Placement, statuses: &[NodeStatus]) -> Result<(), Obs
 
 /// Every voter applies all commands, so each voter of a busy shard needs a core, and not only the
 /// leader. A node with several cores keeps one for its clients, the network and the disk.
-fn check_region(placement: &Placement, shard: &Shard, cores: usize) -> Result<(), Obstacle> {
+fn check_cores(placement: &Placement, shard: &Shard, cores: usize) -> Result<(), Obstacle> {
     let home = placement.region_name(shard.region);
-    let is_home = |other: &&Shard| placement.region_name(other.region) == home;
-    let shards: Vec<&Shard> = placement.shards().filter(is_home).collect();
-    if shards.iter().any(|it| it.splitting || !it.next.is_empty()) {
-        return Err(Obstacle::OtherChange);
-    }
+    let shards = shards_of_region(placement, shard);
     // The new shard starts with the voters of the old one.
     let voters = shards.iter().flat_map(|it| &it.voters).chain(&shard.voters);
     let is_at_home = |node: &&NodeId| placement.region_of_node(**node) == home;

@@ -182,3 +182,50 @@ fn no_shard_splits_during_an_outage_an_upgrade_or_another_change() {
         assert_eq!(decided, Err(Obstacle::OtherChange));
     }
 }
+
+#[test]
+fn a_split_spreads_data_only_to_a_node_with_one_shard_fewer() {
+    let spreads = |world: &World, short_of_disk: &[NodeId]| {
+        let placement = Placement::new(Arc::new(world.state.clone()));
+        let shard = placement.shard(ShardId(1)).unwrap();
+        split_would_spread(&placement, shard, short_of_disk)
+    };
+    assert!(!spreads(&World::new(3, 1), &[]));
+
+    let mut world = World::new(4, 1);
+    assert!(spreads(&world, &[]));
+    assert!(spreads(&world, &[NodeId(1)]));
+    assert!(!spreads(&world, &[NodeId(4)]));
+    world.state.nodes[3].no_votes = true;
+    assert!(!spreads(&world, &[]));
+
+    let mut elsewhere = World::new(4, 1);
+    elsewhere.state.nodes[3].region = "us".into();
+    assert!(!spreads(&elsewhere, &[]));
+
+    // The placement is about to move one of the two shards.
+    let mut split = World::new(6, 1);
+    split.state.shards.push(shard(2));
+    assert!(!spreads(&split, &[]));
+    split.state.shards[1].voters = vec![4, 5, 6];
+    assert!(!spreads(&split, &[]));
+    split.state.shards[1].voters = vec![1, 2, 4];
+    assert!(spreads(&split, &[]));
+}
+
+#[test]
+fn a_half_is_large_only_in_bytes_and_as_a_part_of_the_disk() {
+    const GB: u64 = 1_000_000_000;
+    assert!(is_large(10 * GB, 100 * GB));
+    assert!(!is_large(10 * GB - 1, 100 * GB));
+    assert!(!is_large(GB / 4, GB));
+}
+
+#[test]
+fn the_halves_of_a_shard_cover_its_slots() {
+    let of = |first, last| (Slot(first), Slot(last));
+    let all = [of(0, 32_767), of(32_768, u16::MAX)];
+    assert_eq!(halves(of(0, u16::MAX)), Some(all));
+    assert_eq!(halves(of(7, 8)), Some([of(7, 7), of(8, 8)]));
+    assert_eq!(halves(of(u16::MAX, u16::MAX)), None);
+}
