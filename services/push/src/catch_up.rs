@@ -16,6 +16,7 @@ use folkmoot_ports::{ReadState, member_of};
 use folkmoot_wire::proto::{AbsentNews, GroupKind, SealedEntry, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, retry};
+use futures_util::future::join_all;
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::task::AbortOnDropHandle;
@@ -30,6 +31,11 @@ const LOOK: Duration = Duration::from_secs(2);
 /// Maximum random delay before a search for users with pending notifications. It gives the replicas
 /// of a node that has just started time to catch up.
 const PAUSE: Duration = Duration::from_secs(10);
+/// A replica with an entry of this age or less has all messages of a former leader's stored wait,
+/// because the search for such waits begins at least half of `PAUSE` after the change of leader.
+const RECENT_MS: u64 = 3_000;
+/// Maximum number of concurrent requests for the heads of one user's groups.
+const HEADS_AT_ONCE: usize = 16;
 
 impl Push {
     /// Searches for users with pending notifications, once for each shard and term in which this
@@ -98,7 +104,8 @@ impl Push {
     }
 
     /// Adds the user's unread messages since `since_ms` to `unseen`. A group that fails does not
-    /// stop the others.
+    /// stop the others. Finding nothing ends the stored wait, so that result is checked with the
+    /// homes of the groups.
     async fn catch_up_user(
         &self,
         user: UserId,
@@ -107,8 +114,12 @@ impl Push {
     ) -> Result<(), Fault> {
         let groups = self.listed_groups(user).await?;
         let states = self.cluster_port.inboxes(user, &groups).await;
-        let mut result = Ok(());
+        let now_ms = self.cluster_port.wall_ms();
+        let (mut result, mut old_heads) = (Ok(()), Vec::new());
         for (group, state) in groups.into_iter().zip(states) {
+            if let Some(seq) = state.as_ref().and_then(|state| old_head(state, now_ms)) {
+                old_heads.push((group, seq));
+            }
             let found = match state {
                 Some(state) => self.waiting_news(user, group, &state, since_ms).await,
                 None => Err(Code::Unavailable.into()),
@@ -127,7 +138,31 @@ impl Push {
                 Err(fault) => result = Err(fault),
             }
         }
-        result
+        result?;
+        if !unseen.is_waiting() {
+            for some in old_heads.chunks(HEADS_AT_ONCE) {
+                let mut checks = Vec::new();
+                for (group, seq) in some {
+                    checks.push(self.check_head(*group, *seq));
+                }
+                for checked in join_all(checks).await {
+                    checked?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Fails if the home of the group has entries after `seq`, or cannot be asked now.
+    async fn check_head(&self, group: GroupId, seq: u64) -> Result<(), Fault> {
+        match self.cluster_port.home_head(group).await {
+            Ok(Some(head)) if head.seq > seq => Err(Fault::new(
+                Code::Unavailable,
+                "this node's replica of a group lags behind its home",
+            )),
+            Err(fault) if fault.code.temporary() => Err(fault),
+            _ => Ok(()),
+        }
     }
 
     async fn waiting_news(
@@ -175,6 +210,14 @@ impl Push {
             ..AbsentNews::default()
         }))
     }
+}
+
+/// The seq of the last entry in `state`, if a lagging replica could lack waiting messages after it.
+/// A recent entry gives `None`, or else the replica of a busy group would always seem to lag.
+fn old_head(state: &ReadState, now_ms: u64) -> Option<u64> {
+    let head = state.head.as_ref();
+    let (seq, hlc) = head.map_or((0, 0), |head| (head.seq, head.hlc));
+    (Hlc::from_u64(hlc).millis() + RECENT_MS < now_ms).then_some(seq)
 }
 
 fn read_seq(state: &ReadState) -> u64 {

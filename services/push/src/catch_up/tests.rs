@@ -57,3 +57,19 @@ fn only_unread_news_since_the_start_of_the_wait_are_found() {
     let seqs: Vec<u64> = found.iter().map(|message| message.seq).collect();
     assert_eq!(seqs, [3, 6, 7]);
 }
+
+#[test]
+fn only_a_replica_without_a_recent_entry_is_compared_with_its_home() {
+    let state = ReadState {
+        head: Some(Head {
+            seq: 7,
+            hlc: Hlc::from_parts(50_000, 0).as_u64(),
+            ..Head::default()
+        }),
+        ..ReadState::default()
+    };
+    assert_eq!(old_head(&state, 50_000 + RECENT_MS), None);
+    assert_eq!(old_head(&state, 50_001 + RECENT_MS), Some(7));
+    // The replica does not have the group yet.
+    assert_eq!(old_head(&ReadState::default(), 50_000), Some(0));
+}
