@@ -57,16 +57,16 @@ impl PendingChanges {
         self.commands.push(hex::encode(command.encode_to_vec()));
     }
 
-    /// The commands that the node must propose, in this order.
+    /// The commands that the node must propose. Those of one group are in order.
     ///
     /// # Errors
     /// If the file is damaged.
-    pub fn commands(&self) -> anyhow::Result<Vec<(GroupId, command::Op)>> {
-        let mut all = Vec::new();
+    pub fn commands(&self) -> anyhow::Result<BTreeMap<GroupId, Vec<command::Op>>> {
+        let mut all: BTreeMap<GroupId, Vec<command::Op>> = BTreeMap::new();
         for text in &self.commands {
             let command = Command::decode(Bytes::from(hex::decode(text)?))?;
             let group = GroupId::from_slice(&command.group)?;
-            all.extend(command.op.map(|op| (group, op)));
+            all.entry(group).or_default().extend(command.op);
         }
         Ok(all)
     }
@@ -280,10 +280,12 @@ pub(crate) async fn keep(
 ) -> anyhow::Result<EndedAccess> {
     let catalog = Catalog::read(&reader.repository.storage).await?;
     let mut ended = EndedAccess::default();
-    let mut later = LaterAccess {
-        people: BTreeMap::new(),
-        credentials: restored_credentials(folder)?,
-    };
+    let mut later = LaterAccess::default();
+    // The backups of the shards end at slightly different times. A restore to the end must not lock
+    // out somebody who has changed their password in between.
+    if plan.is_time_chosen {
+        later.credentials = restored_credentials(folder)?;
+    }
     let mut all_series = catalog.series.keys();
     later.credentials.is_from_older_series = all_series.any(|series| series.began_ms > plan.at_ms);
     let ends = plan.short_shards.iter().map(|(_, until_ms)| *until_ms);
@@ -300,9 +302,11 @@ pub(crate) async fn keep(
     match Plan::newest_meta(reader, &catalog).await {
         Ok(newest) if newest.version > plan.meta.version => {
             end_access_as_in(meta, &newest, now_ms);
-            end_credentials_as_in(meta, &newest, now_ms);
-            if pause_removed_check(meta, &newest) {
-                ended.kept.push("the moderation check is paused".to_owned());
+            if plan.is_time_chosen {
+                end_credentials_as_in(meta, &newest, now_ms);
+                if pause_removed_check(meta, &newest) {
+                    ended.kept.push("the moderation check is paused".to_owned());
+                }
             }
             // The home of such a person may have missed the disabling.
             let marked = newest.roles.iter().filter(|held| held.disabled);

@@ -2,6 +2,7 @@
 //! credentials that have ended. It lists these changes in files, and the node repeats them before it
 //! serves anybody.
 
+use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -24,6 +25,7 @@ use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::proto::{EraseUser, SweepWait, command};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use serde::de::DeserializeOwned;
+use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
 use crate::Erasures;
@@ -32,6 +34,9 @@ use crate::Erasures;
 /// the log.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 const LOG_EVERY: Duration = Duration::from_secs(10);
+/// The number of groups whose credentials end at the same time, so that their commands share writes
+/// to the disk.
+const GROUPS_AT_ONCE: usize = 256;
 
 /// The erasures, and the ends of access, that a node must repeat. As a listener, it turns clients away
 /// until then.
@@ -40,7 +45,7 @@ pub struct RepeatedRemovals {
     people: Vec<UserId>,
     access_file: PathBuf,
     changes: Vec<(UserId, Change)>,
-    commands: Vec<(GroupId, command::Op)>,
+    commands: BTreeMap<GroupId, Vec<command::Op>>,
     is_done: AtomicBool,
     listener: Arc<dyn Listener>,
 }
@@ -99,7 +104,7 @@ impl RepeatedRemovals {
     pub async fn run(&self, cluster: &Cluster, erasures: &Erasures) -> anyhow::Result<()> {
         if !self.changes.is_empty() || !self.commands.is_empty() {
             tokio::select! {
-                () = self.end_access(&*cluster.cluster_port) => remove(&self.access_file)?,
+                () = self.end_access(cluster.cluster_port.clone()) => remove(&self.access_file)?,
                 why = cluster.failed() => anyhow::bail!("the node stopped: {why}"),
             }
         }
@@ -110,10 +115,10 @@ impl RepeatedRemovals {
         Ok(())
     }
 
-    async fn end_access(&self, port: &dyn ClusterPort) {
+    async fn end_access(&self, port: Arc<dyn ClusterPort>) {
         let mut logged = Instant::now();
         for &(user, change) in &self.changes {
-            while let Err(fault) = access::change(port, user, change, By::Machine).await
+            while let Err(fault) = access::change(&*port, user, change, By::Machine).await
                 && fault.code != Code::NotFound
             {
                 if logged.elapsed() >= LOG_EVERY {
@@ -123,19 +128,14 @@ impl RepeatedRemovals {
                 sleep(LOOK_EVERY).await;
             }
         }
-        for (group, op) in &self.commands {
-            // A lasting refusal means that the group, the account or the creator is gone, and with
-            // it the credential.
-            while let Err(fault) = port.propose(*group, op.clone()).await
-                && fault.code.temporary()
-            {
-                if logged.elapsed() >= LOG_EVERY {
-                    logged = Instant::now();
-                    tracing::warn!(%group, %fault, "the node serves nobody until it has ended a credential in this group again");
-                }
-                sleep(LOOK_EVERY).await;
+        let mut running = JoinSet::new();
+        for (group, ops) in &self.commands {
+            running.spawn(end_credentials(Arc::clone(&port), *group, ops.clone()));
+            if running.len() == GROUPS_AT_ONCE {
+                std::mem::take(&mut running).join_all().await;
             }
         }
+        running.join_all().await;
     }
 
     async fn repeat_erasures(&self, cluster: &Cluster, erasures: &Erasures) -> anyhow::Result<()> {
@@ -180,6 +180,23 @@ impl RepeatedRemovals {
             }
         }
         ended
+    }
+}
+
+async fn end_credentials(port: Arc<dyn ClusterPort>, group: GroupId, ops: Vec<command::Op>) {
+    let mut logged = Instant::now();
+    for op in ops {
+        // A lasting refusal means that the group, the account or the creator is gone, and with it
+        // the credential.
+        while let Err(fault) = port.propose(group, op.clone()).await
+            && fault.code.temporary()
+        {
+            if logged.elapsed() >= LOG_EVERY {
+                logged = Instant::now();
+                tracing::warn!(%group, %fault, "the node serves nobody until it has ended a credential in this group again");
+            }
+            sleep(LOOK_EVERY).await;
+        }
     }
 }
 

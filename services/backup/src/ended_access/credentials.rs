@@ -3,7 +3,7 @@
 //! A credential is only ever ended, and never replaced by its successor: the operator may restore
 //! because an intruder has chosen that successor.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use folkmoot_storage::keys;
@@ -12,10 +12,10 @@ use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     ChangeBots, ChangePush, ChangeSignIn, CredentialsValue, DetachIdentity, EndSessions, Invite,
-    PasswordLink, Row, SetInvite, change_bots, row,
+    MemberStatus, PasswordLink, Role, Row, SetInvite, change_bots, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{GroupId, providers};
+use folkmoot_wire::{GroupId, UserId, providers};
 
 /// The rows that contain credentials.
 const ROWS: [RowKey; 5] = [
@@ -50,7 +50,10 @@ pub(super) enum Credential {
 
 impl Credential {
     /// Whether this credential has ended after a command. `None`: the command does not concern it.
-    fn is_ended_by(&self, op: &Op) -> Option<bool> {
+    ///
+    /// The log also has the commands that the shard refused, and anybody who knows a webhook or a link
+    /// can ask to revoke it. So this checks the sender's right, as the shard does.
+    fn is_ended_by(&self, op: &Op, is_admin: impl Fn(&[u8]) -> bool) -> Option<bool> {
         match (self, op) {
             (_, Op::ChangeSignIn(command)) => self.is_ended_by_change(command.change.as_ref()?),
             (
@@ -59,12 +62,16 @@ impl Credential {
             ) => (push.device == *device && !push.ended).then_some(push.target.is_none()),
             (Self::Webhook(hash), Op::ChangeBots(command)) => {
                 let revocation = change_bots::Change::RevokeWebhook(hash.clone());
-                (command.change == Some(revocation)).then_some(true)
+                let is_allowed = command.user.is_empty() || is_admin(&command.user[..]);
+                (is_allowed && command.change == Some(revocation)).then_some(true)
             }
             (
-                Self::InvitationLink { secret, .. },
+                Self::InvitationLink { secret, by },
                 Op::SetInvite(set) | Op::SetAccountInvite(set) | Op::SetGuestInvite(set),
-            ) => (set.withdrawn && set.invite.as_ref()?.secret == *secret).then_some(true),
+            ) => {
+                let is_withdrawal = set.withdrawn && set.invite.as_ref()?.secret == *secret;
+                (is_withdrawal && (set.user == *by || is_admin(&set.user[..]))).then_some(true)
+            }
             _ => None,
         }
     }
@@ -206,6 +213,20 @@ fn parse(key: &[u8], value: &Bytes) -> Option<(Place, u64, Vec<Credential>)> {
     Some((place, change, all))
 }
 
+/// The group and the user of a member's row, if that member is an admin or the owner.
+fn parse_admin(key: &[u8], value: &Bytes) -> Option<(GroupId, UserId)> {
+    let Ok((group, RowKey::Member(user))) = keys::rows::parse(key) else {
+        return None;
+    };
+    let row: Row = decode_value(value.clone()).ok()?;
+    let Some(row::Value::Member(member)) = row.value else {
+        return None;
+    };
+    let authority = member.authority?;
+    let is_member = authority.status() == MemberStatus::Member;
+    (is_member && authority.role >= Role::Admin as i32).then_some((group, user))
+}
+
 /// The time of the last news about a credential, and whether it had ended then.
 type Verdict = (u64, bool);
 
@@ -220,6 +241,8 @@ struct RestoredRow {
 #[derive(Default)]
 pub(super) struct RestoredCredentials {
     rows: BTreeMap<Place, RestoredRow>,
+    /// The admins of the groups at the restored time.
+    admins: BTreeSet<(GroupId, UserId)>,
     /// Whether the later rows are from another series of the backup. An earlier restore may then
     /// have set the numbers of their changes back.
     pub(super) is_from_older_series: bool,
@@ -227,6 +250,7 @@ pub(super) struct RestoredCredentials {
 
 impl RestoredCredentials {
     pub(super) fn add_restored_row(&mut self, key: &[u8], value: &Bytes) {
+        self.admins.extend(parse_admin(key, value));
         let Some((place, change, all)) = parse(key, value) else {
             return;
         };
@@ -254,10 +278,14 @@ impl RestoredCredentials {
 
     /// Takes a command that was proposed at `ms`. The restore may have applied it.
     pub(super) fn add_command(&mut self, group: GroupId, op: &Op, ms: u64) {
+        let admins = &self.admins;
+        let is_admin = |user: &[u8]| {
+            UserId::from_slice(user).is_ok_and(|user| admins.contains(&(group, user)))
+        };
         for key in ROWS {
             let row = self.rows.get_mut(&(group, key));
             for (credential, verdict) in row.into_iter().flat_map(|row| &mut row.credentials) {
-                if let Some(has_ended) = credential.is_ended_by(op) {
+                if let Some(has_ended) = credential.is_ended_by(op, is_admin) {
                     *verdict = (ms, has_ended).max(*verdict);
                 }
             }

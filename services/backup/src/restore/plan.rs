@@ -59,6 +59,8 @@ pub(super) struct ShardPlan {
 pub struct Plan {
     /// The result has what the cluster had committed up to this time.
     pub at_ms: u64,
+    /// Whether the operator has named that time. Otherwise it is the end of the backup.
+    pub(crate) is_time_chosen: bool,
     /// The cluster at that time.
     pub meta: MetaState,
     /// The shards whose backups end before `at_ms`, each with the time at which it ends, or 0 if
@@ -129,6 +131,7 @@ impl Plan {
         Ok(Self {
             shards: planner.all_shards(&meta).await?,
             at_ms: planner.at_ms,
+            is_time_chosen: wanted.at_ms.is_some(),
             short_shards: planner.short_shards,
             series_count: catalog.series.len() as u32,
             meta,

@@ -1,9 +1,9 @@
 use folkmoot_storage::value::encode_value;
 use folkmoot_wire::proto::{
-    AccountSession, BotsValue, IncomingWebhook, InvitesValue, Passkey, ProviderIdentity,
-    PushDevice, PushValue, SessionsValue, SetPassword,
+    AccountSession, BotsValue, IncomingWebhook, InvitesValue, MemberAuthority, MemberValue,
+    Passkey, ProviderIdentity, PushDevice, PushValue, SessionsValue, SetPassword,
 };
-use folkmoot_wire::{RegionId, Slot, UserId};
+use folkmoot_wire::{RegionId, Slot};
 
 use super::*;
 
@@ -136,6 +136,44 @@ fn the_command_that_ends_a_credential_ends_only_that_one_in_the_next_restore() {
         let mut restored = restored();
         restored.add_command(group(), &credential.ending(), 10);
         assert_eq!(ended(restored), [credential]);
+    }
+}
+
+#[test]
+fn only_an_admin_ends_the_webhook_or_the_link_of_somebody_else() {
+    let user = UserId::new(RegionId(1), Slot(1), [2; 11]);
+    let revoke = Op::ChangeBots(ChangeBots {
+        user: user.to_bytes(),
+        change: Some(change_bots::Change::RevokeWebhook("old".into())),
+    });
+    let link = Credential::InvitationLink {
+        secret: "old".into(),
+        by: user.to_bytes(),
+    };
+    for (status, role, count) in [
+        (MemberStatus::None, Role::None, 0),
+        (MemberStatus::Member, Role::Member, 0),
+        (MemberStatus::Banned, Role::Admin, 0),
+        (MemberStatus::Member, Role::Admin, 2),
+    ] {
+        let member = MemberValue {
+            authority: Some(MemberAuthority {
+                status: status as i32,
+                role: role as i32,
+                ..MemberAuthority::default()
+            }),
+            ..MemberValue::default()
+        };
+        let key = RowKey::Member(user);
+        let row = Row {
+            key: key.to_bytes(),
+            value: Some(row::Value::Member(member)),
+        };
+        let mut restored = restored();
+        restored.add_restored_row(&keys::rows::key(&group(), &key), &encode_value(&row));
+        restored.add_command(group(), &revoke, 10);
+        restored.add_command(group(), &link.ending(), 10);
+        assert_eq!(ended(restored).len(), count, "{status:?} {role:?}");
     }
 }
 

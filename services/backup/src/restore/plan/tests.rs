@@ -73,6 +73,7 @@ fn the_users_of_a_shard_that_begins_empty_are_refused_after_each_restore() {
     let ends = [(1, 0), (2, 5), (3, 0), (4, 0), (5, 0)];
     let mut plan = Plan {
         at_ms: 9,
+        is_time_chosen: true,
         meta: MetaState {
             shards: records.to_vec(),
             apply_version: version::APPLY_17 - 1,
