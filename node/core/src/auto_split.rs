@@ -24,11 +24,12 @@ use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
 
 use crate::disk_usage::DiskUsage;
+use crate::node::Node;
 
 /// Splits shards, and records each split in the audit log. Runs until it is dropped.
-pub(crate) async fn run(cluster: Arc<Cluster>, disk: DiskUsage, audit: Arc<AuditLog>) {
-    let overloaded = split_overloaded(&cluster, &audit);
-    join(overloaded, split_large(&cluster, &disk, &audit)).await;
+pub(crate) async fn run(node: Arc<Node>, disk: DiskUsage, audit: Arc<AuditLog>) {
+    let overloaded = split_overloaded(&node.cluster, &audit);
+    join(overloaded, split_large(&node, &disk, &audit)).await;
 }
 
 async fn split_overloaded(cluster: &Cluster, audit: &AuditLog) {
@@ -39,13 +40,13 @@ async fn split_overloaded(cluster: &Cluster, audit: &AuditLog) {
     }
 }
 
-async fn split_large(cluster: &Cluster, disk: &DiskUsage, audit: &AuditLog) {
+async fn split_large(node: &Node, disk: &DiskUsage, audit: &AuditLog) {
     loop {
         sleep(SIZE_CHECK_EVERY).await;
-        let Some((shard, at)) = find_large(cluster, disk).await else {
+        let Some((shard, at)) = find_large(node, disk).await else {
             continue;
         };
-        match try_split_large(cluster, &shard, at).await {
+        match try_split_large(&node.cluster, &shard, at).await {
             Ok(split) => record(audit, split, "automatic: the shard was large").await,
             Err(fault) => {
                 tracing::warn!(shard = shard.id.0, %fault, "the shard is large, but cannot be split now");
@@ -66,7 +67,8 @@ async fn record(audit: &AuditLog, split: Split, reason: &str) {
 
 /// A large shard that this node leads and of which another node could take half, and the first slot
 /// of its upper half.
-async fn find_large(cluster: &Cluster, disk: &DiskUsage) -> Option<(Shard, Slot)> {
+async fn find_large(node: &Node, disk: &DiskUsage) -> Option<(Shard, Slot)> {
+    let cluster = &node.cluster;
     let (placement, short) = (cluster.view.placement(), cluster.view.short_of_disk());
     let shards: Vec<Shard> = placement
         .shards()
@@ -77,13 +79,16 @@ async fn find_large(cluster: &Cluster, disk: &DiskUsage) -> Option<(Shard, Slot)
         return None;
     }
     let disk = disk.clone();
+    let media = node.media.as_ref().map(|(media, _)| Arc::clone(media));
     let measure = move || {
         let (disk_bytes, _) = disk.size_and_free()?;
         shards.into_iter().find_map(|shard| {
             let [lower, upper] = halves(shard.slots)?;
             let both_are_large = [lower, upper].into_iter().all(|half| {
-                let bytes = disk.slot_bytes(shard.region, half);
-                bytes.is_ok_and(|bytes| is_large(bytes, disk_bytes))
+                let stored = disk.slot_bytes(shard.region, half).unwrap_or(0);
+                let media = media.as_ref();
+                let files = media.and_then(|media| media.disk_use(shard.id, half.0..=half.1));
+                is_large(&[(stored, disk_bytes), files.unwrap_or_default()])
             });
             both_are_large.then_some((shard, upper.0))
         })

@@ -485,7 +485,7 @@ async fn open(
     }
     let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
     let audit = Arc::new(AuditLog::open(cluster_port, folder.path(), is_public));
-    let splits = auto_split::run(Arc::clone(&node.cluster), disk.clone(), Arc::clone(&audit));
+    let splits = auto_split::run(Arc::clone(&node), disk.clone(), Arc::clone(&audit));
     tasks.push(AbortOnDropHandle::new(tokio::spawn(splits)));
     let host = Arc::new(folkmoot_erasure::Host {
         cluster: Opaque::new(Arc::clone(&node.cluster)),

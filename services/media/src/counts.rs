@@ -1,13 +1,18 @@
-//! Counts the files of this node that are less safe than their messages, for operators.
+//! Counts the files of this node: their bytes, and those that are less safe than their messages.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::ops::RangeInclusive;
 
-use folkmoot_wire::{NodeId, ObjectId};
+use folkmoot_ports::media::object_name;
+use folkmoot_wire::{GroupId, NodeId, ObjectId, ShardId, Slot};
 use serde::{Deserialize, Serialize};
 
 use crate::Media;
 use crate::inventory::Condition;
 use crate::replicas::COMPARED_MAX;
+
+/// Maximum number of files whose size is read for one estimate.
+const SAMPLE_MAX: usize = 5_000;
 
 /// The numbers of files that the loss of a node or a region would destroy, by the name of their
 /// home region. Each file is counted by only one node, so the counts of all nodes can be summed.
@@ -21,6 +26,31 @@ pub struct FilesAtRisk {
 }
 
 impl Media {
+    /// About how many bytes the files of these slots of a shard take in this node's folder, and the
+    /// size of the folder's disk. `None` with a bucket. Waits for the disk.
+    #[must_use]
+    pub fn disk_use(&self, shard: ShardId, slots: RangeInclusive<Slot>) -> Option<(u64, u64)> {
+        if self.records.objects.is_shared() {
+            return None;
+        }
+        let disk = rustix::fs::statvfs(&self.folder).ok()?;
+        let files = self.inventory.select(|file, entry| {
+            let group = entry.group.filter(|group| slots.contains(&group.slot()))?;
+            (entry.condition == Condition::Stored).then_some((file, group))
+        });
+        let size = |(file, group): &(ObjectId, GroupId)| {
+            let home = self.cluster_port.home_of(group);
+            home.filter(|home| home.id == shard)?;
+            let found = self.folder.join(object_name(file)).metadata().ok()?;
+            Some(found.len())
+        };
+        // The inventory is in hash order, so the sample is random.
+        let step = files.len().div_ceil(SAMPLE_MAX).max(1);
+        let sampled: u64 = files.iter().step_by(step).filter_map(size).sum();
+        let disk_bytes = disk.f_blocks.saturating_mul(disk.f_frsize);
+        Some((sampled * step as u64, disk_bytes))
+    }
+
     /// Which of this node's files would not survive the loss of a node or of a region.
     #[must_use]
     pub fn files_at_risk(&self) -> FilesAtRisk {

@@ -117,10 +117,14 @@ pub fn halves((first, last): Slots) -> Option<[Slots; 2]> {
     (first < last).then(|| [(first, Slot(middle)), (Slot(middle + 1), last)])
 }
 
-/// Whether half of a shard is large enough to become a shard of its own, on a disk of this size.
+/// Whether half of a shard is large enough to become a shard of its own. Each of its `parts`, such as
+/// the store or the files, is a number of bytes and the size of the disk that holds them.
 #[must_use]
-pub fn is_large(half_bytes: u64, disk_bytes: u64) -> bool {
-    half_bytes >= HALF_BYTES_MIN.max(disk_bytes / 100 * HALF_DISK_PERCENT)
+pub fn is_large(parts: &[(u64, u64)]) -> bool {
+    let bytes: u64 = parts.iter().map(|(bytes, _)| bytes).sum();
+    let per_mille = |&(bytes, disk): &(u64, u64)| (bytes * 1_000).checked_div(disk);
+    let filled: u64 = parts.iter().filter_map(per_mille).sum();
+    bytes >= HALF_BYTES_MIN && filled >= HALF_DISK_PERCENT * 10
 }
 
 /// Checks that neither the nodes nor the shards of the region are changing. `statuses` are as for

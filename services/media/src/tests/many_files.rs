@@ -2,7 +2,7 @@
 
 use folkmoot_ports::media::RECORD;
 use folkmoot_wire::proto::{Attachment, StoredObject, media_request};
-use folkmoot_wire::{NodeId, ObjectId, version};
+use folkmoot_wire::{NodeId, ObjectId, ShardId, Slot, version};
 use prost::Message;
 
 use super::node::{Node, group, uploader};
@@ -67,6 +67,23 @@ async fn an_upgrade_copies_each_file_once_in_bounded_rounds() {
     assert_eq!(requests.len(), comparisons + 4 * files.len());
     a.media.repair().await;
     assert_eq!(a.state().requests.len(), 0, "nothing is left to do");
+}
+
+#[tokio::test]
+async fn the_bytes_of_files_count_only_for_the_shard_and_slot_of_their_group() {
+    let node = Node::start();
+    let (files, inventory) = (files(20, 12_000), &node.media.inventory);
+    let bytes = |shard, slots| node.media.disk_use(ShardId(shard), slots).unwrap().0;
+    assert_eq!(bytes(0, Slot(0)..=Slot(1)), 0);
+
+    inventory.add_all(files.clone()).unwrap();
+    for file in &files {
+        write_old_file(&node, *file);
+        inventory.update(file, |entry| entry.group = Some(group()));
+    }
+    assert_eq!(bytes(0, Slot(0)..=Slot(1)), 7 * files.len() as u64);
+    assert_eq!(bytes(0, Slot(2)..=Slot(3)), 0);
+    assert_eq!(bytes(1, Slot(0)..=Slot(1)), 0);
 }
 
 #[tokio::test]

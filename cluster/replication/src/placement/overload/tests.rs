@@ -216,9 +216,13 @@ fn a_split_spreads_data_only_to_a_node_with_one_shard_fewer() {
 #[test]
 fn a_half_is_large_only_in_bytes_and_as_a_part_of_the_disk() {
     const GB: u64 = 1_000_000_000;
-    assert!(is_large(10 * GB, 100 * GB));
-    assert!(!is_large(10 * GB - 1, 100 * GB));
-    assert!(!is_large(GB / 4, GB));
+    assert!(is_large(&[(10 * GB, 100 * GB)]));
+    assert!(!is_large(&[(10 * GB - 1, 100 * GB)]));
+    assert!(!is_large(&[(GB / 4, GB)]));
+
+    // Files count too, as a part of their own disk.
+    assert!(is_large(&[(GB, 100 * GB), (9 * GB, 100 * GB)]));
+    assert!(!is_large(&[(GB, 100 * GB), (50 * GB, 1_000 * GB)]));
 }
 
 #[test]
