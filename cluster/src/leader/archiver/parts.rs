@@ -13,7 +13,9 @@ use folkmoot_storage::{StoreError, archive, log};
 use folkmoot_wire::archive::Part;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::cut_log::Step;
-use folkmoot_wire::proto::{AddPart, Command, CutLog, HomePhase, LogSlice, PartValue, ReplacePart};
+use folkmoot_wire::proto::{
+    AddPart, ArchiveSetting, Command, CutLog, HomePhase, LogSlice, PartValue, ReplacePart,
+};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, safeguard};
 
@@ -21,6 +23,7 @@ use crate::leader::cuts::Cuts;
 use crate::read::local_reads::storage;
 use crate::read::log_proof::Page;
 use crate::shared::Shared;
+use crate::view::ClusterView;
 use crate::write::outcome::judged;
 
 /// Maximum number of parts that one group adds or rewrites before the other groups have their turn.
@@ -52,6 +55,14 @@ struct Due {
     /// A new floor within the group's first part, with the command that sets it.
     cut: Option<(u64, CutLog)>,
     stale: Vec<u64>,
+}
+
+/// The age in milliseconds at which entries move into the bucket. `None`: no entries move, because
+/// archiving is off or the bucket is paused. Rewrites go on, because they only remove content.
+fn age_for_new_parts(setting: Option<ArchiveSetting>, view: &ClusterView) -> Option<u64> {
+    let is_paused = BUCKET_KEYS.iter().any(|key| view.is_address_paused(key));
+    let age_ms = setting?.after_ms;
+    (age_ms > 0 && !is_paused).then_some(age_ms)
 }
 
 pub(super) struct GroupParts<'a> {
@@ -104,13 +115,7 @@ impl GroupParts<'_> {
         let now_ms = self.shared.stamps.wall_ms();
         let planner = Planner::new(&read, *group, &head, limits, now_ms)?
             .held_for_hook(is_held_for_hook(placement.state(), group, now_ms));
-        let age_ms = retention
-            .archive
-            .as_ref()
-            .map_or(0, |setting| setting.after_ms);
-        // A paused bucket gets no new parts. Rewrites go on, because they only remove content.
-        let is_paused = |key: &str| self.shared.view.is_address_paused(key);
-        if age_ms > 0 && !BUCKET_KEYS.into_iter().any(is_paused) {
+        if let Some(age_ms) = age_for_new_parts(retention.archive, &self.shared.view) {
             let (after, sizes) = (head.seq_before_stored(), self.shared.archive.sizes);
             let last = (after + sizes.most).min(head.seq.saturating_sub(sizes.newest));
             let first_owed = || self.cuts.first_owed(&read, group, &head, home.as_ref());
@@ -247,3 +252,6 @@ impl GroupParts<'_> {
         judged(outcomes.pop().unwrap_or_default()).map(drop)
     }
 }
+
+#[cfg(test)]
+mod tests;

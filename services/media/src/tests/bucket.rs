@@ -6,6 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
+use axum::http::{Method, StatusCode};
+use bytes::Bytes;
 use folkmoot_object_store::{Bucket, Objects};
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::NewFile;
@@ -14,7 +16,8 @@ use futures_util::stream::{self, StreamExt};
 use tokio::net::TcpListener;
 
 use super::cluster::Cluster;
-use super::node::{Node, group};
+use super::node::{Node, group, uploader};
+use super::replicas;
 use crate::{Media, MediaOptions};
 
 /// A service whose bucket is at the returned server, which never answers.
@@ -106,4 +109,47 @@ async fn a_paused_bucket_takes_no_upload_and_no_replica() {
     }
     node.state().paused_keys.clear();
     assert!(media.check_bucket_not_paused().is_ok());
+}
+
+/// Lets the server answer as an empty bucket that accepts objects. Returns the number of its writes.
+fn count_writes(server: TcpListener) -> Arc<AtomicUsize> {
+    let writes = Arc::new(AtomicUsize::new(0));
+    let counted = Arc::clone(&writes);
+    let answer = move |method: Method, _: Bytes| {
+        let status = if method == Method::PUT {
+            counted.fetch_add(1, Ordering::Relaxed);
+            StatusCode::OK
+        } else {
+            StatusCode::NOT_FOUND
+        };
+        std::future::ready((status, [("etag", "\"1\"")], ""))
+    };
+    let routes = axum::Router::new().route("/{*name}", axum::routing::any(answer));
+    tokio::spawn(async move { axum::serve(server, routes).await });
+    writes
+}
+
+#[tokio::test]
+async fn files_stay_in_the_folder_and_their_erasure_waits_until_the_pause_of_the_bucket_ends() {
+    let [node] = replicas::cluster(&[1]);
+    let file = replicas::upload(&node, b"a contract").await;
+    let of_erased = node.upload(1).await;
+    std::fs::remove_file(node.folder.path().join("media.list")).unwrap();
+    let (media, server) = with_bucket(Arc::clone(&node.cluster), node.folder.path()).await;
+    let writes = count_writes(server);
+    media.scan().await.unwrap();
+
+    node.state().paused_keys = vec!["s3_bucket"];
+    let erased = BTreeSet::from([uploader()]);
+    let moved = Box::pin(media.move_into_bucket(file)).await;
+    let deleted = Box::pin(media.delete_uploads_of(&erased)).await;
+    for refused in [moved.unwrap_err(), deleted.unwrap_err()] {
+        assert!(refused.detail.contains("adopt --setting"), "{refused}");
+    }
+    assert_eq!(writes.load(Ordering::Relaxed), 0);
+    assert!(node.path(file).exists() && node.path(of_erased).exists());
+
+    node.state().paused_keys.clear();
+    Box::pin(media.move_into_bucket(file)).await.unwrap();
+    assert!(writes.load(Ordering::Relaxed) > 0 && !node.path(file).exists());
 }
