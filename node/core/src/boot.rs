@@ -424,6 +424,8 @@ async fn open(
         },
     })
     .await?;
+    // Until now, the node has also paused the keys for which it has its own value.
+    shared_config::pause_addresses(&node, &creators, node.cluster.view.placement().state());
     let runs = Runs::of(&node.cluster, folder);
     let copies = Arc::new(CopyWatch::default());
     let renewals = media::has_outside_place(config).then(|| {

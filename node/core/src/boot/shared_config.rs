@@ -128,6 +128,18 @@ pub(super) fn address_creators(
     creators
 }
 
+/// Pauses exactly those addresses of this node whose creators have left.
+pub(super) fn pause_addresses(node: &Node, creators: &AddressCreators, state: &MetaState) {
+    let paused = creators
+        .iter()
+        .filter_map(|(key, held)| Credential::Setting(held).pause(state, 0).map(|_| *key));
+    let paused: Vec<&'static str> = paused.collect();
+    if let Some(push) = &node.push {
+        push.set_paused_addresses(paused.clone());
+    }
+    node.cluster.view.set_paused_addresses(paused);
+}
+
 fn last_bucket(folder: &Folder) -> anyhow::Result<Values> {
     match folder.path().join(BUCKET_FILE).try_exists()? {
         true => Ok(serde_json::from_str(&folder.read(BUCKET_FILE)?)?),
@@ -245,27 +257,17 @@ impl Follower {
         let placement = self.node.cluster.view.placement();
         let state = placement.state();
         let (values, paused) = (values_for(&self.own, state), paused_keys(&self.own, state));
-        self.pause_addresses(&mut applied.creators, state);
+        // The node keeps using the addresses with which it started, so a replaced address depends on
+        // its last creator until the node restarts.
+        let creators = address_creators(&self.own, &self.started, state);
+        applied.creators.extend(creators);
+        pause_addresses(&self.node, &applied.creators, state);
         let input = (values, paused);
         if applied.input.as_ref() != Some(&input) {
             applied.differences = self.apply(&input.0, &input.1);
             applied.input = Some(input);
         }
         applied.differences.clone()
-    }
-
-    /// Pauses each address whose creator has left. The node keeps using the addresses with which it
-    /// started, so a replaced address depends on its last creator until the node restarts.
-    fn pause_addresses(&self, creators: &mut AddressCreators, state: &MetaState) {
-        creators.extend(address_creators(&self.own, &self.started, state));
-        let paused = creators
-            .iter()
-            .filter_map(|(key, held)| Credential::Setting(held).pause(state, 0).map(|_| *key));
-        let paused: Vec<&'static str> = paused.collect();
-        if let Some(push) = &self.node.push {
-            push.set_paused_addresses(paused.clone());
-        }
-        self.node.cluster.view.set_paused_addresses(paused);
     }
 
     fn apply(&self, values: &Values, paused: &[&'static str]) -> Differences {
