@@ -5,11 +5,14 @@ mod one_node;
 mod plan;
 mod replay;
 mod survivor;
+#[cfg(test)]
+mod tests;
 
 use std::path::Path;
 use std::sync::Arc;
 
 use folkmoot_ports::restored::SHARES_FILES;
+use folkmoot_replication::meta::setting_creators::BUCKET_KEYS;
 use folkmoot_replication::meta::shared_config::{self, Values};
 use folkmoot_storage::{Batch, Indexed, RocksOptions, RocksStore, Store, Table, keys, value};
 use folkmoot_wire::proto::{MetaState, Setting};
@@ -71,6 +74,11 @@ pub fn set_place_of_files(
     bucket: Values,
     is_shared: bool,
 ) -> anyhow::Result<()> {
+    // Who has set the original bucket says nothing about a place that the restore has chosen.
+    let is_replaced =
+        |key: &str| BUCKET_KEYS.contains(&key) && !(is_shared && bucket.contains_key(key));
+    meta.setting_creators
+        .retain(|held| !is_replaced(&held.name));
     shared_config::add(meta, bucket);
     meta.settings.retain(|setting| setting.key != SHARES_FILES);
     if is_shared {
