@@ -17,7 +17,7 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
     // Report old webhooks only if one has been refused, because most clusters have none.
     paused.old_webhooks &= has_refused_old_webhook(state, survey.now_ms);
     let text = "Keys, hooks, bots, settings, the check or the backup are paused until an owner adopts them";
-    let meaning = "Their creators could no longer create them, or a restore has undone their removal, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. A provider signs nobody in, a key verifies no client tokens, and a push service gets no notifications. Adopt those that you still need and trust, and remove the others.";
+    let meaning = "Their creators could no longer create them, or a restore has undone their removal, so they do not work. The events of hooks wait, the check counts as down, and the backup saves nothing. A provider signs nobody in, a key verifies no client tokens, and a push service gets no notifications. A bucket takes no uploads and no archived messages, a CDN is not used, and a ledger gets no payments. Adopt those that you still need and trust, and replace or remove the others.";
     let finding = Finding::new(Area::Connections, "credentials_paused", text, meaning);
     (!paused.is_empty()).then(|| finding.because(&paused.to_string()).next("folkmoot adopt"))
 }
@@ -33,7 +33,7 @@ pub(super) fn of_backup(survey: &Survey) -> Option<Finding> {
 pub(super) fn of_settings(survey: &Survey) -> Option<Finding> {
     let names = settings_in_doubt(survey.placement.state()).join(", ");
     let text = "An owner who has left may have chosen roles or settings that are still in force";
-    let meaning = "Pausing them could lose data or lock everybody out. Adopt each one that you trust, and replace or remove the others.";
+    let meaning = "Pausing them could lock everybody out. Adopt each one that you trust, and replace or remove the others.";
     let finding = Finding::new(Area::Connections, "settings_in_doubt", text, meaning);
     (!names.is_empty()).then(|| finding.because(&names).next("folkmoot adopt"))
 }

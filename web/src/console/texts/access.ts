@@ -100,7 +100,7 @@ export const adoption = {
   help: text("It works again at once, with you as its creator. Its secret and its address stay the same, so replace it if the former creator may still know or control them.", "它会立即恢复工作，并以你为创建者。其机密和地址不变；如果原创建者可能仍然知道或控制它们，请更换。"),
   adopted: text("It works again.", "已恢复工作。"),
   settings: text("Roles and settings of former owners", "前所有者留下的角色和设置"),
-  settingsHelp: text("Providers, keys for tokens and addresses of push services are paused if their creator has left. The others stay in force. Adopt what you trust, and replace or remove the rest.", "如果创建者已离开，登录提供方、令牌密钥和推送服务地址会暂停，其余各项仍然有效。请接管你信任的各项，并更换或移除其余的。"),
+  settingsHelp: text("Providers, keys for tokens, push services, the bucket, the CDN and the ledger are paused if their creator has left. Roles stay in force. Adopt what you trust, and replace or remove the rest.", "如果创建者已离开，登录提供方、令牌密钥、推送服务、存储桶、CDN 和账本会暂停，角色仍然有效。请接管你信任的各项，并更换或移除其余的。"),
   instead: text("Adopt them, so that they go on working", "接管这些项，使其继续工作"),
   insteadHelp: text("The person may still know the secrets, or control the addresses.", "该用户可能仍然知道相关机密，或控制相关地址。"),
 };
