@@ -3,7 +3,15 @@ export const FIELD = ".page-editor .cm-content";
 /** The text in the editor, without its boxes. */
 export const NOTE_TEXT = `[...document.querySelectorAll(".page-editor .cm-line")].map((line) => (line.querySelector(".cm-placeholder") ? "" : line.textContent)).join("\\n")`;
 
-export const showsNote = (user, text) => user.sees(`${NOTE_TEXT} === ${JSON.stringify(text)}`, `${text} in the note`);
+/** Waits until the editor has this text. The error says what it has instead. */
+export async function showsNote(user, text) {
+  try {
+    await user.sees(`${NOTE_TEXT} === ${JSON.stringify(text)}`, `${JSON.stringify(text)} in the note`);
+  } catch (error) {
+    error.message += `, which has ${JSON.stringify(await user.browser.value(NOTE_TEXT))}`;
+    throw error;
+  }
+}
 
 /** Types lines where the caret is. */
 export async function typeLines(user, text) {

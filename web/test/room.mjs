@@ -41,10 +41,12 @@ async function viewer(t, kind) {
   const user = await User.start(t, Browser, "about:blank", 1280, 800);
   let tally = { requests: {}, bytes: 0 };
   let lastTime = 0;
+  let markedSeq = 0;
   user.browser.on("Network.webSocketFrameSent", ({ response }) => {
-    const name = fromBinary(ClientFrameSchema, Buffer.from(response.payloadData, "base64")).request.case;
+    const { case: name, value } = fromBinary(ClientFrameSchema, Buffer.from(response.payloadData, "base64")).request;
     const request = name[0].toUpperCase() + name.slice(1);
     if (request === "Ping") return;
+    if (request === "MarkRead") markedSeq = Math.max(markedSeq, Number(value.seq));
     tally.requests[request] = (tally.requests[request] ?? 0) + 1;
     lastTime = Date.now();
   });
@@ -56,9 +58,10 @@ async function viewer(t, kind) {
   return Object.assign(user, {
     kind,
     shows: kind === "app" ? (selector, text = "") => user.reads(text, selector) : embedded.reads,
-    /** Each phase brings messages, and a busy page is silent for a while before it marks them. */
-    async hasMarked() {
-      for (let turn = 0; turn < 600 && !tally.requests.MarkRead; turn++) await sleep(50);
+    /** A busy page is silent for a while before its last read mark, which would then count for the next phase. */
+    async hasMarked(seq) {
+      for (let turn = 0; turn < 600 && markedSeq < seq; turn++) await sleep(50);
+      assert.ok(markedSeq >= seq, `the ${kind} has marked ${markedSeq} as read, and not ${seq}`);
     },
     /** What it has sent and received since the last call. */
     async count() {
@@ -135,8 +138,12 @@ async function votesPinsAndReads({ server, api }, app, room) {
     await group.vote(poll, [1]);
     await group.set({ pin: poll });
     await Promise.all(range(EARLIER, (n) => room.post(n, `later ${n}`)));
+    // Messages that arrive after the jump could move the poll off the screen.
+    await room.post(0, "the last one");
+    await app.reads("the last one:", ".entry");
     await app.choose(".above-text", "Where do we eat?");
-    await app.reads("1 person voted", ".message.is-marked .poll");
+    await app.reads("Where do we eat?", ".message.is-marked");
+    await app.reads("1 person voted", ".poll"); // the votes can arrive after the mark has faded
     await app.click(".poll-option");
     await app.press("2 people voted", ".poll");
     await app.choose("dialog [role=tab]", "Salad");
@@ -180,7 +187,8 @@ test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async
       const check = (phase, lastText) =>
         both(async (user) => {
           await user.shows(".timeline", lastText);
-          await user.hasMarked();
+          const { entries } = await api("GET", `groups/${room.id}/messages?limit=1`);
+          await user.hasMarked(entries[0].seq);
           const { requests, bytes } = await user.count();
           const allowed = ALLOWED[user.kind][members][phase];
           const where = `${user.kind}, ${phase}`;
@@ -205,7 +213,11 @@ test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async
       await check("arrival", "welcome:");
       await app.browser.call("Page.removeScriptToEvaluateOnNewDocument", script);
 
-      for (let n = 0; n < MESSAGES; n++) await Promise.all([room.post(MESSAGES + n, `message ${n}`), sleep(PAUSE_MS)]);
+      for (let n = 0; n < MESSAGES; n++) {
+        await Promise.all([room.post(MESSAGES + n, `message ${n}`), sleep(PAUSE_MS)]);
+        // A page that falls behind takes the messages for missed ones, and stays at the first of them.
+        await both((user) => user.shows(".timeline", `message ${n}:`));
+      }
       const last = WRITERS[(2 * MESSAGES - 1) % Math.min(WRITERS.length, members - 2)];
       const lastRow = ".timeline-row:last-child";
       await step("the last writer has a picture, and a new name arrives", async () => {

@@ -1,10 +1,29 @@
 // Pages that members write together. FOLKMOOT is the path of the program.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { FIELD, newNote, rangeOf, selectInNote, showsNote, typeInNote, typeLines } from "../note_editor.mjs";
 import { Browser } from "../browser.mjs";
+import { sdkModule } from "../bundle.mjs";
 import { twoRegions } from "../regions.mjs";
 import { step } from "../user.mjs";
+
+const { groupIdBytes } = await sdkModule("ids.ts");
+
+/** Waits until the user's node has this text in the preview of the group's note. */
+async function nodeHas(user, group, text) {
+  const client = await user.server.node.connect(user.sub);
+  try {
+    for (let turn = 0; turn < 120; turn++) {
+      const { notes } = await client.request({ case: "getNotes", value: { group: groupIdBytes(group) } }, "notes");
+      if (notes.some(({ value }) => value?.preview.includes(text))) return;
+      await sleep(250);
+    }
+    assert.fail(`the node of ${user.name} lacks ${text} in the note`);
+  } finally {
+    client.close();
+  }
+}
 
 test("ann and bob write notes together", { timeout: 600_000 }, async (t) => {
   const { inBothBrowsers, api } = await twoRegions(t);
@@ -57,7 +76,7 @@ test("ann and bob write notes together", { timeout: 600_000 }, async (t) => {
       await actor.browser.press("z", "Control");
       await bothShow("Shopping list\nmilk 2l\n🍞 and teas!");
       await other.press("Undo", ".page-bar");
-      await showsNote(other, "Shopping\nmilk 2l\n🍞 and teas!");
+      await bothShow("Shopping\nmilk 2l\n🍞 and teas!");
       await other.press("Redo", ".page-bar");
       await bothShow("Shopping list\nmilk 2l\n🍞 and teas!");
     });
@@ -69,9 +88,11 @@ test("ann and bob write notes together", { timeout: 600_000 }, async (t) => {
       await compose("niu");
       await showsNote(writer, "Shopping list\nmilk 2lniu\n🍞 and teas!");
       await typeInNote(writer, "milk", ",");
-      await writer.sees(`!document.querySelector(".page-bar").innerText.includes("Saving")`, "the end of saving");
+      // The writer's bar cannot tell that the comma is saved, because it says who else is writing.
+      await nodeHas(composer, group, "milk, 2lniu");
       await compose("niunai");
       await showsNote(writer, "Shopping list\nmilk, 2lniunai\n🍞 and teas!");
+      await showsNote(composer, "Shopping list\nmilk 2lniunai\n🍞 and teas!");
       await composer.browser.insert("牛奶");
       await bothShow("Shopping list\nmilk, 2l牛奶\n🍞 and teas!");
     });

@@ -61,7 +61,8 @@ async function groups({ stage, api, ann, bob, lounge }: Chat): Promise<void> {
   await api.post(`${path}/owner`, { user: "sub:ann" }, { label: "by sub" });
   await api.post(`/groups/${board}/freeze`, { frozen: true });
   await api.post(`/groups/${board}/dissolve`);
-  await api.get(`/groups/${board}/details`, { label: "dissolved" });
+  // The owner's nick stays until the leader has deleted the rows of the former members.
+  await api.get(`/groups/${board}/details`, { label: "dissolved", until: ({ owner }) => owner.name === "" });
 }
 
 async function packs({ api, bob, lounge }: Chat): Promise<void> {
