@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-6K2WJA7S.js";import"./part-XW56ZKZX.js";import"./part-VFNU7JCK.js";import"./part-4ITTNIDF.js";import"./part-75JRLYNS.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-RSCN6WZ7.js";import"./part-AQKEEF6O.js";import"./part-4ITTNIDF.js";import"./part-75JRLYNS.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-CWCRZ645.js";import"./part-BBEWNX5L.js";import"./part-TGV5EQN7.js";import"./part-B6RO3GZY.js";import"./part-3J6INCQY.js";import"./part-AQKEEF6O.js";import"./part-4ITTNIDF.js";import"./part-75JRLYNS.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-5Y2NAG7S.js";import"./part-KH7MINSH.js";import"./part-FZCOKBBZ.js";import"./part-4ITTNIDF.js";import"./part-75JRLYNS.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-T2Y77UFZ.js";import"./part-AQKEEF6O.js";import"./part-4ITTNIDF.js";import"./part-75JRLYNS.js";export{r as setNotifications,o as showNotification,m as useNotifications};

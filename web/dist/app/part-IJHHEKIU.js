@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-KH7MINSH.js";import"./part-FZCOKBBZ.js";import"./part-4ITTNIDF.js";import"./part-75JRLYNS.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

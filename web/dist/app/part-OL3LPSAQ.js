@@ -1,1 +1,0 @@
-import{a as o}from"./part-RX3STDJ6.js";import"./part-DS74YLC3.js";import"./part-HAXE3OFC.js";import"./part-INIDPLL5.js";import"./part-SUHRCIPZ.js";import"./part-Q5OMWHCH.js";import"./part-ESYNTJKR.js";import"./part-BTAPIC4S.js";import"./part-RLPPYUWP.js";import"./part-XO5SZBKV.js";import"./part-4ITTNIDF.js";import"./part-75JRLYNS.js";export{o as notebookOf};

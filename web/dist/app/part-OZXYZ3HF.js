@@ -1,1 +1,0 @@
-import{a as o}from"./part-NOKNHZEK.js";import"./part-TNNV4THV.js";import"./part-CW4ENDCN.js";import"./part-WT453V3S.js";import"./part-4WAEUNXJ.js";import"./part-AQKEEF6O.js";import"./part-4ITTNIDF.js";import"./part-75JRLYNS.js";export{o as Devices};

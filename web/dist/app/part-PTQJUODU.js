@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-4K66BWVL.js";import"./part-2HCEBHYZ.js";import"./part-7RXOKFD2.js";import"./part-AQKEEF6O.js";import"./part-4ITTNIDF.js";import"./part-75JRLYNS.js";export{o as Report,r as ReportMessage};

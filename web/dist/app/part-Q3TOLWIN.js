@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-4PFSAX74.js";import"./part-2HCEBHYZ.js";import"./part-7RXOKFD2.js";import"./part-NJVRDMMD.js";import"./part-AQKEEF6O.js";import"./part-4ITTNIDF.js";import"./part-75JRLYNS.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-AQKEEF6O.js";import"./part-4ITTNIDF.js";import{Sd as o,Td as r,Vd as m,Wd as p,Yd as t}from"./part-75JRLYNS.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-B5THFXAW.js";import"./part-CLHXJWZL.js";import"./part-3MSYEVN2.js";import"./part-CW4ENDCN.js";import"./part-WT453V3S.js";import"./part-4WAEUNXJ.js";import"./part-AQKEEF6O.js";import"./part-4ITTNIDF.js";import"./part-75JRLYNS.js";export{r as ApproveLink,o as PasteLink};
