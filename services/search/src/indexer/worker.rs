@@ -137,8 +137,6 @@ impl Worker {
         if purges {
             self.purge_at = Instant::now() + self.options.purge_every;
         }
-        let commits = !work.commit_requests.is_empty()
-            || self.commit_at.is_some_and(|due| Instant::now() >= due);
         if work.suspects_damage {
             (self.current, self.next) = (None, None);
         }
@@ -151,6 +149,10 @@ impl Worker {
             remove(&folder);
             self.next = Some(Feed::new(Index::open(&folder)?, Arc::clone(&self.store)));
         }
+        // A rebuild keeps the thread busy for longer than a search waits for its commit.
+        let commits = self.next.is_some()
+            || !work.commit_requests.is_empty()
+            || self.commit_at.is_some_and(|due| Instant::now() >= due);
         for feed in [&mut self.current, &mut self.next].into_iter().flatten() {
             feed.set_areas(areas);
             feed.writer.set_paused(work.is_paused);
