@@ -109,14 +109,13 @@ pub(super) fn row_for_watchers(row: Row) -> Option<Row> {
 /// The public rows together with the user's own rows, or `None` if none of the user's own rows has
 /// changed.
 pub(super) fn rows_for(public: &[Row], gathered: &Gathered, user: &UserId) -> Option<Vec<Row>> {
-    let own = [
-        RowKey::Member(*user).to_bytes(),
-        RowKey::Cursor(*user).to_bytes(),
-    ];
-    let own: Vec<&Row> = own
-        .iter()
-        .filter_map(|key| gathered.rows.get(key))
-        .collect();
+    let mut encoded = Vec::with_capacity(1 + UserId::LEN);
+    let mut own: Vec<&Row> = Vec::new();
+    for key in [RowKey::Member(*user), RowKey::Cursor(*user)] {
+        encoded.clear();
+        key.write(&mut encoded);
+        own.extend(gathered.rows.get(encoded.as_slice()));
+    }
     if own.is_empty() {
         return None;
     }
