@@ -89,6 +89,9 @@ pub fn main() -> ExitCode {
     }
     let is_node = std::env::args_os().any(|word| word == "start");
     let failed_restart = is_node.then(allocator::restart_with_options).flatten();
+    // Before the threads of the runtime start, because each takes its own part of the heap.
+    #[cfg(target_os = "linux")]
+    let huge_pages = is_node.then(folkmoot_node_core::huge_pages::postpone);
     // This fails only if a provider is already set.
     let _ = rustls::crypto::ring::default_provider().install_default();
     let runtime = match tokio::runtime::Builder::new_multi_thread()
@@ -101,6 +104,10 @@ pub fn main() -> ExitCode {
             return ExitCode::FAILURE;
         }
     };
+    #[cfg(target_os = "linux")]
+    if let Some(turn_on) = huge_pages.flatten() {
+        runtime.spawn(turn_on);
+    }
     let ended = runtime.block_on(async {
         // Install the handlers first: process 1 of a container misses any signal that arrives
         // earlier.

@@ -12,6 +12,8 @@ pub mod disk_reserve;
 pub mod disk_usage;
 pub mod edge_directory;
 pub mod file_budget;
+#[cfg(target_os = "linux")]
+pub mod huge_pages;
 mod join_secret;
 mod machine_load;
 mod machine_memory;
