@@ -27,10 +27,11 @@ const LONE: Counts = Counts {
     syncs: 3.0,
     commands: 1.0,
 };
-/// Four messages share a round. The spare follower syncs once for three rounds.
+/// Four messages share a round. On this network, no follower answers quickly enough for the other one
+/// to become the spare follower, so all three voters sync each round.
 const STEADY: Counts = Counts {
     rounds: 0.25,
-    syncs: 0.58,
+    syncs: 0.75,
     commands: 1.0,
 };
 
