@@ -74,7 +74,7 @@ pub fn set_place_of_files(
     bucket: Values,
     is_shared: bool,
 ) -> anyhow::Result<()> {
-    // Who has set the original bucket says nothing about a place that the restore has chosen.
+    // The creator of the original bucket does not control a place that the restore has chosen.
     let is_replaced =
         |key: &str| BUCKET_KEYS.contains(&key) && !(is_shared && bucket.contains_key(key));
     meta.setting_creators

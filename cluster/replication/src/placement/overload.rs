@@ -16,7 +16,6 @@ use folkmoot_wire::{GroupId, NodeId, Slot, version};
 
 use super::plan::takes_votes;
 use super::{Placement, Shard};
-use crate::meta::supports;
 
 /// Counts the checks in a row at which a shard was busy.
 #[derive(Debug, Default)]
@@ -162,7 +161,8 @@ fn check_nodes(placement: &Placement, statuses: &[NodeStatus]) -> Result<(), Obs
     let is_same_build = |status: &NodeStatus| {
         status.apply_version == version::APPLY && status.version == statuses[0].version
     };
-    match supports(placement.state(), version::APPLY) && statuses.iter().all(is_same_build) {
+    let is_upgraded = placement.state().apply_version >= version::APPLY;
+    match is_upgraded && statuses.iter().all(is_same_build) {
         true => Ok(()),
         false => Err(Obstacle::Upgrade),
     }

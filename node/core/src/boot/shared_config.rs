@@ -106,7 +106,7 @@ pub(super) fn paused_keys(own: &Config, meta: &MetaState) -> Vec<&'static str> {
         .collect()
 }
 
-/// Who has set each address that a node has from the shared configuration, by its key.
+/// The creator of each address that a node has from the shared configuration, by its key.
 pub(super) type AddressCreators = BTreeMap<&'static str, SettingCreator>;
 
 /// The creators of the shared addresses with which this node has started, and that are still set.
