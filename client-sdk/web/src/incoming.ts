@@ -88,7 +88,7 @@ export async function* readIncoming(
         offers.push({ turn, message: delivery.message, resolve });
         wake();
       });
-      if (!isHandled || !(await delivery.isFinished())) return delivery;
+      if (!isHandled || !(await delivery.waitForCompletion())) return delivery;
       await saved.save(group.id, advance(from, entry));
     }
     if (!group.isLost) await saved.save(group.id, end);

@@ -435,7 +435,7 @@ impl Backups {
                     Box::pin(media.review_losses()).await;
                 }
                 let owners = BTreeSet::from_iter(self.folders_of_files(media));
-                waiting_folders::follow_owners(&mut waiting, &compared, &owners);
+                waiting_folders::update_for_owners(&mut waiting, &compared, &owners);
                 compared = owners;
                 if accepts_loss {
                     result = self.accept_losses(repository, media).await;

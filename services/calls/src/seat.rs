@@ -17,11 +17,12 @@ use crate::users::Ticket;
 
 /// Maximum bits a second of a seat's audio that are forwarded. Voices go to all seats at any load,
 /// so one sender could otherwise use up the node's bandwidth.
-const SOUND_BITS: u64 = 320_000;
-/// Maximum size of a payload. With our headers, a larger one would not fit into an Ethernet frame.
-const PAYLOAD_BYTES: usize = 1_400;
+const AUDIO_BITS_PER_SECOND_MAX: u64 = 320_000;
+/// A packet whose RTP payload has more bytes than this is dropped. The limit leaves room for
+/// [`HEADER_BYTES`] and a small margin within Ethernet's MTU of 1,500 bytes.
+const PAYLOAD_BYTES_MAX: usize = 1_400;
 
-/// What has arrived from a seat.
+/// The clock and the layers of the media that this node receives from a seat.
 #[derive(Debug)]
 pub struct Received {
     pub clock: Clock,
@@ -58,19 +59,19 @@ pub struct SeatConnection {
     pub heard: Option<Instant>,
     /// The value of `heard` when the silent client was last sent a message that it has to
     /// acknowledge.
-    pub prodded: Option<Instant>,
+    pub probed_after: Option<Instant>,
     sound: Allowance,
     received: Received,
     pub voices: Vec<Place>,
     pub pictures: Vec<Place>,
     /// When a picture last shrank for lack of bandwidth.
-    pub shrunk: Option<Instant>,
+    pub last_downgrade: Option<Instant>,
     pub lacks_bandwidth: bool,
     pub told_places: Option<CallPlaces>,
     pub told_view: Option<ToldView>,
 }
 
-/// All that a seat's `CallView` depends on.
+/// The inputs of the `CallView` that a seat was last sent. It gets a new view when they change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ToldView {
     /// The version of the list of people that all seats share.
@@ -96,10 +97,10 @@ impl SeatConnection {
             pictures: places(true),
             transport,
             heard: None,
-            prodded: None,
-            sound: Allowance::new(SOUND_BITS, now),
+            probed_after: None,
+            sound: Allowance::new(AUDIO_BITS_PER_SECOND_MAX, now),
             received: Received::default(),
-            shrunk: None,
+            last_downgrade: None,
             lacks_bandwidth: false,
             told_places: None,
             told_view: None,
@@ -216,7 +217,7 @@ impl Seat {
     /// Whether to accept a packet: false if it is too large, or is audio beyond the seat's rate
     /// limit.
     pub fn admits(&mut self, packet: &Packet, now: Instant) -> bool {
-        if packet.payload.len() > PAYLOAD_BYTES {
+        if packet.payload.len() > PAYLOAD_BYTES_MAX {
             return false;
         }
         let bytes = packet.payload.len() + HEADER_BYTES;

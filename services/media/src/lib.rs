@@ -100,9 +100,10 @@ pub struct MediaOptions {
     pub withdrawals: Objects,
     /// Maximum size of a file, in bytes.
     pub largest: u64,
-    /// Bytes that a user may upload in a day.
+    /// Each user may upload this many bytes a day through this node. The allowance refills
+    /// steadily, and each file counts as at least 64 KiB. The count is kept only in memory.
     pub daily: u64,
-    /// Size of the cache, in bytes.
+    /// The disk cache for parts of files from other nodes or a bucket holds up to this many bytes.
     pub cache: u64,
     /// How long a withdrawn file is kept, in case a message that names it is still in flight.
     pub grace: Duration,
@@ -117,7 +118,7 @@ pub struct Media {
     cluster_port: Arc<dyn ClusterPort>,
     /// The files in the bucket, or else those in `folder`.
     records: Records,
-    /// With a bucket: the files that are still in `folder`.
+    /// The files that have not yet moved from `folder` into the bucket. `None` without a bucket.
     before_bucket: Option<Records>,
     folder: PathBuf,
     inventory: Arc<Inventory>,

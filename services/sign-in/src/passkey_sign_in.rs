@@ -10,7 +10,7 @@ use folkmoot_wire::{Code, Fault, UserId, limits, text};
 use serde_json::Value;
 
 use crate::passkeys::{self, Assertion, CHALLENGE_LIFE_MS, Created, Holder, PasskeyError, Site};
-use crate::password_policy::stands_alone;
+use crate::password_policy::is_passkey_sufficient;
 use crate::refusal::Refusal;
 use crate::sessions::SignedInUser;
 use crate::state::SignIn;
@@ -162,7 +162,7 @@ impl SignIn {
         let (user, passkey) = self.use_passkey(origin, credential).await?;
         let credentials = self.newest_account(user).await?.credentials;
         let placement = self.cluster_port.placement();
-        if !stands_alone(placement.state(), user, &credentials, &passkey.id) {
+        if !is_passkey_sufficient(placement.state(), user, &credentials, &passkey.id) {
             let detail = "this passkey opens only the console: sign in at your provider";
             return Err(Refusal::OtherWay(detail));
         }

@@ -1,4 +1,4 @@
-//! Who may sign in without a provider.
+//! Decides who may sign in with a password or a passkey, without an identity provider.
 
 use folkmoot_actions::access::{admits_password, is_live};
 use folkmoot_wire::proto::{AccountSession, CredentialsValue, MetaState};
@@ -12,12 +12,12 @@ use crate::state::{SignIn, Source};
 
 /// Maximum age of a provider's last confirmation of a person who opens the console with a password
 /// or a passkey, in milliseconds.
-const VOUCHED_MS: u64 = 12 * 3_600_000;
+const PROVIDER_CHECK_AGE_MAX_MS: u64 = 12 * 3_600_000;
 
 /// Whether a passkey is enough to sign in, without a provider. A passkey that was added while
 /// passwords were disabled may come from a provider's session, and so proves no knowledge of the
 /// password.
-pub(crate) fn stands_alone(
+pub(crate) fn is_passkey_sufficient(
     state: &MetaState,
     user: UserId,
     credentials: &CredentialsValue,
@@ -56,8 +56,10 @@ impl SignIn {
         }
     }
 
-    /// Refuses a password link that would take an account away from its provider. After the removal of
-    /// a provider, such a link is the way back to a password.
+    /// Checks that a link for setting a password may be created for `user`. Refuses if passwords
+    /// are disabled for this user. Also refuses if the account has both a sign-in name and an
+    /// identity that is not paused at a configured provider, unless the user was explicitly made an
+    /// owner. A removed provider does not count, so that its users can get a password again.
     pub(crate) async fn check_may_get_password(&self, user: UserId) -> Result<(), Refusal> {
         let account = self.newest_account(user).await?;
         let placement = self.cluster_port.placement();
@@ -112,7 +114,7 @@ impl SignIn {
         }
         let credentials = self.newest_account(user).await?.credentials;
         let placement = self.cluster_port.placement();
-        Ok(!stands_alone(
+        Ok(!is_passkey_sufficient(
             placement.state(),
             user,
             &credentials,
@@ -146,10 +148,10 @@ impl SignIn {
         // Accepts only sessions of the app, which alone have no fixed end. A session of the console
         // could otherwise renew itself for ever.
         let vouches = |held: &AccountSession| {
-            let is_there = source.as_ref().is_none_or(|name| *name == held.provider);
-            (!held.provider.is_empty() && is_there && held.until_ms == 0)
+            let is_role_provider = source.as_ref().is_none_or(|name| *name == held.provider);
+            (!held.provider.is_empty() && is_role_provider && held.until_ms == 0)
                 && is_live((user, &person), held, placement.state(), now_ms)
-                && checked_ms(held) + VOUCHED_MS > now_ms
+                && checked_ms(held) + PROVIDER_CHECK_AGE_MAX_MS > now_ms
         };
         let newest = sessions.into_iter().filter(vouches).max_by_key(checked_ms);
         let detail = "your access depends on a provider: first sign in there, in the app";
@@ -194,7 +196,7 @@ mod tests {
             };
             assert_eq!(needs_provider(&state, user, &credentials), !keeps_password);
             assert_eq!(
-                stands_alone(&state, user, &credentials, &[]),
+                is_passkey_sufficient(&state, user, &credentials, &[]),
                 keeps_password
             );
         }
@@ -213,7 +215,7 @@ mod tests {
                 }],
                 ..CredentialsValue::default()
             };
-            stands_alone(state, user, &credentials, &[7])
+            is_passkey_sufficient(state, user, &credentials, &[7])
         };
         let by_time =
             |state: &MetaState| [50_000, 150_000, 250_000].map(|ms| is_alone(state, "hash", ms));

@@ -38,10 +38,10 @@ export class Delivery {
   /** The promise of the last queued answer. Answers are sent in the order of the calls. */
   #answers: Promise<unknown> = Promise.resolve();
   /** The promises that were passed to `waitUntil`. */
-  readonly #work: Promise<unknown>[] = [];
+  readonly #waitUntilPromises: Promise<unknown>[] = [];
   #isInterrupted = false;
   /** Whether the loop has stopped waiting for this message. */
-  #isOver = false;
+  #hasLoopMovedOn = false;
 
   constructor(host: IncomingHost, group: string, entry: Entry, options: DeliveryOptions) {
     this.#host = host;
@@ -55,8 +55,8 @@ export class Delivery {
         return isPostponed();
       },
       waitUntil: (work) => {
-        if (this.#isOver) throw new TypeError("call `waitUntil` before the loop asks for the next message");
-        this.#work.push(ignorable(Promise.resolve(work)));
+        if (this.#hasLoopMovedOn) throw new TypeError("call `waitUntil` before the loop asks for the next message");
+        this.#waitUntilPromises.push(ignorable(Promise.resolve(work)));
       },
       answer: (post, options) => this.#answer(typeof post === "string" ? { text: post } : post, options?.key),
       stream: (post = {}, options) => this.#stream(post, options?.key),
@@ -67,17 +67,21 @@ export class Delivery {
   }
 
   /**
-   * Waits for the promises from `waitUntil` and for the answers. Returns false if the message is postponed, or if the
-   * signal or the end of the client has interrupted a call, even one whose error the application caught.
+   * Waits for the promises from `waitUntil` and for the queued answers. Afterwards, `waitUntil` throws.
+   *
+   * Resolves with true if the message counts as handled, so that the caller may save the position after it. Resolves
+   * with false if the message is postponed, or if the abort signal or the end of the client has interrupted a call,
+   * even one whose error the application caught. Rejects if a promise from `waitUntil` does, unless a call was
+   * interrupted.
    */
-  async isFinished(): Promise<boolean> {
+  async waitForCompletion(): Promise<boolean> {
     try {
-      for (const work of this.#work) await work;
+      for (const work of this.#waitUntilPromises) await work;
       await this.#answers;
     } catch (error) {
       if (!this.#isInterrupted) throw error;
     } finally {
-      this.#isOver = true;
+      this.#hasLoopMovedOn = true;
     }
     return !this.#isInterrupted && this.postponement === undefined;
   }
@@ -92,11 +96,11 @@ export class Delivery {
   }
 
   /**
-   * Runs `call`. If it takes long and holds up other groups, postpones the message and resolves with `instead`. It does
-   * not reject then, because that would end programs that catch no errors.
+   * Runs `call`. If it takes long and holds up other groups, postpones the message and resolves with `fallback`. It
+   * does not reject then, because that would end programs that catch no errors.
    */
-  async #orPostpone<T>(call: () => Promise<T>, instead: T): Promise<T> {
-    if (this.postponement !== undefined) return instead;
+  async #orPostpone<T>(call: () => Promise<T>, fallback: T): Promise<T> {
+    if (this.postponement !== undefined) return fallback;
     const result = call();
     let timer: ReturnType<typeof setInterval> | undefined;
     const postponed = new Promise<T>((resolve) => {
@@ -105,8 +109,8 @@ export class Delivery {
         // Do not postpone while offline: no other group could make progress either.
         const wasConnected = before?.alive === true;
         before = this.#host.session();
-        if (wasConnected && !this.#isOver && this.#options.holdsUpOthers()) this.#postpone(result);
-        if (this.postponement !== undefined) resolve(instead);
+        if (wasConnected && !this.#hasLoopMovedOn && this.#options.holdsUpOthers()) this.#postpone(result);
+        if (this.postponement !== undefined) resolve(fallback);
       }, INCOMING_CALL_MS);
     });
     return Promise.race([result, postponed]).finally(() => clearInterval(timer));
@@ -120,8 +124,8 @@ export class Delivery {
   }
 
   /** Like `#orPostpone`, but runs `call` after the earlier answers. The loop waits for it. */
-  #inOrder<T>(call: () => Promise<T>, instead: T): Promise<T> {
-    const done = this.#answers.then(() => this.#orPostpone(call, instead));
+  #inOrder<T>(call: () => Promise<T>, fallback: T): Promise<T> {
+    const done = this.#answers.then(() => this.#orPostpone(call, fallback));
     this.#answers = done.catch(() => {});
     return done;
   }
@@ -178,13 +182,14 @@ export class Delivery {
       scanned += entries.length;
     }
     const next = seqs.length > limit ? seqs.at(-limit) : first;
-    return { messages: this.#shown(await this.#read(seqs.slice(-limit))), next: next === 1 ? undefined : next };
+    const messages = this.#visibleMessages(await this.#read(seqs.slice(-limit)));
+    return { messages, next: next === 1 ? undefined : next };
   }
 
   async #thread(query: ThreadQuery): Promise<ThreadPage> {
     const root = this.message.thread ?? this.message.seq;
     const { messages, more } = await this.#persist((session) => readThread(session, this.#group, root, query));
-    return { messages: this.#shown([...(await this.#read(more ? [] : [root])), ...messages]), more };
+    return { messages: this.#visibleMessages([...(await this.#read(more ? [] : [root])), ...messages]), more };
   }
 
   /**
@@ -198,7 +203,7 @@ export class Delivery {
     return [...found, ...(await this.#read(missing))].sort((a, b) => a.seq - b.seq);
   }
 
-  #shown(messages: readonly Message[]): readonly Message[] {
+  #visibleMessages(messages: readonly Message[]): readonly Message[] {
     return messages.filter(({ recalled, seq }) => !recalled && !this.#host.hides(this.message.group, seq));
   }
 }

@@ -371,7 +371,7 @@ impl Follower {
     /// Checks a replica at its first use after a restart. Its head must match its log. If every
     /// group is followed, the replica must also start with the first entry.
     fn check(&mut self, group: GroupId, out: &mut Output) -> Result<(), ApplyError> {
-        if !self.copies.is_sound(&group)? {
+        if !self.copies.head_matches_log(&group)? {
             self.copies.discard(group, out)?;
             out.diverged.push(group);
         } else if self.config.all_groups && self.copies.head(&group)?.start.is_some() {
@@ -389,7 +389,10 @@ impl Follower {
         if safeguard!(GapDetection, local.seq < head.seq) || lacks_chain(head) {
             let entries = self.missing_entries(&group, local.seq, head.seq);
             self.fetches.want_log(group, entries, head.clone());
-        } else if self.copies.forks(&group, head, self.newest(&group))? {
+        } else if self
+            .copies
+            .diverges_from(&group, head, self.newest(&group))?
+        {
             self.diverged(group, head, out)?;
         } else if local.seq > head.seq {
             // This replica is ahead of the upstream, which will catch up.

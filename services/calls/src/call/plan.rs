@@ -192,8 +192,8 @@ fn show(
     };
     let wishes: Vec<Wish> = wanted.iter().map(wish).collect();
     let is_recovering = connection
-        .shrunk
-        .is_some_and(|shrunk| now - shrunk < RECOVERY);
+        .last_downgrade
+        .is_some_and(|downgraded| now - downgraded < RECOVERY);
     let growth = match load {
         Load::Light if !is_recovering => Growth::Everything,
         Load::High if !is_recovering => Growth::SmallPictures,
@@ -222,7 +222,7 @@ fn show(
             .is_some_and(|due| wish.bits[due].is_some() && *layer < Some(due))
     };
     if wishes.iter().zip(&shares.layers).any(has_shrunk) {
-        connection.shrunk = Some(now);
+        connection.last_downgrade = Some(now);
     }
     connection.lacks_bandwidth = shares.layers.contains(&None);
     let shown: Vec<_> = wanted

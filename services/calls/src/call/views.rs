@@ -16,7 +16,7 @@ const PAUSE_PER_SEAT: Duration = Duration::from_millis(4);
 /// After this much silence, a client is sent its places again, which it has to acknowledge.
 /// Otherwise a client that only listens could be silent for so long that it would count as
 /// reconnecting.
-const PROD_AFTER: Duration = Duration::from_secs(1);
+const SILENCE_BEFORE_PROBE: Duration = Duration::from_secs(1);
 /// Maximum number of seats in `CallPlaces.speaking`.
 const SPEAKING: usize = 8;
 
@@ -103,12 +103,12 @@ impl Call {
             if view.is_some_and(|view| connection.transport.tell(What::View(view))) {
                 connection.told_view = Some(state);
             }
-            if connection.prodded != connection.heard
+            if connection.probed_after != connection.heard
                 && connection
                     .heard
-                    .is_some_and(|heard| now - heard >= PROD_AFTER)
+                    .is_some_and(|heard| now - heard >= SILENCE_BEFORE_PROBE)
             {
-                (connection.prodded, connection.told_places) = (connection.heard, None);
+                (connection.probed_after, connection.told_places) = (connection.heard, None);
             }
             let filled = connection
                 .voices

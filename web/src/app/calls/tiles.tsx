@@ -17,7 +17,7 @@ const SPOKEN_MOST = 4;
 /** People who are being rung get tiles only until the other participants' tiles and theirs reach this number. */
 const AWAITED_MOST = 8;
 
-interface FaceProps {
+interface ParticipantTileProps {
   user: string;
   name: string;
   label: string;
@@ -29,7 +29,17 @@ interface FaceProps {
   note?: ReactNode;
 }
 
-function Face({ user, name, label, track, className, isMirrored = false, isMuted, hasHand, note }: FaceProps) {
+function ParticipantTile({
+  user,
+  name,
+  label,
+  track,
+  className,
+  isMirrored = false,
+  isMuted,
+  hasHand,
+  note,
+}: ParticipantTileProps) {
   const w = words();
   return (
     <li className={`call-tile ${className}`}>
@@ -123,7 +133,7 @@ export function Tiles({ own, showsSpeaker }: { own: OwnCall; showsSpeaker: boole
         {tiles.map(({ person, screen }) => {
           const name = nameOf(person.user, person.name);
           return (
-            <Face
+            <ParticipantTile
               key={`${person.seat} ${screen}`}
               user={person.user}
               name={name}
@@ -137,7 +147,7 @@ export function Tiles({ own, showsSpeaker }: { own: OwnCall; showsSpeaker: boole
           );
         })}
         {awaited.map((user) => (
-          <Face
+          <ParticipantTile
             key={user}
             user={user}
             name={nameOf(user)}
@@ -146,7 +156,7 @@ export function Tiles({ own, showsSpeaker }: { own: OwnCall; showsSpeaker: boole
             className="is-awaited"
           />
         ))}
-        <Face
+        <ParticipantTile
           user={me}
           name={nameOf(me)}
           label={w.you(nameOf(me))}

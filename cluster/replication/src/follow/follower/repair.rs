@@ -17,7 +17,7 @@ use folkmoot_chat::rows::fingerprint;
 impl Copies {
     /// Whether the head matches the stored log. This is checked only when the
     /// head is loaded, because both are always written together.
-    pub(super) fn is_sound(&mut self, group: &GroupId) -> Result<bool, ApplyError> {
+    pub(super) fn head_matches_log(&mut self, group: &GroupId) -> Result<bool, ApplyError> {
         if self.is_loaded(group) {
             return Ok(true);
         }
@@ -27,13 +27,15 @@ impl Copies {
             .is_some_and(|chain| chain == head.chain))
     }
 
-    /// Whether `head` belongs to a different history than this replica. `newest` is the newest
-    /// known version, for a replica that is not complete.
-    pub(super) fn forks(
+    /// Returns whether the upstream's `head` proves that its log and this replica's log have
+    /// diverged. Returns false if they cannot be compared, for example because `head` is ahead.
+    /// `newest_version` is the newest known version of the group. It matters only if `head` ends
+    /// before the part of the log that this replica stores.
+    pub(super) fn diverges_from(
         &mut self,
         group: &GroupId,
         head: &Head,
-        newest: u64,
+        newest_version: u64,
     ) -> Result<bool, ApplyError> {
         without!(ChainCheck => { return Ok(false); });
         let local = self.head(group)?;
@@ -47,13 +49,13 @@ impl Copies {
             // The start of this replica was only reported by an upstream, and no chain proves it. A
             // head disproves it if the head ends before that start and is newer than every version
             // completed here.
-            return Ok(head.version > local.version.max(newest));
+            return Ok(head.version > local.version.max(newest_version));
         }
         let ours = self.chain_at(group, head.seq)?;
         Ok(ours.is_some_and(|chain| chain != head.chain))
     }
 
-    /// The chain after entry `seq`, if the store has it.
+    /// Returns the chain hash after entry `seq`, if the store has it.
     fn chain_at(&mut self, group: &GroupId, seq: u64) -> Result<Option<Bytes>, ApplyError> {
         if seq == 0 {
             return Ok(Some(self.empty(group).chain));
@@ -71,8 +73,8 @@ impl Copies {
     }
 
     /// Replaces the local rows: stores `theirs` and deletes `ours`. The digest
-    /// is wrong until [`Copies::recount`] runs.
-    pub(super) fn mirror_rows(
+    /// is wrong until [`Copies::recalculate_digest`] runs.
+    pub(super) fn replace_rows(
         &mut self,
         group: GroupId,
         theirs: Vec<Row>,
@@ -107,7 +109,7 @@ impl Copies {
 
     /// Recalculates the digest in the head. `stored` is the digest of the rows
     /// in the store, without the changes of the current event.
-    pub(super) fn recount(
+    pub(super) fn recalculate_digest(
         &mut self,
         group: GroupId,
         stored: RowSetDigest,

@@ -97,7 +97,7 @@ impl Follower {
         if comparison.mirror && !comparison.moved {
             comparison.cost.wrong += found.ours.len() as u64;
             self.copies
-                .mirror_rows(group, found.theirs, found.ours, out)?;
+                .replace_rows(group, found.theirs, found.ours, out)?;
         } else if version >= Some(local.version) {
             // This branch skips an answer that is older than this replica, as for an older push: it
             // can have rows that the home has deleted since, and no later push would name them.
@@ -133,7 +133,7 @@ impl Follower {
                 while !sums.refresh(limits::ROW_SUM_READS)? {}
                 Ok::<_, ApplyError>(sums.total())
             })?;
-            self.copies.recount(group, total, out)?;
+            self.copies.recalculate_digest(group, total, out)?;
         }
         out.reconciled.push(comparison.cost.clone());
         self.compare(group, head, out)?;
