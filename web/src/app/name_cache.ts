@@ -89,7 +89,7 @@ export class NameCache {
     const now = Date.now();
     const isPushed = isInLargeGroup && this.#client.people.hasFaces;
     const withinMs = isPushed ? PERIOD_MS + (now % PERIOD_MS) : Math.min(FRESH_MS, now - this.#connectedAt);
-    this.requestNameAndPicture(user, user === this.#me ? Infinity : withinMs);
+    this.wantFace(user, user === this.#me ? Infinity : withinMs);
     return this.shown(user);
   }
 
@@ -101,16 +101,12 @@ export class NameCache {
 
   /** The id of a user's picture. It is read again together with the name. */
   picture(user: string): string | undefined {
-    this.requestNameAndPicture(user);
+    this.wantFace(user);
     return this.#extras.get(user)?.picture;
   }
 
-  /**
-   * Queues a request for the name and the picture id of a user, unless they arrived within the last `withinMs` or the user's
-   * details were requested recently. If the server is expected to push them, the request waits and is sent only if no push
-   * comes. Listeners are notified when the answer arrives.
-   */
-  requestNameAndPicture(user: string, withinMs = Infinity): void {
+  /** Reads the name and the picture of a user, unless they have come within this time, or are about to. */
+  wantFace(user: string, withinMs = Infinity): void {
     // The client can be older than this cache.
     const early = this.#names.has(user) ? undefined : this.#client.people.face(user);
     if (early !== undefined) this.#take(user, early);
@@ -278,7 +274,7 @@ export class NameCache {
     for (const user of users) {
       // The SDK does not report a face that it has had before.
       const again = this.#faces.has(user) ? undefined : this.#client.people.face(user);
-      if (again === undefined) this.requestNameAndPicture(user);
+      if (again === undefined) this.wantFace(user);
       else this.#pushed(new Map([[user, again]]));
     }
   }

@@ -21,7 +21,7 @@ export function useLastSender(user: string, isOpen: boolean): string | undefined
   const isOnline = client.state === "online";
   useEffect(() => {
     if (isOpen || !isOnline) return;
-    const timer = setTimeout(() => names.requestNameAndPicture(user), LAST_MS);
+    const timer = setTimeout(() => names.wantFace(user), LAST_MS);
     return () => clearTimeout(timer);
   }, [names, user, isOpen, isOnline]);
   return useSyncExternalStore((changed) => names.on(changed), () => names.shown(user));
