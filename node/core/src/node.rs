@@ -18,12 +18,15 @@ use folkmoot_media::{Media, MediaOptions};
 use folkmoot_moderation::Moderation;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::push::{PushPort, PushService};
+use folkmoot_ports::restored::is_paused;
 use folkmoot_ports::signals::SignalPort;
 use folkmoot_ports::{ClockPort, ClusterPort, MediaService, PlacementPort};
 use folkmoot_push::{Push, PushOptions};
+use folkmoot_replication::meta::creators::Credential;
 use folkmoot_search::{NodeSearch, SearchOptions};
 use folkmoot_storage::StoreError;
 use folkmoot_transport::{Listener, PeerKind};
+use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault, NodeId, UserId};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
@@ -61,6 +64,23 @@ pub const REPLACED: &str = "a restored cluster has replaced this one, so no back
 /// How long a response from the backup storage counts as proof that no restored cluster has
 /// replaced this one.
 const PROOF_MS: u64 = 60_000;
+
+/// Whether no restored cluster can have taken over the bucket: the backup has shown that recently,
+/// or the cluster writes no backup.
+fn is_bucket_owned(state: &MetaState, confirmed_ms: u64, now_ms: u64) -> bool {
+    now_ms.abs_diff(confirmed_ms) < PROOF_MS
+        || Settings::of(state).is_none_or(|backup| backup.series.is_none())
+}
+
+/// Whether the node must keep all files in the bucket until it has read the backup. It does not
+/// wait for a paused backup, which may never answer again. A restored cluster that is not live
+/// does not read the backup, and has its own fence.
+fn awaits_proof(state: &MetaState, confirmed_ms: u64, now_ms: u64) -> bool {
+    let backup = Credential::Backup(state.backup_by.as_ref());
+    !is_bucket_owned(state, confirmed_ms, now_ms)
+        && !is_paused(state)
+        && backup.check(state, now_ms).is_ok()
+}
 
 /// A running node.
 pub struct Node {
@@ -136,10 +156,22 @@ impl Node {
         let confirmed_ms = Arc::new(AtomicU64::new(0));
         let (port, proof) = (Arc::clone(&cluster.cluster_port), Arc::clone(&confirmed_ms));
         let owns_bucket = move || {
-            let backup = Settings::of(port.placement().state());
-            backup.is_none_or(|backup| backup.series.is_none())
-                || port.wall_ms().abs_diff(proof.load(Ordering::Relaxed)) < PROOF_MS
+            let proof_ms = proof.load(Ordering::Relaxed);
+            is_bucket_owned(port.placement().state(), proof_ms, port.wall_ms())
         };
+        if let Some((media, _)) = &media
+            && media.objects().is_shared()
+        {
+            // The reference is weak, because the cluster owns the archive, which shares this fence.
+            let port = Arc::downgrade(&cluster.cluster_port);
+            let proof = Arc::clone(&confirmed_ms);
+            media.objects().fence().keep_all_while(move || {
+                port.upgrade().is_none_or(|port| {
+                    let (placement, proof_ms) = (port.placement(), proof.load(Ordering::Relaxed));
+                    awaits_proof(placement.state(), proof_ms, port.wall_ms())
+                })
+            });
+        }
         let node = Arc::new(Self {
             pushing: push.as_ref().map(|push| push.run(&cluster.consumers)),
             push,
@@ -244,7 +276,14 @@ impl Node {
 #[async_trait]
 impl Serving for Node {
     fn confirm(&self, at_ms: u64) {
-        self.confirmed_ms.store(at_ms, Ordering::Relaxed);
+        let former_ms = self.confirmed_ms.swap(at_ms, Ordering::Relaxed);
+        if at_ms.abs_diff(former_ms) >= PROOF_MS
+            && let Some((media, _)) = &self.media
+            && media.objects().is_shared()
+        {
+            let media = Arc::clone(media);
+            self.spawn(async move { media.store_withdrawals().await });
+        }
     }
 
     fn set_lease(&self, end_ms: u64) {

@@ -232,6 +232,7 @@ impl Media {
     /// Repairs the replicas of files and deletes unused files, until the handle is dropped.
     /// Searches for unused files hourly, or at the interval `every` if that is shorter. Leaves a
     /// bucket alone unless `owns_bucket`, because it may hold the files of a restored cluster.
+    /// While the backup is paused, it still deletes recalled files there.
     pub fn keep_clean(
         self: &Arc<Self>,
         every: Duration,
@@ -245,6 +246,7 @@ impl Media {
                     let now_ms = media.cluster_port.wall_ms();
                     if media.records.objects.is_shared() && !owns_bucket() {
                         media.delete_abandoned_uploads(now_ms);
+                        Box::pin(media.delete_recalled_if_backup_is_paused(now_ms)).await;
                     } else {
                         media.delete_unused(now_ms).await;
                     }

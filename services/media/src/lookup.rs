@@ -88,7 +88,7 @@ impl Media {
         let is_shared = self.records.objects.is_shared();
         if is_shared
             && !self.is_owner(file)
-            && let Some(record) = self.withdrawal_at_owner(file).await
+            && let Some(record) = self.withdrawal_at_owner(file, group).await
         {
             return Ok(record);
         }

@@ -70,7 +70,7 @@ pub(crate) struct Records {
     pub(crate) objects: Objects,
     known: Cache<ObjectId, (Arc<StoredObject>, Instant)>,
     /// A second store for the records of withdrawn files, used if `objects` has refused the write
-    /// or a copy of the cluster may need the file. A record stays here until its next change.
+    /// or another cluster may need the file. A record stays here until its next change.
     withdrawals: Objects,
     /// Lists the files of a folder; `None` for a bucket.
     inventory: Option<Arc<Inventory>>,
@@ -111,8 +111,8 @@ impl Records {
         checked.map_err(|error| failed(&error))
     }
 
-    /// Whether all files must be kept, because a copy of the cluster may need them. Recalled files
-    /// then stay in the store, but cannot be read.
+    /// Whether all files must be kept, because a copied or restored cluster may need them. Recalled
+    /// files then stay in the store, but cannot be read.
     pub(crate) fn is_keeping_all(&self) -> bool {
         self.objects.fence().keeps_all()
     }
@@ -340,7 +340,7 @@ impl Records {
         if !change(&mut record) {
             return self.delete_with_note(file).await;
         }
-        // A copy of the cluster shares this record but has a different log, so seqs may only be
+        // Another cluster may share this record but have a different log, so seqs may only be
         // added.
         let is_kept = self.is_keeping_all();
         if is_kept {

@@ -415,7 +415,7 @@ impl Media {
     async fn tell_owner(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
         let has_left = self.cluster_port.placement().has_left(self.owner(&file));
         if !(self.is_owner(&file) || has_left) {
-            // While a copy of the cluster shares the bucket, only the owner may handle a recall:
+            // While another cluster may share the bucket, only the owner may handle a recall:
             // this node would keep the withdrawal locally, and miss a message that undoes it.
             // Meanwhile the check of the log refuses the recalled file.
             let needs_owner = self.records.is_keeping_all()

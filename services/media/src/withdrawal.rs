@@ -85,12 +85,18 @@ impl Media {
         }
     }
 
-    /// Asks a file's owner for its record, and returns it if the file is withdrawn. While a copy of
-    /// the cluster shares the bucket, the owner records withdrawals only locally. For a removed
-    /// profile picture, no check of a log would catch that.
-    pub(crate) async fn withdrawal_at_owner(&self, file: &ObjectId) -> Option<Arc<StoredObject>> {
+    /// Asks a file's owner for its record, and returns it if the file is withdrawn. While its fence
+    /// keeps all files, the owner records withdrawals only locally. For a removed profile picture,
+    /// no check of a log would catch that. So this node always asks about the files of a self
+    /// group: the owner may be the only node that cannot read the backup.
+    pub(crate) async fn withdrawal_at_owner(
+        &self,
+        file: &ObjectId,
+        group: Option<GroupId>,
+    ) -> Option<Arc<StoredObject>> {
+        let may_be_picture = group.is_some_and(|group| group.self_user().is_some());
         let has_left = || self.cluster_port.placement().has_left(self.owner(file));
-        if !self.records.is_keeping_all() || has_left() {
+        if !(may_be_picture || self.records.is_keeping_all()) || has_left() {
             return None;
         }
         let what = media_request::What::Describe(DescribeObject {});

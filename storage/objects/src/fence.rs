@@ -18,6 +18,10 @@ pub enum Fenced {
     Replaced,
     #[error("the server deletes no file while a copy of it may use the same files")]
     Copied,
+    #[error(
+        "the server deletes no file until it can read its backup, which shows whether a restored server uses the same files"
+    )]
+    MayBeReplaced,
 }
 
 /// Refuses writes and deletions of objects that could harm another cluster. A node has one fence
@@ -25,6 +29,7 @@ pub enum Fenced {
 #[derive(Default)]
 pub struct Fence {
     is_not_live: OnceLock<Box<dyn Fn() -> bool + Send + Sync>>,
+    may_be_replaced: OnceLock<Box<dyn Fn() -> bool + Send + Sync>>,
     is_replaced: AtomicBool,
     keeps_all: AtomicBool,
 }
@@ -45,10 +50,26 @@ impl Fence {
         self.keeps_all.store(keeps, Ordering::Relaxed);
     }
 
-    /// Whether deletions are refused: the last value given to [`keep_all`](Self::keep_all).
+    /// Refuses deletions whenever `may_be_replaced` returns true, because a restored cluster may
+    /// need any object. Only the first call counts.
+    pub fn keep_all_while(&self, may_be_replaced: impl Fn() -> bool + Send + Sync + 'static) {
+        self.may_be_replaced
+            .get_or_init(|| Box::new(may_be_replaced));
+    }
+
+    /// Whether [`keep_all`](Self::keep_all) or [`keep_all_while`](Self::keep_all_while) refuses
+    /// deletions now.
     #[must_use]
     pub fn keeps_all(&self) -> bool {
-        self.keeps_all.load(Ordering::Relaxed)
+        self.reason_to_keep().is_some()
+    }
+
+    fn reason_to_keep(&self) -> Option<Fenced> {
+        if self.keeps_all.load(Ordering::Relaxed) {
+            return Some(Fenced::Copied);
+        }
+        let may_be_replaced = self.may_be_replaced.get()?;
+        may_be_replaced().then_some(Fenced::MayBeReplaced)
     }
 
     /// Checks that a write would pass.
@@ -70,10 +91,10 @@ impl Fence {
     /// # Errors
     /// [`ObjectError::Fenced`] if it would not.
     pub fn check_delete(&self) -> Result<()> {
-        if self.keeps_all() {
-            return Err(ObjectError::Fenced(Fenced::Copied));
+        match self.reason_to_keep() {
+            Some(why) => Err(ObjectError::Fenced(why)),
+            None => self.check_write(),
         }
-        self.check_write()
     }
 }
 

@@ -74,6 +74,14 @@ async fn every_change_must_pass_the_fence() -> Result<(), ObjectError> {
     assert_eq!(changes().await, only_writes);
 
     fence.keep_all(false);
+    let has_proof = Arc::new(AtomicBool::new(false));
+    let seen = Arc::clone(&has_proof);
+    fence.keep_all_while(move || !seen.load(Ordering::Relaxed));
+    let only_writes = [Ok(()), Ok(()), Ok(()), refused(Fenced::MayBeReplaced)];
+    assert_eq!(changes().await, only_writes);
+
+    has_proof.store(true, Ordering::Relaxed);
+    objects.delete("small").await?;
     fence.close();
     assert_eq!(changes().await, [Fenced::Replaced; 4].map(refused));
     assert_eq!(objects.get("kept").await?, "tea");
