@@ -12858,10 +12858,10 @@ var init_message2 = __esm({
       /** The promise of the last queued answer. Answers are sent in the order of the calls. */
       #answers = Promise.resolve();
       /** The promises that were passed to `waitUntil`. */
-      #work = [];
+      #waitUntilPromises = [];
       #isInterrupted = false;
       /** Whether the loop has stopped waiting for this message. */
-      #isOver = false;
+      #hasLoopMovedOn = false;
       constructor(host, group, entry, options) {
         this.#host = host;
         this.#group = groupIdBytes(group);
@@ -12874,8 +12874,8 @@ var init_message2 = __esm({
             return isPostponed();
           },
           waitUntil: (work) => {
-            if (this.#isOver) throw new TypeError("call `waitUntil` before the loop asks for the next message");
-            this.#work.push(ignorable(Promise.resolve(work)));
+            if (this.#hasLoopMovedOn) throw new TypeError("call `waitUntil` before the loop asks for the next message");
+            this.#waitUntilPromises.push(ignorable(Promise.resolve(work)));
           },
           answer: (post, options2) => this.#answer(typeof post === "string" ? { text: post } : post, options2?.key),
           stream: (post = {}, options2) => this.#stream(post, options2?.key),
@@ -12884,17 +12884,21 @@ var init_message2 = __esm({
         };
       }
       /**
-       * Waits for the promises from `waitUntil` and for the answers. Returns false if the message is postponed, or if the
-       * signal or the end of the client has interrupted a call, even one whose error the application caught.
+       * Waits for the promises from `waitUntil` and for the queued answers. Afterwards, `waitUntil` throws.
+       *
+       * Resolves with true if the message counts as handled, so that the caller may save the position after it. Resolves
+       * with false if the message is postponed, or if the abort signal or the end of the client has interrupted a call,
+       * even one whose error the application caught. Rejects if a promise from `waitUntil` does, unless a call was
+       * interrupted.
        */
-      async isFinished() {
+      async waitForCompletion() {
         try {
-          for (const work of this.#work) await work;
+          for (const work of this.#waitUntilPromises) await work;
           await this.#answers;
         } catch (error) {
           if (!this.#isInterrupted) throw error;
         } finally {
-          this.#isOver = true;
+          this.#hasLoopMovedOn = true;
         }
         return !this.#isInterrupted && this.postponement === void 0;
       }
@@ -12907,11 +12911,11 @@ var init_message2 = __esm({
         }
       }
       /**
-       * Runs `call`. If it takes long and holds up other groups, postpones the message and resolves with `instead`. It does
-       * not reject then, because that would end programs that catch no errors.
+       * Runs `call`. If it takes long and holds up other groups, postpones the message and resolves with `fallback`. It
+       * does not reject then, because that would end programs that catch no errors.
        */
-      async #orPostpone(call, instead) {
-        if (this.postponement !== void 0) return instead;
+      async #orPostpone(call, fallback) {
+        if (this.postponement !== void 0) return fallback;
         const result2 = call();
         let timer;
         const postponed = new Promise((resolve) => {
@@ -12919,8 +12923,8 @@ var init_message2 = __esm({
           timer = setInterval(() => {
             const wasConnected = before?.alive === true;
             before = this.#host.session();
-            if (wasConnected && !this.#isOver && this.#options.holdsUpOthers()) this.#postpone(result2);
-            if (this.postponement !== void 0) resolve(instead);
+            if (wasConnected && !this.#hasLoopMovedOn && this.#options.holdsUpOthers()) this.#postpone(result2);
+            if (this.postponement !== void 0) resolve(fallback);
           }, INCOMING_CALL_MS);
         });
         return Promise.race([result2, postponed]).finally(() => clearInterval(timer));
@@ -12933,8 +12937,8 @@ var init_message2 = __esm({
         this.#host.report(new FolkmootError(Code.Unavailable, "unavailable", text, true));
       }
       /** Like `#orPostpone`, but runs `call` after the earlier answers. The loop waits for it. */
-      #inOrder(call, instead) {
-        const done2 = this.#answers.then(() => this.#orPostpone(call, instead));
+      #inOrder(call, fallback) {
+        const done2 = this.#answers.then(() => this.#orPostpone(call, fallback));
         this.#answers = done2.catch(() => {
         });
         return done2;
@@ -12987,12 +12991,13 @@ var init_message2 = __esm({
           scanned += entries.length;
         }
         const next = seqs2.length > limit ? seqs2.at(-limit) : first;
-        return { messages: this.#shown(await this.#read(seqs2.slice(-limit))), next: next === 1 ? void 0 : next };
+        const messages = this.#visibleMessages(await this.#read(seqs2.slice(-limit)));
+        return { messages, next: next === 1 ? void 0 : next };
       }
       async #thread(query) {
         const root = this.message.thread ?? this.message.seq;
         const { messages, more } = await this.#persist((session) => readThread(session, this.#group, root, query));
-        return { messages: this.#shown([...await this.#read(more ? [] : [root]), ...messages]), more };
+        return { messages: this.#visibleMessages([...await this.#read(more ? [] : [root]), ...messages]), more };
       }
       /**
        * Reads messages with their latest edits. It takes several requests if long messages do not fit into one response.
@@ -13004,7 +13009,7 @@ var init_message2 = __esm({
         if (missing.length === seqs2.length) return [];
         return [...found, ...await this.#read(missing)].sort((a, b) => a.seq - b.seq);
       }
-      #shown(messages) {
+      #visibleMessages(messages) {
         return messages.filter(({ recalled, seq }) => !recalled && !this.#host.hides(this.message.group, seq));
       }
     };
@@ -13474,7 +13479,7 @@ async function* readIncoming(host, { start = "joined", onGap = warn, signal, con
         offers.push({ turn, message: delivery.message, resolve });
         wake();
       });
-      if (!isHandled || !await delivery.isFinished()) return delivery;
+      if (!isHandled || !await delivery.waitForCompletion()) return delivery;
       await saved.save(group.id, advance(from, entry));
     }
     if (!group.isLost) await saved.save(group.id, end2);

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-QALRKH4S.js";import"./part-V4CKNZNB.js";import"./part-GHHSGEE3.js";import"./part-7PIJKIZE.js";import"./part-ORNVFLGD.js";export{r as beginStream,o as ending,m as streamInGroup};

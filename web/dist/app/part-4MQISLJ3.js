@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-KW4XJEE3.js";import"./part-I4WJPBD4.js";import"./part-3MSYEVN2.js";import"./part-A66N6BCK.js";import"./part-BLFYXIOB.js";import"./part-Z2MR3GFH.js";import"./part-VRHDEPBK.js";import"./part-7PIJKIZE.js";import"./part-ORNVFLGD.js";export{r as ApproveLink,o as PasteLink};

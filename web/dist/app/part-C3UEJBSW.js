@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-WKQSHM5Y.js";import"./part-P46METTV.js";import"./part-IHNL2V2M.js";import"./part-7PIJKIZE.js";import"./part-ORNVFLGD.js";export{o as NAMED_MOST,r as membersFor,m as search};

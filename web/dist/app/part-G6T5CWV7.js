@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-DJJBR5UJ.js";import"./part-HFXZCHD4.js";import"./part-VOCEG6CY.js";import"./part-SEIU3M3Q.js";import"./part-ZERKS6O2.js";import"./part-VRHDEPBK.js";import"./part-7PIJKIZE.js";import"./part-ORNVFLGD.js";export{r as EncryptionPanel,o as EncryptionSummary};

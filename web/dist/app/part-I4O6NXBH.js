@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-EKIS34EC.js";import"./part-X3S4QLWP.js";import"./part-DAQTDWD4.js";import"./part-SORY57Y4.js";import"./part-VRHDEPBK.js";import"./part-7PIJKIZE.js";import"./part-ORNVFLGD.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-3CDQGCTG.js";import"./part-VRHDEPBK.js";import"./part-7PIJKIZE.js";import"./part-ORNVFLGD.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-V4IIQQ7J.js";import"./part-MMNN6F5K.js";import"./part-73T3SED5.js";import"./part-INIDPLL5.js";import"./part-PW4CWKH4.js";import"./part-VILK3DGS.js";import"./part-GF5SGMRF.js";import"./part-PFOSMWTI.js";import"./part-MCHGK25R.js";import"./part-FO2NE47G.js";import"./part-7PIJKIZE.js";import"./part-ORNVFLGD.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ABDO34K5.js";import"./part-X3S4QLWP.js";import"./part-DAQTDWD4.js";import"./part-VRHDEPBK.js";import"./part-7PIJKIZE.js";import"./part-ORNVFLGD.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-DWRS4JR3.js";import"./part-54IUJGZG.js";import"./part-A66N6BCK.js";import"./part-BLFYXIOB.js";import"./part-Z2MR3GFH.js";import"./part-VRHDEPBK.js";import"./part-7PIJKIZE.js";import"./part-ORNVFLGD.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-V4CKNZNB.js";import"./part-GHHSGEE3.js";import"./part-7PIJKIZE.js";import"./part-ORNVFLGD.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-TRTQF776.js";import"./part-VRHDEPBK.js";import"./part-7PIJKIZE.js";import"./part-ORNVFLGD.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};
