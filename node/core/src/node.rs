@@ -277,7 +277,8 @@ impl Node {
 impl Serving for Node {
     fn confirm(&self, at_ms: u64) {
         let former_ms = self.confirmed_ms.swap(at_ms, Ordering::Relaxed);
-        if at_ms.abs_diff(former_ms) >= PROOF_MS
+        // Compare with the current time: the former proof may have expired during a slow read.
+        if self.cluster.wall_ms().abs_diff(former_ms) >= PROOF_MS
             && let Some((media, _)) = &self.media
             && media.objects().is_shared()
         {

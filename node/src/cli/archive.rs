@@ -64,7 +64,7 @@ async fn purge(api: &AdminClient, accept_loss: bool) -> anyhow::Result<()> {
         (purged.young, "they are less than a day old"),
         (
             purged.claimed,
-            "another cluster claims them, which the node's log names",
+            "another cluster may need them: the node's log says why",
         ),
         (
             purged.lost,

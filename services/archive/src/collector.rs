@@ -145,7 +145,13 @@ impl Collector<'_> {
         within_ms: u64,
         collected: &mut Collected,
     ) -> Result<bool, ObjectError> {
-        if self.bucket.objects.fence().keeps_all() {
+        let fence = self.bucket.objects.fence();
+        if fence.keeps_all() {
+            if collected.claimed == 0
+                && let Err(reason) = fence.check_delete()
+            {
+                tracing::warn!(%reason, "the archive keeps its unused objects");
+            }
             collected.claimed += 1;
             return Ok(true);
         }

@@ -1,6 +1,7 @@
 //! Deletes the archive's unused objects at once, when an operator cannot wait for the collector.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use folkmoot_backup::archive::{Copies, PartCopy};
 use folkmoot_backup::calendar::format_rfc3339;
@@ -11,6 +12,7 @@ use folkmoot_ports::archive::PartName;
 use folkmoot_ports::restored::check_live;
 use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault};
+use tokio::time::{Instant, sleep};
 
 use super::bucket::Bucket;
 use super::collector::{Collected, Collector, Times};
@@ -18,6 +20,11 @@ use super::same_bucket::no_bucket;
 
 /// Maximum number of groups that the error message lists as examples.
 const NAMED_GROUPS: usize = 10;
+/// How long a purge waits for the fence to allow deletions. A node that has just started must first
+/// read its backup and check for a copy.
+const FENCE_WAIT: Duration = Duration::from_secs(6);
+/// Interval between checks of the fence during that wait.
+const FENCE_PAUSE: Duration = Duration::from_millis(100);
 
 fn failed(error: ObjectError) -> Fault {
     Fault::new(Code::Unavailable, format!("`s3_bucket`: {error}"))
@@ -60,6 +67,13 @@ pub async fn purge(
             format_rfc3339(now_ms)
         );
         return Err(Fault::new(Code::Conflict, detail));
+    }
+    let (fence, deadline) = (
+        collector.bucket.objects.fence(),
+        Instant::now() + FENCE_WAIT,
+    );
+    while !unused.is_empty() && fence.keeps_all() && Instant::now() < deadline {
+        sleep(FENCE_PAUSE).await;
     }
     for part in &unused {
         let deleted = collector.delete_unless_needed(part, now_ms, &mut collected);

@@ -86,6 +86,8 @@ impl Media {
         let left = self.records.read(&file).await;
         if left.is_ok_and(|record| record.withdrawn_ms > 0) && !self.is_awaited(group, file).await?
         {
+            // If the fence is the cause, report its reason.
+            self.records.check_deletable()?;
             return Err(failed(&format!("{file} is not deleted yet")));
         }
         Ok(())
