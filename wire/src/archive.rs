@@ -131,8 +131,8 @@ impl Part {
         entries
     }
 
-    /// Adds to `PartValue.recalled` the messages in `stale`, whose texts the part's next object
-    /// will lack.
+    /// Records in `PartValue.recalled` which messages of this part `stale` lists as recalled or
+    /// forgotten. The part's next object will lack their texts.
     pub fn note_recalls(&mut self, stale: &StalePartValue) {
         let seqs = self.after() + 1..=self.last;
         let lost = stale.recalled.iter().chain(&stale.forgotten);

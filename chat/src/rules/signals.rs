@@ -9,11 +9,15 @@ use super::posting;
 use crate::state::permissions::MemberState;
 
 /// Checks that a viewer may send a signal: a value if `is_value`, otherwise a count. A viewer who
-/// is no member (a watcher) may send only counts, and only if they could post after joining. A
-/// block is a mute in the direct group.
+/// is no member (a watcher) may send only counts, and only if they could post after joining. In a
+/// group of over [`limits::SMALL_GROUP`] members, only admins may send values, unless the group has
+/// `members_send_values`. A user whom the other person of a direct group has blocked counts as
+/// muted there.
 ///
 /// # Errors
-/// The refusals that a message would get, except for slow mode.
+/// `forbidden` for a value from a viewer who may send only counts. Also the refusals that a message
+/// would get, except for slow mode: the viewer is banned, muted or may not post, or the group is
+/// dissolved or frozen.
 pub fn may_signal(
     group: &GroupValue,
     authority: MemberAuthority,

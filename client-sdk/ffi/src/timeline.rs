@@ -32,6 +32,7 @@ pub(crate) struct TimelineChange {
     seqs: Vec<u64>,
     changed: Vec<Message>,
     unsent: Vec<Unsent>,
+    /// All private notices of the group, which only this user sees, the oldest one first.
     notices: Vec<Notice>,
     has_older: bool,
 }

@@ -62,8 +62,8 @@ enum Failure {
 /// The state of the circuit breaker: the number of consecutive calls without a response, and the
 /// end of the resulting pause.
 #[derive(Default)]
-struct Silence {
-    calls: u32,
+struct CircuitBreaker {
+    silent_calls: u32,
     paused_until: Option<Instant>,
 }
 
@@ -74,7 +74,7 @@ pub(crate) struct Checker {
     /// Number of messages for which the check gave no valid answer.
     pub(crate) unanswered: AtomicU64,
     places: Semaphore,
-    silence: Mutex<Silence>,
+    breaker: Mutex<CircuitBreaker>,
 }
 
 impl Checker {
@@ -87,12 +87,12 @@ impl Checker {
             calls: CallLog::default(),
             unanswered: AtomicU64::new(0),
             places: Semaphore::new(words::CHECKS_AT_ONCE),
-            silence: Mutex::default(),
+            breaker: Mutex::default(),
         })
     }
 
     pub(crate) fn end_pause(&self) {
-        *self.silence.lock() = Silence::default();
+        *self.breaker.lock() = CircuitBreaker::default();
     }
 
     /// Returns a verdict for each message. The calls run concurrently, so all end within one
@@ -120,7 +120,7 @@ impl Checker {
 
     async fn judge_some(&self, check: &Check, question: Question<'_>) -> Vec<Verdict> {
         let count = question.messages.len();
-        let paused_until = self.silence.lock().paused_until;
+        let paused_until = self.breaker.lock().paused_until;
         if paused_until.is_some_and(|end| Instant::now() < end) {
             return self.without_answer(check, count);
         }
@@ -158,10 +158,10 @@ impl Checker {
             .await
             .unwrap_or_else(late);
         if matches!(answer, Err(Failure::Silent(_))) {
-            let mut silence = self.silence.lock();
-            silence.calls = silence.calls.saturating_add(1);
-            if silence.calls >= words::CHECK_FAILURES {
-                silence.paused_until = Some(Instant::now() + words::CHECK_PAUSE);
+            let mut breaker = self.breaker.lock();
+            breaker.silent_calls = breaker.silent_calls.saturating_add(1);
+            if breaker.silent_calls >= words::CHECK_FAILURES {
+                breaker.paused_until = Some(Instant::now() + words::CHECK_PAUSE);
             }
         } else {
             self.end_pause();

@@ -106,8 +106,8 @@ impl Exchange {
             self.audiences.expire(now);
             self.texts.expire(now);
         }
-        let requests = self.send_to_hubs(now, is_round, hub_of);
-        let deliveries = self.send_to_edges();
+        let requests = self.route_to_hubs(now, is_round, hub_of);
+        let deliveries = self.route_to_edges();
         let mut arrived = self.arrived.take();
         for (group, sum) in std::mem::take(&mut self.sums) {
             arrived.entry(group).or_default().viewers = Some(sum);
@@ -119,8 +119,10 @@ impl Exchange {
         }
     }
 
-    /// Returns the requests for other hubs.
-    fn send_to_hubs(
+    /// Takes the viewer reports that are due and the queued signals. Handles those whose hub is
+    /// this node, and returns the others as requests for the caller to send. `is_round` marks the
+    /// periodic renewal, in which a report is due even if no number of viewers has changed.
+    fn route_to_hubs(
         &mut self,
         now: Duration,
         is_round: bool,
@@ -150,8 +152,9 @@ impl Exchange {
         requests
     }
 
-    /// Returns the deliveries for other edges.
-    fn send_to_edges(&mut self) -> Vec<SignalDelivery> {
+    /// Takes the signals that this node has collected as a hub. Keeps those for its own viewers,
+    /// and returns the deliveries that the caller must send to other edges.
+    fn route_to_edges(&mut self) -> Vec<SignalDelivery> {
         let mut deliveries = Vec::new();
         for (group, signals) in self.at_hub.take() {
             let mut edges = Vec::new();

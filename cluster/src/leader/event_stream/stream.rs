@@ -206,6 +206,9 @@ impl Stream {
         }
     }
 
+    /// Offers the consumer the events in one page of the entries from `next` to `last`, and moves
+    /// `next` past the entries that are done. Returns `true` if the consumer has accepted events,
+    /// and `false` if there were none to offer: the entries are gone, unwanted or skipped.
     async fn deliver_page(
         &self,
         group: &GroupId,

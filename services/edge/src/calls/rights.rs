@@ -16,7 +16,9 @@ use super::user_of;
 use crate::auth::check_creator;
 use crate::state::Core;
 
-/// Timeout for asking a home whether a seat that is about to be refused is valid after all.
+/// Timeout for each lookup that confirms the right to a seat: whether a guest's expired access was
+/// extended, whether a member may still take part, and whether a user whom the local replica
+/// refuses has just joined. A lookup that times out fails its check.
 const CONFIRM_WAIT: Duration = Duration::from_secs(1);
 
 /// How long a seat stays valid after the application's token has expired, so that its client can

@@ -66,7 +66,7 @@ pub(super) async fn rekey(session: &Session, request: Rekey) -> Result<Body, Fau
     // memory of all voters.
     check_count("copies", request.copies.len(), limits::keys::LEAVES)?;
     check_count("added", body.added.len(), limits::keys::LEAVES)?;
-    wait_for_lists(session, group, &body).await?;
+    wait_for_group_lists(session, group, &body).await?;
     let op = command::Op::Append(Append {
         client_msg_id: request.client_msg_id,
         kind: Kind::Rekey as i32,
@@ -82,10 +82,14 @@ pub(super) async fn rekey(session: &Session, request: Rekey) -> Result<Body, Fau
     reply_to(session.core.cluster_port.propose(group, op).await?)
 }
 
-/// Waits until the group is in the list of each user who gets a first leaf in this rekey. A list is
-/// updated a moment after the join, and a user who removes a device rekeys only the groups in their
-/// list.
-async fn wait_for_lists(session: &Session, group: GroupId, body: &RekeyBody) -> Result<(), Fault> {
+/// Waits until each user who gets a first leaf in this rekey has the group in their list of groups.
+/// That list is updated a moment after the join, and a user who removes a device rekeys only the
+/// groups in it.
+async fn wait_for_group_lists(
+    session: &Session,
+    group: GroupId,
+    body: &RekeyBody,
+) -> Result<(), Fault> {
     if body.added.is_empty() {
         return Ok(());
     }

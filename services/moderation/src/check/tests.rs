@@ -95,7 +95,7 @@ async fn an_unusable_answer_is_none_and_starts_no_pause() {
         let calls = checker.calls.range(..);
         assert!(calls[0].1.error.contains(error), "{calls:?}");
         assert_eq!(checker.unanswered.load(Ordering::Relaxed), 2);
-        assert_eq!(checker.silence.lock().calls, 0);
+        assert_eq!(checker.breaker.lock().silent_calls, 0);
     }
 }
 
@@ -122,7 +122,7 @@ async fn late_answers_pause_the_calls() {
     let (_, repaired, connections) = server(http(200, REFUSAL), Duration::ZERO).await;
     assert_eq!(ask(&checker, &repaired, 1).await, [Verdict::Wait]);
     assert_eq!(connections.load(Ordering::Relaxed), 0);
-    checker.silence.lock().paused_until = Some(Instant::now());
+    checker.breaker.lock().paused_until = Some(Instant::now());
     assert_eq!(
         ask(&checker, &repaired, 1).await,
         [Verdict::Refuse("no ads".to_owned())]
