@@ -11,7 +11,7 @@ use folkmoot_demo::cluster::{Cluster, Member};
 use folkmoot_demo::regions::round_trip_ms;
 use folkmoot_demo::supervisor::{Plan, Supervisor};
 use folkmoot_demo::wan::Wan;
-use rand::{RngCore, SeedableRng, rngs::SmallRng};
+use rand::{Rng, SeedableRng, rngs::SmallRng};
 use serde::Serialize;
 
 use crate::flags::Common;

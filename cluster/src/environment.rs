@@ -12,7 +12,7 @@ use folkmoot_crdt::hlc::{Drift, Hlc, HlcClock, RESERVE_MS};
 use folkmoot_storage::{Batch, Commit, Store, StoreError, Table};
 use folkmoot_wire::{limits, without};
 use parking_lot::Mutex;
-use rand::RngCore;
+use rand::Rng;
 use rustix::time::{ClockId, clock_gettime};
 use tokio_util::sync::CancellationToken;
 

@@ -9,7 +9,7 @@ use std::time::Duration;
 use folkmoot_wire::NodeId;
 use folkmoot_wire::beat::{BEAT, next_beat};
 use parking_lot::Mutex;
-use rand::RngCore;
+use rand::Rng;
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, MissedTickBehavior};
@@ -62,7 +62,7 @@ pub struct GossipConfig {
 /// The sources of randomness that gossip needs. Its clock is tokio's.
 pub struct Ports {
     /// Random numbers that are safe for nonces: a CSPRNG outside the simulator.
-    pub rng: Box<dyn RngCore + Send>,
+    pub rng: Box<dyn Rng + Send>,
 }
 
 /// Why gossip did not start or does not answer.

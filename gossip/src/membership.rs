@@ -12,13 +12,14 @@ use std::time::Duration;
 use bytes::Bytes;
 use foca::{AccumulatingRuntime, Foca, NoCustomBroadcast, OwnedNotification};
 use folkmoot_wire::NodeId;
-use rand::RngCore;
+use rand::rngs::StdRng;
+use rand::{Rng, SeedableRng};
 
 use crate::addresses::candidates;
 use crate::identity::Identity;
 use crate::seal::{Refused, Seal};
 use crate::stats::GossipStats;
-use crate::swim::{SwimCodec, SwimConfig, SwimConfigError, SwimRng};
+use crate::swim::{SwimCodec, SwimConfig, SwimConfigError};
 
 mod event;
 mod member;
@@ -48,10 +49,10 @@ const SOURCES_MAX: usize = 256;
 
 /// The membership state machine of one node.
 pub struct Membership {
-    foca: Foca<Identity, SwimCodec, SwimRng, NoCustomBroadcast>,
+    foca: Foca<Identity, SwimCodec, StdRng, NoCustomBroadcast>,
     runtime: AccumulatingRuntime<Identity>,
     seal: Seal,
-    rng: Box<dyn RngCore + Send>,
+    rng: Box<dyn Rng + Send>,
     config: SwimConfig,
     view: BTreeMap<NodeId, Member>,
     seeds: Vec<SocketAddr>,
@@ -85,10 +86,10 @@ impl Membership {
         me: Identity,
         config: SwimConfig,
         seal: Seal,
-        mut rng: Box<dyn RngCore + Send>,
+        mut rng: Box<dyn Rng + Send>,
     ) -> Result<Self, SwimConfigError> {
         config.validate()?;
-        let swim_rng = SwimRng::from_port(&mut *rng);
+        let swim_rng = StdRng::from_rng(&mut *rng);
         let codec = SwimCodec { me: me.clone() };
         let mut membership = Self {
             foca: Foca::new(me, config.foca(), swim_rng, codec),

@@ -13,7 +13,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use rand::RngCore;
+use rand::Rng;
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use ring::digest;
 use zeroize::Zeroizing;
@@ -188,7 +188,7 @@ impl Seal {
 
     /// Encrypts `plain` with the current key. `None` if this fails, which AES-GCM does
     /// only for packets of gigabytes.
-    pub fn seal(&self, plain: &[u8], rng: &mut dyn RngCore) -> Option<Vec<u8>> {
+    pub fn seal(&self, plain: &[u8], rng: &mut dyn Rng) -> Option<Vec<u8>> {
         let key = self.keyring.keys.get(&self.keyring.current)?;
         let mut nonce = [0; NONCE_LEN];
         rng.fill_bytes(&mut nonce);

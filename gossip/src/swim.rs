@@ -1,13 +1,10 @@
-//! The timings, the codec and the random numbers for foca.
+//! The timings and the codec for foca.
 
-use std::convert::Infallible;
 use std::num::{NonZeroU8, NonZeroUsize};
 use std::time::Duration;
 
 use bytes::{Buf, BufMut};
 use foca::{Codec, Config, Header, Member, Message, PeriodicParams, PostcardCodec};
-use rand::rngs::StdRng;
-use rand::{RngCore, SeedableRng};
 
 use crate::identity::Identity;
 use crate::port::DATAGRAM_MAX;
@@ -131,35 +128,6 @@ impl SwimConfig {
                 num_members: FANOUT,
             }),
         }
-    }
-}
-
-/// The random numbers for foca, drawn from the given source: the same seed gives the same
-/// run.
-pub(crate) struct SwimRng(StdRng);
-
-impl SwimRng {
-    pub(crate) fn from_port(rng: &mut dyn RngCore) -> Self {
-        let mut seed = [0; 32];
-        rng.fill_bytes(&mut seed);
-        Self(StdRng::from_seed(seed))
-    }
-}
-
-impl rand_core::TryRng for SwimRng {
-    type Error = Infallible;
-
-    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
-        Ok(self.0.next_u32())
-    }
-
-    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
-        Ok(self.0.next_u64())
-    }
-
-    fn try_fill_bytes(&mut self, dst: &mut [u8]) -> Result<(), Infallible> {
-        self.0.fill_bytes(dst);
-        Ok(())
     }
 }
 

@@ -20,7 +20,7 @@ use folkmoot_wire::frame::PREFIX;
 use folkmoot_wire::proto::GossipPacket;
 use prost::Message;
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 use serde::Serialize;
 use tokio::sync::{Mutex, mpsc};
 use tokio::time::{Instant, sleep};

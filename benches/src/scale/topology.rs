@@ -8,7 +8,7 @@ use folkmoot_replication::placement::Placement;
 use folkmoot_wire::proto::{MetaState, NodeRecord, RegionRecord, ShardRecord};
 use folkmoot_wire::{NodeId, RegionId, limits};
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 /// Voters of each shard.
 pub(super) const VOTERS: usize = 3;

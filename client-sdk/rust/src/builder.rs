@@ -6,8 +6,9 @@ use std::time::Duration;
 
 use folkmoot_transport::{Dial, Fingerprint, Trust, WsDialer, WsOptions};
 use folkmoot_wire::{DeviceId, UserId, limits};
-use rand::rngs::StdRng;
-use rand::{RngCore, SeedableRng};
+use rand::rand_core::UnwrapErr;
+use rand::rngs::{StdRng, SysRng};
+use rand::{Rng, SeedableRng};
 use tokio::sync::{Semaphore, broadcast, mpsc, oneshot, watch};
 
 use crate::client::{Client, Inner, STREAM_CALLS};
@@ -69,7 +70,7 @@ pub struct ClientBuilder {
     dialer: Option<Arc<dyn Dial>>,
     second: Option<Arc<dyn Dial>>,
     head_start: Duration,
-    rng: Option<Box<dyn RngCore + Send>>,
+    rng: Option<Box<dyn Rng + Send>>,
     store: Box<dyn LocalStore>,
     backoff: Backoff,
     window: usize,
@@ -278,7 +279,7 @@ impl ClientBuilder {
     /// Sets the source of randomness for ids and backoff. The default is the
     /// system.
     #[must_use]
-    pub fn rng(mut self, rng: Box<dyn RngCore + Send>) -> Self {
+    pub fn rng(mut self, rng: Box<dyn Rng + Send>) -> Self {
         self.rng = Some(rng);
         self
     }
@@ -430,7 +431,9 @@ impl ClientBuilder {
             false => Vec::new(),
         };
         let edges = EdgeList::new(self.edges, self.follows_edges, remembered);
-        let mut rng = self.rng.unwrap_or_else(|| Box::new(StdRng::from_os_rng()));
+        let mut rng = self
+            .rng
+            .unwrap_or_else(|| Box::new(StdRng::from_rng(&mut UnwrapErr(SysRng))));
         let device = self
             .device
             .or(saved.device)
@@ -473,7 +476,7 @@ impl ClientBuilder {
                 let store = self.store.keys();
                 let rng = match self.has_predictable_keys {
                     true => StdRng::from_rng(&mut rng),
-                    false => StdRng::from_os_rng(),
+                    false => StdRng::from_rng(&mut UnwrapErr(SysRng)),
                 };
                 Some(Keyring::load(parts, store, archive.clone(), saved.identity, rng).await?)
             }

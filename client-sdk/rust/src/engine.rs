@@ -25,7 +25,7 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ClientFrame, Edges, FindEdges, Goodbye, RoundTrip, Settled};
 use folkmoot_wire::{DeviceId, GroupId};
 use prost::Message;
-use rand::RngCore;
+use rand::Rng;
 use tokio::sync::{broadcast, oneshot};
 
 use crate::commands::Command;
@@ -137,7 +137,7 @@ pub(crate) struct Output {
 
 pub(crate) struct Engine {
     options: EngineOptions,
-    rng: Box<dyn RngCore + Send>,
+    rng: Box<dyn Rng + Send>,
     device: DeviceId,
     identity: Option<Identity>,
     changed_since: Bytes,
@@ -173,7 +173,7 @@ impl Engine {
         options: EngineOptions,
         device: DeviceId,
         saved: Saved,
-        rng: Box<dyn RngCore + Send>,
+        rng: Box<dyn Rng + Send>,
         events: broadcast::Sender<Event>,
         shared: Shared,
     ) -> Self {
@@ -231,7 +231,7 @@ impl Engine {
         self.shared.expiry.now_ms()
     }
 
-    pub(crate) fn rng(&mut self) -> &mut dyn RngCore {
+    pub(crate) fn rng(&mut self) -> &mut dyn Rng {
         &mut *self.rng
     }
 

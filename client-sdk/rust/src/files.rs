@@ -17,7 +17,6 @@ use bytes::Bytes;
 use folkmoot_wire::proto::Attachment;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use futures_util::stream;
-use rand::SeedableRng;
 use rand::rngs::StdRng;
 use reqwest::{Method, Response};
 use serde::Deserialize;
@@ -253,7 +252,7 @@ impl Group {
     /// When the edge refuses the file, or fails ten times in a row, or the file cannot be read.
     pub async fn upload(&self, upload: &mut Upload) -> Result<Attachment> {
         self.encrypt_if_needed(upload).await?;
-        let (backoff, mut rng) = (Backoff::default(), StdRng::from_os_rng());
+        let (backoff, mut rng) = (Backoff::default(), rand::make_rng::<StdRng>());
         let mut failures = Failures::default();
         loop {
             let before = upload.sent;

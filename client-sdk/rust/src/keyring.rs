@@ -25,7 +25,7 @@ use bytes::Bytes;
 use folkmoot_keys::{Device, Error as KeysError, Id, Key};
 use folkmoot_wire::proto::{EncryptionMode, Send as SendRequest};
 use folkmoot_wire::{Code, DeviceId, Fault, GroupId, UserId, limits, text};
-use rand::Rng;
+use rand::RngExt;
 use rand::rngs::StdRng;
 use tokio::sync::{Notify, OwnedMutexGuard, Semaphore, broadcast, mpsc, watch};
 use tokio::task::JoinHandle;

@@ -122,7 +122,7 @@ pub(crate) fn encode_record(record: &impl Serialize) -> io::Result<Bytes> {
 /// Serializes `value` after `prefix`. Most values are small, so the buffer starts on the stack, and
 /// only the result is allocated.
 pub(crate) fn serialize_after(prefix: &[u8], value: &impl Serialize) -> io::Result<Bytes> {
-    let bytes = postcard::to_extend(value, SmallVec::<[u8; 128]>::from_slice(prefix));
+    let bytes = postcard::to_extend(value, SmallVec::<u8, 128>::from(prefix));
     Ok(Bytes::copy_from_slice(&bytes.map_err(io::Error::other)?))
 }
 

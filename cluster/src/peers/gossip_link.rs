@@ -1,6 +1,7 @@
 //! Sends the state packets of gossip over the QUIC connections between nodes.
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -10,7 +11,7 @@ use folkmoot_transport::FramedStream;
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::{GossipOpen, GossipPacket, stream_open};
 use prost::Message;
-use rand::RngCore;
+use rand::TryRng;
 use tokio::sync::{Mutex, mpsc};
 
 use crate::environment::Random;
@@ -65,19 +66,22 @@ impl StateLink for GossipLink {
     }
 }
 
-/// Adapts the node's [`Random`] port to the `RngCore` trait.
+/// Adapts the node's [`Random`] port to the [`rand::Rng`] trait.
 pub struct PortRng(pub Arc<dyn Random>);
 
-impl RngCore for PortRng {
-    fn next_u32(&mut self) -> u32 {
-        self.0.number() as u32
+impl TryRng for PortRng {
+    type Error = Infallible;
+
+    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
+        Ok(self.0.number() as u32)
     }
 
-    fn next_u64(&mut self) -> u64 {
-        self.0.number()
+    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
+        Ok(self.0.number())
     }
 
-    fn fill_bytes(&mut self, out: &mut [u8]) {
+    fn try_fill_bytes(&mut self, out: &mut [u8]) -> Result<(), Infallible> {
         self.0.fill(out);
+        Ok(())
     }
 }

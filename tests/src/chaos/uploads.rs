@@ -11,7 +11,7 @@ use folkmoot_demo::cluster::{Cluster, Member};
 use folkmoot_wire::proto::Attachment;
 use futures_util::{StreamExt, stream};
 use parking_lot::Mutex;
-use rand::{Rng, RngCore};
+use rand::{Rng, RngExt};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 

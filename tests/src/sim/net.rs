@@ -9,7 +9,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_gossip::Datagrams;
 use folkmoot_transport::sim::{Delivery, SimDatagrams, SimNet};
-use rand::Rng;
+use rand::RngExt;
 
 use super::draw;
 use super::lanes::Lanes;

@@ -18,7 +18,8 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Activate, Resume};
 use folkmoot_wire::{Code, NodeId};
-use rand::TryRngCore;
+use rand::rand_core::UnwrapErr;
+use rand::rngs::SysRng;
 use serde_json::Value;
 use zeroize::Zeroizing;
 
@@ -124,7 +125,7 @@ async fn stranger(node: &Node, cluster: &str, key: [u8; 32]) -> Gossip {
         beats_from: tokio::time::Instant::now(),
     };
     let ports = Ports {
-        rng: Box::new(rand::rngs::OsRng.unwrap_err()),
+        rng: Box::new(UnwrapErr(SysRng)),
     };
     let started = Gossip::start(config, Arc::new(socket), Arc::new(NoLink), ports).await;
     started.expect("it starts")

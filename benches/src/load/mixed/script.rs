@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 
 use rand::rngs::SmallRng;
 use rand::seq::{IndexedRandom, SliceRandom};
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 /// Of these operations, the first four kinds are the 20 messages.
 const SHARES: [(Kind, usize); 7] = [

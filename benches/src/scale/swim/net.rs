@@ -9,7 +9,7 @@ use folkmoot_gossip::seal::Seal;
 use folkmoot_gossip::{Identity, Keyring, MemberState, SwimConfig};
 use folkmoot_wire::NodeId;
 use rand::rngs::StdRng;
-use rand::{Rng, RngCore, SeedableRng};
+use rand::{Rng, RngExt, SeedableRng};
 use zeroize::Zeroizing;
 
 use crate::scale::topology::Topology;

@@ -11,7 +11,7 @@ use foca::{Codec, Header, Member, Message, PostcardCodec};
 use folkmoot_gossip::Identity;
 use folkmoot_gossip::membership::{Action, Event, Timer};
 use folkmoot_wire::NodeId;
-use rand::Rng;
+use rand::RngExt;
 
 use super::net::{Due, Net, identity, seal};
 use crate::scale::topology::Topology;

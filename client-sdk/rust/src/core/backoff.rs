@@ -8,7 +8,7 @@ mod tests;
 
 use std::time::Duration;
 
-use rand::{Rng, RngCore};
+use rand::{Rng, RngExt};
 
 /// The limits of a backoff.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,7 +39,7 @@ impl Backoff {
     /// Returns a random delay after `failures` consecutive failures, counted from 1. `at_least` is
     /// the delay that the server asked for. The jitter is added to it, so that clients with the
     /// same answer do not return at the same time.
-    pub fn delay(&self, failures: u32, at_least: Duration, rng: &mut dyn RngCore) -> Duration {
+    pub fn delay(&self, failures: u32, at_least: Duration, rng: &mut dyn Rng) -> Duration {
         let bound = u64::try_from(self.bound(failures).as_micros()).unwrap_or(u64::MAX);
         at_least.saturating_add(Duration::from_micros(rng.random_range(0..=bound)))
     }

@@ -28,7 +28,7 @@ use std::time::Duration;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::Send;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId};
-use rand::RngCore;
+use rand::Rng;
 
 use super::backoff::Backoff;
 use accepted::Accepted;
@@ -144,7 +144,7 @@ pub struct Outbox {
 
 /// Returns the client's part of a message id. The value rises within the queue, which saves the
 /// home a lookup. Its random bits distinguish it from the ids of another queue of the same device.
-fn unique(local: LocalId, rng: &mut dyn RngCore) -> u64 {
+fn unique(local: LocalId, rng: &mut dyn Rng) -> u64 {
     (local << 32) | u64::from(rng.next_u32())
 }
 
@@ -210,7 +210,7 @@ impl Outbox {
 
     /// Returns the next message to send in this session, and marks it as in flight. `stamp` is the
     /// newest timestamp received from an edge.
-    pub fn next(&mut self, now: Duration, stamp: Hlc, rng: &mut dyn RngCore) -> Option<Attempt> {
+    pub fn next(&mut self, now: Duration, stamp: Hlc, rng: &mut dyn Rng) -> Option<Attempt> {
         self.release(now);
         if self.in_flight >= self.options.in_flight {
             return None;
@@ -273,7 +273,7 @@ impl Outbox {
         local: LocalId,
         fault: &Fault,
         now: Duration,
-        rng: &mut dyn RngCore,
+        rng: &mut dyn Rng,
     ) -> Verdict {
         let backoff = self.options.backoff;
         let Some((lane, at)) = self.sending(local) else {

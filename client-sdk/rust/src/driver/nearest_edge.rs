@@ -9,7 +9,7 @@ use std::time::Duration;
 use folkmoot_wire::proto::{EdgeInfo, Edges, RoundTrip};
 use folkmoot_wire::{Code, Fault, NodeId};
 use futures_util::future::{BoxFuture, join_all};
-use rand::Rng;
+use rand::RngExt;
 use tokio::time::{Instant, sleep};
 use tracing::info;
 

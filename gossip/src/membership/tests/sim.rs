@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_wire::NodeId;
 use rand::rngs::StdRng;
-use rand::{Rng, RngCore, SeedableRng};
+use rand::{Rng, RngExt, SeedableRng};
 use zeroize::Zeroizing;
 
 use crate::identity::Identity;

@@ -32,6 +32,8 @@ const IMPURE: &[&str] = &[
     "reqwest",
     "getrandom",
     "OsRng",
+    "SysRng",
+    "make_rng",
     "thread_rng",
     "rand::rng",
     "rand::random",
@@ -82,6 +84,8 @@ const SIMULATED_IMPURE: &[&str] = &[
     "thread_rng",
     "getrandom",
     "OsRng",
+    "SysRng",
+    "make_rng",
 ];
 /// Where the system's clock and chance are taken.
 const OUTSIDE: &[&str] = &["cluster/src/environment.rs"];

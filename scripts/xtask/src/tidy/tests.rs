@@ -98,6 +98,8 @@ fn a_core_that_reads_a_clock_or_a_disk_is_found() {
         "use std::time::{Duration, SystemTime};",
         "use std::{fmt, fs};",
         "let x = rand::rng().next_u64();",
+        "let rng: StdRng = rand::make_rng();",
+        "use rand::rngs::SysRng;",
         "tokio::spawn(f());",
         "use std::collections::HashMap;",
     ] {

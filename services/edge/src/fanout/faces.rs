@@ -76,7 +76,7 @@ impl Fanout {
     /// session gets each changed face once, however many groups it shares with that user.
     pub(crate) fn push_changed_faces(&self) {
         let changed = std::mem::take(&mut *self.changed_faces.lock());
-        let mut told: HashMap<SessionId, SmallVec<[&Users; 2]>> = HashMap::default();
+        let mut told: HashMap<SessionId, SmallVec<&Users, 2>> = HashMap::default();
         for (group, users) in &changed {
             let shared = self.frame_without(users, &[]);
             let stripe = self.stripe(group).lock();

@@ -80,7 +80,7 @@ impl Fanout {
     }
 
     /// The sessions of a user on this node.
-    pub(super) fn sessions_of(&self, user: &UserId) -> SmallVec<[Arc<Recipient>; 4]> {
+    pub(super) fn sessions_of(&self, user: &UserId) -> SmallVec<Arc<Recipient>, 4> {
         let users = self.users.lock();
         let sessions = users.get(user).into_iter();
         sessions.flat_map(|s| s.values().cloned()).collect()

@@ -1,7 +1,7 @@
 //! A voice and a picture in three layers on simulated lines, in virtual milliseconds.
 
 use rand::rngs::StdRng;
-use rand::{Rng, SeedableRng};
+use rand::{RngExt, SeedableRng};
 
 use super::*;
 use crate::budget::{self, Growth, Wish};

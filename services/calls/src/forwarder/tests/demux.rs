@@ -1,7 +1,7 @@
 use std::io::Write;
 use std::net::TcpStream;
 
-use rand::{Rng, SeedableRng, rngs::StdRng};
+use rand::{RngExt, SeedableRng, rngs::StdRng};
 use tokio::io::AsyncWriteExt;
 use tokio::task::spawn_blocking;
 
