@@ -1,7 +1,7 @@
 //! Formats tables.
 
 use comfy_table::presets::UTF8_HORIZONTAL_ONLY;
-use comfy_table::{Attribute, Cell, CellAlignment, ContentArrangement, Table, TableComponent};
+use comfy_table::{Attribute, Cell, CellAlignment, ContentArrangement, LineStyle, Table};
 
 /// Above this usage by other programs, the figures are doubtful, in percent.
 pub(crate) const NOISE: f64 = 10.0;
@@ -11,9 +11,7 @@ pub(crate) fn titled(titles: &[&str]) -> Table {
     let bold = |title: &&str| Cell::new(title).add_attribute(Attribute::Bold);
     let mut table = Table::new();
     table
-        .load_preset(UTF8_HORIZONTAL_ONLY)
-        .remove_style(TableComponent::HorizontalLines)
-        .remove_style(TableComponent::MiddleIntersections)
+        .load_style(UTF8_HORIZONTAL_ONLY.row_separator(LineStyle::none()))
         .set_content_arrangement(ContentArrangement::Dynamic)
         .set_header(titles.iter().map(bold));
     table

@@ -134,8 +134,9 @@ impl SwimConfig {
 /// Why an authentic packet is not a valid message.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum CodecError {
+    /// The type is named through foca, which may use another version of postcard than this crate.
     #[error("not a membership message: {0}")]
-    Postcard(#[from] postcard::Error),
+    Postcard(<PostcardCodec as Codec<Identity>>::Error),
     #[error("a message is from or about node 0, which does not exist")]
     NoNode,
 }
@@ -162,11 +163,15 @@ impl Codec<Identity> for SwimCodec {
         header: &Header<Identity>,
         buf: impl BufMut,
     ) -> Result<(), CodecError> {
-        Ok(PostcardCodec.encode_header(header, buf)?)
+        PostcardCodec
+            .encode_header(header, buf)
+            .map_err(CodecError::Postcard)
     }
 
     fn decode_header(&mut self, buf: impl Buf) -> Result<Header<Identity>, CodecError> {
-        let mut header: Header<Identity> = PostcardCodec.decode_header(buf)?;
+        let mut header: Header<Identity> = PostcardCodec
+            .decode_header(buf)
+            .map_err(CodecError::Postcard)?;
         named(&header.src)?;
         if header.dst.is_seed() && header.message == Message::Announce {
             header.dst = self.me.clone();
@@ -193,11 +198,15 @@ impl Codec<Identity> for SwimCodec {
         member: &Member<Identity>,
         buf: impl BufMut,
     ) -> Result<(), CodecError> {
-        Ok(PostcardCodec.encode_member(member, buf)?)
+        PostcardCodec
+            .encode_member(member, buf)
+            .map_err(CodecError::Postcard)
     }
 
     fn decode_member(&mut self, buf: impl Buf) -> Result<Member<Identity>, CodecError> {
-        let member: Member<Identity> = PostcardCodec.decode_member(buf)?;
+        let member: Member<Identity> = PostcardCodec
+            .decode_member(buf)
+            .map_err(CodecError::Postcard)?;
         named(member.id())?;
         Ok(member)
     }

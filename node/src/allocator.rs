@@ -1,8 +1,9 @@
 //! The allocator and its options.
 
-use std::os::unix::process::CommandExt;
-use std::process::Command;
-use std::{env, io};
+use std::env;
+use std::ffi::c_long;
+
+use mimalloc::sys::{mi_option_arena_purge_mult, mi_option_purge_delay, mi_option_t};
 
 /// Uses mimalloc, because a node allocates and frees millions of small buffers a second. RocksDB
 /// keeps the system's allocator: with mimalloc's feature `override`, the program crashes under
@@ -10,30 +11,48 @@ use std::{env, io};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// Environment variables that tune mimalloc. By default, it returns free memory to the system after
-/// a second, in pieces that split huge pages. A busy node needs that memory again for its next
-/// checkpoint, and pays a page fault for each page.
-const OPTIONS: [(&str, &str); 2] = [
-    ("MIMALLOC_PURGE_DELAY", "10000"),
-    ("MIMALLOC_ALLOW_THP", "2"),
+/// The options of a node, each with the environment variable that overrides it. mimalloc returns
+/// free memory to the system after the product of these two, in milliseconds. Its default is too
+/// short: a busy node needs that memory again for its next checkpoint, and pays a page fault for
+/// each page.
+const OPTIONS: [(&str, mi_option_t, c_long); 2] = [
+    ("MIMALLOC_PURGE_DELAY", mi_option_purge_delay, 10_000),
+    ("MIMALLOC_ARENA_PURGE_MULT", mi_option_arena_purge_mult, 1),
 ];
 
-/// Re-executes this program in the same process, with those `OPTIONS` that the environment lacks.
-/// mimalloc reads them before `main`, and has no safe function to change them. Returns `None` if
-/// there is nothing to do, or the error of `exec`, after which the process no longer ignores
-/// `SIGPIPE`.
-pub(crate) fn restart_with_options() -> Option<io::Error> {
-    let is_missing = |(name, _): &(&str, &str)| env::var_os(name).is_none();
-    let mut args = env::args_os();
-    let (program, name) = (env::current_exe().ok()?, args.next()?);
-    // Somebody may have started this program through the dynamic loader.
-    let is_loader = program.file_name()?.to_string_lossy().starts_with("ld-");
-    (!is_loader && OPTIONS.iter().any(is_missing)).then(|| {
-        let missing = OPTIONS.into_iter().filter(is_missing);
-        Command::new(program)
-            .arg0(name)
-            .args(args)
-            .envs(missing)
-            .exec()
-    })
+/// Sets those `OPTIONS` that the operator has not set in the environment.
+pub(crate) fn set_options() {
+    set_options_except(|variable| env::var_os(variable).is_some());
+}
+
+fn set_options_except(is_overridden: impl Fn(&str) -> bool) {
+    for (variable, option, value) in OPTIONS {
+        if !is_overridden(variable) {
+            mimalloc::option_set(option, value);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mimalloc::sys::mi_option_allow_thp;
+    use mimalloc::{option_get, option_set};
+
+    use super::{mi_option_arena_purge_mult, mi_option_purge_delay, set_options_except};
+
+    #[test]
+    fn free_memory_is_kept_for_ten_seconds_unless_the_operator_sets_a_delay() {
+        let delay = || option_get(mi_option_purge_delay) * option_get(mi_option_arena_purge_mult);
+        option_set(mi_option_purge_delay, 7);
+        set_options_except(|variable| variable == "MIMALLOC_PURGE_DELAY");
+        assert_eq!(delay(), 7);
+        set_options_except(|_| false);
+        assert_eq!(delay(), 10_000);
+    }
+
+    #[test]
+    fn mimalloc_does_not_split_huge_pages_by_default() {
+        const WHOLE_HUGE_PAGES: std::ffi::c_long = 2;
+        assert_eq!(option_get(mi_option_allow_thp), WHOLE_HUGE_PAGES);
+    }
 }

@@ -60,7 +60,6 @@ use folkmoot_node_core::node::Removed;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::keys::Adoption;
 use tokio::net::TcpStream;
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::timeout;
 
 use crate::{allocator, pages, processor};
@@ -88,7 +87,9 @@ pub fn main() -> ExitCode {
         return ExitCode::FAILURE;
     }
     let is_node = std::env::args_os().any(|word| word == "start");
-    let failed_restart = is_node.then(allocator::restart_with_options).flatten();
+    if is_node {
+        allocator::set_options();
+    }
     // Before the threads of the runtime start, because each takes its own part of the heap.
     #[cfg(target_os = "linux")]
     let huge_pages = is_node.then(folkmoot_node_core::huge_pages::postpone);
@@ -112,14 +113,6 @@ pub fn main() -> ExitCode {
         // Install the handlers first: process 1 of a container misses any signal that arrives
         // earlier.
         let signals = StopSignals::of_first_process()?;
-        if let Some(error) = failed_restart {
-            // Install a `SIGPIPE` handler, which outlives the drop, so that a closed connection
-            // does not end the process.
-            drop(signal(SignalKind::pipe())?);
-            note!(
-                "folkmoot: cannot set the options of the allocator, which costs some speed: {error}"
-            );
-        }
         run(&command().get_matches(), signals).await
     });
     // Limit the wait, because a name that does not resolve can occupy a thread for many seconds.

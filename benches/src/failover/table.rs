@@ -30,7 +30,7 @@ pub(super) fn print(report: &Report) {
 fn table(report: &Report) -> Table {
     let mut table = Table::new();
     table
-        .load_preset(UTF8_HORIZONTAL_ONLY)
+        .load_style(UTF8_HORIZONTAL_ONLY)
         .set_content_arrangement(ContentArrangement::Disabled)
         .set_header(
             [

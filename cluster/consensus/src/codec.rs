@@ -8,6 +8,7 @@ use std::io;
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
 use folkmoot_wire::NodeId;
+use postcard::{DecodeError, DeserializerError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use smallvec::SmallVec;
@@ -57,7 +58,7 @@ pub(crate) fn write_entry(entry: &Entry, bytes: &mut BytesMut) -> io::Result<()>
         Payload::Blank => {}
         Payload::Normal(command) => bytes.put_slice(&command.data),
         Payload::Membership(membership) => {
-            bytes.put_slice(&postcard::to_allocvec(membership).map_err(io::Error::other)?);
+            bytes.put_slice(&postcard::to_vec(membership).map_err(io::Error::other)?);
         }
     }
     Ok(())
@@ -87,7 +88,7 @@ pub(crate) fn decode_entry(index: u64, mut bytes: Bytes) -> io::Result<Entry> {
             data: bytes,
         }),
         MEMBERSHIP => Payload::Membership(
-            postcard::from_bytes::<Membership>(&bytes)
+            deserialize::<Membership>(&bytes)
                 .map_err(|error| damaged(format!("membership of entry {index}: {error}")))?,
         ),
         kind => {
@@ -122,15 +123,25 @@ pub(crate) fn encode_record(record: &impl Serialize) -> io::Result<Bytes> {
 /// Serializes `value` after `prefix`. Most values are small, so the buffer starts on the stack, and
 /// only the result is allocated.
 pub(crate) fn serialize_after(prefix: &[u8], value: &impl Serialize) -> io::Result<Bytes> {
-    let bytes = postcard::to_extend(value, SmallVec::<u8, 128>::from(prefix));
-    Ok(Bytes::copy_from_slice(&bytes.map_err(io::Error::other)?))
+    let mut bytes = SmallVec::<u8, 128>::from(prefix);
+    postcard::to_extend(value, &mut bytes).map_err(io::Error::other)?;
+    Ok(Bytes::copy_from_slice(&bytes))
+}
+
+/// Deserializes a value and ignores the bytes after it. The errors are put into words here, because
+/// postcard prints only their names, such as `Pop`.
+pub(crate) fn deserialize<T: DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
+    postcard::from_bytes(bytes).map_err(|error| match error {
+        DeserializerError::Decode(DecodeError::Pop(_)) => damaged("the data is truncated"),
+        other => damaged(format!("a value is invalid: {other}")),
+    })
 }
 
 /// Decodes a record; `what` names it in errors.
 pub(crate) fn decode_record<T: DeserializeOwned>(what: &str, bytes: &[u8]) -> io::Result<T> {
     match bytes.split_first() {
         Some((&VERSION, rest)) => {
-            postcard::from_bytes(rest).map_err(|error| damaged(format!("{what}: {error}")))
+            deserialize(rest).map_err(|error| damaged(format!("{what}: {error}")))
         }
         Some((version, _)) => Err(damaged(format!(
             "{what} has version {version}, but this build reads version {VERSION}"

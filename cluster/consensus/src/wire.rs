@@ -8,7 +8,7 @@ use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult, VoteReques
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::codec::{damaged, decode_entry, entry_len, serialize_after, write_entry};
+use crate::codec::{damaged, decode_entry, deserialize, entry_len, serialize_after, write_entry};
 use crate::types::{LogId, Types, Vote};
 
 /// The kind of a message. Sent to other nodes; never renumber. Number 4 is reserved: it was a
@@ -66,7 +66,7 @@ pub(crate) fn encode(message: &impl Serialize) -> io::Result<Bytes> {
 
 /// Decodes a message of one serde value.
 pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> io::Result<T> {
-    postcard::from_bytes(bytes).map_err(|error| damaged(error.to_string()))
+    deserialize(bytes)
 }
 
 #[derive(Serialize, Deserialize)]

@@ -50,11 +50,11 @@ fn invalid_identities_are_rejected() {
 #[test]
 fn identities_survive_a_round_trip_and_a_long_region_is_rejected() {
     let identity = me(7).with_draining();
-    let bytes = postcard::to_stdvec(&identity).unwrap();
+    let bytes = postcard::to_vec(&identity).unwrap();
     assert_eq!(postcard::from_bytes::<Identity>(&bytes).unwrap(), identity);
 
     let mut hostile = identity;
     hostile.region = "x".repeat(REGION_MAX + 1);
-    let bytes = postcard::to_stdvec(&hostile).unwrap();
+    let bytes = postcard::to_vec(&hostile).unwrap();
     assert!(postcard::from_bytes::<Identity>(&bytes).is_err());
 }

@@ -136,7 +136,7 @@ impl Shared {
             answer,
             published,
         };
-        match postcard::to_stdvec(&message) {
+        match postcard::to_vec(&message) {
             Ok(bytes) => self.outbox.send(to, Bytes::from(bytes)),
             Err(error) => tracing::error!(%error, "could not encode a node-state message"),
         }

@@ -29,7 +29,6 @@ use folkmoot_node_core::boot::{NodeForwarder, Running};
 use folkmoot_transport::tls::TlsAcceptor;
 use folkmoot_transport::{NodeAcceptor, ws};
 use folkmoot_wire::limits;
-use hyper_util::rt::TokioTimer;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio::task::JoinHandle;
@@ -44,8 +43,7 @@ pub use routes::routes;
 /// The running HTTP servers.
 pub struct Servers(Vec<(Handle<SocketAddr>, JoinHandle<io::Result<()>>)>);
 
-/// Serves clients on the socket `https`, and without TLS on `local` if it is given. Both sockets
-/// must be non-blocking.
+/// Serves clients on the socket `https`, and without TLS on `local` if it is given.
 ///
 /// # Errors
 /// When a socket or the certificate cannot be used.
@@ -108,7 +106,6 @@ pub fn with_limits<At: Address, A>(
     server
         .http_builder()
         .http1()
-        .timer(TokioTimer::new())
         .header_read_timeout(limits::HTTP_IDLE);
     let gate = ConnectionGate::before(acceptor, running.node.edge.handshakes());
     server.acceptor(RelayAcceptor { gate, calls })

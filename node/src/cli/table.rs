@@ -14,7 +14,7 @@ pub(super) type Column<T> = (&'static str, fn(&T) -> String);
 pub(super) fn print<T>(columns: &[Column<T>], rows: &[T]) -> anyhow::Result<()> {
     let mut table = Table::new();
     table
-        .load_preset(UTF8_HORIZONTAL_ONLY)
+        .load_style(UTF8_HORIZONTAL_ONLY)
         .set_content_arrangement(ContentArrangement::Dynamic)
         .set_header(
             columns
@@ -31,7 +31,7 @@ pub(super) fn print<T>(columns: &[Column<T>], rows: &[T]) -> anyhow::Result<()> 
 pub(super) fn print_one<T>(columns: &[Column<T>], row: &T) -> anyhow::Result<()> {
     let mut table = Table::new();
     table
-        .load_preset(UTF8_HORIZONTAL_ONLY)
+        .load_style(UTF8_HORIZONTAL_ONLY)
         .set_content_arrangement(ContentArrangement::Dynamic);
     for (title, text) in columns {
         table.add_row(vec![

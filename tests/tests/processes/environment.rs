@@ -287,22 +287,11 @@ fn a_missing_permission_is_not_reported_as_a_missing_node(node: &Node) {
     allow(&current, 0o600);
 }
 
-fn a_node_adds_the_options_of_its_allocator_and_keeps_those_of_the_operator(node: &Node) {
-    let variables = fs::read(format!("/proc/{}/environ", node.at.pid)).expect("its environment");
-    for option in ["MIMALLOC_PURGE_DELAY=7", "MIMALLOC_ALLOW_THP=2"] {
-        let mut variables = variables.split(|byte| *byte == 0);
-        assert!(variables.any(|it| it == option.as_bytes()), "{option}");
-    }
-}
-
 #[test]
-fn a_node_fits_in_with_balancers_allocator_options_and_permissions() {
+fn a_node_fits_in_with_balancers_and_permissions() {
     let folder = tempfile::tempdir().expect("a folder");
-    let mut start = command();
-    start.env("MIMALLOC_PURGE_DELAY", "7");
-    let mut node = Node::spawn(start, &folder.path().join("node"), &[], &[]);
+    let mut node = Node::spawn(command(), &folder.path().join("node"), &[], &[]);
     a_load_balancer_sees_on_the_client_port_whether_a_node_is_ready(&node);
-    a_node_adds_the_options_of_its_allocator_and_keeps_those_of_the_operator(&node);
     assert!(node.stop().success(), "{}", node.log());
     a_missing_permission_is_not_reported_as_a_missing_node(&node);
 }

@@ -83,5 +83,6 @@ fn records_carry_a_version() {
     assert_eq!(decode_record::<Vote>("vote", &bytes).unwrap(), vote);
     assert!(decode_record::<Vote>("vote", &[]).is_err());
     assert!(decode_record::<Vote>("vote", &[2, 0]).is_err());
-    assert!(decode_record::<Vote>("vote", &bytes[..1]).is_err());
+    let error = decode_record::<Vote>("vote", &bytes[..1]).unwrap_err();
+    assert_eq!(error.to_string(), "vote: the data is truncated");
 }
