@@ -2,7 +2,7 @@
 #   docker build -f deploy/Dockerfile -t folkmoot .
 # The build takes about half an hour on two cores. To try one node:
 #   docker run -p 7443:7443 -p 7443:7443/udp folkmoot
-FROM rust:1.95-bookworm AS build
+FROM rust:1.100-bookworm AS build
 RUN apt-get update \
  && apt-get install -y --no-install-recommends libclang-dev \
  && rm -rf /var/lib/apt/lists/*

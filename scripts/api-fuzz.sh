@@ -59,6 +59,6 @@ cd "$folder"
 
 cp "$OLDPWD/docs/examples/server.ts" .
 echo '{"private": true, "type": "module"}' >package.json
-npm install --silent --no-audit --no-fund openapi-fetch@0.17.0 openapi-typescript@7.13.0 typescript@5.9.3 @types/node@20
+npm install --silent --no-audit --no-fund openapi-fetch@0.17.0 openapi-typescript@7.13.0 typescript@5.9.3 @types/node@26
 npx openapi-typescript "$CHAT_URL/v1/openapi.json" --output api.d.ts
 npx tsc --strict --noEmit --target es2022 --module nodenext --skipLibCheck --allowImportingTsExtensions server.ts

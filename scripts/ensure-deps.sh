@@ -38,7 +38,7 @@ has_libclang() {
 
 has_node() {
     command -v node >/dev/null && command -v npm >/dev/null &&
-        node -e 'const [a, b] = process.versions.node.split(".").map(Number); process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)'
+        node -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)'
 }
 
 has_chromium() {
@@ -51,7 +51,7 @@ has_firefox() {
 
 ensure_build() {
     if ! command -v cargo >/dev/null; then
-        echo "cargo is missing: install Rust 1.95 or newer with rustup, then try again." >&2
+        echo "cargo is missing: install Rust 1.100 or newer with rustup, then try again." >&2
         exit 1
     fi
     local wanted=()
@@ -79,23 +79,18 @@ TEXT
 }
 
 ensure_node() {
-    # Debian 13 has a Node that is new enough; that of Debian 12 is too old.
-    if ! has_node && may_install && [ "$(apt-cache madison nodejs 2>/dev/null | awk '{split($3, v, "."); if (v[1] + 0 >= 20) print "yes"; exit}')" = yes ]; then
-        install nodejs npm
-    fi
-    if ! has_node; then
-        cat >&2 <<TEXT
-Node 20.19 or newer with npm is missing (found: $(node --version 2>/dev/null || echo none)).
-It runs the tests, and checks the web parts. Debian 12's own nodejs (18) is too old:
+    has_node && return
+    cat >&2 <<TEXT
+Node.js 26 or newer with npm is missing (found: $(node --version 2>/dev/null || echo none)).
+It runs the tests, checks the web parts and gathers the manual. Debian's own nodejs is too old:
 install a newer one with a version manager, or from conda-forge into a folder of yours:
 
-    micromamba create -p ~/.cache/folkmoot/node -c conda-forge nodejs
+    micromamba create -p ~/.cache/folkmoot/node -c conda-forge nodejs=26
     export PATH=~/.cache/folkmoot/node/bin:\$PATH
 
 Then run make again.
 TEXT
-        exit 1
-    fi
+    exit 1
 }
 
 ensure_web() {
@@ -185,11 +180,11 @@ TEXT
 }
 
 ensure_package() {
+    # Node.js and git gather the manual.
+    ensure_node
     local wanted=()
     command -v dpkg-shlibdeps >/dev/null || wanted+=(dpkg-dev)
     command -v xz >/dev/null || wanted+=(xz-utils)
-    # These gather the manual. The Node of Debian 12 is new enough for that.
-    command -v node >/dev/null || wanted+=(nodejs)
     command -v git >/dev/null || wanted+=(git)
     [ "${#wanted[@]}" -eq 0 ] && return
     if may_install; then

@@ -33,7 +33,7 @@ need_library() {
 }
 
 python_tools() {
-    scripts/ensure-python.sh phones aiortc==1.18.0 pytest==9.2.0 tree-sitter==0.26.1 tree-sitter-swift==0.7.4
+    scripts/ensure-python.sh phones aiortc==1.18.0 pytest==9.2.0 tree-sitter==0.27.0 tree-sitter-swift==0.7.4
 }
 
 part_lint() {

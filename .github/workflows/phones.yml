@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 150
     steps:
       - uses: actions/checkout@v4
-      - run: rustup default 1.95
+      - run: rustup default 1.100
       - run: scripts/swift-package.sh
       - name: Build a node
         run: cargo build --locked --profile demo --package folkmoot-node --bin folkmoot
@@ -48,7 +48,7 @@ jobs:
       - uses: gradle/actions/setup-gradle@v4
         with:
           gradle-version: "8.14"
-      - run: rustup default 1.95
+      - run: rustup default 1.100
       - run: scripts/android-libraries.sh
       - run: gradle --project-dir client-sdk/kotlin publish
       - run: gradle --project-dir docs/examples/phones/android assembleDebug

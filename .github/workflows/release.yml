@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: 180
     container:
       # The packages need the glibc of the system that builds them.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # For the mounts of scripts/swift.sh.
       options: --cap-add SYS_ADMIN --security-opt apparmor=unconfined
     steps:
@@ -30,12 +30,14 @@ jobs:
         run: diff <(echo "${GITHUB_REF_NAME#v}") <(scripts/version.sh)
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 26
       # For Kotlin.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      # For the profile-guided optimisation.
+      - run: rustup component add llvm-tools
       - run: make artifacts
       - run: make install-test
       - uses: actions/upload-artifact@v4

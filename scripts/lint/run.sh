@@ -63,7 +63,7 @@ if ((${#scripts[@]})); then
     fi
 fi
 if ((${#python[@]})); then
-    tools=$("$root/scripts/ensure-python.sh" lint ruff==0.17.8 mypy==2.5.0)
+    tools=$("$root/scripts/ensure-python.sh" lint ruff==0.17.9 mypy==2.5.0)
     "$tools/ruff" check --no-cache ${fix:+--fix} "${python[@]}" || failed=1
     [ -z "$fix" ] || "$tools/ruff" format --no-cache "${python[@]}"
     "$tools/ruff" format --no-cache --diff "${python[@]}" || failed=1

@@ -13,10 +13,13 @@ for folder in "$(dirname "$(rustc --print target-libdir)")" "$tools"; do
         exit
     fi
 done
-if ! command -v micromamba >/dev/null; then
-    echo "llvm-profdata is missing: run \`rustup component add llvm-tools\`, or install micromamba." >&2
-    exit 1
+if command -v micromamba >/dev/null; then
+    echo "==> Installing the tools of LLVM $version into $tools" >&2
+    if micromamba create --quiet --yes --prefix "$tools" --channel conda-forge "llvm-tools=$version" >&2; then
+        echo "$tools/bin/llvm-profdata"
+        exit
+    fi
 fi
-echo "==> Installing the tools of LLVM $version into $tools" >&2
-micromamba create --quiet --yes --prefix "$tools" --channel conda-forge "llvm-tools=$version" >&2
-echo "$tools/bin/llvm-profdata"
+# conda-forge can be a version behind rustc, and an older llvm-profdata cannot read a newer format.
+echo "llvm-profdata of LLVM $version is missing: run \`rustup component add llvm-tools\`." >&2
+exit 1

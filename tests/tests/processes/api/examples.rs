@@ -16,7 +16,7 @@ use crate::people::runtime;
 /// The packages that the examples need.
 const PACKAGES: [&str; 5] = [
     "blake3==1.0.12",
-    "grpcio-tools==1.86.0",
+    "grpcio-tools==1.86.1",
     "protobuf==7.37.1",
     "requests==2.34.2",
     "websockets==17.4",
