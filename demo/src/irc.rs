@@ -54,7 +54,7 @@ pub fn title(log: &str) -> &str {
 
 /// The events of a log, in order.
 pub fn events(log: &[u8]) -> impl Iterator<Item = Event> + '_ {
-    let log = log.strip_prefix(b"\xef\xbb\xbf").unwrap_or(log);
+    let log = log.trim_prefix(b"\xef\xbb\xbf");
     log.split(|byte| *byte == b'\n').filter_map(event)
 }
 
@@ -65,7 +65,7 @@ pub fn event(line: &[u8]) -> Option<Event> {
         return None;
     }
     if let Some(rest) = line.strip_prefix(b"===") {
-        return Some(announced(rest.strip_prefix(b" ").unwrap_or(rest)));
+        return Some(announced(rest.trim_prefix(b" ")));
     }
     let said = after_time(line).and_then(|rest| message(rest).or_else(|| action(rest)));
     Some(said.unwrap_or_else(|| Event::Notice { text: text(line) }))
@@ -78,7 +78,7 @@ pub fn event(line: &[u8]) -> Option<Event> {
 /// or more, the next day has begun.
 #[must_use]
 pub fn times(log: &[u8]) -> Vec<Duration> {
-    let log = log.strip_prefix(b"\xef\xbb\xbf").unwrap_or(log);
+    let log = log.trim_prefix(b"\xef\xbb\xbf");
     let lines = log
         .split(|byte| *byte == b'\n')
         .filter(|line| !line.is_empty());
@@ -135,7 +135,7 @@ fn message(rest: &[u8]) -> Option<Event> {
     let said = &rest[end + 1..];
     Some(Event::Message {
         nick: text(&rest[..end]),
-        text: text(said.strip_prefix(b" ").unwrap_or(said)),
+        text: text(said.trim_prefix(b" ")),
     })
 }
 

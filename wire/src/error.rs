@@ -215,9 +215,7 @@ impl From<&proto::Error> for Fault {
                 .map_or(error.message.as_str(), |rest| {
                     // Strips only one pair of parentheses, because the details may end with one
                     // too.
-                    rest.strip_prefix(" (")
-                        .and_then(|detail| detail.strip_suffix(')'))
-                        .unwrap_or(rest)
+                    rest.strip_circumfix(" (", ')').unwrap_or(rest)
                 })
                 .to_owned(),
             retry_after_ms: error.retry_after_ms,

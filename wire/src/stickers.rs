@@ -9,7 +9,7 @@ pub const CONTENT_KIND: &str = "folkmoot.sticker";
 /// The name in a text of the form `:name:`.
 #[must_use]
 pub fn name_in(text: &str) -> Option<&str> {
-    let name = text.strip_prefix(':')?.strip_suffix(':')?;
+    let name = text.strip_circumfix(':', ':')?;
     is_name(name).then_some(name)
 }
 

@@ -128,7 +128,7 @@ pub fn judge(credential: Credential<'_>, person: &PersonValue, now_ms: u64) -> R
         Credential::Made { made_ms, .. } => made_ms >= person.disabled_ms,
         Credential::Visitor { ends_ms } => now_ms < ends_ms,
     };
-    is_current.then_some(()).ok_or(End::Outlived)
+    is_current.ok_or(End::Outlived)
 }
 
 /// Judges a sign-in by the marks on the person's role, which every node has.

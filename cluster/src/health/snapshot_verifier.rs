@@ -148,7 +148,7 @@ impl SnapshotVerifier {
         let next =
             log::read_entry(&keyspace, group, due).map_err(|why| unproven(place, why.into()))?;
         let follows = next.is_some_and(|sealed| sealed.verify(&chain, due).is_ok());
-        follows.then_some(()).ok_or_else(|| wrong(due))
+        follows.ok_or_else(|| wrong(due))
     }
 
     /// Verifies that the heads match their logs.
@@ -167,7 +167,7 @@ impl SnapshotVerifier {
     fn ends(&self, place: &Place, head: &Head, chain: &[u8]) -> Result<(), Wrong> {
         let (group, seq) = (place.group, head.seq);
         let is_its = head.chain[..] == *chain;
-        is_its.then_some(()).ok_or(Wrong::Head { group, seq })
+        is_its.ok_or(Wrong::Head { group, seq })
     }
 }
 

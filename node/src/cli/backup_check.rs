@@ -104,7 +104,7 @@ pub(super) fn recovery_key(file: Option<&str>) -> anyhow::Result<Option<Recovery
 /// Parses the backup location that an operator has typed. For a bucket, takes the access key from
 /// the environment.
 pub(super) fn location(url: &str) -> anyhow::Result<Location> {
-    let path = url.strip_prefix("file://").unwrap_or(url);
+    let path = url.trim_prefix("file://");
     if !path.contains("://") {
         let folder: PathBuf = std::path::absolute(expand_home(path))?
             .components()

@@ -40,7 +40,7 @@ pub async fn list(repository: &Repository) -> anyhow::Result<Vec<Erased>> {
         let (label, hash) = object.name.rsplit_once('.')?;
         let (_, name) = label.split_once('/')?;
         (repository.key.hash(label, &[]) == hash).then(|| Erased {
-            user: name.strip_suffix(ALL_GROUPS).unwrap_or(name).to_owned(),
+            user: name.trim_suffix(ALL_GROUPS).to_owned(),
         })
     });
     Ok(noted.collect())

@@ -254,7 +254,7 @@ fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> R
     if piece.offset > 0 && after.starts_with(piece.text) {
         return Ok(());
     }
-    let new_bytes = piece.text.strip_prefix(after).unwrap_or(piece.text).len();
+    let new_bytes = piece.text.trim_prefix(after).len();
     let text = [before, piece.text].concat();
     // Text that the application writes in its own name is never moderated.
     let screened = match &core.options.moderation {

@@ -38,7 +38,7 @@ fn shorten(name: &str) -> String {
     let dot = name.rfind('.');
     let dot = dot.filter(|dot| name.len() - dot <= EXTENSION_MAX);
     let stem = &name[..dot.unwrap_or(name.len())];
-    let stem = stem.strip_suffix(".tar").unwrap_or(stem);
+    let stem = stem.trim_suffix(".tar");
     let extension = &name[stem.len()..];
     let end = stem.floor_char_boundary(limits::FILE_NAME_MAX - extension.len());
     format!("{}{extension}", &stem[..end])

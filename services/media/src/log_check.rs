@@ -200,7 +200,7 @@ impl Media {
         let is_readable = (found.is_complete && !found.lacks_bodies)
             || self.has_nearby_use(group, file, record).await?
             || self.has_other_use(group, file, record).await?;
-        is_readable.then_some(()).ok_or_else(missing)
+        is_readable.ok_or_else(missing)
     }
 
     /// Returns whether the file is no longer in use. If its newest message still exists, this reads

@@ -108,7 +108,7 @@ impl Uploads {
     pub(crate) fn check_room(&self, bytes: u64) -> Result<(), Fault> {
         let needed = bytes.saturating_add(self.reserve.load(Ordering::Relaxed));
         let fits = has_room(&self.folder, needed).map_err(io_fault)?;
-        fits.then_some(()).ok_or_else(|| failed(&ObjectError::Full))
+        fits.ok_or_else(|| failed(&ObjectError::Full))
     }
 
     /// Begins an upload.

@@ -448,7 +448,7 @@ impl Oidc {
         let request = self.form(provider, &discovered, url, &fields);
         let status = self.caller.send(request).await?.status();
         let failure = || OidcError::Unavailable(format!("it answers {status}"));
-        status.is_success().then_some(()).ok_or_else(failure)
+        status.is_success().ok_or_else(failure)
     }
 
     /// A request that posts a form as the client of this cluster.

@@ -189,7 +189,7 @@ impl Assertion {
     /// [`PasskeyError::Unknown`] if it does not fit.
     pub fn verify(&self, public_key: &[u8]) -> Result<(), PasskeyError> {
         let fits = PublicKey::parse(public_key)?.verifies(&self.signed, &self.signature);
-        fits.then_some(()).ok_or(PasskeyError::Unknown)
+        fits.ok_or(PasskeyError::Unknown)
     }
 }
 

@@ -38,7 +38,7 @@ impl SignIn {
     /// guests.
     pub(crate) fn check_passwords_are_open(&self) -> Result<(), Refusal> {
         let is_open = providers::passwords_are_open(self.cluster_port.placement().state());
-        is_open.then_some(()).ok_or(Refusal::PasswordsClosed)
+        is_open.ok_or(Refusal::PasswordsClosed)
     }
 
     /// Refuses a user who may not sign in with a password or a passkey now.
@@ -82,7 +82,7 @@ impl SignIn {
     pub(crate) fn check_admits_password(&self, user: UserId) -> Result<(), Refusal> {
         let placement = self.cluster_port.placement();
         let admits = providers::admits_password(placement.state(), user, u64::MAX);
-        admits.then_some(()).ok_or(Refusal::PasswordsClosed)
+        admits.ok_or(Refusal::PasswordsClosed)
     }
 
     pub(crate) fn has_role(&self, user: UserId) -> bool {

@@ -227,7 +227,7 @@ impl SignIn {
             Some(linked) => linked,
             None => port.link_user(&directory, &entry.subject, user).await?,
         };
-        (linked == user).then_some(()).ok_or_else(taken)
+        (linked == user).ok_or_else(taken)
     }
 
     /// Lets the person whom a provider calls `sub` sign in to the account of `user`, in place of

@@ -120,7 +120,7 @@ fn add_fields(schema: &mut Value, body: &Type) {
 
 fn path_parameters(path: &str) -> Vec<Value> {
     let parts = path.split('/');
-    let names = parts.filter_map(|part| part.strip_prefix('{')?.strip_suffix('}'));
+    let names = parts.filter_map(|part| part.strip_circumfix('{', '}'));
     let parameter = |name: &str| json!({ "name": name, "in": "path", "required": true, "schema": { "type": "string" } });
     names.map(parameter).collect()
 }

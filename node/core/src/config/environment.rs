@@ -106,9 +106,8 @@ fn is_of_a_service(name: &str, text: &str) -> bool {
 /// a file from Windows.
 fn plain(text: &str) -> &str {
     let text = text.trim();
-    let unquoted = ['"', '\''].iter().find_map(|quote| {
-        let text = text.strip_prefix(*quote)?;
-        text.strip_suffix(*quote)
-    });
+    let unquoted = ['"', '\'']
+        .iter()
+        .find_map(|&quote| text.strip_circumfix(quote, quote));
     unquoted.map_or(text, str::trim)
 }

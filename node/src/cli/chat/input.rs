@@ -54,7 +54,7 @@ impl Input {
 
 /// The name of the command in a line that begins with a slash, as the node reads it.
 pub(super) fn command_name(line: &str) -> String {
-    let line = line.strip_prefix('/').unwrap_or(line);
+    let line = line.trim_prefix('/');
     line.split(char::is_whitespace)
         .next()
         .unwrap_or_default()

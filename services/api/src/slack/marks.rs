@@ -125,7 +125,7 @@ impl Converter {
                 let quoted = all.or(rest.strip_prefix("&gt;")).or(rest.strip_prefix('>'));
                 if let Some(quoted) = quoted.or(quotes_rest.then_some(rest)) {
                     draft.push_markup("> ");
-                    rest = quoted.strip_prefix(' ').unwrap_or(quoted);
+                    rest = quoted.trim_prefix(' ');
                     continue;
                 }
             }

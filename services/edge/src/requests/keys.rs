@@ -44,7 +44,7 @@ where
         }
         sleep(Duration::from_millis(pause_ms)).await;
     }
-    look().await?.then_some(()).ok_or_else(not_yet)
+    look().await?.ok_or_else(not_yet)
 }
 
 fn encrypted_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {

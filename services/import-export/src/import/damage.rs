@@ -48,7 +48,7 @@ pub(super) enum Verdict {
 }
 
 fn is_page(start: &[u8]) -> bool {
-    let start = start.strip_prefix(b"\xef\xbb\xbf").unwrap_or(start);
+    let start = start.trim_prefix(b"\xef\xbb\xbf");
     let start = start.trim_ascii_start().to_ascii_lowercase();
     start.starts_with(b"<!doctype html") || start.starts_with(b"<html")
 }

@@ -131,7 +131,7 @@ impl Element {
             "p" | "ul" | "ol" if self.name == "li" => self.add_block(inner, "\n"),
             "p" | "div" | "ul" | "ol" | "table" | "details" => self.add_block(inner, "\n\n"),
             "summary" | "caption" => self.add_block(inner, "\n"),
-            "tr" => self.add_block(inner.strip_suffix(" |").unwrap_or(inner), "\n"),
+            "tr" => self.add_block(inner.trim_suffix(" |"), "\n"),
             "thead" | "tbody" => self.add_block(inner, "\n"),
             "td" | "th" => self.content.extend([inner, " | "]),
             "h1" | "h2" | "h3" | "h4" | "h5" | "h6" => {

@@ -47,7 +47,7 @@ pub(super) fn repeats(written: &str, blocks: &[Value]) -> bool {
     // The labels of buttons appear only in the JSON, not in the Markdown.
     let source = json!(blocks).to_string();
     let known: BTreeSet<&str> = words(&shown).chain(words(&source)).collect();
-    let written = written.strip_suffix(ADDITION).unwrap_or(written);
+    let written = written.trim_suffix(ADDITION);
     let written = folkmoot_api::slack_markdown(&json!({ "text": written }));
     !shown.is_empty() && words(&written).all(|word| known.contains(word))
 }
