@@ -25,8 +25,8 @@ const app = join(out, "app");
 const options = {
   jsx: "automatic", define: { "process.env.NODE_ENV": '"production"' },
   bundle: true, format: "esm", target: ["es2022", "chrome111", "firefox113", "safari16.4"],
-  // Only a Node without WebSocket loads the first, and only bots the second.
-  external: ["ws", "./incoming.ts"],
+  // Only bots load it.
+  external: ["./incoming.ts"],
   minify: true, legalComments: "none", charset: "utf8", logLevel: "warning", metafile: true,
 };
 

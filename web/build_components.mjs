@@ -11,7 +11,7 @@ import { textTypes } from "./text_types.mjs";
 
 const root = dirname(fileURLToPath(import.meta.url));
 const require = createRequire(join(root, "../client-sdk/web/package.json"));
-const [{ build }, ts] = [require("esbuild"), require("typescript")];
+const [{ build }, { API, flattenDiagnosticMessage }] = [require("esbuild"), require("typescript/sync")];
 const out = resolve(process.argv[2]);
 const ENTRY = "src/components/index.tsx";
 const options = { absWorkingDir: root, bundle: true, target: ["es2022", "chrome111", "firefox113", "safari16.4"], charset: "utf8", logLevel: "warning" };
@@ -52,10 +52,11 @@ for (const file of readdirSync(out).filter((name) => name.endsWith(".js"))) {
 }
 writeFileSync(join(out, "licenses.txt"), notices(root, metafile).replace(/^\/\*!\n|\*\/\n$/g, ""));
 
+using compiler = new API();
 for (const [name, file] of [["index", ENTRY], ["props", "src/components/props.ts"]]) {
-  const types = ts.transpileDeclaration(readFileSync(join(root, file), "utf8"), { fileName: file, reportDiagnostics: true });
-  for (const { messageText } of types.diagnostics) throw new Error(`${file}: ${ts.flattenDiagnosticMessageText(messageText, "\n")}`);
+  const types = compiler.transpileDeclaration(readFileSync(join(root, file), "utf8"), { fileName: file, reportDiagnostics: true });
+  for (const diagnostic of types.diagnostics ?? []) throw new Error(`${file}: ${flattenDiagnosticMessage(diagnostic, "\n")}`);
   writeFileSync(join(out, `${name}.d.ts`), types.outputText.replaceAll('.ts";', '.js";'));
 }
 const sources = Object.keys(metafile.inputs).filter((file) => file.startsWith("src/"));
-writeFileSync(join(out, "texts.d.ts"), textTypes(sources.map((file) => join(root, file))));
+writeFileSync(join(out, "texts.d.ts"), textTypes(compiler, sources.map((file) => join(root, file))));

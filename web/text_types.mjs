@@ -2,24 +2,25 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 
-/** @typedef {import("../scripts/lint/node_modules/typescript")} TypeScript */
-/** @typedef {import("../scripts/lint/node_modules/typescript").Symbol} Text */
+/** @typedef {typeof import("../scripts/lint/node_modules/typescript/dist/api/sync/api.js")} TypeScript */
+/** @typedef {import("../scripts/lint/node_modules/typescript/dist/api/sync/api.js").Symbol} Text */
 
 /** @type {TypeScript} */
-const ts = createRequire(new URL("../client-sdk/web/package.json", import.meta.url))("typescript");
+const ts = createRequire(new URL("../client-sdk/web/package.json", import.meta.url))("typescript/sync");
 
 /**
  * Returns the declaration of `Texts`. The texts of the main table that only the app shows stay private.
+ * @param {InstanceType<TypeScript["API"]>} compiler
  * @param {string[]} files the sources of the components
  */
-export function textTypes(files) {
+export function textTypes(compiler, files) {
   const sources = new Map(files.map((file) => [file, readFileSync(file, "utf8")]));
   const used = new Set([...sources.values()].flatMap((source) => source.match(/(?<=\bt\.)\w+/g) ?? []));
   used.delete("language");
   const sectionOf = (/** @type {string} */ file) => /translated\("(\w+)"/.exec(sources.get(file) ?? "")?.[1];
   const tables = files.filter((file) => file.includes("app/texts/") || sectionOf(file)).sort();
-  const program = ts.createProgram(tables, { strict: true, noResolve: true, lib: ["lib.es5.d.ts"], types: [] });
-  const checker = program.getTypeChecker();
+  const program = compiler.createProgram(tables, { strict: true, noResolve: true, lib: ["lib.es5.d.ts"], types: [] });
+  const { checker } = program.getProject();
 
   /** @type {(text: Text, path: string) => string[]} */
   const linesOf = (text, path) => {
@@ -27,6 +28,7 @@ export function textTypes(files) {
     const isFunction = type.getCallSignatures().length > 0;
     if (isFunction || type.flags & ts.TypeFlags.StringLike) {
       const wording = text.valueDeclaration
+        ?.resolve()
         ?.getText()
         .replace(/^\w+:\s*/, "")
         .replace(/\s+/g, " ");
@@ -42,7 +44,7 @@ export function textTypes(files) {
 
   const lines = tables.flatMap((file) => {
     const [section, source] = [sectionOf(file), program.getSourceFile(file)];
-    const table = source && checker.resolveName("en", source, ts.SymbolFlags.Variable, true);
+    const table = source && checker.resolveName("en", ts.SymbolFlags.Variable, source, true);
     if (table === undefined) return [];
     if (section !== undefined) return linesOf(table, section);
     const texts = checker.getTypeOfSymbol(table).getProperties();

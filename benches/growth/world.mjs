@@ -87,7 +87,7 @@ async function importGroup(members, messages) {
 export async function firstPage(group) {
   /** @type {{ seq: number }[]} */
   const page = [];
-  for (let before = ""; ; ) {
+  for (let before = ""; ;) {
     const { entries, next } = await api("GET", `/v1/groups/${group}/messages?replies=false&events=false${before}`);
     if (page.unshift(...entries) >= 50 || !next) return page;
     before = `&before=${next}`;

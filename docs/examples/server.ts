@@ -2,9 +2,9 @@
 //
 //     folkmoot start
 //     export CHAT_KEY=$(folkmoot key create --name shop --scope users,groups,read,post)
-//     npm init --yes && npm pkg set type=module && npm install openapi-fetch openapi-typescript tsx
+//     npm init --yes && npm pkg set type=module && npm install openapi-fetch openapi-typescript
 //     npx openapi-typescript http://127.0.0.1:7080/v1/openapi.json --output api.d.ts
-//     npx tsx server.ts
+//     node server.ts
 import createClient from "openapi-fetch";
 import type { components, paths } from "./api.d.ts";
 

@@ -40,7 +40,7 @@ async function runFile(file) {
   if (status === 0) return null;
   const [first] = existsSync(report) ? readFailures(report) : [];
   // Node names a failure of the whole file, such as a crash, after the file, and prints the cause.
-  if (!first || first.name === resolve(file)) return { file, name: file, error: text };
+  if (!first || resolve(first.name) === resolve(file)) return { file, name: file, error: text };
   return { file, name: `${file}: ${first.name}`, error: first.error };
 }
 

@@ -4,10 +4,8 @@ import { existsSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { require } from "./bundle.mjs";
 import { isFullSize } from "./size.mjs";
 
-const { WebSocket } = require("ws");
 const KEY_CODES = { Tab: 9, Enter: 13, Escape: 27, ArrowUp: 38, ArrowDown: 40 };
 const MODIFIERS = { Alt: 1, Control: 2 };
 /** Chromium without its own interface, as Debian installs it. It starts and opens a page with a third of the work. */
@@ -79,8 +77,11 @@ export class Driver {
 
   async connect(address) {
     this.socket = new WebSocket(address);
-    await new Promise((resolve, reject) => this.socket.once("open", resolve).once("error", reject));
-    this.socket.on("message", (data) => this.receive(JSON.parse(data)));
+    this.socket.onmessage = ({ data }) => this.receive(JSON.parse(data));
+    await new Promise((resolve, reject) => {
+      this.socket.onopen = resolve;
+      this.socket.onerror = () => reject(new Error(`the browser does not answer at ${address}`));
+    });
   }
 
   receive(message) {

@@ -19,7 +19,7 @@ export const realNode = () => (realNodeModule ??= bundled(join(sdk, "test/suppor
 export async function pageScript(name) {
   const { outputFiles } = await require("esbuild").build({
     entryPoints: [join(here, name)], bundle: true, format: "esm", target: "es2022", write: false, logLevel: "warning",
-    nodePaths: [join(sdk, "node_modules")], external: ["ws"],
+    nodePaths: [join(sdk, "node_modules")],
   });
   return outputFiles[0].text;
 }
@@ -29,7 +29,7 @@ async function bundled(source, plugins = []) {
   const outfile = join(sdk, ".test-out", `${basename(source, ".ts")}.${process.pid}.${plugins.length}.mjs`);
   await require("esbuild").build({
     entryPoints: [source], plugins,
-    outfile, bundle: true, format: "esm", platform: "node", target: "node20", logLevel: "warning",
+    outfile, bundle: true, format: "esm", platform: "node", target: "node26", logLevel: "warning",
     nodePaths: [join(sdk, "node_modules")], external: ["ws"],
   });
   return import(pathToFileURL(outfile).href);

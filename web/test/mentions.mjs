@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import test from "node:test";
 import { appModule } from "./bundle.mjs";
 
-globalThis.navigator ??= { language: "en" }; // Node 20 has none
 const { afterEdit, firstWords, mentionAt, mentionedIn, mentionsEverybody, removedByEdit } = await appModule("composer/mentions.ts");
 const { findMentions, possibleNames } = await appModule("composer/typed_names.ts");
 const { findMembers, knownMembers, mayBeMember, shownEntries, shownWindows } = await appModule("group/members.ts");

@@ -21,7 +21,6 @@ export const bundle = (options) =>
     bundle: true,
     format: "esm",
     jsx: "automatic",
-    external: ["ws"],
     tsconfigRaw: {},
     alias: {
       "@folkmoot/client": place("../../client-sdk/web/src/index.ts"),

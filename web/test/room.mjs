@@ -65,7 +65,7 @@ async function viewer(t, kind) {
     },
     /** What it has sent and received since the last call. */
     async count() {
-      for (lastTime = Date.now(); Date.now() < lastTime + QUIET_MS; ) await sleep(50);
+      for (lastTime = Date.now(); Date.now() < lastTime + QUIET_MS;) await sleep(50);
       const counted = tally;
       tally = { requests: {}, bytes: 0 };
       return counted;

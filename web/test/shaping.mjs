@@ -32,12 +32,16 @@ test("no public text disappears or changes its parameters", () => {
 });
 
 test("the shop, the assistant and the support chat fit the package's types", () => {
-  const ts = require("typescript");
+  const ts = require("typescript/sync");
+  using compiler = new ts.API();
   const example = ["page.tsx", "server.ts", "bot.ts"].map((name) => `../../docs/examples/support/${name}`);
   const files = ["shaping_page.tsx", "../../docs/examples/assistant/bot.ts", ...example].map(place);
-  const program = ts.createProgram(files, {
+  const program = compiler.createProgram(files, {
     strict: true,
     noEmit: true,
+    // Node runs the examples without a compiler.
+    erasableSyntaxOnly: true,
+    verbatimModuleSyntax: true,
     allowImportingTsExtensions: true,
     jsx: ts.JsxEmit.ReactJSX,
     module: ts.ModuleKind.Preserve,
@@ -53,8 +57,13 @@ test("the shop, the assistant and the support chat fit the package's types", () 
     },
   });
   const checked = [...files, ...["index", "props", "texts"].map((name) => join(folder, `${name}.d.ts`))];
-  const errors = checked.flatMap((file) => ts.getPreEmitDiagnostics(program, program.getSourceFile(file)));
-  assert.equal(ts.formatDiagnostics(errors, ts.createCompilerHost({})), "");
+  const errors = [
+    ...program.getProgramDiagnostics(),
+    ...program.getGlobalDiagnostics(),
+    ...program.getSyntacticDiagnostics(checked),
+    ...program.getSemanticDiagnostics(checked),
+  ];
+  assert.equal(ts.formatDiagnostics(errors, program), "");
 });
 
 test("a server renders hooks and components as empty", async () => {

@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import test from "node:test";
-import { dist, require } from "./bundle.mjs";
+import { dist } from "./bundle.mjs";
 import { office } from "./user.mjs";
 
 /** Runs the worker with these parts of a browser. Returns a function that gives it an event, and waits for its work. */
@@ -61,7 +61,6 @@ test("the node learns of a subscription that the browser renews while the app is
   const subscription = { endpoint: `http://127.0.0.1:${service.address().port}/new`, getKey: (name) => new Uint8Array(keys[name]).buffer };
   const renewal = { account: { subject: "ann", token: await server.node.token("ann") }, signIn: null, device: "7", language: "en" };
   const give = startWorker({
-    WebSocket: require("ws").WebSocket,
     caches: { open: async () => ({ match: async () => Response.json(renewal) }) },
     registration: { scope: server.url, pushManager: { getSubscription: async () => null, subscribe: async () => subscription } },
   });

@@ -6,6 +6,6 @@ import { fileURLToPath } from "node:url";
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const { build } = createRequire(new URL("../../web/package.json", import.meta.url))("esbuild");
 const outfile = ".test-out/hooks.test.cjs";
-await build({ entryPoints: ["test/hooks.test.tsx"], outfile, bundle: true, platform: "node", target: "node20", sourcemap: "inline", logLevel: "warning" });
+await build({ entryPoints: ["test/hooks.test.tsx"], outfile, bundle: true, platform: "node", target: "node26", sourcemap: "inline", logLevel: "warning" });
 const flags = ["--enable-source-maps", "--test-force-exit", "--test-timeout=120000"];
 process.exit(spawnSync(process.execPath, ["../../scripts/retry/node.mjs", ...flags, outfile], { stdio: "inherit" }).status ?? 1);

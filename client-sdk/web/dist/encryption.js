@@ -1,9 +1,9 @@
 // wasm/codec.ts
 var Reader = class {
+  rest;
   constructor(rest) {
     this.rest = rest;
   }
-  rest;
   /** Consumes `length` bytes. Returns a copy, which stays valid when the memory of the WebAssembly changes. */
   take(length) {
     if (length > this.rest.length) throw new RangeError("keys.wasm does not belong to this version of the SDK");
@@ -210,12 +210,12 @@ var calls = {
   openDraft: [record({ own, group: id, bytes }), bytes]
 };
 var KeysError = class extends Error {
+  name = "KeysError";
+  code;
   constructor(code, message) {
     super(message);
     this.code = code;
   }
-  code;
-  name = "KeysError";
 };
 function unusedImports(module) {
   const imports = {};

@@ -611,59 +611,43 @@ var init_descriptors = __esm({
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/varint.js
 function varint64read() {
-  let lowBits = 0;
-  let highBits = 0;
+  const buf = this.buf;
+  let pos = this.pos;
+  let lo = 0;
+  let hi = 0;
   for (let shift = 0; shift < 28; shift += 7) {
-    let b = this.buf[this.pos++];
-    lowBits |= (b & 127) << shift;
+    const b = buf[pos++];
+    lo |= (b & 127) << shift;
     if ((b & 128) == 0) {
+      this.pos = pos;
       this.assertBounds();
-      return [lowBits, highBits];
+      this.varint64Lo = lo;
+      this.varint64Hi = hi;
+      return;
     }
   }
-  let middleByte = this.buf[this.pos++];
-  lowBits |= (middleByte & 15) << 28;
-  highBits = (middleByte & 112) >> 4;
+  const middleByte = buf[pos++];
+  lo |= (middleByte & 15) << 28;
+  hi = (middleByte & 112) >> 4;
   if ((middleByte & 128) == 0) {
+    this.pos = pos;
     this.assertBounds();
-    return [lowBits, highBits];
+    this.varint64Lo = lo;
+    this.varint64Hi = hi;
+    return;
   }
   for (let shift = 3; shift <= 31; shift += 7) {
-    let b = this.buf[this.pos++];
-    highBits |= (b & 127) << shift;
+    const b = buf[pos++];
+    hi |= (b & 127) << shift;
     if ((b & 128) == 0) {
+      this.pos = pos;
       this.assertBounds();
-      return [lowBits, highBits];
+      this.varint64Lo = lo;
+      this.varint64Hi = hi;
+      return;
     }
   }
   throw new Error("invalid varint");
-}
-function varint64write(lo, hi, bytes2) {
-  for (let i = 0; i < 28; i = i + 7) {
-    const shift = lo >>> i;
-    const hasNext = !(shift >>> 7 == 0 && hi == 0);
-    const byte = (hasNext ? shift | 128 : shift) & 255;
-    bytes2.push(byte);
-    if (!hasNext) {
-      return;
-    }
-  }
-  const splitBits = lo >>> 28 & 15 | (hi & 7) << 4;
-  const hasMoreBits = !(hi >> 3 == 0);
-  bytes2.push((hasMoreBits ? splitBits | 128 : splitBits) & 255);
-  if (!hasMoreBits) {
-    return;
-  }
-  for (let i = 3; i < 31; i = i + 7) {
-    const shift = hi >>> i;
-    const hasNext = !(shift >>> 7 == 0);
-    const byte = (hasNext ? shift | 128 : shift) & 255;
-    bytes2.push(byte);
-    if (!hasNext) {
-      return;
-    }
-  }
-  bytes2.push(hi >>> 31 & 1);
 }
 function int64FromString(dec) {
   const minus = dec[0] === "-";
@@ -735,6 +719,10 @@ function negate(lowBits, highBits) {
   return newBits(lowBits, highBits);
 }
 function varint32write(value, bytes2) {
+  if (value >>> 0 < 128) {
+    bytes2.push(value);
+    return;
+  }
   if (value >= 0) {
     while (value > 127) {
       bytes2.push(value & 127 | 128);
@@ -751,26 +739,26 @@ function varint32write(value, bytes2) {
 }
 function varint32read() {
   let b = this.buf[this.pos++];
-  let result2 = b & 127;
-  if ((b & 128) == 0) {
+  if ((b & 128) === 0) {
     this.assertBounds();
-    return result2;
+    return b;
   }
+  let result2 = b & 127;
   b = this.buf[this.pos++];
   result2 |= (b & 127) << 7;
-  if ((b & 128) == 0) {
+  if ((b & 128) === 0) {
     this.assertBounds();
     return result2;
   }
   b = this.buf[this.pos++];
   result2 |= (b & 127) << 14;
-  if ((b & 128) == 0) {
+  if ((b & 128) === 0) {
     this.assertBounds();
     return result2;
   }
   b = this.buf[this.pos++];
   result2 |= (b & 127) << 21;
-  if ((b & 128) == 0) {
+  if ((b & 128) === 0) {
     this.assertBounds();
     return result2;
   }
@@ -778,7 +766,7 @@ function varint32read() {
   result2 |= (b & 15) << 28;
   for (let readBytes = 5; (b & 128) !== 0 && readBytes < 10; readBytes++)
     b = this.buf[this.pos++];
-  if ((b & 128) != 0)
+  if ((b & 128) !== 0)
     throw new Error("invalid varint");
   this.assertBounds();
   return result2 >>> 0;
@@ -797,7 +785,7 @@ var init_varint = __esm({
 // node_modules/@bufbuild/protobuf/dist/esm/proto-int64.js
 function makeInt64Support() {
   const dv = new DataView(new ArrayBuffer(8));
-  const ok = typeof BigInt === "function" && typeof dv.getBigInt64 === "function" && typeof dv.getBigUint64 === "function" && typeof dv.setBigInt64 === "function" && typeof dv.setBigUint64 === "function" && (!!globalThis.Deno || typeof process != "object" || typeof process.env != "object" || process.env.BUF_BIGINT_DISABLE !== "1");
+  const ok = typeof BigInt === "function" && typeof dv.getBigInt64 === "function" && typeof dv.getBigUint64 === "function" && typeof dv.setBigInt64 === "function" && typeof dv.setBigUint64 === "function" && (!!globalThis.Deno || !!globalThis.Bun || typeof process != "object" || typeof process.env != "object" || process.env.BUF_BIGINT_DISABLE !== "1");
   if (ok) {
     const MIN = BigInt("-9223372036854775808");
     const MAX = BigInt("9223372036854775807");
@@ -925,18 +913,6 @@ function scalarZeroValue(type, longAsString) {
       return 0;
   }
 }
-function isScalarZeroValue(type, value) {
-  switch (type) {
-    case ScalarType.BOOL:
-      return value === false;
-    case ScalarType.STRING:
-      return value === "";
-    case ScalarType.BYTES:
-      return value instanceof Uint8Array && !value.byteLength;
-    default:
-      return value == 0;
-  }
-}
 var init_scalar = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/reflect/scalar.js"() {
     init_proto_int64();
@@ -945,88 +921,23 @@ var init_scalar = __esm({
 });
 
 // node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js
-function unsafeOneofCase(target, oneof) {
-  const c = target[oneof.localName].case;
-  if (c === void 0) {
-    return c;
-  }
-  return oneof.fields.find((f) => f.localName === c);
-}
-function unsafeIsSet(target, field) {
-  const name = field.localName;
-  if (field.oneof) {
-    return target[field.oneof.localName].case === name;
-  }
-  if (field.presence != IMPLICIT) {
-    return target[name] !== void 0 && Object.prototype.hasOwnProperty.call(target, name);
-  }
-  switch (field.fieldKind) {
-    case "list":
-      return target[name].length > 0;
-    case "map":
-      return Object.keys(target[name]).length > 0;
-    case "scalar":
-      return !isScalarZeroValue(field.scalar, target[name]);
-    case "enum":
-      return target[name] !== field.enum.values[0].number;
-  }
-  throw new Error("message field with implicit presence");
-}
 function unsafeIsSetExplicit(target, localName) {
   return Object.prototype.hasOwnProperty.call(target, localName) && target[localName] !== void 0;
 }
-function unsafeGet(target, field) {
-  if (field.oneof) {
-    const oneof = target[field.oneof.localName];
-    if (oneof.case === field.localName) {
-      return oneof.value;
-    }
-    return void 0;
-  }
-  return target[field.localName];
-}
-function unsafeSet(target, field, value) {
-  if (field.oneof) {
-    target[field.oneof.localName] = {
-      case: field.localName,
-      value
-    };
+function setOwn(obj, key, value) {
+  if (key === "__proto__") {
+    Object.defineProperty(obj, "__proto__", {
+      value,
+      writable: true,
+      enumerable: true,
+      configurable: true
+    });
   } else {
-    target[field.localName] = value;
+    obj[key] = value;
   }
 }
-function unsafeClear(target, field) {
-  const name = field.localName;
-  if (field.oneof) {
-    const oneofLocalName = field.oneof.localName;
-    if (target[oneofLocalName].case === name) {
-      target[oneofLocalName] = { case: void 0 };
-    }
-  } else if (field.presence != IMPLICIT) {
-    delete target[name];
-  } else {
-    switch (field.fieldKind) {
-      case "map":
-        target[name] = {};
-        break;
-      case "list":
-        target[name] = [];
-        break;
-      case "enum":
-        target[name] = field.enum.values[0].number;
-        break;
-      case "scalar":
-        target[name] = scalarZeroValue(field.scalar, field.longAsString);
-        break;
-    }
-  }
-}
-var IMPLICIT, unsafeLocal;
 var init_unsafe = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/reflect/unsafe.js"() {
-    init_scalar();
-    IMPLICIT = 2;
-    unsafeLocal = /* @__PURE__ */ Symbol.for("reflect unsafe local");
   }
 });
 
@@ -1034,61 +945,33 @@ var init_unsafe = __esm({
 function isObject(arg) {
   return arg !== null && typeof arg == "object" && !Array.isArray(arg);
 }
-function isReflectList(arg, field) {
-  var _a, _b, _c, _d;
-  if (isObject(arg) && unsafeLocal in arg && "add" in arg && "field" in arg && typeof arg.field == "function") {
-    if (field !== void 0) {
-      const a = field;
-      const b = arg.field();
-      return a.listKind == b.listKind && a.scalar === b.scalar && ((_a = a.message) === null || _a === void 0 ? void 0 : _a.typeName) === ((_b = b.message) === null || _b === void 0 ? void 0 : _b.typeName) && ((_c = a.enum) === null || _c === void 0 ? void 0 : _c.typeName) === ((_d = b.enum) === null || _d === void 0 ? void 0 : _d.typeName);
-    }
-    return true;
-  }
-  return false;
-}
-function isReflectMap(arg, field) {
-  var _a, _b, _c, _d;
-  if (isObject(arg) && unsafeLocal in arg && "has" in arg && "field" in arg && typeof arg.field == "function") {
-    if (field !== void 0) {
-      const a = field, b = arg.field();
-      return a.mapKey === b.mapKey && a.mapKind == b.mapKind && a.scalar === b.scalar && ((_a = a.message) === null || _a === void 0 ? void 0 : _a.typeName) === ((_b = b.message) === null || _b === void 0 ? void 0 : _b.typeName) && ((_c = a.enum) === null || _c === void 0 ? void 0 : _c.typeName) === ((_d = b.enum) === null || _d === void 0 ? void 0 : _d.typeName);
-    }
-    return true;
-  }
-  return false;
-}
-function isReflectMessage(arg, messageDesc2) {
-  return isObject(arg) && unsafeLocal in arg && "desc" in arg && isObject(arg.desc) && arg.desc.kind === "message" && (messageDesc2 === void 0 || arg.desc.typeName == messageDesc2.typeName);
-}
 var init_guard = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/reflect/guard.js"() {
-    init_unsafe();
   }
 });
 
 // node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js
-function isWrapper(arg) {
-  return isWrapperTypeName(arg.$typeName);
-}
 function isWrapperDesc(messageDesc2) {
   const f = messageDesc2.fields[0];
   return isWrapperTypeName(messageDesc2.typeName) && f !== void 0 && f.fieldKind == "scalar" && f.name == "value" && f.number == 1;
 }
 function isWrapperTypeName(name) {
-  return name.startsWith("google.protobuf.") && [
-    "DoubleValue",
-    "FloatValue",
-    "Int64Value",
-    "UInt64Value",
-    "Int32Value",
-    "UInt32Value",
-    "BoolValue",
-    "StringValue",
-    "BytesValue"
-  ].includes(name.substring(16));
+  return wrapperTypeNames.has(name);
 }
+var wrapperTypeNames;
 var init_wrappers = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/wkt/wrappers.js"() {
+    wrapperTypeNames = /* @__PURE__ */ new Set([
+      "google.protobuf.DoubleValue",
+      "google.protobuf.FloatValue",
+      "google.protobuf.Int64Value",
+      "google.protobuf.UInt64Value",
+      "google.protobuf.Int32Value",
+      "google.protobuf.UInt32Value",
+      "google.protobuf.BoolValue",
+      "google.protobuf.StringValue",
+      "google.protobuf.BytesValue"
+    ]);
   }
 });
 
@@ -1097,154 +980,170 @@ function create(schema, init) {
   if (isMessage(init, schema)) {
     return init;
   }
-  const message = createZeroMessage(schema);
-  if (init !== void 0) {
-    initMessage(schema, message, init);
-  }
-  return message;
+  return compiledCreate(schema)(init);
 }
-function initMessage(messageDesc2, message, init) {
-  for (const member of messageDesc2.members) {
-    let value = init[member.localName];
-    if (value == null) {
+function compiledCreate(desc) {
+  let compiled = compiledCreates.get(desc);
+  if (compiled === void 0) {
+    compiled = compileCreate(desc);
+    compiledCreates.set(desc, compiled);
+  }
+  return compiled;
+}
+function compileCreate(desc) {
+  const typeName = desc.typeName;
+  const { properties, prototype } = compileInitMessage(desc);
+  return (init) => {
+    let message;
+    if (prototype !== void 0) {
+      message = Object.create(prototype);
+      message.$typeName = typeName;
+    } else {
+      message = { $typeName: typeName };
+    }
+    for (let i = 0; i < properties.length; i++) {
+      const property = properties[i];
+      const name = property.name;
+      const initValue = init === null || init === void 0 ? void 0 : init[name];
+      switch (property.kind) {
+        case INIT_SINGULAR:
+          if (initValue != null) {
+            message[name] = property.convert !== void 0 ? property.convert(initValue) : initValue;
+          } else if (property.constant !== void 0) {
+            message[name] = property.constant;
+          }
+          break;
+        case INIT_LIST:
+          message[name] = property.convert !== void 0 && Array.isArray(initValue) ? initValue.map(property.convert) : initValue !== null && initValue !== void 0 ? initValue : [];
+          break;
+        case INIT_MAP:
+          if (property.convert === void 0 || !isObject(initValue)) {
+            message[name] = initValue !== null && initValue !== void 0 ? initValue : {};
+          } else {
+            const converted = {};
+            const keys = Object.keys(initValue);
+            for (let k = 0; k < keys.length; k++) {
+              setOwn(converted, keys[k], property.convert(initValue[keys[k]]));
+            }
+            message[name] = converted;
+          }
+          break;
+        case INIT_ONEOF: {
+          const oneofValue = initValue;
+          if ((oneofValue === null || oneofValue === void 0 ? void 0 : oneofValue.case) != null) {
+            const convert = property.convert.get(oneofValue.case);
+            if (convert !== void 0) {
+              message[name] = {
+                case: oneofValue.case,
+                value: convert(oneofValue.value)
+              };
+              break;
+            }
+          }
+          message[name] = { case: void 0 };
+          break;
+        }
+      }
+    }
+    return message;
+  };
+}
+function compileInitMessage(desc) {
+  var _a, _b;
+  const properties = [];
+  const prototype = {};
+  const usePrototype = needsPrototypeChain(desc);
+  for (const member of desc.members) {
+    const name = member.localName;
+    if (member.kind == "oneof") {
+      properties.push({
+        name,
+        kind: INIT_ONEOF,
+        constant: void 0,
+        convert: compileConvertOneof(member)
+      });
       continue;
     }
-    let field;
-    if (member.kind == "oneof") {
-      const oneofField = unsafeOneofCase(init, member);
-      if (!oneofField) {
-        continue;
+    switch (member.fieldKind) {
+      case "message": {
+        properties.push({
+          name,
+          kind: INIT_SINGULAR,
+          constant: void 0,
+          convert: compileConvertMessage(member)
+        });
+        break;
       }
-      field = oneofField;
-      value = unsafeGet(init, oneofField);
-    } else {
-      field = member;
-    }
-    switch (field.fieldKind) {
-      case "message":
-        value = toMessage(field, value);
+      case "list": {
+        properties.push({
+          name,
+          kind: INIT_LIST,
+          constant: void 0,
+          convert: member.listKind == "message" ? (_a = compileConvertMessage(member)) !== null && _a !== void 0 ? _a : ((value) => value) : member.scalar == ScalarType.BYTES ? toU8Arr : void 0
+        });
         break;
-      case "scalar":
-        value = initScalar(field, value);
+      }
+      case "map": {
+        properties.push({
+          name,
+          kind: INIT_MAP,
+          constant: void 0,
+          convert: member.mapKind == "message" ? (_b = compileConvertMessage(member)) !== null && _b !== void 0 ? _b : ((value) => value) : member.scalar == ScalarType.BYTES ? toU8Arr : void 0
+        });
         break;
-      case "list":
-        value = initList(field, value);
+      }
+      default: {
+        const zeroValue = createZeroValue(member);
+        properties.push({
+          name,
+          kind: INIT_SINGULAR,
+          constant: member.presence == IMPLICIT ? zeroValue : void 0,
+          convert: member.fieldKind == "scalar" && member.scalar == ScalarType.BYTES ? toU8Arr : void 0
+        });
+        if (usePrototype) {
+          prototype[name] = zeroValue;
+        }
         break;
-      case "map":
-        value = initMap(field, value);
-        break;
-    }
-    unsafeSet(message, field, value);
-  }
-  return message;
-}
-function initScalar(field, value) {
-  if (field.scalar == ScalarType.BYTES) {
-    return toU8Arr(value);
-  }
-  return value;
-}
-function initMap(field, value) {
-  if (isObject(value)) {
-    if (field.scalar == ScalarType.BYTES) {
-      return convertObjectValues(value, toU8Arr);
-    }
-    if (field.mapKind == "message") {
-      return convertObjectValues(value, (val) => toMessage(field, val));
+      }
     }
   }
-  return value;
+  return {
+    properties,
+    prototype: usePrototype ? prototype : void 0
+  };
 }
-function initList(field, value) {
-  if (Array.isArray(value)) {
-    if (field.scalar == ScalarType.BYTES) {
-      return value.map(toU8Arr);
+function compileConvertOneof(oneof) {
+  const converters = /* @__PURE__ */ new Map();
+  for (const field of oneof.fields) {
+    let convert;
+    if (field.fieldKind == "message") {
+      convert = compileConvertMessage(field);
+    } else if (field.fieldKind == "scalar" && field.scalar == ScalarType.BYTES) {
+      convert = toU8Arr;
     }
-    if (field.listKind == "message") {
-      return value.map((item) => toMessage(field, item));
-    }
+    converters.set(field.localName, convert !== null && convert !== void 0 ? convert : ((value) => value));
   }
-  return value;
+  return converters;
 }
-function toMessage(field, value) {
+function compileConvertMessage(field) {
   if (field.fieldKind == "message" && !field.oneof && isWrapperDesc(field.message)) {
-    return initScalar(field.message.fields[0], value);
+    return field.message.fields[0].scalar == ScalarType.BYTES ? toU8Arr : void 0;
   }
-  if (isObject(value)) {
-    if (field.message.typeName == "google.protobuf.Struct" && field.parent.typeName !== "google.protobuf.Value") {
+  if (field.message.typeName == "google.protobuf.Struct" && field.parent.typeName !== "google.protobuf.Value") {
+    return void 0;
+  }
+  const messageDesc2 = field.message;
+  let compiled;
+  return (value) => {
+    if (!isObject(value) || isMessage(value, messageDesc2)) {
       return value;
     }
-    if (!isMessage(value, field.message)) {
-      return create(field.message, value);
-    }
-  }
-  return value;
+    compiled !== null && compiled !== void 0 ? compiled : compiled = compiledCreate(messageDesc2);
+    return compiled(value);
+  };
 }
 function toU8Arr(value) {
   return Array.isArray(value) ? new Uint8Array(value) : value;
-}
-function convertObjectValues(obj, fn) {
-  const ret = {};
-  for (const entry of Object.entries(obj)) {
-    ret[entry[0]] = fn(entry[1]);
-  }
-  return ret;
-}
-function createZeroMessage(desc) {
-  let msg;
-  if (!needsPrototypeChain(desc)) {
-    msg = {
-      $typeName: desc.typeName
-    };
-    for (const member of desc.members) {
-      if (member.kind == "oneof" || member.presence == IMPLICIT2) {
-        msg[member.localName] = createZeroField(member);
-      }
-    }
-  } else {
-    const cached = messagePrototypes.get(desc);
-    let prototype;
-    let members;
-    if (cached) {
-      ({ prototype, members } = cached);
-    } else {
-      prototype = {};
-      members = /* @__PURE__ */ new Set();
-      for (const member of desc.members) {
-        if (member.kind == "oneof") {
-          continue;
-        }
-        if (member.fieldKind != "scalar" && member.fieldKind != "enum") {
-          continue;
-        }
-        if (member.presence == IMPLICIT2) {
-          continue;
-        }
-        members.add(member);
-        prototype[member.localName] = createZeroField(member);
-      }
-      messagePrototypes.set(desc, { prototype, members });
-    }
-    msg = Object.create(prototype);
-    msg.$typeName = desc.typeName;
-    for (const member of desc.members) {
-      if (members.has(member)) {
-        continue;
-      }
-      if (member.kind == "field") {
-        if (member.fieldKind == "message") {
-          continue;
-        }
-        if (member.fieldKind == "scalar" || member.fieldKind == "enum") {
-          if (member.presence != IMPLICIT2) {
-            continue;
-          }
-        }
-      }
-      msg[member.localName] = createZeroField(member);
-    }
-  }
-  return msg;
 }
 function needsPrototypeChain(desc) {
   switch (desc.file.edition) {
@@ -1253,29 +1152,17 @@ function needsPrototypeChain(desc) {
     case EDITION_PROTO2:
       return true;
     default:
-      return desc.fields.some((f) => f.presence != IMPLICIT2 && f.fieldKind != "message" && !f.oneof);
+      return desc.fields.some((f) => f.presence != IMPLICIT && f.fieldKind != "message" && !f.oneof);
   }
 }
-function createZeroField(field) {
-  if (field.kind == "oneof") {
-    return { case: void 0 };
-  }
-  if (field.fieldKind == "list") {
-    return [];
-  }
-  if (field.fieldKind == "map") {
-    return {};
-  }
-  if (field.fieldKind == "message") {
-    return tokenZeroMessageField;
-  }
+function createZeroValue(field) {
   const defaultValue = field.getDefaultValue();
   if (defaultValue !== void 0) {
     return field.fieldKind == "scalar" && field.longAsString ? defaultValue.toString() : defaultValue;
   }
   return field.fieldKind == "scalar" ? scalarZeroValue(field.scalar, field.longAsString) : field.enum.values[0].number;
 }
-var EDITION_PROTO3, EDITION_PROTO2, IMPLICIT2, tokenZeroMessageField, messagePrototypes;
+var EDITION_PROTO3, EDITION_PROTO2, IMPLICIT, compiledCreates, INIT_SINGULAR, INIT_LIST, INIT_MAP, INIT_ONEOF;
 var init_create = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/create.js"() {
     init_is_message();
@@ -1286,9 +1173,12 @@ var init_create = __esm({
     init_wrappers();
     EDITION_PROTO3 = 999;
     EDITION_PROTO2 = 998;
-    IMPLICIT2 = 2;
-    tokenZeroMessageField = /* @__PURE__ */ Symbol();
-    messagePrototypes = /* @__PURE__ */ new WeakMap();
+    IMPLICIT = 2;
+    compiledCreates = /* @__PURE__ */ new WeakMap();
+    INIT_SINGULAR = 0;
+    INIT_LIST = 1;
+    INIT_MAP = 2;
+    INIT_ONEOF = 3;
   }
 });
 
@@ -1307,16 +1197,36 @@ var init_error = __esm({
 });
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js
+function configureTextEncoding(textEncoding) {
+  var _a;
+  te = Object.assign(Object.assign({}, textEncoding), { encodeUtf8Into: (_a = textEncoding.encodeUtf8Into) !== null && _a !== void 0 ? _a : emulateEncodeInto(textEncoding.encodeUtf8.bind(textEncoding)) });
+}
 function getTextEncoding() {
-  if (globalThis[symbol] == void 0) {
-    const te = new globalThis.TextEncoder();
-    const td = new globalThis.TextDecoder();
-    globalThis[symbol] = {
+  if (!te) {
+    const globals = globalThis;
+    if (!globals.TextEncoder || !globals.TextDecoder) {
+      throw new Error("encoding API missing: install TextEncoder and TextDecoder on globalThis");
+    }
+    const textEncoder = new globals.TextEncoder();
+    const textDecoder = new globals.TextDecoder("utf-8", {
+      ignoreBOM: true
+    });
+    let textDecoderStrict;
+    const config = {
       encodeUtf8(text) {
-        return te.encode(text);
+        return textEncoder.encode(text);
       },
-      decodeUtf8(bytes2) {
-        return td.decode(bytes2);
+      decodeUtf8(bytes2, strict) {
+        if (strict) {
+          if (!textDecoderStrict) {
+            textDecoderStrict = new globals.TextDecoder("utf-8", {
+              fatal: true,
+              ignoreBOM: true
+            });
+          }
+          return textDecoderStrict.decode(bytes2);
+        }
+        return textDecoder.decode(bytes2);
       },
       checkUtf8(text) {
         try {
@@ -1327,17 +1237,44 @@ function getTextEncoding() {
         }
       }
     };
+    if (textEncoder.encodeInto) {
+      config.encodeUtf8Into = textEncoder.encodeInto.bind(textEncoder);
+    }
+    const nativeStringIsWellFormed = String.prototype.isWellFormed;
+    if (nativeStringIsWellFormed) {
+      config.checkUtf8 = (text) => {
+        return nativeStringIsWellFormed.call(text);
+      };
+    }
+    configureTextEncoding(config);
   }
-  return globalThis[symbol];
+  return te;
 }
-var symbol;
+function emulateEncodeInto(encodeUtf8) {
+  return (text, dest) => {
+    const bytes2 = encodeUtf8(text);
+    dest.set(bytes2);
+    return { written: bytes2.byteLength };
+  };
+}
+var te;
 var init_text_encoding = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/wire/text-encoding.js"() {
-    symbol = /* @__PURE__ */ Symbol.for("@bufbuild/protobuf/text-encoding");
   }
 });
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js
+function varint32Size(value) {
+  if (value < 128)
+    return 1;
+  if (value < 16384)
+    return 2;
+  if (value < 2097152)
+    return 3;
+  if (value < 268435456)
+    return 4;
+  return 5;
+}
 function assertInt32(arg) {
   if (typeof arg == "string") {
     arg = Number(arg);
@@ -1366,10 +1303,11 @@ function assertFloat32(arg) {
   } else if (typeof arg != "number") {
     throw new Error("invalid float32: " + typeof arg);
   }
-  if (Number.isFinite(arg) && (arg > FLOAT32_MAX || arg < FLOAT32_MIN))
+  if (!Number.isFinite(Math.fround(arg)) && Number.isFinite(arg)) {
     throw new Error("invalid float32: " + arg);
+  }
 }
-var WireType, FLOAT32_MAX, FLOAT32_MIN, UINT32_MAX, INT32_MAX, INT32_MIN, BinaryWriter, BinaryReader;
+var WireType, UINT32_MAX, INT32_MAX, INT32_MIN, BinaryWriter, INITIAL_SIZE, DEFAULT_LEN_PREFIX_SIZE, EMPTY_BUFFER, EMPTY_VIEW, ASCII_MAX_LENGTH, BinaryReader;
 var init_binary_encoding = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/wire/binary-encoding.js"() {
     init_varint();
@@ -1383,37 +1321,50 @@ var init_binary_encoding = __esm({
       WireType2[WireType2["EndGroup"] = 4] = "EndGroup";
       WireType2[WireType2["Bit32"] = 5] = "Bit32";
     })(WireType || (WireType = {}));
-    FLOAT32_MAX = 34028234663852886e22;
-    FLOAT32_MIN = -34028234663852886e22;
     UINT32_MAX = 4294967295;
     INT32_MAX = 2147483647;
     INT32_MIN = -2147483648;
     BinaryWriter = class {
-      constructor(encodeUtf8 = getTextEncoding().encodeUtf8) {
-        this.encodeUtf8 = encodeUtf8;
-        this.stack = [];
-        this.chunks = [];
-        this.buf = [];
+      constructor(encodeUtf8) {
+        this.stackPos = [];
+        this.encodeUtf8Into = encodeUtf8 ? emulateEncodeInto(encodeUtf8) : getTextEncoding().encodeUtf8Into;
+        this.buffer = EMPTY_BUFFER;
+        this.viewCache = EMPTY_VIEW;
+        this.pos = 0;
+      }
+      ensureCapacity(size) {
+        const required = this.pos + size;
+        if (required > this.buffer.length) {
+          let newLen = this.buffer.length || INITIAL_SIZE;
+          while (newLen < required)
+            newLen *= 2;
+          const newBuf = new Uint8Array(newLen);
+          if (this.pos > 0)
+            newBuf.set(this.buffer);
+          this.buffer = newBuf;
+        }
+      }
+      /**
+       * The DataView over `buffer`, rebuilt only if the buffer has grown since it
+       * was last used.
+       */
+      view() {
+        const bytes2 = this.buffer;
+        const view = this.viewCache;
+        if (view.byteLength === bytes2.byteLength)
+          return view;
+        const newView = new DataView(bytes2.buffer);
+        this.viewCache = newView;
+        return newView;
       }
       /**
        * Return all bytes written and reset this writer.
        */
       finish() {
-        if (this.buf.length) {
-          this.chunks.push(new Uint8Array(this.buf));
-          this.buf = [];
-        }
-        let len = 0;
-        for (let i = 0; i < this.chunks.length; i++)
-          len += this.chunks[i].length;
-        let bytes2 = new Uint8Array(len);
-        let offset = 0;
-        for (let i = 0; i < this.chunks.length; i++) {
-          bytes2.set(this.chunks[i], offset);
-          offset += this.chunks[i].length;
-        }
-        this.chunks = [];
-        return bytes2;
+        const result2 = this.buffer.slice(0, this.pos);
+        this.pos = 0;
+        this.stackPos = [];
+        return result2;
       }
       /**
        * Start a new fork for length-delimited data like a message
@@ -1422,9 +1373,9 @@ var init_binary_encoding = __esm({
        * Must be joined later with `join()`.
        */
       fork() {
-        this.stack.push({ chunks: this.chunks, buf: this.buf });
-        this.chunks = [];
-        this.buf = [];
+        this.stackPos.push(this.pos);
+        this.ensureCapacity(DEFAULT_LEN_PREFIX_SIZE);
+        this.buffer[this.pos++] = 0;
         return this;
       }
       /**
@@ -1432,14 +1383,19 @@ var init_binary_encoding = __esm({
        * return to the previous state.
        */
       join() {
-        let chunk = this.finish();
-        let prev = this.stack.pop();
-        if (!prev)
+        const forkPos = this.stackPos.pop();
+        if (forkPos === void 0)
           throw new Error("invalid state, fork stack empty");
-        this.chunks = prev.chunks;
-        this.buf = prev.buf;
-        this.uint32(chunk.byteLength);
-        return this.raw(chunk);
+        const len = this.pos - forkPos - DEFAULT_LEN_PREFIX_SIZE;
+        const lenPrefixSize = varint32Size(len);
+        if (lenPrefixSize > DEFAULT_LEN_PREFIX_SIZE) {
+          this.ensureCapacity(lenPrefixSize - DEFAULT_LEN_PREFIX_SIZE);
+          this.buffer.copyWithin(forkPos + lenPrefixSize, forkPos + DEFAULT_LEN_PREFIX_SIZE, this.pos);
+        }
+        this.pos = forkPos;
+        this.uint32(len);
+        this.pos += len;
+        return this;
       }
       /**
        * Writes a tag (field number and wire type).
@@ -1455,11 +1411,9 @@ var init_binary_encoding = __esm({
        * Write a chunk of raw bytes.
        */
       raw(chunk) {
-        if (this.buf.length) {
-          this.chunks.push(new Uint8Array(this.buf));
-          this.buf = [];
-        }
-        this.chunks.push(chunk);
+        this.ensureCapacity(chunk.length);
+        this.buffer.set(chunk, this.pos);
+        this.pos += chunk.length;
         return this;
       }
       /**
@@ -1467,11 +1421,16 @@ var init_binary_encoding = __esm({
        */
       uint32(value) {
         assertUInt32(value);
-        while (value > 127) {
-          this.buf.push(value & 127 | 128);
-          value = value >>> 7;
+        this.ensureCapacity(5);
+        if (value < 128) {
+          this.buffer[this.pos++] = value;
+          return this;
         }
-        this.buf.push(value);
+        while (value > 127) {
+          this.buffer[this.pos++] = value & 127 | 128;
+          value >>>= 7;
+        }
+        this.buffer[this.pos++] = value;
         return this;
       }
       /**
@@ -1479,14 +1438,23 @@ var init_binary_encoding = __esm({
        */
       int32(value) {
         assertInt32(value);
-        varint32write(value, this.buf);
+        if (value >= 0) {
+          return this.uint32(value);
+        }
+        this.ensureCapacity(10);
+        for (let i = 0; i < 9; i++) {
+          this.buffer[this.pos++] = value & 127 | 128;
+          value >>= 7;
+        }
+        this.buffer[this.pos++] = 1;
         return this;
       }
       /**
-       * Write a `bool` value, a variant.
+       * Write a `bool` value, a varint.
        */
       bool(value) {
-        this.buf.push(value ? 1 : 0);
+        this.ensureCapacity(1);
+        this.buffer[this.pos++] = value ? 1 : 0;
         return this;
       }
       /**
@@ -1500,100 +1468,182 @@ var init_binary_encoding = __esm({
        * Write a `string` value, length-delimited data converted to UTF-8 text.
        */
       string(value) {
-        let chunk = this.encodeUtf8(value);
-        this.uint32(chunk.byteLength);
-        return this.raw(chunk);
+        if (typeof value !== "string") {
+          value = String(value);
+        }
+        const len = value.length;
+        if (len <= ASCII_MAX_LENGTH) {
+          this.ensureCapacity(len + 1);
+          const ascii = this.buffer;
+          let pos = this.pos;
+          ascii[pos++] = len;
+          let i = 0;
+          for (; i < len; i++) {
+            const code = value.charCodeAt(i);
+            if (code > 127)
+              break;
+            ascii[pos++] = code;
+          }
+          if (i == len) {
+            this.pos = pos;
+            return this;
+          }
+        }
+        this.ensureCapacity(len * 3 + 5);
+        const lenPrefixSizeGuess = varint32Size(len);
+        const buf = this.buffer;
+        const start = this.pos;
+        const { written: written2 } = this.encodeUtf8Into(value, buf.subarray(start + lenPrefixSizeGuess));
+        const lenPrefixSize = varint32Size(written2);
+        if (lenPrefixSize != lenPrefixSizeGuess) {
+          buf.copyWithin(start + lenPrefixSize, start + lenPrefixSizeGuess, start + lenPrefixSizeGuess + written2);
+        }
+        this.uint32(written2);
+        this.pos += written2;
+        return this;
       }
       /**
        * Write a `float` value, 32-bit floating point number.
        */
       float(value) {
         assertFloat32(value);
-        let chunk = new Uint8Array(4);
-        new DataView(chunk.buffer).setFloat32(0, value, true);
-        return this.raw(chunk);
+        this.ensureCapacity(4);
+        this.view().setFloat32(this.pos, value, true);
+        this.pos += 4;
+        return this;
       }
       /**
        * Write a `double` value, a 64-bit floating point number.
        */
       double(value) {
-        let chunk = new Uint8Array(8);
-        new DataView(chunk.buffer).setFloat64(0, value, true);
-        return this.raw(chunk);
+        this.ensureCapacity(8);
+        this.view().setFloat64(this.pos, value, true);
+        this.pos += 8;
+        return this;
       }
       /**
        * Write a `fixed32` value, an unsigned, fixed-length 32-bit integer.
        */
       fixed32(value) {
         assertUInt32(value);
-        let chunk = new Uint8Array(4);
-        new DataView(chunk.buffer).setUint32(0, value, true);
-        return this.raw(chunk);
+        this.ensureCapacity(4);
+        this.view().setUint32(this.pos, value, true);
+        this.pos += 4;
+        return this;
       }
       /**
        * Write a `sfixed32` value, a signed, fixed-length 32-bit integer.
        */
       sfixed32(value) {
         assertInt32(value);
-        let chunk = new Uint8Array(4);
-        new DataView(chunk.buffer).setInt32(0, value, true);
-        return this.raw(chunk);
+        this.ensureCapacity(4);
+        this.view().setInt32(this.pos, value, true);
+        this.pos += 4;
+        return this;
       }
       /**
        * Write a `sint32` value, a signed, zigzag-encoded 32-bit varint.
        */
       sint32(value) {
         assertInt32(value);
-        value = (value << 1 ^ value >> 31) >>> 0;
-        varint32write(value, this.buf);
-        return this;
+        return this.uint32((value << 1 ^ value >> 31) >>> 0);
       }
       /**
-       * Write a `fixed64` value, a signed, fixed-length 64-bit integer.
+       * Write a `sfixed64` value, a signed, fixed-length 64-bit integer.
        */
       sfixed64(value) {
-        let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.enc(value);
-        view.setInt32(0, tc.lo, true);
-        view.setInt32(4, tc.hi, true);
-        return this.raw(chunk);
+        const tc = protoInt64.enc(value);
+        this.ensureCapacity(8);
+        const view = this.view();
+        view.setInt32(this.pos, tc.lo, true);
+        view.setInt32(this.pos + 4, tc.hi, true);
+        this.pos += 8;
+        return this;
       }
       /**
        * Write a `fixed64` value, an unsigned, fixed-length 64 bit integer.
        */
       fixed64(value) {
-        let chunk = new Uint8Array(8), view = new DataView(chunk.buffer), tc = protoInt64.uEnc(value);
-        view.setInt32(0, tc.lo, true);
-        view.setInt32(4, tc.hi, true);
-        return this.raw(chunk);
+        const tc = protoInt64.uEnc(value);
+        this.ensureCapacity(8);
+        const view = this.view();
+        view.setInt32(this.pos, tc.lo, true);
+        view.setInt32(this.pos + 4, tc.hi, true);
+        this.pos += 8;
+        return this;
       }
       /**
        * Write a `int64` value, a signed 64-bit varint.
        */
       int64(value) {
-        let tc = protoInt64.enc(value);
-        varint64write(tc.lo, tc.hi, this.buf);
-        return this;
+        const tc = protoInt64.enc(value);
+        return this.writeVarint64(tc.lo, tc.hi);
       }
       /**
        * Write a `sint64` value, a signed, zig-zag-encoded 64-bit varint.
        */
       sint64(value) {
         const tc = protoInt64.enc(value), sign = tc.hi >> 31, lo = tc.lo << 1 ^ sign, hi = (tc.hi << 1 | tc.lo >>> 31) ^ sign;
-        varint64write(lo, hi, this.buf);
-        return this;
+        return this.writeVarint64(lo, hi);
       }
       /**
        * Write a `uint64` value, an unsigned 64-bit varint.
        */
       uint64(value) {
         const tc = protoInt64.uEnc(value);
-        varint64write(tc.lo, tc.hi, this.buf);
+        return this.writeVarint64(tc.lo, tc.hi);
+      }
+      /**
+       * Write a 64-bit varint directly into the buffer. Accepts the value as
+       * split low/high 32-bit words.
+       *
+       * Ported from varint64write() to avoid the intermediate number[] buffer.
+       * See https://github.com/protocolbuffers/protobuf/blob/8a71927d74a4ce34efe2d8769fda198f52d20d12/js/experimental/runtime/kernel/writer.js#L344
+       */
+      writeVarint64(lo, hi) {
+        this.ensureCapacity(10);
+        const buf = this.buffer;
+        let pos = this.pos;
+        for (let i = 0; i < 28; i = i + 7) {
+          const shift = lo >>> i;
+          const hasNext = !(shift >>> 7 == 0 && hi == 0);
+          buf[pos++] = (hasNext ? shift | 128 : shift) & 255;
+          if (!hasNext) {
+            this.pos = pos;
+            return this;
+          }
+        }
+        const splitBits = lo >>> 28 & 15 | (hi & 7) << 4;
+        const hasMoreBits = !(hi >> 3 == 0);
+        buf[pos++] = (hasMoreBits ? splitBits | 128 : splitBits) & 255;
+        if (!hasMoreBits) {
+          this.pos = pos;
+          return this;
+        }
+        for (let i = 3; i < 31; i = i + 7) {
+          const shift = hi >>> i;
+          const hasNext = !(shift >>> 7 == 0);
+          buf[pos++] = (hasNext ? shift | 128 : shift) & 255;
+          if (!hasNext) {
+            this.pos = pos;
+            return this;
+          }
+        }
+        buf[pos++] = hi >>> 31 & 1;
+        this.pos = pos;
         return this;
       }
     };
+    INITIAL_SIZE = 128;
+    DEFAULT_LEN_PREFIX_SIZE = 1;
+    EMPTY_BUFFER = new Uint8Array(0);
+    EMPTY_VIEW = new DataView(EMPTY_BUFFER.buffer);
+    ASCII_MAX_LENGTH = 32;
     BinaryReader = class {
       constructor(buf, decodeUtf8 = getTextEncoding().decodeUtf8) {
         this.decodeUtf8 = decodeUtf8;
+        this.varint64Lo = 0;
+        this.varint64Hi = 0;
         this.varint64 = varint64read;
         this.uint32 = varint32read;
         this.buf = buf;
@@ -1602,21 +1652,32 @@ var init_binary_encoding = __esm({
         this.view = new DataView(buf.buffer, buf.byteOffset, buf.byteLength);
       }
       /**
-       * Reads a tag - field number and wire type.
+       * Reads a tag - field number and wire type. Tags are uint32 varints; values
+       * that do not fit in uint32 are rejected.
        */
       tag() {
-        let tag = this.uint32(), fieldNo = tag >>> 3, wireType = tag & 7;
-        if (fieldNo <= 0 || wireType < 0 || wireType > 5)
+        const start = this.pos;
+        const tag = this.uint32();
+        const bytesRead = this.pos - start;
+        if (bytesRead > 5 || bytesRead == 5 && this.buf[this.pos - 1] > 15) {
+          throw new Error("illegal tag: varint overflows uint32");
+        }
+        const fieldNo = tag >>> 3;
+        const wireType = tag & 7;
+        if (fieldNo <= 0 || wireType > 5) {
           throw new Error("illegal tag: field no " + fieldNo + " wire type " + wireType);
+        }
         return [fieldNo, wireType];
       }
       /**
        * Skip one element and return the skipped data.
        *
        * When skipping StartGroup, provide the tags field number to check for
-       * matching field number in the EndGroup tag.
+       * matching field number in the EndGroup tag. Recursion into nested groups
+       * is guarded by the `recursionLimit` argument: When the limit is reached,
+       * this method throws.
        */
-      skip(wireType, fieldNo) {
+      skip(wireType, fieldNo, recursionLimit = 100) {
         let start = this.pos;
         switch (wireType) {
           case WireType.Varint:
@@ -1634,6 +1695,9 @@ var init_binary_encoding = __esm({
             this.pos += len;
             break;
           case WireType.StartGroup:
+            if (recursionLimit <= 0) {
+              throw new Error("maximum recursion depth reached");
+            }
             for (; ; ) {
               const [fn, wt] = this.tag();
               if (wt === WireType.EndGroup) {
@@ -1642,7 +1706,7 @@ var init_binary_encoding = __esm({
                 }
                 break;
               }
-              this.skip(wt, fn);
+              this.skip(wt, fn, recursionLimit - 1);
             }
             break;
           default:
@@ -1675,19 +1739,23 @@ var init_binary_encoding = __esm({
        * Read a `int64` field, a signed 64-bit varint.
        */
       int64() {
-        return protoInt64.dec(...this.varint64());
+        this.varint64();
+        return protoInt64.dec(this.varint64Lo, this.varint64Hi);
       }
       /**
        * Read a `uint64` field, an unsigned 64-bit varint.
        */
       uint64() {
-        return protoInt64.uDec(...this.varint64());
+        this.varint64();
+        return protoInt64.uDec(this.varint64Lo, this.varint64Hi);
       }
       /**
        * Read a `sint64` field, a signed, zig-zag-encoded 64-bit varint.
        */
       sint64() {
-        let [lo, hi] = this.varint64();
+        this.varint64();
+        let lo = this.varint64Lo;
+        let hi = this.varint64Hi;
         let s = -(lo & 1);
         lo = (lo >>> 1 | (hi & 1) << 31) ^ s;
         hi = hi >>> 1 ^ s;
@@ -1697,8 +1765,13 @@ var init_binary_encoding = __esm({
        * Read a `bool` field, a variant.
        */
       bool() {
-        let [lo, hi] = this.varint64();
-        return lo !== 0 || hi !== 0;
+        const b = this.buf[this.pos];
+        if (b < 128) {
+          this.pos++;
+          return b !== 0;
+        }
+        this.varint64();
+        return this.varint64Lo !== 0 || this.varint64Hi !== 0;
       }
       /**
        * Read a `fixed32` field, an unsigned, fixed-length 32-bit integer.
@@ -1746,382 +1819,62 @@ var init_binary_encoding = __esm({
         return this.buf.subarray(start, start + len);
       }
       /**
-       * Read a `string` field, length-delimited data converted to UTF-8 text.
+       * Read a `string` field, length-delimited data converted to UTF-8 text. If
+       * `strict` is true, throw on invalid UTF-8 instead of substituting U+FFFD.
        */
-      string() {
-        return this.decodeUtf8(this.bytes());
+      string(strict) {
+        const len = this.uint32();
+        const start = this.pos;
+        this.pos += len;
+        this.assertBounds();
+        const buf = this.buf;
+        if (len <= ASCII_MAX_LENGTH) {
+          const codes = new Array(len);
+          for (let i = 0; i < len; i++) {
+            const byte = buf[start + i];
+            if (byte > 127) {
+              return this.decodeUtf8(buf.subarray(start, this.pos), strict);
+            }
+            codes[i] = byte;
+          }
+          return String.fromCharCode.apply(String, codes);
+        }
+        return this.decodeUtf8(buf.subarray(start, this.pos), strict);
       }
     };
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js
-function checkField(field, value) {
-  const check = field.fieldKind == "list" ? isReflectList(value, field) : field.fieldKind == "map" ? isReflectMap(value, field) : checkSingular(field, value);
-  if (check === true) {
-    return void 0;
+// node_modules/@bufbuild/protobuf/dist/esm/reflect/message.js
+function localMessageMapper(field) {
+  if (usesJsonRepresentation(field)) {
+    return {
+      toMessage: (local) => wktStructToReflect(local),
+      toLocal: (message) => wktStructToLocal(message)
+    };
   }
-  let reason;
-  switch (field.fieldKind) {
-    case "list":
-      reason = `expected ${formatReflectList(field)}, got ${formatVal(value)}`;
-      break;
-    case "map":
-      reason = `expected ${formatReflectMap(field)}, got ${formatVal(value)}`;
-      break;
-    default: {
-      reason = reasonSingular(field, value, check);
-    }
-  }
-  return new FieldError(field, reason);
-}
-function checkListItem(field, index, value) {
-  const check = checkSingular(field, value);
-  if (check !== true) {
-    return new FieldError(field, `list item #${index + 1}: ${reasonSingular(field, value, check)}`);
-  }
-  return void 0;
-}
-function checkMapEntry(field, key, value) {
-  const checkKey = checkScalarValue(key, field.mapKey);
-  if (checkKey !== true) {
-    return new FieldError(field, `invalid map key: ${reasonSingular({ scalar: field.mapKey }, key, checkKey)}`);
-  }
-  const checkVal = checkSingular(field, value);
-  if (checkVal !== true) {
-    return new FieldError(field, `map entry ${formatVal(key)}: ${reasonSingular(field, value, checkVal)}`);
-  }
-  return void 0;
-}
-function checkSingular(field, value) {
-  if (field.scalar !== void 0) {
-    return checkScalarValue(value, field.scalar);
-  }
-  if (field.enum !== void 0) {
-    if (field.enum.open) {
-      return Number.isInteger(value);
-    }
-    return field.enum.values.some((v) => v.number === value);
-  }
-  return isReflectMessage(value, field.message);
-}
-function checkScalarValue(value, scalar) {
-  switch (scalar) {
-    case ScalarType.DOUBLE:
-      return typeof value == "number";
-    case ScalarType.FLOAT:
-      if (typeof value != "number") {
-        return false;
-      }
-      if (Number.isNaN(value) || !Number.isFinite(value)) {
-        return true;
-      }
-      if (value > FLOAT32_MAX || value < FLOAT32_MIN) {
-        return `${value.toFixed()} out of range`;
-      }
-      return true;
-    case ScalarType.INT32:
-    case ScalarType.SFIXED32:
-    case ScalarType.SINT32:
-      if (typeof value !== "number" || !Number.isInteger(value)) {
-        return false;
-      }
-      if (value > INT32_MAX || value < INT32_MIN) {
-        return `${value.toFixed()} out of range`;
-      }
-      return true;
-    case ScalarType.FIXED32:
-    case ScalarType.UINT32:
-      if (typeof value !== "number" || !Number.isInteger(value)) {
-        return false;
-      }
-      if (value > UINT32_MAX || value < 0) {
-        return `${value.toFixed()} out of range`;
-      }
-      return true;
-    case ScalarType.BOOL:
-      return typeof value == "boolean";
-    case ScalarType.STRING:
-      if (typeof value != "string") {
-        return false;
-      }
-      return getTextEncoding().checkUtf8(value) || "invalid UTF8";
-    case ScalarType.BYTES:
-      return value instanceof Uint8Array;
-    case ScalarType.INT64:
-    case ScalarType.SFIXED64:
-    case ScalarType.SINT64:
-      if (typeof value == "bigint" || typeof value == "number" || typeof value == "string" && value.length > 0) {
-        try {
-          protoInt64.parse(value);
-          return true;
-        } catch (_) {
-          return `${value} out of range`;
+  if (field.fieldKind == "message" && !field.oneof && isWrapperDesc(field.message)) {
+    const wrapperDesc = field.message;
+    const valueLocalName = wrapperDesc.fields[0].localName;
+    return {
+      toMessage: (local) => {
+        const message = create(wrapperDesc);
+        if (local !== void 0) {
+          message[valueLocalName] = local;
         }
-      }
-      return false;
-    case ScalarType.FIXED64:
-    case ScalarType.UINT64:
-      if (typeof value == "bigint" || typeof value == "number" || typeof value == "string" && value.length > 0) {
-        try {
-          protoInt64.uParse(value);
-          return true;
-        } catch (_) {
-          return `${value} out of range`;
-        }
-      }
-      return false;
+        return message;
+      },
+      toLocal: (message) => message[valueLocalName]
+    };
   }
+  const childDesc = field.message;
+  return {
+    toMessage: (local) => local === void 0 ? create(childDesc) : local,
+    toLocal: (message) => message
+  };
 }
-function reasonSingular(field, val, details) {
-  details = typeof details == "string" ? `: ${details}` : `, got ${formatVal(val)}`;
-  if (field.scalar !== void 0) {
-    return `expected ${scalarTypeDescription(field.scalar)}` + details;
-  }
-  if (field.enum !== void 0) {
-    return `expected ${field.enum.toString()}` + details;
-  }
-  return `expected ${formatReflectMessage(field.message)}` + details;
-}
-function formatVal(val) {
-  switch (typeof val) {
-    case "object":
-      if (val === null) {
-        return "null";
-      }
-      if (val instanceof Uint8Array) {
-        return `Uint8Array(${val.length})`;
-      }
-      if (Array.isArray(val)) {
-        return `Array(${val.length})`;
-      }
-      if (isReflectList(val)) {
-        return formatReflectList(val.field());
-      }
-      if (isReflectMap(val)) {
-        return formatReflectMap(val.field());
-      }
-      if (isReflectMessage(val)) {
-        return formatReflectMessage(val.desc);
-      }
-      if (isMessage(val)) {
-        return `message ${val.$typeName}`;
-      }
-      return "object";
-    case "string":
-      return val.length > 30 ? "string" : `"${val.split('"').join('\\"')}"`;
-    case "boolean":
-      return String(val);
-    case "number":
-      return String(val);
-    case "bigint":
-      return String(val) + "n";
-    default:
-      return typeof val;
-  }
-}
-function formatReflectMessage(desc) {
-  return `ReflectMessage (${desc.typeName})`;
-}
-function formatReflectList(field) {
-  switch (field.listKind) {
-    case "message":
-      return `ReflectList (${field.message.toString()})`;
-    case "enum":
-      return `ReflectList (${field.enum.toString()})`;
-    case "scalar":
-      return `ReflectList (${ScalarType[field.scalar]})`;
-  }
-}
-function formatReflectMap(field) {
-  switch (field.mapKind) {
-    case "message":
-      return `ReflectMap (${ScalarType[field.mapKey]}, ${field.message.toString()})`;
-    case "enum":
-      return `ReflectMap (${ScalarType[field.mapKey]}, ${field.enum.toString()})`;
-    case "scalar":
-      return `ReflectMap (${ScalarType[field.mapKey]}, ${ScalarType[field.scalar]})`;
-  }
-}
-function scalarTypeDescription(scalar) {
-  switch (scalar) {
-    case ScalarType.STRING:
-      return "string";
-    case ScalarType.BOOL:
-      return "boolean";
-    case ScalarType.INT64:
-    case ScalarType.SINT64:
-    case ScalarType.SFIXED64:
-      return "bigint (int64)";
-    case ScalarType.UINT64:
-    case ScalarType.FIXED64:
-      return "bigint (uint64)";
-    case ScalarType.BYTES:
-      return "Uint8Array";
-    case ScalarType.DOUBLE:
-      return "number (float64)";
-    case ScalarType.FLOAT:
-      return "number (float32)";
-    case ScalarType.FIXED32:
-    case ScalarType.UINT32:
-      return "number (uint32)";
-    case ScalarType.INT32:
-    case ScalarType.SFIXED32:
-    case ScalarType.SINT32:
-      return "number (int32)";
-  }
-}
-var init_reflect_check = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect-check.js"() {
-    init_descriptors();
-    init_is_message();
-    init_error();
-    init_guard();
-    init_binary_encoding();
-    init_text_encoding();
-    init_proto_int64();
-  }
-});
-
-// node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js
-function reflect(messageDesc2, message, check = true) {
-  return new ReflectMessageImpl(messageDesc2, message, check);
-}
-function assertOwn(owner, member) {
-  if (member.parent.typeName !== owner.$typeName) {
-    throw new FieldError(member, `cannot use ${member.toString()} with message ${owner.$typeName}`, "ForeignFieldError");
-  }
-}
-function messageToLocal(field, value) {
-  if (!isReflectMessage(value)) {
-    return value;
-  }
-  if (isWrapper(value.message) && !field.oneof && field.fieldKind == "message") {
-    return value.message.value;
-  }
-  if (value.desc.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value") {
-    return wktStructToLocal(value.message);
-  }
-  return value.message;
-}
-function messageToReflect(field, value, check) {
-  if (value !== void 0) {
-    if (isWrapperDesc(field.message) && !field.oneof && field.fieldKind == "message") {
-      value = {
-        $typeName: field.message.typeName,
-        value: longToReflect(field.message.fields[0], value)
-      };
-    } else if (field.message.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value" && isObject(value)) {
-      value = wktStructToReflect(value);
-    }
-  }
-  return new ReflectMessageImpl(field.message, value, check);
-}
-function listItemToLocal(field, value) {
-  if (field.listKind == "message") {
-    return messageToLocal(field, value);
-  }
-  return longToLocal(field, value);
-}
-function listItemToReflect(field, value, check) {
-  if (field.listKind == "message") {
-    return messageToReflect(field, value, check);
-  }
-  return longToReflect(field, value);
-}
-function mapValueToLocal(field, value) {
-  if (field.mapKind == "message") {
-    return messageToLocal(field, value);
-  }
-  return longToLocal(field, value);
-}
-function mapValueToReflect(field, value, check) {
-  if (field.mapKind == "message") {
-    return messageToReflect(field, value, check);
-  }
-  return value;
-}
-function mapKeyToLocal(key) {
-  return typeof key == "string" || typeof key == "number" ? key : String(key);
-}
-function mapKeyToReflect(key, type) {
-  switch (type) {
-    case ScalarType.STRING:
-      return key;
-    case ScalarType.INT32:
-    case ScalarType.FIXED32:
-    case ScalarType.UINT32:
-    case ScalarType.SFIXED32:
-    case ScalarType.SINT32: {
-      const n = Number.parseInt(key);
-      if (Number.isFinite(n)) {
-        return n;
-      }
-      break;
-    }
-    case ScalarType.BOOL:
-      switch (key) {
-        case "true":
-          return true;
-        case "false":
-          return false;
-      }
-      break;
-    case ScalarType.UINT64:
-    case ScalarType.FIXED64:
-      try {
-        return protoInt64.uParse(key);
-      } catch (_a) {
-      }
-      break;
-    default:
-      try {
-        return protoInt64.parse(key);
-      } catch (_b) {
-      }
-      break;
-  }
-  return key;
-}
-function longToReflect(field, value) {
-  switch (field.scalar) {
-    case ScalarType.INT64:
-    case ScalarType.SFIXED64:
-    case ScalarType.SINT64:
-      if ("longAsString" in field && field.longAsString && typeof value == "string") {
-        value = protoInt64.parse(value);
-      }
-      break;
-    case ScalarType.FIXED64:
-    case ScalarType.UINT64:
-      if ("longAsString" in field && field.longAsString && typeof value == "string") {
-        value = protoInt64.uParse(value);
-      }
-      break;
-  }
-  return value;
-}
-function longToLocal(field, value) {
-  switch (field.scalar) {
-    case ScalarType.INT64:
-    case ScalarType.SFIXED64:
-    case ScalarType.SINT64:
-      if ("longAsString" in field && field.longAsString) {
-        value = String(value);
-      } else if (typeof value == "string" || typeof value == "number") {
-        value = protoInt64.parse(value);
-      }
-      break;
-    case ScalarType.FIXED64:
-    case ScalarType.UINT64:
-      if ("longAsString" in field && field.longAsString) {
-        value = String(value);
-      } else if (typeof value == "string" || typeof value == "number") {
-        value = protoInt64.uParse(value);
-      }
-      break;
-  }
-  return value;
+function usesJsonRepresentation(field) {
+  return field.message.typeName == "google.protobuf.Struct" && field.parent.typeName != "google.protobuf.Value";
 }
 function wktStructToReflect(json) {
   const struct = {
@@ -2129,16 +1882,16 @@ function wktStructToReflect(json) {
     fields: {}
   };
   if (isObject(json)) {
-    for (const [k, v] of Object.entries(json)) {
-      struct.fields[k] = wktValueToReflect(v);
+    for (const k of Object.keys(json)) {
+      setOwn(struct.fields, k, wktValueToReflect(json[k]));
     }
   }
   return struct;
 }
 function wktStructToLocal(val) {
   const json = {};
-  for (const [k, v] of Object.entries(val.fields)) {
-    json[k] = wktValueToLocal(v);
+  for (const k of Object.keys(val.fields)) {
+    setOwn(json, k, wktValueToLocal(val.fields[k]));
   }
   return json;
 }
@@ -2172,8 +1925,7 @@ function wktValueToReflect(json) {
       break;
     case "object":
       if (json === null) {
-        const nullValue = 0;
-        value.kind = { case: "nullValue", value: nullValue };
+        value.kind = { case: "nullValue", value: NULL_VALUE };
       } else if (Array.isArray(json)) {
         const listValue = {
           $typeName: "google.protobuf.ListValue",
@@ -2198,244 +1950,14 @@ function wktValueToReflect(json) {
   }
   return value;
 }
-var messageSortedFields, ReflectMessageImpl, ReflectListImpl, ReflectMapImpl;
-var init_reflect = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/reflect/reflect.js"() {
-    init_descriptors();
-    init_reflect_check();
-    init_error();
-    init_unsafe();
+var NULL_VALUE;
+var init_message = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/reflect/message.js"() {
     init_create();
-    init_wrappers();
-    init_scalar();
-    init_proto_int64();
     init_guard();
-    messageSortedFields = /* @__PURE__ */ new WeakMap();
-    ReflectMessageImpl = class {
-      get sortedFields() {
-        const cached = messageSortedFields.get(this.desc);
-        if (cached) {
-          return cached;
-        }
-        const sortedFields = this.desc.fields.concat().sort((a, b) => a.number - b.number);
-        messageSortedFields.set(this.desc, sortedFields);
-        return sortedFields;
-      }
-      constructor(messageDesc2, message, check = true) {
-        this.lists = /* @__PURE__ */ new Map();
-        this.maps = /* @__PURE__ */ new Map();
-        this.check = check;
-        this.desc = messageDesc2;
-        this.message = this[unsafeLocal] = message !== null && message !== void 0 ? message : create(messageDesc2);
-        this.fields = messageDesc2.fields;
-        this.oneofs = messageDesc2.oneofs;
-        this.members = messageDesc2.members;
-      }
-      findNumber(number) {
-        if (!this._fieldsByNumber) {
-          this._fieldsByNumber = new Map(this.desc.fields.map((f) => [f.number, f]));
-        }
-        return this._fieldsByNumber.get(number);
-      }
-      oneofCase(oneof) {
-        assertOwn(this.message, oneof);
-        return unsafeOneofCase(this.message, oneof);
-      }
-      isSet(field) {
-        assertOwn(this.message, field);
-        return unsafeIsSet(this.message, field);
-      }
-      clear(field) {
-        assertOwn(this.message, field);
-        unsafeClear(this.message, field);
-      }
-      get(field) {
-        assertOwn(this.message, field);
-        const value = unsafeGet(this.message, field);
-        switch (field.fieldKind) {
-          case "list":
-            let list = this.lists.get(field);
-            if (!list || list[unsafeLocal] !== value) {
-              this.lists.set(
-                field,
-                // biome-ignore lint/suspicious/noAssignInExpressions: no
-                list = new ReflectListImpl(field, value, this.check)
-              );
-            }
-            return list;
-          case "map":
-            let map = this.maps.get(field);
-            if (!map || map[unsafeLocal] !== value) {
-              this.maps.set(
-                field,
-                // biome-ignore lint/suspicious/noAssignInExpressions: no
-                map = new ReflectMapImpl(field, value, this.check)
-              );
-            }
-            return map;
-          case "message":
-            return messageToReflect(field, value, this.check);
-          case "scalar":
-            return value === void 0 ? scalarZeroValue(field.scalar, false) : longToReflect(field, value);
-          case "enum":
-            return value !== null && value !== void 0 ? value : field.enum.values[0].number;
-        }
-      }
-      set(field, value) {
-        assertOwn(this.message, field);
-        if (this.check) {
-          const err = checkField(field, value);
-          if (err) {
-            throw err;
-          }
-        }
-        let local;
-        if (field.fieldKind == "message") {
-          local = messageToLocal(field, value);
-        } else if (isReflectMap(value) || isReflectList(value)) {
-          local = value[unsafeLocal];
-        } else {
-          local = longToLocal(field, value);
-        }
-        unsafeSet(this.message, field, local);
-      }
-      getUnknown() {
-        return this.message.$unknown;
-      }
-      setUnknown(value) {
-        this.message.$unknown = value;
-      }
-    };
-    ReflectListImpl = class {
-      field() {
-        return this._field;
-      }
-      get size() {
-        return this._arr.length;
-      }
-      constructor(field, unsafeInput, check) {
-        this._field = field;
-        this._arr = this[unsafeLocal] = unsafeInput;
-        this.check = check;
-      }
-      get(index) {
-        const item = this._arr[index];
-        return item === void 0 ? void 0 : listItemToReflect(this._field, item, this.check);
-      }
-      set(index, item) {
-        if (index < 0 || index >= this._arr.length) {
-          throw new FieldError(this._field, `list item #${index + 1}: out of range`);
-        }
-        if (this.check) {
-          const err = checkListItem(this._field, index, item);
-          if (err) {
-            throw err;
-          }
-        }
-        this._arr[index] = listItemToLocal(this._field, item);
-      }
-      add(item) {
-        if (this.check) {
-          const err = checkListItem(this._field, this._arr.length, item);
-          if (err) {
-            throw err;
-          }
-        }
-        this._arr.push(listItemToLocal(this._field, item));
-        return void 0;
-      }
-      clear() {
-        this._arr.splice(0, this._arr.length);
-      }
-      [Symbol.iterator]() {
-        return this.values();
-      }
-      keys() {
-        return this._arr.keys();
-      }
-      *values() {
-        for (const item of this._arr) {
-          yield listItemToReflect(this._field, item, this.check);
-        }
-      }
-      *entries() {
-        for (let i = 0; i < this._arr.length; i++) {
-          yield [i, listItemToReflect(this._field, this._arr[i], this.check)];
-        }
-      }
-    };
-    ReflectMapImpl = class {
-      constructor(field, unsafeInput, check = true) {
-        this.obj = this[unsafeLocal] = unsafeInput !== null && unsafeInput !== void 0 ? unsafeInput : {};
-        this.check = check;
-        this._field = field;
-      }
-      field() {
-        return this._field;
-      }
-      set(key, value) {
-        if (this.check) {
-          const err = checkMapEntry(this._field, key, value);
-          if (err) {
-            throw err;
-          }
-        }
-        this.obj[mapKeyToLocal(key)] = mapValueToLocal(this._field, value);
-        return this;
-      }
-      delete(key) {
-        const k = mapKeyToLocal(key);
-        const has = Object.prototype.hasOwnProperty.call(this.obj, k);
-        if (has) {
-          delete this.obj[k];
-        }
-        return has;
-      }
-      clear() {
-        for (const key of Object.keys(this.obj)) {
-          delete this.obj[key];
-        }
-      }
-      get(key) {
-        let val = this.obj[mapKeyToLocal(key)];
-        if (val !== void 0) {
-          val = mapValueToReflect(this._field, val, this.check);
-        }
-        return val;
-      }
-      has(key) {
-        return Object.prototype.hasOwnProperty.call(this.obj, mapKeyToLocal(key));
-      }
-      *keys() {
-        for (const objKey of Object.keys(this.obj)) {
-          yield mapKeyToReflect(objKey, this._field.mapKey);
-        }
-      }
-      *entries() {
-        for (const objEntry of Object.entries(this.obj)) {
-          yield [
-            mapKeyToReflect(objEntry[0], this._field.mapKey),
-            mapValueToReflect(this._field, objEntry[1], this.check)
-          ];
-        }
-      }
-      [Symbol.iterator]() {
-        return this.entries();
-      }
-      get size() {
-        return Object.keys(this.obj).length;
-      }
-      *values() {
-        for (const val of Object.values(this.obj)) {
-          yield mapValueToReflect(this._field, val, this.check);
-        }
-      }
-      forEach(callbackfn, thisArg) {
-        for (const mapEntry of this.entries()) {
-          callbackfn.call(thisArg, mapEntry[1], mapEntry[0], this);
-        }
-      }
-    };
+    init_unsafe();
+    init_wrappers();
+    NULL_VALUE = 0;
   }
 });
 
@@ -2447,13 +1969,30 @@ var init_clone = __esm({
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js
 function base64Decode(base64Str) {
+  const len = base64Str.length;
+  let size = len - (len + 3 >> 2);
+  if ((len & 3) == 0 && base64Str[len - 1] == "=") {
+    size -= base64Str[len - 2] == "=" ? 2 : 1;
+  }
+  const bytes2 = new Uint8Array(size);
+  let written2 = -1;
+  if (nativeSetFromBase64) {
+    try {
+      const result2 = nativeSetFromBase64.call(bytes2, base64Str);
+      if (result2.read == len) {
+        written2 = result2.written;
+      }
+    } catch (_a) {
+    }
+  }
+  if (written2 < 0) {
+    written2 = setFromBase64(bytes2, base64Str);
+  }
+  return written2 == size ? bytes2 : bytes2.subarray(0, written2);
+}
+function setFromBase64(bytes2, base64Str) {
   const table = getDecodeTable();
-  let es = base64Str.length * 3 / 4;
-  if (base64Str[base64Str.length - 2] == "=")
-    es -= 2;
-  else if (base64Str[base64Str.length - 1] == "=")
-    es -= 1;
-  let bytes2 = new Uint8Array(es), bytePos = 0, groupPos = 0, b, p = 0;
+  let bytePos = 0, groupPos = 0, b, p = 0;
   for (let i = 0; i < base64Str.length; i++) {
     b = table[base64Str.charCodeAt(i)];
     if (b === void 0) {
@@ -2495,9 +2034,12 @@ function base64Decode(base64Str) {
   }
   if (groupPos == 1)
     throw Error("invalid base64 string");
-  return bytes2.subarray(0, bytePos);
+  return bytePos;
 }
 function base64Encode(bytes2, encoding = "std") {
+  if (nativeToBase64) {
+    return nativeToBase64.call(bytes2, toBase64OptionsMap[encoding]);
+  }
   const table = getEncodeTable(encoding);
   const pad = encoding == "std";
   let base642 = "", groupPos = 0, b, p = 0;
@@ -2552,9 +2094,16 @@ function getDecodeTable() {
   }
   return decodeTable;
 }
-var encodeTableStd, encodeTableUrl, decodeTable;
+var nativeSetFromBase64, nativeToBase64, toBase64OptionsMap, encodeTableStd, encodeTableUrl, decodeTable;
 var init_base64_encoding = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/wire/base64-encoding.js"() {
+    nativeSetFromBase64 = Uint8Array.prototype.setFromBase64;
+    nativeToBase64 = Uint8Array.prototype.toBase64;
+    toBase64OptionsMap = {
+      std: { alphabet: "base64", omitPadding: false },
+      std_raw: { alphabet: "base64", omitPadding: true },
+      url: { alphabet: "base64url", omitPadding: true }
+    };
   }
 });
 
@@ -2827,13 +2376,17 @@ var init_nested_types = __esm({
 });
 
 // node_modules/@bufbuild/protobuf/dist/esm/registry.js
-function createFileRegistry(...args) {
+function createEmbeddedFileRegistry(fileDescriptorProto, resolve) {
+  return buildFileRegistry([fileDescriptorProto, resolve]);
+}
+function buildFileRegistry(args, check) {
   const registry = createBaseRegistry();
   if (!args.length) {
     return registry;
   }
   if ("$typeName" in args[0] && args[0].$typeName == "google.protobuf.FileDescriptorSet") {
     for (const file of args[0].file) {
+      check === null || check === void 0 ? void 0 : check(file);
       addFile(file, registry);
     }
     return registry;
@@ -2865,6 +2418,7 @@ function createFileRegistry(...args) {
     const resolve = args[1];
     const seen = /* @__PURE__ */ new Set();
     for (const file of [input, ...recurseDeps(input)].reverse()) {
+      check === null || check === void 0 ? void 0 : check(file);
       addFile(file, registry);
     }
   } else {
@@ -3039,7 +2593,8 @@ function addFields(message, reg, mapEntries) {
   }
 }
 function addEnum(proto, file, parent, reg) {
-  var _a, _b, _c, _d, _e;
+  var _a, _b, _c, _d, _e, _f, _g;
+  var _h, _j;
   const sharedPrefix = findEnumSharedPrefix(proto.name, proto.value);
   const desc = {
     kind: "enum",
@@ -3061,23 +2616,23 @@ function addEnum(proto, file, parent, reg) {
   reg.add(desc);
   for (const p of proto.value) {
     const name = p.name;
-    desc.values.push(
-      // biome-ignore lint/suspicious/noAssignInExpressions: no
-      desc.value[p.number] = {
-        kind: "enum_value",
-        proto: p,
-        deprecated: (_d = (_c = p.options) === null || _c === void 0 ? void 0 : _c.deprecated) !== null && _d !== void 0 ? _d : false,
-        parent: desc,
-        name,
-        localName: safeObjectProperty(sharedPrefix == void 0 ? name : name.substring(sharedPrefix.length)),
-        number: p.number,
-        toString() {
-          return `enum value ${desc.typeName}.${name}`;
-        }
+    const value = {
+      kind: "enum_value",
+      proto: p,
+      deprecated: (_d = (_c = p.options) === null || _c === void 0 ? void 0 : _c.deprecated) !== null && _d !== void 0 ? _d : false,
+      parent: desc,
+      name,
+      localName: safeObjectProperty(sharedPrefix == void 0 ? name : name.substring(sharedPrefix.length)),
+      number: p.number,
+      jsonName: (_e = findEnumValueJsonName(p)) !== null && _e !== void 0 ? _e : name,
+      toString() {
+        return `enum value ${desc.typeName}.${name}`;
       }
-    );
+    };
+    desc.values.push(value);
+    (_f = (_h = desc.value)[_j = p.number]) !== null && _f !== void 0 ? _f : _h[_j] = value;
   }
-  ((_e = parent === null || parent === void 0 ? void 0 : parent.nestedEnums) !== null && _e !== void 0 ? _e : file.enums).push(desc);
+  ((_g = parent === null || parent === void 0 ? void 0 : parent.nestedEnums) !== null && _g !== void 0 ? _g : file.enums).push(desc);
 }
 function addMessage(proto, file, parent, reg, mapEntries) {
   var _a, _b, _c, _d;
@@ -3196,6 +2751,7 @@ function newField(proto, parentOrFile, reg, oneof, mapEntries) {
     message: void 0,
     enum: void 0,
     presence: getFieldPresence(proto, oneof, isExtension, parentOrFile),
+    utf8Validation: isUtf8Validated(proto, parentOrFile),
     listKind: void 0,
     mapKind: void 0,
     mapKey: void 0,
@@ -3204,6 +2760,7 @@ function newField(proto, parentOrFile, reg, oneof, mapEntries) {
     longAsString: false,
     getDefaultValue: void 0
   };
+  let toStr;
   if (isExtension) {
     const file = parentOrFile.kind == "file" ? parentOrFile : parentOrFile.file;
     const parent = parentOrFile.kind == "file" ? void 0 : parentOrFile;
@@ -3214,7 +2771,7 @@ function newField(proto, parentOrFile, reg, oneof, mapEntries) {
     field.oneof = void 0;
     field.typeName = typeName;
     field.jsonName = `[${typeName}]`;
-    field.toString = () => `extension ${typeName}`;
+    toStr = () => `extension ${typeName}`;
     const extendee = reg.getMessage(trimLeadingDot(proto.extendee));
     assert(extendee, `invalid FieldDescriptorProto: extendee ${proto.extendee} not found`);
     field.extendee = extendee;
@@ -3225,8 +2782,14 @@ function newField(proto, parentOrFile, reg, oneof, mapEntries) {
     field.oneof = oneof;
     field.localName = oneof ? protoCamelCase(proto.name) : safeObjectProperty(protoCamelCase(proto.name));
     field.jsonName = proto.jsonName;
-    field.toString = () => `field ${parent.typeName}.${proto.name}`;
+    toStr = () => `field ${parent.typeName}.${proto.name}`;
   }
+  Object.defineProperty(field, "toString", {
+    value: toStr,
+    writable: true,
+    enumerable: true,
+    configurable: true
+  });
   const label = proto.label;
   const type = proto.type;
   const jstype = (_c = proto.options) === null || _c === void 0 ? void 0 : _c.jstype;
@@ -3305,6 +2868,9 @@ function getFileEdition(proto) {
     case "proto3":
       return EDITION_PROTO32;
     case "editions":
+      if (proto.edition === EDITION_UNSTABLE) {
+        return maximumEdition;
+      }
       if (proto.edition in featureDefaults) {
         return proto.edition;
       }
@@ -3337,6 +2903,27 @@ function findEnumSharedPrefix(enumName, values) {
     }
   }
   return prefix;
+}
+function findEnumValueJsonName(proto) {
+  var _a, _b;
+  const extensionNumber = 998;
+  const fieldNumber = 1;
+  let jsonName;
+  for (const uf of (_b = (_a = proto.options) === null || _a === void 0 ? void 0 : _a.$unknown) !== null && _b !== void 0 ? _b : []) {
+    if (uf.no !== extensionNumber || uf.wireType !== WireType.LengthDelimited) {
+      continue;
+    }
+    const reader = new BinaryReader(new BinaryReader(uf.data).bytes());
+    while (reader.pos < reader.len) {
+      const [no, wireType] = reader.tag();
+      if (no === fieldNumber && wireType === WireType.LengthDelimited) {
+        jsonName = reader.string();
+      } else {
+        reader.skip(wireType, no);
+      }
+    }
+  }
+  return jsonName;
 }
 function camelToSnakeCase(camel) {
   return (camel.substring(0, 1) + camel.substring(1).replace(/[A-Z]/g, (c) => "_" + c)).toLowerCase();
@@ -3371,7 +2958,7 @@ function getFieldPresence(proto, oneof, isExtension, parent) {
     return LEGACY_REQUIRED;
   }
   if (proto.label == LABEL_REPEATED) {
-    return IMPLICIT3;
+    return IMPLICIT2;
   }
   if (!!oneof || proto.proto3Optional) {
     return EXPLICIT;
@@ -3380,7 +2967,7 @@ function getFieldPresence(proto, oneof, isExtension, parent) {
     return EXPLICIT;
   }
   const resolved = resolveFeature("fieldPresence", { proto, parent });
-  if (resolved == IMPLICIT3 && (proto.type == TYPE_MESSAGE || proto.type == TYPE_GROUP)) {
+  if (resolved == IMPLICIT2 && (proto.type == TYPE_MESSAGE || proto.type == TYPE_GROUP)) {
     return EXPLICIT;
   }
   return resolved;
@@ -3427,6 +3014,12 @@ function isDelimitedEncoding(proto, parent) {
     parent
   });
 }
+function isUtf8Validated(proto, parent) {
+  return VERIFY == resolveFeature("utf8Validation", {
+    proto,
+    parent
+  });
+}
 function resolveFeature(name, ref) {
   var _a, _b;
   const featureSet = (_a = ref.proto.options) === null || _a === void 0 ? void 0 : _a.features;
@@ -3453,7 +3046,7 @@ function assert(condition, msg) {
     throw new Error(msg);
   }
 }
-var EDITION_PROTO22, EDITION_PROTO32, TYPE_STRING, TYPE_GROUP, TYPE_MESSAGE, TYPE_BYTES, TYPE_ENUM, LABEL_REPEATED, LABEL_REQUIRED, JS_STRING, IDEMPOTENCY_UNKNOWN, EXPLICIT, IMPLICIT3, LEGACY_REQUIRED, PACKED, DELIMITED, OPEN, featureDefaults;
+var EDITION_PROTO22, EDITION_PROTO32, EDITION_UNSTABLE, TYPE_STRING, TYPE_GROUP, TYPE_MESSAGE, TYPE_BYTES, TYPE_ENUM, LABEL_REPEATED, LABEL_REQUIRED, JS_STRING, IDEMPOTENCY_UNKNOWN, EXPLICIT, IMPLICIT2, LEGACY_REQUIRED, PACKED, DELIMITED, OPEN, VERIFY, maximumEdition, featureDefaults;
 var init_registry = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/registry.js"() {
     init_descriptors();
@@ -3461,8 +3054,10 @@ var init_registry = __esm({
     init_nested_types();
     init_unsafe();
     init_names();
+    init_binary_encoding();
     EDITION_PROTO22 = 998;
     EDITION_PROTO32 = 999;
+    EDITION_UNSTABLE = 9999;
     TYPE_STRING = 9;
     TYPE_GROUP = 10;
     TYPE_MESSAGE = 11;
@@ -3473,11 +3068,13 @@ var init_registry = __esm({
     JS_STRING = 1;
     IDEMPOTENCY_UNKNOWN = 0;
     EXPLICIT = 1;
-    IMPLICIT3 = 2;
+    IMPLICIT2 = 2;
     LEGACY_REQUIRED = 3;
     PACKED = 1;
     DELIMITED = 2;
     OPEN = 1;
+    VERIFY = 2;
+    maximumEdition = 1002;
     featureDefaults = {
       // EDITION_PROTO2
       998: {
@@ -3495,8 +3092,10 @@ var init_registry = __esm({
         // LEGACY_BEST_EFFORT,
         enforceNamingStyle: 2,
         // STYLE_LEGACY,
-        defaultSymbolVisibility: 1
+        defaultSymbolVisibility: 1,
         // EXPORT_ALL,
+        enforceProtoLimits: 1
+        // LEGACY_NO_EXPLICIT_LIMITS,
       },
       // EDITION_PROTO3
       999: {
@@ -3514,8 +3113,10 @@ var init_registry = __esm({
         // ALLOW,
         enforceNamingStyle: 2,
         // STYLE_LEGACY,
-        defaultSymbolVisibility: 1
+        defaultSymbolVisibility: 1,
         // EXPORT_ALL,
+        enforceProtoLimits: 1
+        // LEGACY_NO_EXPLICIT_LIMITS,
       },
       // EDITION_2023
       1e3: {
@@ -3533,8 +3134,10 @@ var init_registry = __esm({
         // ALLOW,
         enforceNamingStyle: 2,
         // STYLE_LEGACY,
-        defaultSymbolVisibility: 1
+        defaultSymbolVisibility: 1,
         // EXPORT_ALL,
+        enforceProtoLimits: 1
+        // LEGACY_NO_EXPLICIT_LIMITS,
       },
       // EDITION_2024
       1001: {
@@ -3552,8 +3155,31 @@ var init_registry = __esm({
         // ALLOW,
         enforceNamingStyle: 1,
         // STYLE2024,
-        defaultSymbolVisibility: 2
+        defaultSymbolVisibility: 2,
         // EXPORT_TOP_LEVEL,
+        enforceProtoLimits: 1
+        // LEGACY_NO_EXPLICIT_LIMITS,
+      },
+      // EDITION_2026
+      1002: {
+        fieldPresence: 1,
+        // EXPLICIT,
+        enumType: 1,
+        // OPEN,
+        repeatedFieldEncoding: 1,
+        // PACKED,
+        utf8Validation: 2,
+        // VERIFY,
+        messageEncoding: 1,
+        // LENGTH_PREFIXED,
+        jsonFormat: 1,
+        // ALLOW,
+        enforceNamingStyle: 3,
+        // STYLE2026,
+        defaultSymbolVisibility: 4,
+        // STRICT,
+        enforceProtoLimits: 2
+        // PROTO_LIMITS2026,
       }
     };
   }
@@ -3563,7 +3189,7 @@ var init_registry = __esm({
 function boot(boot2) {
   const root = bootFileDescriptorProto(boot2);
   root.messageType.forEach(restoreJsonNames);
-  const reg = createFileRegistry(root, () => void 0);
+  const reg = createEmbeddedFileRegistry(root, () => void 0);
   return reg.getFile(root.name);
 }
 function bootFileDescriptorProto(init) {
@@ -3641,7 +3267,7 @@ var init_boot = __esm({
 function messageDesc(file, path, ...paths) {
   return paths.reduce((acc, cur) => acc.nestedMessages[cur], file.messages[path]);
 }
-var init_message = __esm({
+var init_message2 = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/message.js"() {
   }
 });
@@ -3652,13 +3278,13 @@ var init_enum = __esm({
   }
 });
 
-// node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js
-var file_google_protobuf_descriptor, FileDescriptorProtoSchema, ExtensionRangeOptions_VerificationState, FieldDescriptorProto_Type, FieldDescriptorProto_Label, FileOptions_OptimizeMode, FieldOptions_CType, FieldOptions_JSType, FieldOptions_OptionRetention, FieldOptions_OptionTargetType, MethodOptions_IdempotencyLevel, FeatureSet_VisibilityFeature_DefaultSymbolVisibility, FeatureSet_FieldPresence, FeatureSet_EnumType, FeatureSet_RepeatedFieldEncoding, FeatureSet_Utf8Validation, FeatureSet_MessageEncoding, FeatureSet_JsonFormat, FeatureSet_EnforceNamingStyle, GeneratedCodeInfo_Annotation_Semantic, Edition, SymbolVisibility;
+// node_modules/@bufbuild/protobuf/dist/esm/wkt/google/protobuf/descriptor_pb.js
+var file_google_protobuf_descriptor, FileDescriptorProtoSchema, ExtensionRangeOptions_VerificationState, FieldDescriptorProto_Type, FieldDescriptorProto_Label, FileOptions_OptimizeMode, FieldOptions_CType, FieldOptions_JSType, FieldOptions_OptionRetention, FieldOptions_OptionTargetType, MethodOptions_IdempotencyLevel, FeatureSet_VisibilityFeature_DefaultSymbolVisibility, FeatureSet_ProtoLimitsFeature_EnforceProtoLimits, FeatureSet_FieldPresence, FeatureSet_EnumType, FeatureSet_RepeatedFieldEncoding, FeatureSet_Utf8Validation, FeatureSet_MessageEncoding, FeatureSet_JsonFormat, FeatureSet_EnforceNamingStyle, GeneratedCodeInfo_Annotation_Semantic, Edition, SymbolVisibility;
 var init_descriptor_pb = __esm({
-  "node_modules/@bufbuild/protobuf/dist/esm/wkt/gen/google/protobuf/descriptor_pb.js"() {
+  "node_modules/@bufbuild/protobuf/dist/esm/wkt/google/protobuf/descriptor_pb.js"() {
     init_boot();
-    init_message();
-    file_google_protobuf_descriptor = /* @__PURE__ */ boot({ "name": "google/protobuf/descriptor.proto", "package": "google.protobuf", "messageType": [{ "name": "FileDescriptorSet", "field": [{ "name": "file", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FileDescriptorProto" }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "FileDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "package", "number": 2, "type": 9, "label": 1 }, { "name": "dependency", "number": 3, "type": 9, "label": 3 }, { "name": "public_dependency", "number": 10, "type": 5, "label": 3 }, { "name": "weak_dependency", "number": 11, "type": 5, "label": 3 }, { "name": "option_dependency", "number": 15, "type": 9, "label": 3 }, { "name": "message_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "service", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.ServiceDescriptorProto" }, { "name": "extension", "number": 7, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FileOptions" }, { "name": "source_code_info", "number": 9, "type": 11, "label": 1, "typeName": ".google.protobuf.SourceCodeInfo" }, { "name": "syntax", "number": 12, "type": 9, "label": 1 }, { "name": "edition", "number": 14, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }, { "name": "DescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "field", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "extension", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "nested_type", "number": 3, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "extension_range", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ExtensionRange" }, { "name": "oneof_decl", "number": 8, "type": 11, "label": 3, "typeName": ".google.protobuf.OneofDescriptorProto" }, { "name": "options", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.MessageOptions" }, { "name": "reserved_range", "number": 9, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ReservedRange" }, { "name": "reserved_name", "number": 10, "type": 9, "label": 3 }, { "name": "visibility", "number": 11, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "ExtensionRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions" }] }, { "name": "ReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "ExtensionRangeOptions", "field": [{ "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }, { "name": "declaration", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.ExtensionRangeOptions.Declaration", "options": { "retention": 2 } }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "verification", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions.VerificationState", "defaultValue": "UNVERIFIED", "options": { "retention": 2 } }], "nestedType": [{ "name": "Declaration", "field": [{ "name": "number", "number": 1, "type": 5, "label": 1 }, { "name": "full_name", "number": 2, "type": 9, "label": 1 }, { "name": "type", "number": 3, "type": 9, "label": 1 }, { "name": "reserved", "number": 5, "type": 8, "label": 1 }, { "name": "repeated", "number": 6, "type": 8, "label": 1 }] }], "enumType": [{ "name": "VerificationState", "value": [{ "name": "DECLARATION", "number": 0 }, { "name": "UNVERIFIED", "number": 1 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 3, "type": 5, "label": 1 }, { "name": "label", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Label" }, { "name": "type", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Type" }, { "name": "type_name", "number": 6, "type": 9, "label": 1 }, { "name": "extendee", "number": 2, "type": 9, "label": 1 }, { "name": "default_value", "number": 7, "type": 9, "label": 1 }, { "name": "oneof_index", "number": 9, "type": 5, "label": 1 }, { "name": "json_name", "number": 10, "type": 9, "label": 1 }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions" }, { "name": "proto3_optional", "number": 17, "type": 8, "label": 1 }], "enumType": [{ "name": "Type", "value": [{ "name": "TYPE_DOUBLE", "number": 1 }, { "name": "TYPE_FLOAT", "number": 2 }, { "name": "TYPE_INT64", "number": 3 }, { "name": "TYPE_UINT64", "number": 4 }, { "name": "TYPE_INT32", "number": 5 }, { "name": "TYPE_FIXED64", "number": 6 }, { "name": "TYPE_FIXED32", "number": 7 }, { "name": "TYPE_BOOL", "number": 8 }, { "name": "TYPE_STRING", "number": 9 }, { "name": "TYPE_GROUP", "number": 10 }, { "name": "TYPE_MESSAGE", "number": 11 }, { "name": "TYPE_BYTES", "number": 12 }, { "name": "TYPE_UINT32", "number": 13 }, { "name": "TYPE_ENUM", "number": 14 }, { "name": "TYPE_SFIXED32", "number": 15 }, { "name": "TYPE_SFIXED64", "number": 16 }, { "name": "TYPE_SINT32", "number": 17 }, { "name": "TYPE_SINT64", "number": 18 }] }, { "name": "Label", "value": [{ "name": "LABEL_OPTIONAL", "number": 1 }, { "name": "LABEL_REPEATED", "number": 3 }, { "name": "LABEL_REQUIRED", "number": 2 }] }] }, { "name": "OneofDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "options", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.OneofOptions" }] }, { "name": "EnumDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "value", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumValueDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumOptions" }, { "name": "reserved_range", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto.EnumReservedRange" }, { "name": "reserved_name", "number": 5, "type": 9, "label": 3 }, { "name": "visibility", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "EnumReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "EnumValueDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumValueOptions" }] }, { "name": "ServiceDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "method", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.MethodDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ServiceOptions" }] }, { "name": "MethodDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "input_type", "number": 2, "type": 9, "label": 1 }, { "name": "output_type", "number": 3, "type": 9, "label": 1 }, { "name": "options", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.MethodOptions" }, { "name": "client_streaming", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "server_streaming", "number": 6, "type": 8, "label": 1, "defaultValue": "false" }] }, { "name": "FileOptions", "field": [{ "name": "java_package", "number": 1, "type": 9, "label": 1 }, { "name": "java_outer_classname", "number": 8, "type": 9, "label": 1 }, { "name": "java_multiple_files", "number": 10, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generate_equals_and_hash", "number": 20, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "java_string_check_utf8", "number": 27, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "optimize_for", "number": 9, "type": 14, "label": 1, "typeName": ".google.protobuf.FileOptions.OptimizeMode", "defaultValue": "SPEED" }, { "name": "go_package", "number": 11, "type": 9, "label": 1 }, { "name": "cc_generic_services", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generic_services", "number": 17, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "py_generic_services", "number": 18, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 23, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "cc_enable_arenas", "number": 31, "type": 8, "label": 1, "defaultValue": "true" }, { "name": "objc_class_prefix", "number": 36, "type": 9, "label": 1 }, { "name": "csharp_namespace", "number": 37, "type": 9, "label": 1 }, { "name": "swift_prefix", "number": 39, "type": 9, "label": 1 }, { "name": "php_class_prefix", "number": 40, "type": 9, "label": 1 }, { "name": "php_namespace", "number": 41, "type": 9, "label": 1 }, { "name": "php_metadata_namespace", "number": 44, "type": 9, "label": 1 }, { "name": "ruby_package", "number": 45, "type": 9, "label": 1 }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "OptimizeMode", "value": [{ "name": "SPEED", "number": 1 }, { "name": "CODE_SIZE", "number": 2 }, { "name": "LITE_RUNTIME", "number": 3 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MessageOptions", "field": [{ "name": "message_set_wire_format", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "no_standard_descriptor_accessor", "number": 2, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "map_entry", "number": 7, "type": 8, "label": 1 }, { "name": "deprecated_legacy_json_field_conflicts", "number": 11, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 12, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "FieldOptions", "field": [{ "name": "ctype", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.CType", "defaultValue": "STRING" }, { "name": "packed", "number": 2, "type": 8, "label": 1 }, { "name": "jstype", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.JSType", "defaultValue": "JS_NORMAL" }, { "name": "lazy", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "unverified_lazy", "number": 15, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "weak", "number": 10, "type": 8, "label": 1, "defaultValue": "false", "options": { "deprecated": true } }, { "name": "debug_redact", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "retention", "number": 17, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.OptionRetention" }, { "name": "targets", "number": 19, "type": 14, "label": 3, "typeName": ".google.protobuf.FieldOptions.OptionTargetType" }, { "name": "edition_defaults", "number": 20, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldOptions.EditionDefault" }, { "name": "features", "number": 21, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "feature_support", "number": 22, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "nestedType": [{ "name": "EditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "value", "number": 2, "type": 9, "label": 1 }] }, { "name": "FeatureSupport", "field": [{ "name": "edition_introduced", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "edition_deprecated", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "deprecation_warning", "number": 3, "type": 9, "label": 1 }, { "name": "edition_removed", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }], "enumType": [{ "name": "CType", "value": [{ "name": "STRING", "number": 0 }, { "name": "CORD", "number": 1 }, { "name": "STRING_PIECE", "number": 2 }] }, { "name": "JSType", "value": [{ "name": "JS_NORMAL", "number": 0 }, { "name": "JS_STRING", "number": 1 }, { "name": "JS_NUMBER", "number": 2 }] }, { "name": "OptionRetention", "value": [{ "name": "RETENTION_UNKNOWN", "number": 0 }, { "name": "RETENTION_RUNTIME", "number": 1 }, { "name": "RETENTION_SOURCE", "number": 2 }] }, { "name": "OptionTargetType", "value": [{ "name": "TARGET_TYPE_UNKNOWN", "number": 0 }, { "name": "TARGET_TYPE_FILE", "number": 1 }, { "name": "TARGET_TYPE_EXTENSION_RANGE", "number": 2 }, { "name": "TARGET_TYPE_MESSAGE", "number": 3 }, { "name": "TARGET_TYPE_FIELD", "number": 4 }, { "name": "TARGET_TYPE_ONEOF", "number": 5 }, { "name": "TARGET_TYPE_ENUM", "number": 6 }, { "name": "TARGET_TYPE_ENUM_ENTRY", "number": 7 }, { "name": "TARGET_TYPE_SERVICE", "number": 8 }, { "name": "TARGET_TYPE_METHOD", "number": 9 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "OneofOptions", "field": [{ "name": "features", "number": 1, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumOptions", "field": [{ "name": "allow_alias", "number": 2, "type": 8, "label": 1 }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated_legacy_json_field_conflicts", "number": 6, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "EnumValueOptions", "field": [{ "name": "deprecated", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "features", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "debug_redact", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "feature_support", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "ServiceOptions", "field": [{ "name": "features", "number": 34, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "MethodOptions", "field": [{ "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "idempotency_level", "number": 34, "type": 14, "label": 1, "typeName": ".google.protobuf.MethodOptions.IdempotencyLevel", "defaultValue": "IDEMPOTENCY_UNKNOWN" }, { "name": "features", "number": 35, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "IdempotencyLevel", "value": [{ "name": "IDEMPOTENCY_UNKNOWN", "number": 0 }, { "name": "NO_SIDE_EFFECTS", "number": 1 }, { "name": "IDEMPOTENT", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 536870912 }] }, { "name": "UninterpretedOption", "field": [{ "name": "name", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption.NamePart" }, { "name": "identifier_value", "number": 3, "type": 9, "label": 1 }, { "name": "positive_int_value", "number": 4, "type": 4, "label": 1 }, { "name": "negative_int_value", "number": 5, "type": 3, "label": 1 }, { "name": "double_value", "number": 6, "type": 1, "label": 1 }, { "name": "string_value", "number": 7, "type": 12, "label": 1 }, { "name": "aggregate_value", "number": 8, "type": 9, "label": 1 }], "nestedType": [{ "name": "NamePart", "field": [{ "name": "name_part", "number": 1, "type": 9, "label": 2 }, { "name": "is_extension", "number": 2, "type": 8, "label": 2 }] }] }, { "name": "FeatureSet", "field": [{ "name": "field_presence", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.FieldPresence", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPLICIT", "edition": 900 }, { "value": "IMPLICIT", "edition": 999 }, { "value": "EXPLICIT", "edition": 1e3 }] } }, { "name": "enum_type", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnumType", "options": { "retention": 1, "targets": [6, 1], "editionDefaults": [{ "value": "CLOSED", "edition": 900 }, { "value": "OPEN", "edition": 999 }] } }, { "name": "repeated_field_encoding", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.RepeatedFieldEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPANDED", "edition": 900 }, { "value": "PACKED", "edition": 999 }] } }, { "name": "utf8_validation", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.Utf8Validation", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "NONE", "edition": 900 }, { "value": "VERIFY", "edition": 999 }] } }, { "name": "message_encoding", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.MessageEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "LENGTH_PREFIXED", "edition": 900 }] } }, { "name": "json_format", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.JsonFormat", "options": { "retention": 1, "targets": [3, 6, 1], "editionDefaults": [{ "value": "LEGACY_BEST_EFFORT", "edition": 900 }, { "value": "ALLOW", "edition": 999 }] } }, { "name": "enforce_naming_style", "number": 7, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnforceNamingStyle", "options": { "retention": 2, "targets": [1, 2, 3, 4, 5, 6, 7, 8, 9], "editionDefaults": [{ "value": "STYLE_LEGACY", "edition": 900 }, { "value": "STYLE2024", "edition": 1001 }] } }, { "name": "default_symbol_visibility", "number": 8, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.VisibilityFeature.DefaultSymbolVisibility", "options": { "retention": 2, "targets": [1], "editionDefaults": [{ "value": "EXPORT_ALL", "edition": 900 }, { "value": "EXPORT_TOP_LEVEL", "edition": 1001 }] } }], "nestedType": [{ "name": "VisibilityFeature", "enumType": [{ "name": "DefaultSymbolVisibility", "value": [{ "name": "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN", "number": 0 }, { "name": "EXPORT_ALL", "number": 1 }, { "name": "EXPORT_TOP_LEVEL", "number": 2 }, { "name": "LOCAL_ALL", "number": 3 }, { "name": "STRICT", "number": 4 }] }] }], "enumType": [{ "name": "FieldPresence", "value": [{ "name": "FIELD_PRESENCE_UNKNOWN", "number": 0 }, { "name": "EXPLICIT", "number": 1 }, { "name": "IMPLICIT", "number": 2 }, { "name": "LEGACY_REQUIRED", "number": 3 }] }, { "name": "EnumType", "value": [{ "name": "ENUM_TYPE_UNKNOWN", "number": 0 }, { "name": "OPEN", "number": 1 }, { "name": "CLOSED", "number": 2 }] }, { "name": "RepeatedFieldEncoding", "value": [{ "name": "REPEATED_FIELD_ENCODING_UNKNOWN", "number": 0 }, { "name": "PACKED", "number": 1 }, { "name": "EXPANDED", "number": 2 }] }, { "name": "Utf8Validation", "value": [{ "name": "UTF8_VALIDATION_UNKNOWN", "number": 0 }, { "name": "VERIFY", "number": 2 }, { "name": "NONE", "number": 3 }] }, { "name": "MessageEncoding", "value": [{ "name": "MESSAGE_ENCODING_UNKNOWN", "number": 0 }, { "name": "LENGTH_PREFIXED", "number": 1 }, { "name": "DELIMITED", "number": 2 }] }, { "name": "JsonFormat", "value": [{ "name": "JSON_FORMAT_UNKNOWN", "number": 0 }, { "name": "ALLOW", "number": 1 }, { "name": "LEGACY_BEST_EFFORT", "number": 2 }] }, { "name": "EnforceNamingStyle", "value": [{ "name": "ENFORCE_NAMING_STYLE_UNKNOWN", "number": 0 }, { "name": "STYLE2024", "number": 1 }, { "name": "STYLE_LEGACY", "number": 2 }] }], "extensionRange": [{ "start": 1e3, "end": 9995 }, { "start": 9995, "end": 1e4 }, { "start": 1e4, "end": 10001 }] }, { "name": "FeatureSetDefaults", "field": [{ "name": "defaults", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FeatureSetDefaults.FeatureSetEditionDefault" }, { "name": "minimum_edition", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "maximum_edition", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }], "nestedType": [{ "name": "FeatureSetEditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "overridable_features", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "fixed_features", "number": 5, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }] }] }, { "name": "SourceCodeInfo", "field": [{ "name": "location", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.SourceCodeInfo.Location" }], "nestedType": [{ "name": "Location", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "span", "number": 2, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "leading_comments", "number": 3, "type": 9, "label": 1 }, { "name": "trailing_comments", "number": 4, "type": 9, "label": 1 }, { "name": "leading_detached_comments", "number": 6, "type": 9, "label": 3 }] }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "GeneratedCodeInfo", "field": [{ "name": "annotation", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation" }], "nestedType": [{ "name": "Annotation", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "source_file", "number": 2, "type": 9, "label": 1 }, { "name": "begin", "number": 3, "type": 5, "label": 1 }, { "name": "end", "number": 4, "type": 5, "label": 1 }, { "name": "semantic", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation.Semantic" }], "enumType": [{ "name": "Semantic", "value": [{ "name": "NONE", "number": 0 }, { "name": "SET", "number": 1 }, { "name": "ALIAS", "number": 2 }] }] }] }], "enumType": [{ "name": "Edition", "value": [{ "name": "EDITION_UNKNOWN", "number": 0 }, { "name": "EDITION_LEGACY", "number": 900 }, { "name": "EDITION_PROTO2", "number": 998 }, { "name": "EDITION_PROTO3", "number": 999 }, { "name": "EDITION_2023", "number": 1e3 }, { "name": "EDITION_2024", "number": 1001 }, { "name": "EDITION_UNSTABLE", "number": 9999 }, { "name": "EDITION_1_TEST_ONLY", "number": 1 }, { "name": "EDITION_2_TEST_ONLY", "number": 2 }, { "name": "EDITION_99997_TEST_ONLY", "number": 99997 }, { "name": "EDITION_99998_TEST_ONLY", "number": 99998 }, { "name": "EDITION_99999_TEST_ONLY", "number": 99999 }, { "name": "EDITION_MAX", "number": 2147483647 }] }, { "name": "SymbolVisibility", "value": [{ "name": "VISIBILITY_UNSET", "number": 0 }, { "name": "VISIBILITY_LOCAL", "number": 1 }, { "name": "VISIBILITY_EXPORT", "number": 2 }] }] });
+    init_message2();
+    file_google_protobuf_descriptor = /* @__PURE__ */ boot({ "name": "google/protobuf/descriptor.proto", "package": "google.protobuf", "messageType": [{ "name": "FileDescriptorSet", "field": [{ "name": "file", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FileDescriptorProto" }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "FileDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "package", "number": 2, "type": 9, "label": 1 }, { "name": "dependency", "number": 3, "type": 9, "label": 3 }, { "name": "public_dependency", "number": 10, "type": 5, "label": 3 }, { "name": "weak_dependency", "number": 11, "type": 5, "label": 3 }, { "name": "option_dependency", "number": 15, "type": 9, "label": 3 }, { "name": "message_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "service", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.ServiceDescriptorProto" }, { "name": "extension", "number": 7, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FileOptions" }, { "name": "source_code_info", "number": 9, "type": 11, "label": 1, "typeName": ".google.protobuf.SourceCodeInfo" }, { "name": "syntax", "number": 12, "type": 9, "label": 1 }, { "name": "edition", "number": 14, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }] }, { "name": "DescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "field", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "extension", "number": 6, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldDescriptorProto" }, { "name": "nested_type", "number": 3, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto" }, { "name": "enum_type", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto" }, { "name": "extension_range", "number": 5, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ExtensionRange" }, { "name": "oneof_decl", "number": 8, "type": 11, "label": 3, "typeName": ".google.protobuf.OneofDescriptorProto" }, { "name": "options", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.MessageOptions" }, { "name": "reserved_range", "number": 9, "type": 11, "label": 3, "typeName": ".google.protobuf.DescriptorProto.ReservedRange" }, { "name": "reserved_name", "number": 10, "type": 9, "label": 3 }, { "name": "visibility", "number": 11, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "ExtensionRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions" }] }, { "name": "ReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "ExtensionRangeOptions", "field": [{ "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }, { "name": "declaration", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.ExtensionRangeOptions.Declaration", "options": { "retention": 2 } }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "verification", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.ExtensionRangeOptions.VerificationState", "defaultValue": "UNVERIFIED", "options": { "retention": 2 } }], "nestedType": [{ "name": "Declaration", "field": [{ "name": "number", "number": 1, "type": 5, "label": 1 }, { "name": "full_name", "number": 2, "type": 9, "label": 1 }, { "name": "type", "number": 3, "type": 9, "label": 1 }, { "name": "reserved", "number": 5, "type": 8, "label": 1 }, { "name": "repeated", "number": 6, "type": 8, "label": 1 }] }], "enumType": [{ "name": "VerificationState", "value": [{ "name": "DECLARATION", "number": 0 }, { "name": "UNVERIFIED", "number": 1 }] }], "extensionRange": [{ "start": 990, "end": 999 }, { "start": 1e3, "end": 536870912 }] }, { "name": "FieldDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 3, "type": 5, "label": 1 }, { "name": "label", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Label" }, { "name": "type", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldDescriptorProto.Type" }, { "name": "type_name", "number": 6, "type": 9, "label": 1 }, { "name": "extendee", "number": 2, "type": 9, "label": 1 }, { "name": "default_value", "number": 7, "type": 9, "label": 1 }, { "name": "oneof_index", "number": 9, "type": 5, "label": 1 }, { "name": "json_name", "number": 10, "type": 9, "label": 1 }, { "name": "options", "number": 8, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions" }, { "name": "proto3_optional", "number": 17, "type": 8, "label": 1 }], "enumType": [{ "name": "Type", "value": [{ "name": "TYPE_DOUBLE", "number": 1 }, { "name": "TYPE_FLOAT", "number": 2 }, { "name": "TYPE_INT64", "number": 3 }, { "name": "TYPE_UINT64", "number": 4 }, { "name": "TYPE_INT32", "number": 5 }, { "name": "TYPE_FIXED64", "number": 6 }, { "name": "TYPE_FIXED32", "number": 7 }, { "name": "TYPE_BOOL", "number": 8 }, { "name": "TYPE_STRING", "number": 9 }, { "name": "TYPE_GROUP", "number": 10 }, { "name": "TYPE_MESSAGE", "number": 11 }, { "name": "TYPE_BYTES", "number": 12 }, { "name": "TYPE_UINT32", "number": 13 }, { "name": "TYPE_ENUM", "number": 14 }, { "name": "TYPE_SFIXED32", "number": 15 }, { "name": "TYPE_SFIXED64", "number": 16 }, { "name": "TYPE_SINT32", "number": 17 }, { "name": "TYPE_SINT64", "number": 18 }] }, { "name": "Label", "value": [{ "name": "LABEL_OPTIONAL", "number": 1 }, { "name": "LABEL_REPEATED", "number": 3 }, { "name": "LABEL_REQUIRED", "number": 2 }] }] }, { "name": "OneofDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "options", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.OneofOptions" }] }, { "name": "EnumDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "value", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumValueDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumOptions" }, { "name": "reserved_range", "number": 4, "type": 11, "label": 3, "typeName": ".google.protobuf.EnumDescriptorProto.EnumReservedRange" }, { "name": "reserved_name", "number": 5, "type": 9, "label": 3 }, { "name": "visibility", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.SymbolVisibility" }], "nestedType": [{ "name": "EnumReservedRange", "field": [{ "name": "start", "number": 1, "type": 5, "label": 1 }, { "name": "end", "number": 2, "type": 5, "label": 1 }] }] }, { "name": "EnumValueDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "number", "number": 2, "type": 5, "label": 1 }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.EnumValueOptions" }] }, { "name": "ServiceDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "method", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.MethodDescriptorProto" }, { "name": "options", "number": 3, "type": 11, "label": 1, "typeName": ".google.protobuf.ServiceOptions" }] }, { "name": "MethodDescriptorProto", "field": [{ "name": "name", "number": 1, "type": 9, "label": 1 }, { "name": "input_type", "number": 2, "type": 9, "label": 1 }, { "name": "output_type", "number": 3, "type": 9, "label": 1 }, { "name": "options", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.MethodOptions" }, { "name": "client_streaming", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "server_streaming", "number": 6, "type": 8, "label": 1, "defaultValue": "false" }] }, { "name": "FileOptions", "field": [{ "name": "java_package", "number": 1, "type": 9, "label": 1 }, { "name": "java_outer_classname", "number": 8, "type": 9, "label": 1 }, { "name": "java_multiple_files", "number": 10, "type": 8, "label": 1, "defaultValue": "false", "options": {} }, { "name": "java_generate_equals_and_hash", "number": 20, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "java_string_check_utf8", "number": 27, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "optimize_for", "number": 9, "type": 14, "label": 1, "typeName": ".google.protobuf.FileOptions.OptimizeMode", "defaultValue": "SPEED" }, { "name": "go_package", "number": 11, "type": 9, "label": 1 }, { "name": "cc_generic_services", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "java_generic_services", "number": 17, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "py_generic_services", "number": 18, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 23, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "cc_enable_arenas", "number": 31, "type": 8, "label": 1, "defaultValue": "true", "options": {} }, { "name": "objc_class_prefix", "number": 36, "type": 9, "label": 1 }, { "name": "csharp_namespace", "number": 37, "type": 9, "label": 1 }, { "name": "swift_prefix", "number": 39, "type": 9, "label": 1 }, { "name": "php_class_prefix", "number": 40, "type": 9, "label": 1 }, { "name": "php_namespace", "number": 41, "type": 9, "label": 1 }, { "name": "php_metadata_namespace", "number": 44, "type": 9, "label": 1 }, { "name": "ruby_package", "number": 45, "type": 9, "label": 1 }, { "name": "features", "number": 50, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "OptimizeMode", "value": [{ "name": "SPEED", "number": 1 }, { "name": "CODE_SIZE", "number": 2 }, { "name": "LITE_RUNTIME", "number": 3 }] }], "extensionRange": [{ "start": 990, "end": 999 }, { "start": 1e3, "end": 536870912 }] }, { "name": "MessageOptions", "field": [{ "name": "message_set_wire_format", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "no_standard_descriptor_accessor", "number": 2, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "map_entry", "number": 7, "type": 8, "label": 1 }, { "name": "deprecated_legacy_json_field_conflicts", "number": 11, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 12, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 990, "end": 999 }, { "start": 1e3, "end": 536870912 }] }, { "name": "FieldOptions", "field": [{ "name": "ctype", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.CType", "defaultValue": "STRING" }, { "name": "packed", "number": 2, "type": 8, "label": 1 }, { "name": "jstype", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.JSType", "defaultValue": "JS_NORMAL" }, { "name": "lazy", "number": 5, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "unverified_lazy", "number": 15, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "weak", "number": 10, "type": 8, "label": 1, "defaultValue": "false", "options": { "deprecated": true } }, { "name": "debug_redact", "number": 16, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "retention", "number": 17, "type": 14, "label": 1, "typeName": ".google.protobuf.FieldOptions.OptionRetention" }, { "name": "targets", "number": 19, "type": 14, "label": 3, "typeName": ".google.protobuf.FieldOptions.OptionTargetType" }, { "name": "edition_defaults", "number": 20, "type": 11, "label": 3, "typeName": ".google.protobuf.FieldOptions.EditionDefault" }, { "name": "features", "number": 21, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "feature_support", "number": 22, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "nestedType": [{ "name": "EditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "value", "number": 2, "type": 9, "label": 1 }] }, { "name": "FeatureSupport", "field": [{ "name": "edition_introduced", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "edition_deprecated", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "deprecation_warning", "number": 3, "type": 9, "label": 1 }, { "name": "edition_removed", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "removal_error", "number": 5, "type": 9, "label": 1 }] }], "enumType": [{ "name": "CType", "value": [{ "name": "STRING", "number": 0 }, { "name": "CORD", "number": 1 }, { "name": "STRING_PIECE", "number": 2 }] }, { "name": "JSType", "value": [{ "name": "JS_NORMAL", "number": 0 }, { "name": "JS_STRING", "number": 1 }, { "name": "JS_NUMBER", "number": 2 }] }, { "name": "OptionRetention", "value": [{ "name": "RETENTION_UNKNOWN", "number": 0 }, { "name": "RETENTION_RUNTIME", "number": 1 }, { "name": "RETENTION_SOURCE", "number": 2 }] }, { "name": "OptionTargetType", "value": [{ "name": "TARGET_TYPE_UNKNOWN", "number": 0 }, { "name": "TARGET_TYPE_FILE", "number": 1 }, { "name": "TARGET_TYPE_EXTENSION_RANGE", "number": 2 }, { "name": "TARGET_TYPE_MESSAGE", "number": 3 }, { "name": "TARGET_TYPE_FIELD", "number": 4 }, { "name": "TARGET_TYPE_ONEOF", "number": 5 }, { "name": "TARGET_TYPE_ENUM", "number": 6 }, { "name": "TARGET_TYPE_ENUM_ENTRY", "number": 7 }, { "name": "TARGET_TYPE_SERVICE", "number": 8 }, { "name": "TARGET_TYPE_METHOD", "number": 9 }] }], "extensionRange": [{ "start": 990, "end": 999 }, { "start": 1e3, "end": 536870912 }] }, { "name": "OneofOptions", "field": [{ "name": "features", "number": 1, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 990, "end": 999 }, { "start": 1e3, "end": 536870912 }] }, { "name": "EnumOptions", "field": [{ "name": "allow_alias", "number": 2, "type": 8, "label": 1 }, { "name": "deprecated", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "deprecated_legacy_json_field_conflicts", "number": 6, "type": 8, "label": 1, "options": { "deprecated": true } }, { "name": "features", "number": 7, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 990, "end": 999 }, { "start": 1e3, "end": 536870912 }] }, { "name": "EnumValueOptions", "field": [{ "name": "deprecated", "number": 1, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "features", "number": 2, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "debug_redact", "number": 3, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "feature_support", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FieldOptions.FeatureSupport" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 990, "end": 999 }, { "start": 1e3, "end": 536870912 }] }, { "name": "ServiceOptions", "field": [{ "name": "features", "number": 34, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "extensionRange": [{ "start": 990, "end": 999 }, { "start": 1e3, "end": 536870912 }] }, { "name": "MethodOptions", "field": [{ "name": "deprecated", "number": 33, "type": 8, "label": 1, "defaultValue": "false" }, { "name": "idempotency_level", "number": 34, "type": 14, "label": 1, "typeName": ".google.protobuf.MethodOptions.IdempotencyLevel", "defaultValue": "IDEMPOTENCY_UNKNOWN" }, { "name": "features", "number": 35, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "uninterpreted_option", "number": 999, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption" }], "enumType": [{ "name": "IdempotencyLevel", "value": [{ "name": "IDEMPOTENCY_UNKNOWN", "number": 0 }, { "name": "NO_SIDE_EFFECTS", "number": 1 }, { "name": "IDEMPOTENT", "number": 2 }] }], "extensionRange": [{ "start": 990, "end": 999 }, { "start": 1e3, "end": 536870912 }] }, { "name": "UninterpretedOption", "field": [{ "name": "name", "number": 2, "type": 11, "label": 3, "typeName": ".google.protobuf.UninterpretedOption.NamePart" }, { "name": "identifier_value", "number": 3, "type": 9, "label": 1 }, { "name": "positive_int_value", "number": 4, "type": 4, "label": 1 }, { "name": "negative_int_value", "number": 5, "type": 3, "label": 1 }, { "name": "double_value", "number": 6, "type": 1, "label": 1 }, { "name": "string_value", "number": 7, "type": 12, "label": 1 }, { "name": "aggregate_value", "number": 8, "type": 9, "label": 1 }], "nestedType": [{ "name": "NamePart", "field": [{ "name": "name_part", "number": 1, "type": 9, "label": 2 }, { "name": "is_extension", "number": 2, "type": 8, "label": 2 }] }] }, { "name": "FeatureSet", "field": [{ "name": "field_presence", "number": 1, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.FieldPresence", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPLICIT", "edition": 900 }, { "value": "IMPLICIT", "edition": 999 }, { "value": "EXPLICIT", "edition": 1e3 }] } }, { "name": "enum_type", "number": 2, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnumType", "options": { "retention": 1, "targets": [6, 1], "editionDefaults": [{ "value": "CLOSED", "edition": 900 }, { "value": "OPEN", "edition": 999 }] } }, { "name": "repeated_field_encoding", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.RepeatedFieldEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "EXPANDED", "edition": 900 }, { "value": "PACKED", "edition": 999 }] } }, { "name": "utf8_validation", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.Utf8Validation", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "NONE", "edition": 900 }, { "value": "VERIFY", "edition": 999 }] } }, { "name": "message_encoding", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.MessageEncoding", "options": { "retention": 1, "targets": [4, 1], "editionDefaults": [{ "value": "LENGTH_PREFIXED", "edition": 900 }] } }, { "name": "json_format", "number": 6, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.JsonFormat", "options": { "retention": 1, "targets": [3, 6, 1], "editionDefaults": [{ "value": "LEGACY_BEST_EFFORT", "edition": 900 }, { "value": "ALLOW", "edition": 999 }] } }, { "name": "enforce_naming_style", "number": 7, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.EnforceNamingStyle", "options": { "retention": 2, "targets": [1, 2, 3, 4, 5, 6, 7, 8, 9], "editionDefaults": [{ "value": "STYLE_LEGACY", "edition": 900 }, { "value": "STYLE2024", "edition": 1001 }, { "value": "STYLE2026", "edition": 1002 }] } }, { "name": "default_symbol_visibility", "number": 8, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.VisibilityFeature.DefaultSymbolVisibility", "options": { "retention": 2, "targets": [1], "editionDefaults": [{ "value": "EXPORT_ALL", "edition": 900 }, { "value": "EXPORT_TOP_LEVEL", "edition": 1001 }, { "value": "STRICT", "edition": 1002 }] } }, { "name": "enforce_proto_limits", "number": 9, "type": 14, "label": 1, "typeName": ".google.protobuf.FeatureSet.ProtoLimitsFeature.EnforceProtoLimits", "options": { "retention": 2, "targets": [6, 3, 4, 5], "editionDefaults": [{ "value": "LEGACY_NO_EXPLICIT_LIMITS", "edition": 900 }, { "value": "PROTO_LIMITS2026", "edition": 1002 }] } }], "nestedType": [{ "name": "VisibilityFeature", "enumType": [{ "name": "DefaultSymbolVisibility", "value": [{ "name": "DEFAULT_SYMBOL_VISIBILITY_UNKNOWN", "number": 0 }, { "name": "EXPORT_ALL", "number": 1 }, { "name": "EXPORT_TOP_LEVEL", "number": 2 }, { "name": "LOCAL_ALL", "number": 3 }, { "name": "STRICT", "number": 4 }] }] }, { "name": "ProtoLimitsFeature", "enumType": [{ "name": "EnforceProtoLimits", "value": [{ "name": "PROTO_LIMITS_UNKNOWN", "number": 0 }, { "name": "LEGACY_NO_EXPLICIT_LIMITS", "number": 1 }, { "name": "PROTO_LIMITS2026", "number": 2 }] }] }], "enumType": [{ "name": "FieldPresence", "value": [{ "name": "FIELD_PRESENCE_UNKNOWN", "number": 0 }, { "name": "EXPLICIT", "number": 1 }, { "name": "IMPLICIT", "number": 2 }, { "name": "LEGACY_REQUIRED", "number": 3 }] }, { "name": "EnumType", "value": [{ "name": "ENUM_TYPE_UNKNOWN", "number": 0 }, { "name": "OPEN", "number": 1 }, { "name": "CLOSED", "number": 2 }] }, { "name": "RepeatedFieldEncoding", "value": [{ "name": "REPEATED_FIELD_ENCODING_UNKNOWN", "number": 0 }, { "name": "PACKED", "number": 1 }, { "name": "EXPANDED", "number": 2 }] }, { "name": "Utf8Validation", "value": [{ "name": "UTF8_VALIDATION_UNKNOWN", "number": 0 }, { "name": "VERIFY", "number": 2 }, { "name": "NONE", "number": 3 }] }, { "name": "MessageEncoding", "value": [{ "name": "MESSAGE_ENCODING_UNKNOWN", "number": 0 }, { "name": "LENGTH_PREFIXED", "number": 1 }, { "name": "DELIMITED", "number": 2 }] }, { "name": "JsonFormat", "value": [{ "name": "JSON_FORMAT_UNKNOWN", "number": 0 }, { "name": "ALLOW", "number": 1 }, { "name": "LEGACY_BEST_EFFORT", "number": 2 }] }, { "name": "EnforceNamingStyle", "value": [{ "name": "ENFORCE_NAMING_STYLE_UNKNOWN", "number": 0 }, { "name": "STYLE2024", "number": 1 }, { "name": "STYLE_LEGACY", "number": 2 }, { "name": "STYLE2026", "number": 3 }] }], "extensionRange": [{ "start": 1e3, "end": 9995 }, { "start": 9995, "end": 1e4 }, { "start": 1e4, "end": 10001 }] }, { "name": "FeatureSetDefaults", "field": [{ "name": "defaults", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.FeatureSetDefaults.FeatureSetEditionDefault" }, { "name": "minimum_edition", "number": 4, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "maximum_edition", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }], "nestedType": [{ "name": "FeatureSetEditionDefault", "field": [{ "name": "edition", "number": 3, "type": 14, "label": 1, "typeName": ".google.protobuf.Edition" }, { "name": "overridable_features", "number": 4, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }, { "name": "fixed_features", "number": 5, "type": 11, "label": 1, "typeName": ".google.protobuf.FeatureSet" }] }] }, { "name": "SourceCodeInfo", "field": [{ "name": "location", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.SourceCodeInfo.Location" }], "nestedType": [{ "name": "Location", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "span", "number": 2, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "leading_comments", "number": 3, "type": 9, "label": 1 }, { "name": "trailing_comments", "number": 4, "type": 9, "label": 1 }, { "name": "leading_detached_comments", "number": 6, "type": 9, "label": 3 }] }], "extensionRange": [{ "start": 536e6, "end": 536000001 }] }, { "name": "GeneratedCodeInfo", "field": [{ "name": "annotation", "number": 1, "type": 11, "label": 3, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation" }], "nestedType": [{ "name": "Annotation", "field": [{ "name": "path", "number": 1, "type": 5, "label": 3, "options": { "packed": true } }, { "name": "source_file", "number": 2, "type": 9, "label": 1 }, { "name": "begin", "number": 3, "type": 5, "label": 1 }, { "name": "end", "number": 4, "type": 5, "label": 1 }, { "name": "semantic", "number": 5, "type": 14, "label": 1, "typeName": ".google.protobuf.GeneratedCodeInfo.Annotation.Semantic" }], "enumType": [{ "name": "Semantic", "value": [{ "name": "NONE", "number": 0 }, { "name": "SET", "number": 1 }, { "name": "ALIAS", "number": 2 }] }] }] }], "enumType": [{ "name": "Edition", "value": [{ "name": "EDITION_UNKNOWN", "number": 0 }, { "name": "EDITION_LEGACY", "number": 900 }, { "name": "EDITION_PROTO2", "number": 998 }, { "name": "EDITION_PROTO3", "number": 999 }, { "name": "EDITION_2023", "number": 1e3 }, { "name": "EDITION_2024", "number": 1001 }, { "name": "EDITION_2026", "number": 1002 }, { "name": "EDITION_UNSTABLE", "number": 9999 }, { "name": "EDITION_1_TEST_ONLY", "number": 1 }, { "name": "EDITION_2_TEST_ONLY", "number": 2 }, { "name": "EDITION_99997_TEST_ONLY", "number": 99997 }, { "name": "EDITION_99998_TEST_ONLY", "number": 99998 }, { "name": "EDITION_99999_TEST_ONLY", "number": 99999 }, { "name": "EDITION_MAX", "number": 2147483647 }] }, { "name": "SymbolVisibility", "value": [{ "name": "VISIBILITY_UNSET", "number": 0 }, { "name": "VISIBILITY_LOCAL", "number": 1 }, { "name": "VISIBILITY_EXPORT", "number": 2 }] }] });
     FileDescriptorProtoSchema = /* @__PURE__ */ messageDesc(file_google_protobuf_descriptor, 1);
     (function(ExtensionRangeOptions_VerificationState2) {
       ExtensionRangeOptions_VerificationState2[ExtensionRangeOptions_VerificationState2["DECLARATION"] = 0] = "DECLARATION";
@@ -3733,6 +3359,11 @@ var init_descriptor_pb = __esm({
       FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["LOCAL_ALL"] = 3] = "LOCAL_ALL";
       FeatureSet_VisibilityFeature_DefaultSymbolVisibility2[FeatureSet_VisibilityFeature_DefaultSymbolVisibility2["STRICT"] = 4] = "STRICT";
     })(FeatureSet_VisibilityFeature_DefaultSymbolVisibility || (FeatureSet_VisibilityFeature_DefaultSymbolVisibility = {}));
+    (function(FeatureSet_ProtoLimitsFeature_EnforceProtoLimits2) {
+      FeatureSet_ProtoLimitsFeature_EnforceProtoLimits2[FeatureSet_ProtoLimitsFeature_EnforceProtoLimits2["PROTO_LIMITS_UNKNOWN"] = 0] = "PROTO_LIMITS_UNKNOWN";
+      FeatureSet_ProtoLimitsFeature_EnforceProtoLimits2[FeatureSet_ProtoLimitsFeature_EnforceProtoLimits2["LEGACY_NO_EXPLICIT_LIMITS"] = 1] = "LEGACY_NO_EXPLICIT_LIMITS";
+      FeatureSet_ProtoLimitsFeature_EnforceProtoLimits2[FeatureSet_ProtoLimitsFeature_EnforceProtoLimits2["PROTO_LIMITS2026"] = 2] = "PROTO_LIMITS2026";
+    })(FeatureSet_ProtoLimitsFeature_EnforceProtoLimits || (FeatureSet_ProtoLimitsFeature_EnforceProtoLimits = {}));
     (function(FeatureSet_FieldPresence2) {
       FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["FIELD_PRESENCE_UNKNOWN"] = 0] = "FIELD_PRESENCE_UNKNOWN";
       FeatureSet_FieldPresence2[FeatureSet_FieldPresence2["EXPLICIT"] = 1] = "EXPLICIT";
@@ -3768,6 +3399,7 @@ var init_descriptor_pb = __esm({
       FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["ENFORCE_NAMING_STYLE_UNKNOWN"] = 0] = "ENFORCE_NAMING_STYLE_UNKNOWN";
       FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["STYLE2024"] = 1] = "STYLE2024";
       FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["STYLE_LEGACY"] = 2] = "STYLE_LEGACY";
+      FeatureSet_EnforceNamingStyle2[FeatureSet_EnforceNamingStyle2["STYLE2026"] = 3] = "STYLE2026";
     })(FeatureSet_EnforceNamingStyle || (FeatureSet_EnforceNamingStyle = {}));
     (function(GeneratedCodeInfo_Annotation_Semantic2) {
       GeneratedCodeInfo_Annotation_Semantic2[GeneratedCodeInfo_Annotation_Semantic2["NONE"] = 0] = "NONE";
@@ -3781,6 +3413,7 @@ var init_descriptor_pb = __esm({
       Edition2[Edition2["EDITION_PROTO3"] = 999] = "EDITION_PROTO3";
       Edition2[Edition2["EDITION_2023"] = 1e3] = "EDITION_2023";
       Edition2[Edition2["EDITION_2024"] = 1001] = "EDITION_2024";
+      Edition2[Edition2["EDITION_2026"] = 1002] = "EDITION_2026";
       Edition2[Edition2["EDITION_UNSTABLE"] = 9999] = "EDITION_UNSTABLE";
       Edition2[Edition2["EDITION_1_TEST_ONLY"] = 1] = "EDITION_1_TEST_ONLY";
       Edition2[Edition2["EDITION_2_TEST_ONLY"] = 2] = "EDITION_2_TEST_ONLY";
@@ -3798,196 +3431,340 @@ var init_descriptor_pb = __esm({
 });
 
 // node_modules/@bufbuild/protobuf/dist/esm/from-binary.js
-function makeReadOptions(options) {
-  return options ? Object.assign(Object.assign({}, readDefaults), options) : readDefaults;
+function makeReadContext(options) {
+  return Object.assign(Object.assign({ readUnknownFields: true, recursionLimit: 100 }, options), { depth: 0 });
 }
 function fromBinary(schema, bytes2, options) {
-  const msg = reflect(schema, void 0, false);
-  readMessage(msg, new BinaryReader(bytes2), makeReadOptions(options), false, bytes2.byteLength);
-  return msg.message;
-}
-function readMessage(message, reader, options, delimited, lengthOrDelimitedFieldNo) {
-  var _a;
-  const end2 = delimited ? reader.len : reader.pos + lengthOrDelimitedFieldNo;
-  let fieldNo;
-  let wireType;
-  const unknownFields = (_a = message.getUnknown()) !== null && _a !== void 0 ? _a : [];
-  while (reader.pos < end2) {
-    [fieldNo, wireType] = reader.tag();
-    if (delimited && wireType == WireType.EndGroup) {
-      break;
-    }
-    const field = message.findNumber(fieldNo);
-    if (!field) {
-      const data = reader.skip(wireType, fieldNo);
-      if (options.readUnknownFields) {
-        unknownFields.push({ no: fieldNo, wireType, data });
-      }
-      continue;
-    }
-    readField(message, reader, field, wireType, options);
-  }
-  if (delimited) {
-    if (wireType != WireType.EndGroup || fieldNo !== lengthOrDelimitedFieldNo) {
-      throw new Error("invalid end group tag");
-    }
-  }
-  if (unknownFields.length > 0) {
-    message.setUnknown(unknownFields);
-  }
-}
-function readField(message, reader, field, wireType, options) {
-  var _a;
-  switch (field.fieldKind) {
-    case "scalar":
-      message.set(field, readScalar(reader, field.scalar));
-      break;
-    case "enum":
-      const val = readScalar(reader, ScalarType.INT32);
-      if (field.enum.open) {
-        message.set(field, val);
-      } else {
-        const ok = field.enum.values.some((v) => v.number === val);
-        if (ok) {
-          message.set(field, val);
-        } else if (options.readUnknownFields) {
-          const bytes2 = [];
-          varint32write(val, bytes2);
-          const unknownFields = (_a = message.getUnknown()) !== null && _a !== void 0 ? _a : [];
-          unknownFields.push({
-            no: field.number,
-            wireType,
-            data: new Uint8Array(bytes2)
-          });
-          message.setUnknown(unknownFields);
-        }
-      }
-      break;
-    case "message":
-      message.set(field, readMessageField(reader, options, field, message.get(field)));
-      break;
-    case "list":
-      readListField(reader, wireType, message.get(field), options);
-      break;
-    case "map":
-      readMapEntry(reader, message.get(field), options);
-      break;
-  }
-}
-function readMapEntry(reader, map, options) {
-  const field = map.field();
-  let key;
-  let val;
-  const len = reader.uint32();
-  const end2 = reader.pos + len;
-  while (reader.pos < end2) {
-    const [fieldNo] = reader.tag();
-    switch (fieldNo) {
-      case 1:
-        key = readScalar(reader, field.mapKey);
-        break;
-      case 2:
-        switch (field.mapKind) {
-          case "scalar":
-            val = readScalar(reader, field.scalar);
-            break;
-          case "enum":
-            val = reader.int32();
-            break;
-          case "message":
-            val = readMessageField(reader, options, field);
-            break;
-        }
-        break;
-    }
-  }
-  if (key === void 0) {
-    key = scalarZeroValue(field.mapKey, false);
-  }
-  if (val === void 0) {
-    switch (field.mapKind) {
-      case "scalar":
-        val = scalarZeroValue(field.scalar, false);
-        break;
-      case "enum":
-        val = field.enum.values[0].number;
-        break;
-      case "message":
-        val = reflect(field.message, void 0, false);
-        break;
-    }
-  }
-  map.set(key, val);
-}
-function readListField(reader, wireType, list, options) {
-  var _a;
-  const field = list.field();
-  if (field.listKind === "message") {
-    list.add(readMessageField(reader, options, field));
-    return;
-  }
-  const scalarType = (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32;
-  const packed = wireType == WireType.LengthDelimited && scalarType != ScalarType.STRING && scalarType != ScalarType.BYTES;
-  if (!packed) {
-    list.add(readScalar(reader, scalarType));
-    return;
-  }
-  const e = reader.uint32() + reader.pos;
-  while (reader.pos < e) {
-    list.add(readScalar(reader, scalarType));
-  }
-}
-function readMessageField(reader, options, field, mergeMessage) {
-  const delimited = field.delimitedEncoding;
-  const message = mergeMessage !== null && mergeMessage !== void 0 ? mergeMessage : reflect(field.message, void 0, false);
-  readMessage(message, reader, options, delimited, delimited ? field.number : reader.uint32());
+  const message = create(schema);
+  compiledReader(schema).read(message, new BinaryReader(bytes2), makeReadContext(options), bytes2.byteLength);
   return message;
 }
-function readScalar(reader, type) {
-  switch (type) {
-    case ScalarType.STRING:
-      return reader.string();
-    case ScalarType.BOOL:
-      return reader.bool();
-    case ScalarType.DOUBLE:
-      return reader.double();
-    case ScalarType.FLOAT:
-      return reader.float();
-    case ScalarType.INT32:
-      return reader.int32();
-    case ScalarType.INT64:
-      return reader.int64();
-    case ScalarType.UINT64:
-      return reader.uint64();
-    case ScalarType.FIXED64:
-      return reader.fixed64();
-    case ScalarType.BYTES:
-      return reader.bytes();
-    case ScalarType.FIXED32:
-      return reader.fixed32();
-    case ScalarType.SFIXED32:
-      return reader.sfixed32();
-    case ScalarType.SFIXED64:
-      return reader.sfixed64();
-    case ScalarType.SINT64:
-      return reader.sint64();
-    case ScalarType.UINT32:
-      return reader.uint32();
-    case ScalarType.SINT32:
-      return reader.sint32();
+function compiledReader(desc) {
+  let compiled = compiledReaders.get(desc);
+  if (compiled === void 0) {
+    compiled = compileMessage(desc);
+  }
+  return compiled;
+}
+function compileMessage(desc) {
+  const descString = String(desc);
+  const fieldReaders = /* @__PURE__ */ new Map();
+  const compiled = {
+    read: compileMessageReader(descString, fieldReaders),
+    readGroup: compileGroupReader(descString, fieldReaders)
+  };
+  compiledReaders.set(desc, compiled);
+  for (const field of desc.fields) {
+    fieldReaders.set(field.number, compileFieldReader(field));
+  }
+  return compiled;
+}
+function compileMessageReader(descString, fieldReaders) {
+  return (message, reader, ctx, length) => {
+    var _a;
+    if (++ctx.depth > ctx.recursionLimit) {
+      throw new Error(`cannot decode ${descString} from binary: maximum recursion depth of ${ctx.recursionLimit} reached`);
+    }
+    const end2 = reader.pos + length;
+    const unknownFields = (_a = message.$unknown) !== null && _a !== void 0 ? _a : [];
+    while (reader.pos < end2) {
+      const [fieldNo, wireType] = reader.tag();
+      const fieldReader = fieldReaders.get(fieldNo);
+      if (fieldReader === void 0) {
+        const data = reader.skip(wireType, fieldNo, ctx.recursionLimit - ctx.depth);
+        if (ctx.readUnknownFields) {
+          unknownFields.push({ no: fieldNo, wireType, data });
+        }
+        continue;
+      }
+      fieldReader(message, reader, ctx, wireType);
+    }
+    if (unknownFields.length > 0) {
+      message.$unknown = unknownFields;
+    }
+    ctx.depth--;
+  };
+}
+function compileGroupReader(descString, fieldReaders) {
+  return (message, reader, ctx, fieldNo) => {
+    var _a;
+    if (++ctx.depth > ctx.recursionLimit) {
+      throw new Error(`cannot decode ${descString} from binary: maximum recursion depth of ${ctx.recursionLimit} reached`);
+    }
+    let recordFieldNo;
+    let wireType;
+    const unknownFields = (_a = message.$unknown) !== null && _a !== void 0 ? _a : [];
+    while (reader.pos < reader.len) {
+      [recordFieldNo, wireType] = reader.tag();
+      if (wireType == WireType.EndGroup) {
+        break;
+      }
+      const fieldReader = fieldReaders.get(recordFieldNo);
+      if (fieldReader === void 0) {
+        const data = reader.skip(wireType, recordFieldNo, ctx.recursionLimit - ctx.depth);
+        if (ctx.readUnknownFields) {
+          unknownFields.push({ no: recordFieldNo, wireType, data });
+        }
+        continue;
+      }
+      fieldReader(message, reader, ctx, wireType);
+    }
+    if (wireType != WireType.EndGroup || recordFieldNo !== fieldNo) {
+      throw new Error("invalid end group tag");
+    }
+    if (unknownFields.length > 0) {
+      message.$unknown = unknownFields;
+    }
+    ctx.depth--;
+  };
+}
+function compileFieldReader(field) {
+  switch (field.fieldKind) {
+    case "scalar":
+      return compileScalarFieldReader(field);
+    case "enum":
+      return compileEnumFieldReader(field);
+    case "message":
+      return compileMessageFieldReader(field);
+    case "list":
+      return compileListFieldReader(field);
+    case "map":
+      return compileMapFieldReader(field);
   }
 }
-var readDefaults;
+function compileScalarFieldReader(field) {
+  const readScalar = compileScalarReader(field.scalar, field.utf8Validation, field.longAsString);
+  const localName = field.localName;
+  if (field.oneof) {
+    const oneofLocalName = field.oneof.localName;
+    return (message, reader) => {
+      message[oneofLocalName] = {
+        case: localName,
+        value: readScalar(reader)
+      };
+    };
+  }
+  return (message, reader) => {
+    message[localName] = readScalar(reader);
+  };
+}
+function compileEnumFieldReader(field) {
+  var _a;
+  const localName = field.localName;
+  const oneofLocalName = (_a = field.oneof) === null || _a === void 0 ? void 0 : _a.localName;
+  if (field.enum.open) {
+    if (oneofLocalName !== void 0) {
+      return (message, reader) => {
+        message[oneofLocalName] = { case: localName, value: reader.int32() };
+      };
+    }
+    return (message, reader) => {
+      message[localName] = reader.int32();
+    };
+  }
+  const values = field.enum.values;
+  const fieldNo = field.number;
+  return (message, reader, ctx, wireType) => {
+    var _a2;
+    const val = reader.int32();
+    if (values.some((v) => v.number === val)) {
+      if (oneofLocalName !== void 0) {
+        message[oneofLocalName] = { case: localName, value: val };
+      } else {
+        message[localName] = val;
+      }
+    } else if (ctx.readUnknownFields) {
+      const bytes2 = [];
+      varint32write(val, bytes2);
+      const unknownFields = (_a2 = message.$unknown) !== null && _a2 !== void 0 ? _a2 : [];
+      unknownFields.push({
+        no: fieldNo,
+        wireType,
+        data: new Uint8Array(bytes2)
+      });
+      message.$unknown = unknownFields;
+    }
+  };
+}
+function compileMessageFieldReader(field) {
+  const localName = field.localName;
+  const { toMessage, toLocal } = localMessageMapper(field);
+  const readChild = compileChildReader(field);
+  if (field.oneof) {
+    const oneofLocalName = field.oneof.localName;
+    return (message, reader, ctx) => {
+      const oneof = message[oneofLocalName];
+      const child = toMessage(oneof.case === localName ? oneof.value : void 0);
+      readChild(child, reader, ctx);
+      message[oneofLocalName] = { case: localName, value: toLocal(child) };
+    };
+  }
+  return (message, reader, ctx) => {
+    const child = toMessage(message[localName]);
+    readChild(child, reader, ctx);
+    message[localName] = toLocal(child);
+  };
+}
+function compileChildReader(field) {
+  const compiledChild = compiledReader(field.message);
+  if (field.delimitedEncoding) {
+    const fieldNo = field.number;
+    return (child, reader, ctx) => compiledChild.readGroup(child, reader, ctx, fieldNo);
+  }
+  return (child, reader, ctx) => compiledChild.read(child, reader, ctx, reader.uint32());
+}
+function compileListFieldReader(field) {
+  const localName = field.localName;
+  if (field.listKind == "message") {
+    const { toMessage, toLocal } = localMessageMapper(field);
+    const readChild = compileChildReader(field);
+    return (message, reader, ctx) => {
+      const child = toMessage(void 0);
+      readChild(child, reader, ctx);
+      message[localName].push(toLocal(child));
+    };
+  }
+  const scalarType = field.listKind == "enum" ? ScalarType.INT32 : field.scalar;
+  const longAsString = field.listKind == "scalar" ? field.longAsString : false;
+  const readScalar = compileScalarReader(scalarType, field.utf8Validation, longAsString);
+  const packedPossible = scalarType != ScalarType.STRING && scalarType != ScalarType.BYTES;
+  return (message, reader, ctx, wireType) => {
+    const items = message[localName];
+    if (wireType == WireType.LengthDelimited && packedPossible) {
+      const end2 = reader.uint32() + reader.pos;
+      while (reader.pos < end2) {
+        items.push(readScalar(reader));
+      }
+    } else {
+      items.push(readScalar(reader));
+    }
+  };
+}
+function compileMapFieldReader(field) {
+  const localName = field.localName;
+  const readKey = compileScalarReader(field.mapKey, field.utf8Validation, false);
+  const keyZero = scalarZeroValue(field.mapKey, false);
+  let readValue;
+  let valueDefault;
+  switch (field.mapKind) {
+    case "scalar": {
+      const scalar = field.scalar;
+      const readScalar = compileScalarReader(scalar, field.utf8Validation, false);
+      readValue = (reader) => readScalar(reader);
+      if (scalar == ScalarType.BYTES) {
+        valueDefault = () => new Uint8Array(0);
+      } else {
+        const zero = scalarZeroValue(scalar, false);
+        valueDefault = () => zero;
+      }
+      break;
+    }
+    case "enum": {
+      const zero = field.enum.values[0].number;
+      readValue = (reader) => reader.int32();
+      valueDefault = () => zero;
+      break;
+    }
+    case "message": {
+      const { toMessage, toLocal } = localMessageMapper(field);
+      const readChild = compiledReader(field.message).read;
+      readValue = (reader, ctx, existing) => {
+        const child = toMessage(existing);
+        readChild(child, reader, ctx, reader.uint32());
+        return toLocal(child);
+      };
+      valueDefault = () => toLocal(toMessage(void 0));
+      break;
+    }
+  }
+  return (message, reader, ctx) => {
+    const record = message[localName];
+    let key;
+    let val;
+    const len = reader.uint32();
+    const end2 = reader.pos + len;
+    while (reader.pos < end2) {
+      const [fieldNo, wireType] = reader.tag();
+      switch (fieldNo) {
+        case 1:
+          key = readKey(reader);
+          break;
+        case 2:
+          val = readValue(reader, ctx, val);
+          break;
+        default:
+          reader.skip(wireType, fieldNo, ctx.recursionLimit - ctx.depth);
+      }
+    }
+    if (key === void 0) {
+      key = keyZero;
+    }
+    if (val === void 0) {
+      val = valueDefault();
+    }
+    setOwn(record, key, val);
+  };
+}
+function compileScalarReader(type, utf8Validation, longAsString) {
+  switch (type) {
+    case ScalarType.STRING:
+      return (reader) => reader.string(utf8Validation);
+    case ScalarType.BOOL:
+      return (reader) => reader.bool();
+    case ScalarType.DOUBLE:
+      return (reader) => reader.double();
+    case ScalarType.FLOAT:
+      return (reader) => reader.float();
+    case ScalarType.INT32:
+      return (reader) => reader.int32();
+    case ScalarType.INT64:
+      if (longAsString) {
+        return (reader) => String(reader.int64());
+      }
+      return (reader) => reader.int64();
+    case ScalarType.UINT64:
+      if (longAsString) {
+        return (reader) => String(reader.uint64());
+      }
+      return (reader) => reader.uint64();
+    case ScalarType.FIXED64:
+      if (longAsString) {
+        return (reader) => String(reader.fixed64());
+      }
+      return (reader) => reader.fixed64();
+    case ScalarType.BYTES:
+      return (reader) => reader.bytes();
+    case ScalarType.FIXED32:
+      return (reader) => reader.fixed32();
+    case ScalarType.SFIXED32:
+      return (reader) => reader.sfixed32();
+    case ScalarType.SFIXED64:
+      if (longAsString) {
+        return (reader) => String(reader.sfixed64());
+      }
+      return (reader) => reader.sfixed64();
+    case ScalarType.SINT64:
+      if (longAsString) {
+        return (reader) => String(reader.sint64());
+      }
+      return (reader) => reader.sint64();
+    case ScalarType.UINT32:
+      return (reader) => reader.uint32();
+    case ScalarType.SINT32:
+      return (reader) => reader.sint32();
+  }
+}
+var compiledReaders;
 var init_from_binary = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/from-binary.js"() {
     init_descriptors();
     init_scalar();
-    init_reflect();
+    init_unsafe();
+    init_message();
+    init_create();
     init_binary_encoding();
     init_varint();
-    readDefaults = {
-      readUnknownFields: true
-    };
+    compiledReaders = /* @__PURE__ */ new WeakMap();
   }
 });
 
@@ -3997,7 +3774,7 @@ function fileDesc(b64, imports) {
   const root = fromBinary(FileDescriptorProtoSchema, base64Decode(b64));
   root.messageType.forEach(restoreJsonNames);
   root.dependency = (_a = imports === null || imports === void 0 ? void 0 : imports.map((f) => f.proto.name)) !== null && _a !== void 0 ? _a : [];
-  const reg = createFileRegistry(root, (protoFileName) => imports === null || imports === void 0 ? void 0 : imports.find((f) => f.proto.name === protoFileName));
+  const reg = createEmbeddedFileRegistry(root, (protoFileName) => imports === null || imports === void 0 ? void 0 : imports.find((f) => f.proto.name === protoFileName));
   return reg.getFile(root.name);
 }
 var init_file = __esm({
@@ -4015,150 +3792,330 @@ function makeWriteOptions(options) {
   return options ? Object.assign(Object.assign({}, writeDefaults), options) : writeDefaults;
 }
 function toBinary(schema, message, options) {
-  return writeFields(new BinaryWriter(), makeWriteOptions(options), reflect(schema, message)).finish();
+  const writer = new BinaryWriter();
+  compiledWriter(schema)(writer, makeWriteOptions(options), message);
+  return writer.finish();
 }
-function writeFields(writer, opts, msg) {
-  var _a;
-  for (const f of msg.sortedFields) {
-    if (!msg.isSet(f)) {
-      if (f.presence == LEGACY_REQUIRED2) {
-        throw new Error(`cannot encode ${f} to binary: required field not set`);
+function compiledWriter(desc) {
+  let compiled = compiledWriters.get(desc);
+  if (compiled === void 0) {
+    compiled = compileMessage2(desc);
+  }
+  return compiled;
+}
+function compileMessage2(desc) {
+  const typeName = desc.typeName;
+  const sortedFields = desc.fields.concat().sort((a, b) => a.number - b.number);
+  const foreignField = sortedFields[0];
+  const fieldWriters = [];
+  const compiled = (writer, opts, message) => {
+    if (message.$typeName !== typeName && foreignField !== void 0) {
+      throw new FieldError(foreignField, `cannot use ${foreignField} with message ${message.$typeName}`, "ForeignFieldError");
+    }
+    for (let i = 0; i < fieldWriters.length; i++) {
+      fieldWriters[i](writer, opts, message);
+    }
+    const unknown = message.$unknown;
+    if (unknown !== void 0 && opts.writeUnknownFields) {
+      for (let i = 0; i < unknown.length; i++) {
+        const { no, wireType, data } = unknown[i];
+        writer.tag(no, wireType).raw(data);
       }
-      continue;
     }
-    writeField(writer, opts, msg, f);
+  };
+  compiledWriters.set(desc, compiled);
+  for (const field of sortedFields) {
+    fieldWriters.push(compileField(field));
   }
-  if (opts.writeUnknownFields) {
-    for (const { no, wireType, data } of (_a = msg.getUnknown()) !== null && _a !== void 0 ? _a : []) {
-      writer.tag(no, wireType).raw(data);
-    }
-  }
-  return writer;
+  return compiled;
 }
-function writeField(writer, opts, msg, field) {
-  var _a;
+function compileField(field) {
   switch (field.fieldKind) {
+    case "message":
     case "scalar":
     case "enum":
-      writeScalar(writer, msg.desc.typeName, field.name, (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32, field.number, msg.get(field));
-      break;
+      return compileSingularField(field);
     case "list":
-      writeListField(writer, opts, field, msg.get(field));
-      break;
-    case "message":
-      writeMessageField(writer, opts, field, msg.get(field));
-      break;
+      return compileListField(field);
     case "map":
-      for (const [key, val] of msg.get(field)) {
-        writeMapEntry(writer, opts, field, key, val);
+      return compileMapField(field);
+  }
+}
+function compileSingularField(field) {
+  const writeValue = compileSingularValue(field);
+  const localName = field.localName;
+  if (field.oneof) {
+    const oneofLocalName = field.oneof.localName;
+    return (writer, opts, message) => {
+      const oneof = message[oneofLocalName];
+      if (oneof.case === localName) {
+        writeValue(writer, opts, oneof.value);
       }
-      break;
+    };
+  }
+  if (field.presence != IMPLICIT3) {
+    const requiredError = field.presence == LEGACY_REQUIRED2 ? `cannot encode ${field} to binary: required field not set` : void 0;
+    return (writer, opts, message) => {
+      const value = message[localName];
+      if (value !== void 0 && Object.prototype.hasOwnProperty.call(message, localName)) {
+        writeValue(writer, opts, value);
+      } else if (requiredError !== void 0) {
+        throw new Error(requiredError);
+      }
+    };
+  }
+  if (field.fieldKind == "enum") {
+    const zero = field.enum.values[0].number;
+    return (writer, opts, message) => {
+      const value = message[localName];
+      if (value !== zero) {
+        writeValue(writer, opts, value);
+      }
+    };
+  }
+  switch (field.scalar) {
+    case ScalarType.BOOL:
+      return (writer, opts, message) => {
+        const value = message[localName];
+        if (value !== false) {
+          writeValue(writer, opts, value);
+        }
+      };
+    case ScalarType.STRING:
+      return (writer, opts, message) => {
+        const value = message[localName];
+        if (value !== "") {
+          writeValue(writer, opts, value);
+        }
+      };
+    case ScalarType.BYTES:
+      return (writer, opts, message) => {
+        const value = message[localName];
+        if (!(value instanceof Uint8Array) || value.byteLength > 0) {
+          writeValue(writer, opts, value);
+        }
+      };
+    case ScalarType.DOUBLE:
+    case ScalarType.FLOAT:
+      return (writer, opts, message) => {
+        const value = message[localName];
+        if (!Object.is(value, 0)) {
+          writeValue(writer, opts, value);
+        }
+      };
+    default:
+      return (writer, opts, message) => {
+        const value = message[localName];
+        if (value != 0) {
+          writeValue(writer, opts, value);
+        }
+      };
   }
 }
-function writeScalar(writer, msgName, fieldName, scalarType, fieldNo, value) {
-  writeScalarValue(writer.tag(fieldNo, writeTypeOfScalar(scalarType)), msgName, fieldName, scalarType, value);
-}
-function writeMessageField(writer, opts, field, message) {
-  if (field.delimitedEncoding) {
-    writeFields(writer.tag(field.number, WireType.StartGroup), opts, message).tag(field.number, WireType.EndGroup);
-  } else {
-    writeFields(writer.tag(field.number, WireType.LengthDelimited).fork(), opts, message).join();
-  }
-}
-function writeListField(writer, opts, field, list) {
-  var _a;
-  if (field.listKind == "message") {
-    for (const item of list) {
-      writeMessageField(writer, opts, field, item);
+function compileSingularValue(field) {
+  switch (field.fieldKind) {
+    case "message": {
+      const { toMessage } = localMessageMapper(field);
+      const writeChild = compileChildWriter(field);
+      return (writer, opts, value) => {
+        writeChild(writer, opts, toMessage(value));
+      };
     }
-    return;
-  }
-  const scalarType = (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32;
-  if (field.packed) {
-    if (!list.size) {
-      return;
-    }
-    writer.tag(field.number, WireType.LengthDelimited).fork();
-    for (const item of list) {
-      writeScalarValue(writer, field.parent.typeName, field.name, scalarType, item);
-    }
-    writer.join();
-    return;
-  }
-  for (const item of list) {
-    writeScalar(writer, field.parent.typeName, field.name, scalarType, field.number, item);
-  }
-}
-function writeMapEntry(writer, opts, field, key, value) {
-  var _a;
-  writer.tag(field.number, WireType.LengthDelimited).fork();
-  writeScalar(writer, field.parent.typeName, field.name, field.mapKey, 1, key);
-  switch (field.mapKind) {
     case "scalar":
-    case "enum":
-      writeScalar(writer, field.parent.typeName, field.name, (_a = field.scalar) !== null && _a !== void 0 ? _a : ScalarType.INT32, 2, value);
-      break;
-    case "message":
-      writeFields(writer.tag(2, WireType.LengthDelimited).fork(), opts, value).join();
-      break;
+    case "enum": {
+      const scalarType = field.fieldKind == "enum" ? ScalarType.INT32 : field.scalar;
+      const fieldNo = field.number;
+      const wireType = writeTypeOfScalar(scalarType);
+      const writeScalar = compileScalarValue(scalarType, field.parent.typeName, field.name);
+      return (writer, opts, value) => {
+        writer.tag(fieldNo, wireType);
+        writeScalar(writer, value);
+      };
+    }
   }
-  writer.join();
 }
-function writeScalarValue(writer, msgName, fieldName, type, value) {
-  try {
-    switch (type) {
-      case ScalarType.STRING:
-        writer.string(value);
-        break;
-      case ScalarType.BOOL:
-        writer.bool(value);
-        break;
-      case ScalarType.DOUBLE:
-        writer.double(value);
-        break;
-      case ScalarType.FLOAT:
-        writer.float(value);
-        break;
-      case ScalarType.INT32:
-        writer.int32(value);
-        break;
-      case ScalarType.INT64:
-        writer.int64(value);
-        break;
-      case ScalarType.UINT64:
-        writer.uint64(value);
-        break;
-      case ScalarType.FIXED64:
-        writer.fixed64(value);
-        break;
-      case ScalarType.BYTES:
-        writer.bytes(value);
-        break;
-      case ScalarType.FIXED32:
-        writer.fixed32(value);
-        break;
-      case ScalarType.SFIXED32:
-        writer.sfixed32(value);
-        break;
-      case ScalarType.SFIXED64:
-        writer.sfixed64(value);
-        break;
-      case ScalarType.SINT64:
-        writer.sint64(value);
-        break;
-      case ScalarType.UINT32:
-        writer.uint32(value);
-        break;
-      case ScalarType.SINT32:
-        writer.sint32(value);
-        break;
+function compileListField(field) {
+  const localName = field.localName;
+  const fieldNo = field.number;
+  switch (field.listKind) {
+    case "message": {
+      const { toMessage } = localMessageMapper(field);
+      const writeChild = compileChildWriter(field);
+      return (writer, opts, message) => {
+        const items = message[localName];
+        for (let i = 0; i < items.length; i++) {
+          writeChild(writer, opts, toMessage(items[i]));
+        }
+      };
     }
-  } catch (e) {
-    if (e instanceof Error) {
-      throw new Error(`cannot encode field ${msgName}.${fieldName} to binary: ${e.message}`);
+    case "scalar":
+    case "enum": {
+      const scalarType = field.listKind == "enum" ? ScalarType.INT32 : field.scalar;
+      const writeScalar = compileScalarValue(scalarType, field.parent.typeName, field.name);
+      if (field.packed) {
+        return (writer, opts, message) => {
+          const items = message[localName];
+          if (items.length == 0) {
+            return;
+          }
+          writer.tag(fieldNo, WireType.LengthDelimited).fork();
+          for (let i = 0; i < items.length; i++) {
+            writeScalar(writer, items[i]);
+          }
+          writer.join();
+        };
+      }
+      const wireType = writeTypeOfScalar(scalarType);
+      return (writer, opts, message) => {
+        const items = message[localName];
+        for (let i = 0; i < items.length; i++) {
+          writer.tag(fieldNo, wireType);
+          writeScalar(writer, items[i]);
+        }
+      };
     }
-    throw e;
   }
+}
+function compileMapField(field) {
+  const localName = field.localName;
+  const fieldNo = field.number;
+  const writeKey = compileMapKey(field);
+  if (field.mapKind == "message") {
+    const { toMessage } = localMessageMapper(field);
+    const writeMessage = compiledWriter(field.message);
+    return (writer, opts, message) => {
+      const record = message[localName];
+      const keys = Object.keys(record);
+      for (let i = 0; i < keys.length; i++) {
+        const key = keys[i];
+        writer.tag(fieldNo, WireType.LengthDelimited).fork();
+        writeKey(writer, key);
+        writer.tag(2, WireType.LengthDelimited).fork();
+        writeMessage(writer, opts, toMessage(record[key]));
+        writer.join();
+        writer.join();
+      }
+    };
+  }
+  const scalarType = field.mapKind == "enum" ? ScalarType.INT32 : field.scalar;
+  const valueWireType = writeTypeOfScalar(scalarType);
+  const writeScalar = compileScalarValue(scalarType, field.parent.typeName, field.name);
+  return (writer, opts, message) => {
+    const record = message[localName];
+    const keys = Object.keys(record);
+    for (let i = 0; i < keys.length; i++) {
+      const key = keys[i];
+      writer.tag(fieldNo, WireType.LengthDelimited).fork();
+      writeKey(writer, key);
+      writer.tag(2, valueWireType);
+      writeScalar(writer, record[key]);
+      writer.join();
+    }
+  };
+}
+function compileMapKey(field) {
+  const wireType = writeTypeOfScalar(field.mapKey);
+  const writeScalar = compileScalarValue(field.mapKey, field.parent.typeName, field.name);
+  const convertKey = compileMapKeyConverter(field.mapKey);
+  return (writer, key) => {
+    writer.tag(1, wireType);
+    writeScalar(writer, convertKey(key));
+  };
+}
+function compileMapKeyConverter(type) {
+  switch (type) {
+    case ScalarType.STRING:
+      return (key) => key;
+    case ScalarType.BOOL:
+      return (key) => key === "true" ? true : key === "false" ? false : key;
+    case ScalarType.UINT64:
+    case ScalarType.FIXED64:
+      return (key) => {
+        try {
+          return protoInt64.uParse(key);
+        } catch (_a) {
+          return key;
+        }
+      };
+    case ScalarType.INT64:
+    case ScalarType.SFIXED64:
+    case ScalarType.SINT64:
+      return (key) => {
+        try {
+          return protoInt64.parse(key);
+        } catch (_a) {
+          return key;
+        }
+      };
+    default:
+      return (key) => {
+        const n = Number.parseInt(key);
+        return Number.isFinite(n) ? n : key;
+      };
+  }
+}
+function compileScalarValue(type, messageName, fieldName) {
+  const writeScalar = compileScalarWrite(type);
+  return (writer, value) => {
+    try {
+      writeScalar(writer, value);
+    } catch (e) {
+      if (e instanceof Error) {
+        throw new Error(`cannot encode field ${messageName}.${fieldName} to binary: ${e.message}`);
+      }
+      throw e;
+    }
+  };
+}
+function compileScalarWrite(type) {
+  switch (type) {
+    case ScalarType.STRING:
+      return (writer, value) => writer.string(value);
+    case ScalarType.BOOL:
+      return (writer, value) => writer.bool(value);
+    case ScalarType.DOUBLE:
+      return (writer, value) => writer.double(value);
+    case ScalarType.FLOAT:
+      return (writer, value) => writer.float(value);
+    case ScalarType.INT32:
+      return (writer, value) => writer.int32(value);
+    case ScalarType.INT64:
+      return (writer, value) => writer.int64(value);
+    case ScalarType.UINT64:
+      return (writer, value) => writer.uint64(value);
+    case ScalarType.FIXED64:
+      return (writer, value) => writer.fixed64(value);
+    case ScalarType.BYTES:
+      return (writer, value) => writer.bytes(value);
+    case ScalarType.FIXED32:
+      return (writer, value) => writer.fixed32(value);
+    case ScalarType.SFIXED32:
+      return (writer, value) => writer.sfixed32(value);
+    case ScalarType.SFIXED64:
+      return (writer, value) => writer.sfixed64(value);
+    case ScalarType.SINT64:
+      return (writer, value) => writer.sint64(value);
+    case ScalarType.UINT32:
+      return (writer, value) => writer.uint32(value);
+    case ScalarType.SINT32:
+      return (writer, value) => writer.sint32(value);
+  }
+}
+function compileChildWriter(field) {
+  const fieldNo = field.number;
+  const writeMessage = compiledWriter(field.message);
+  if (field.delimitedEncoding) {
+    return (writer, opts, child) => {
+      writer.tag(fieldNo, WireType.StartGroup);
+      writeMessage(writer, opts, child);
+      writer.tag(fieldNo, WireType.EndGroup);
+    };
+  }
+  return (writer, opts, child) => {
+    writer.tag(fieldNo, WireType.LengthDelimited).fork();
+    writeMessage(writer, opts, child);
+    writer.join();
+  };
 }
 function writeTypeOfScalar(type) {
   switch (type) {
@@ -4177,16 +4134,20 @@ function writeTypeOfScalar(type) {
       return WireType.Varint;
   }
 }
-var LEGACY_REQUIRED2, writeDefaults;
+var IMPLICIT3, LEGACY_REQUIRED2, writeDefaults, compiledWriters;
 var init_to_binary = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/to-binary.js"() {
-    init_reflect();
     init_binary_encoding();
     init_descriptors();
+    init_error();
+    init_message();
+    init_proto_int64();
+    IMPLICIT3 = 2;
     LEGACY_REQUIRED2 = 3;
     writeDefaults = {
       writeUnknownFields: true
     };
+    compiledWriters = /* @__PURE__ */ new WeakMap();
   }
 });
 
@@ -4209,8 +4170,10 @@ var init_fields = __esm({
 });
 
 // node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js
+var defaultReadMaxBytes;
 var init_size_delimited = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/wire/size-delimited.js"() {
+    defaultReadMaxBytes = 64 * 1024 * 1024;
   }
 });
 
@@ -4219,7 +4182,6 @@ var init_wire = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/wire/index.js"() {
     init_binary_encoding();
     init_base64_encoding();
-    init_text_encoding();
     init_text_format();
     init_size_delimited();
   }
@@ -4243,6 +4205,12 @@ var init_merge = __esm({
   }
 });
 
+// node_modules/@bufbuild/protobuf/dist/esm/unknown-enum.js
+var init_unknown_enum = __esm({
+  "node_modules/@bufbuild/protobuf/dist/esm/unknown-enum.js"() {
+  }
+});
+
 // node_modules/@bufbuild/protobuf/dist/esm/index.js
 var init_esm = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/index.js"() {
@@ -4253,13 +4221,13 @@ var init_esm = __esm({
     init_descriptors();
     init_equals();
     init_fields();
-    init_registry();
     init_to_binary();
     init_from_binary();
     init_to_json();
     init_from_json();
     init_merge();
     init_proto_int64();
+    init_unknown_enum();
   }
 });
 
@@ -4337,53 +4305,61 @@ var init_service = __esm({
 });
 
 // node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js
-var packageName, wktPublicImportPaths, symbols;
+var packageName, legacyWktBarrel, wktPublicImportPaths, symbols;
 var init_symbols = __esm({
   "node_modules/@bufbuild/protobuf/dist/esm/codegenv2/symbols.js"() {
     packageName = "@bufbuild/protobuf";
+    legacyWktBarrel = packageName + "/wkt";
     wktPublicImportPaths = {
-      "google/protobuf/compiler/plugin.proto": packageName + "/wkt",
-      "google/protobuf/any.proto": packageName + "/wkt",
-      "google/protobuf/api.proto": packageName + "/wkt",
-      "google/protobuf/cpp_features.proto": packageName + "/wkt",
-      "google/protobuf/descriptor.proto": packageName + "/wkt",
-      "google/protobuf/duration.proto": packageName + "/wkt",
-      "google/protobuf/empty.proto": packageName + "/wkt",
-      "google/protobuf/field_mask.proto": packageName + "/wkt",
-      "google/protobuf/go_features.proto": packageName + "/wkt",
-      "google/protobuf/java_features.proto": packageName + "/wkt",
-      "google/protobuf/source_context.proto": packageName + "/wkt",
-      "google/protobuf/struct.proto": packageName + "/wkt",
-      "google/protobuf/timestamp.proto": packageName + "/wkt",
-      "google/protobuf/type.proto": packageName + "/wkt",
-      "google/protobuf/wrappers.proto": packageName + "/wkt"
+      "google/protobuf/compiler/plugin.proto": legacyWktBarrel,
+      "google/protobuf/any.proto": legacyWktBarrel,
+      "google/protobuf/api.proto": packageName + "/wkt/google/protobuf/api_pb.js",
+      "google/protobuf/c_sharp_features.proto": packageName + "/wkt/google/protobuf/c_sharp_features_pb.js",
+      "google/protobuf/cpp_features.proto": packageName + "/wkt/google/protobuf/cpp_features_pb.js",
+      "google/protobuf/cpp_file_options.proto": packageName + "/wkt/google/protobuf/cpp_file_options_pb.js",
+      "google/protobuf/cpp_options.proto": packageName + "/wkt/google/protobuf/cpp_options_pb.js",
+      "google/protobuf/descriptor.proto": legacyWktBarrel,
+      "google/protobuf/duration.proto": legacyWktBarrel,
+      "google/protobuf/empty.proto": legacyWktBarrel,
+      "google/protobuf/field_mask.proto": legacyWktBarrel,
+      "google/protobuf/go_features.proto": packageName + "/wkt/google/protobuf/go_features_pb.js",
+      "google/protobuf/java_features.proto": packageName + "/wkt/google/protobuf/java_features_pb.js",
+      "google/protobuf/json_enumvalue_options.proto": packageName + "/wkt/google/protobuf/json_enumvalue_options_pb.js",
+      "google/protobuf/json_options.proto": packageName + "/wkt/google/protobuf/json_options_pb.js",
+      "google/protobuf/source_context.proto": packageName + "/wkt/google/protobuf/source_context_pb.js",
+      "google/protobuf/struct.proto": legacyWktBarrel,
+      "google/protobuf/timestamp.proto": legacyWktBarrel,
+      "google/protobuf/type.proto": packageName + "/wkt/google/protobuf/type_pb.js",
+      "google/protobuf/wrappers.proto": legacyWktBarrel
     };
     symbols = {
-      isMessage: { typeOnly: false, bootstrapWktFrom: "../../is-message.js", from: packageName },
-      Message: { typeOnly: true, bootstrapWktFrom: "../../types.js", from: packageName },
-      create: { typeOnly: false, bootstrapWktFrom: "../../create.js", from: packageName },
-      fromJson: { typeOnly: false, bootstrapWktFrom: "../../from-json.js", from: packageName },
-      fromJsonString: { typeOnly: false, bootstrapWktFrom: "../../from-json.js", from: packageName },
-      fromBinary: { typeOnly: false, bootstrapWktFrom: "../../from-binary.js", from: packageName },
-      toBinary: { typeOnly: false, bootstrapWktFrom: "../../to-binary.js", from: packageName },
-      toJson: { typeOnly: false, bootstrapWktFrom: "../../to-json.js", from: packageName },
-      toJsonString: { typeOnly: false, bootstrapWktFrom: "../../to-json.js", from: packageName },
-      protoInt64: { typeOnly: false, bootstrapWktFrom: "../../proto-int64.js", from: packageName },
-      JsonValue: { typeOnly: true, bootstrapWktFrom: "../../json-value.js", from: packageName },
-      JsonObject: { typeOnly: true, bootstrapWktFrom: "../../json-value.js", from: packageName },
+      isMessage: { typeOnly: false, bootstrapWktFrom: "../is-message.js", from: packageName },
+      Message: { typeOnly: true, bootstrapWktFrom: "../types.js", from: packageName },
+      create: { typeOnly: false, bootstrapWktFrom: "../create.js", from: packageName },
+      fromJson: { typeOnly: false, bootstrapWktFrom: "../from-json.js", from: packageName },
+      fromJsonString: { typeOnly: false, bootstrapWktFrom: "../from-json.js", from: packageName },
+      fromBinary: { typeOnly: false, bootstrapWktFrom: "../from-binary.js", from: packageName },
+      toBinary: { typeOnly: false, bootstrapWktFrom: "../to-binary.js", from: packageName },
+      toJson: { typeOnly: false, bootstrapWktFrom: "../to-json.js", from: packageName },
+      toJsonString: { typeOnly: false, bootstrapWktFrom: "../to-json.js", from: packageName },
+      protoInt64: { typeOnly: false, bootstrapWktFrom: "../proto-int64.js", from: packageName },
+      JsonValue: { typeOnly: true, bootstrapWktFrom: "../json-value.js", from: packageName },
+      JsonObject: { typeOnly: true, bootstrapWktFrom: "../json-value.js", from: packageName },
+      UnknownEnum: { typeOnly: true, bootstrapWktFrom: "../types.js", from: packageName },
       codegen: {
-        boot: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/boot.js", from: packageName + "/codegenv2" },
-        fileDesc: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/file.js", from: packageName + "/codegenv2" },
-        enumDesc: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/enum.js", from: packageName + "/codegenv2" },
-        extDesc: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/extension.js", from: packageName + "/codegenv2" },
-        messageDesc: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/message.js", from: packageName + "/codegenv2" },
-        serviceDesc: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/service.js", from: packageName + "/codegenv2" },
-        tsEnum: { typeOnly: false, bootstrapWktFrom: "../../codegenv2/enum.js", from: packageName + "/codegenv2" },
-        GenFile: { typeOnly: true, bootstrapWktFrom: "../../codegenv2/types.js", from: packageName + "/codegenv2" },
-        GenEnum: { typeOnly: true, bootstrapWktFrom: "../../codegenv2/types.js", from: packageName + "/codegenv2" },
-        GenExtension: { typeOnly: true, bootstrapWktFrom: "../../codegenv2/types.js", from: packageName + "/codegenv2" },
-        GenMessage: { typeOnly: true, bootstrapWktFrom: "../../codegenv2/types.js", from: packageName + "/codegenv2" },
-        GenService: { typeOnly: true, bootstrapWktFrom: "../../codegenv2/types.js", from: packageName + "/codegenv2" }
+        boot: { typeOnly: false, bootstrapWktFrom: "../codegenv2/boot.js", from: packageName + "/codegenv2" },
+        fileDesc: { typeOnly: false, bootstrapWktFrom: "../codegenv2/file.js", from: packageName + "/codegenv2" },
+        enumDesc: { typeOnly: false, bootstrapWktFrom: "../codegenv2/enum.js", from: packageName + "/codegenv2" },
+        extDesc: { typeOnly: false, bootstrapWktFrom: "../codegenv2/extension.js", from: packageName + "/codegenv2" },
+        messageDesc: { typeOnly: false, bootstrapWktFrom: "../codegenv2/message.js", from: packageName + "/codegenv2" },
+        serviceDesc: { typeOnly: false, bootstrapWktFrom: "../codegenv2/service.js", from: packageName + "/codegenv2" },
+        tsEnum: { typeOnly: false, bootstrapWktFrom: "../codegenv2/enum.js", from: packageName + "/codegenv2" },
+        objEnum: { typeOnly: false, bootstrapWktFrom: "../codegenv2/enum.js", from: packageName + "/codegenv2" },
+        GenFile: { typeOnly: true, bootstrapWktFrom: "../codegenv2/types.js", from: packageName + "/codegenv2" },
+        GenEnum: { typeOnly: true, bootstrapWktFrom: "../codegenv2/types.js", from: packageName + "/codegenv2" },
+        GenExtension: { typeOnly: true, bootstrapWktFrom: "../codegenv2/types.js", from: packageName + "/codegenv2" },
+        GenMessage: { typeOnly: true, bootstrapWktFrom: "../codegenv2/types.js", from: packageName + "/codegenv2" },
+        GenService: { typeOnly: true, bootstrapWktFrom: "../codegenv2/types.js", from: packageName + "/codegenv2" }
       }
     };
   }
@@ -4409,7 +4385,7 @@ var init_codegenv2 = __esm({
     init_enum();
     init_extension();
     init_file();
-    init_message();
+    init_message2();
     init_service();
     init_symbols();
     init_scalar2();
@@ -4840,6 +4816,17 @@ function anumber(n, title = "") {
     throw new RangeError(atitle(title) + "expected integer >= 0, got " + n);
   return n;
 }
+function _checkOutputLength(length, title = "outputLen") {
+  anumber(length, title);
+  if (length >= 2 ** 29)
+    throw new RangeError(atitle(title) + "expected fewer than 2^29 bytes");
+  return length;
+}
+function abool(value, title = "") {
+  if (typeof value !== "boolean")
+    throw new TypeError(atitle(title) + "expected boolean, got type=" + typeof value);
+  return value;
+}
 function abytes(value, length, title = "") {
   if (isBytes(value) && (length === void 0 || value.length === length))
     return value;
@@ -4859,12 +4846,16 @@ function copyBytes(bytes2) {
 function ahash(h) {
   if (typeof h !== "function" || typeof h.create !== "function")
     throw new TypeError("expected hash wrapped by utils.createHasher");
+  if (Object.prototype.hasOwnProperty.call(h, "tupleMode") && h.tupleMode)
+    throw new TypeError("expected a byte-stream hash");
   anumber(h.outputLen);
   anumber(h.blockLen);
   if (h.outputLen < 1 || h.blockLen < 1)
     throw new Error("hash blockLen / outputLen must be >= 1");
 }
 function aexists(instance, checkFinished = true) {
+  if (checkFinished !== true && checkFinished !== false)
+    throw new TypeError('"checkFinished" expected boolean, got type=' + typeof checkFinished);
   if (instance.destroyed)
     throw new Error("hash was destroyed");
   if (checkFinished && instance.finished)
@@ -4890,9 +4881,6 @@ function clean(...arrays) {
 }
 function createView(arr) {
   return new DataView(arr.buffer, arr.byteOffset, arr.byteLength);
-}
-function rotr(word, shift) {
-  return word << 32 - shift | word >>> shift;
 }
 function byteSwap(word) {
   return word << 24 & 4278190080 | word << 8 & 16711680 | word >>> 8 & 65280 | word >>> 24 & 255;
@@ -4959,40 +4947,108 @@ function concatBytes(...arrays) {
   }
   return res;
 }
-function checkOpts(defaults, opts, title = "opts") {
+function checkOpts(defaults, opts, title = "opts", keys = []) {
   aopts(defaults, "defaults");
   if (opts !== void 0)
     aopts(opts, title);
   const merged = Object.assign(/* @__PURE__ */ Object.create(null), defaults, opts);
+  if (opts === void 0)
+    return merged;
+  const proto = Object.getPrototypeOf(opts);
+  if ((proto === Object.prototype || proto === null) && Object.getOwnPropertyNames(opts).length === Object.keys(opts).length)
+    return merged;
+  for (const k of keys.concat(Object.keys(defaults))) {
+    if (hasOwn(opts, k)) {
+      if (!Object.prototype.propertyIsEnumerable.call(opts, k))
+        merged[k] = opts[k];
+    } else if (k in opts) {
+      for (let p = proto; p !== null; p = Object.getPrototypeOf(p)) {
+        if (!hasOwn(p, k))
+          continue;
+        if (p === Object.prototype)
+          break;
+        throw new TypeError(`"${k}" option must be an own property`);
+      }
+    }
+  }
   return merged;
 }
-function createHasher(hashCons, info = {}) {
-  if (typeof hashCons !== "function")
-    throw new TypeError('"hashCons" expected function, got type=' + typeof hashCons);
-  info = checkOpts({}, info, "info");
-  const hashC = (msg, opts) => hashCons(opts).update(msg).digest();
+function _hashOnce(hash, message) {
+  try {
+    _checkOutputLength(hash.outputLen);
+    return hash.update(message).digest();
+  } catch (error) {
+    hash.destroy();
+    throw error;
+  }
+}
+function _digestOutput(hash) {
+  let out;
+  try {
+    out = new Uint8Array(_checkOutputLength(hash.outputLen));
+    hash.digestInto(out);
+    return out;
+  } catch (error) {
+    if (out)
+      clean(out);
+    hash.destroy();
+    throw error;
+  }
+}
+function _wrapShortHash(stateful, maxLen, direct, onlyDefaultOpts = false) {
+  const U8_PROTOTYPE = Uint8Array.prototype;
+  const GET_PROTOTYPE = Object.getPrototypeOf;
+  const IS_VIEW = ArrayBuffer.isView;
+  const HAS_OWN = Object.prototype.hasOwnProperty;
+  const GET_TAG = Object.getOwnPropertyDescriptor(GET_PROTOTYPE(U8_PROTOTYPE), Symbol.toStringTag).get;
+  const oneShot = (msg, opts) => (
+    // These intrinsic checks cannot invoke input-controlled code: Proxies fail isView before
+    // getPrototypeOf, while subclasses, Buffer, cross-realm views, and forged metadata stay on the
+    // stateful path. Passing all checks guarantees a plain Uint8Array, so abytes(msg) is skipped.
+    onlyDefaultOpts && opts !== void 0 || !IS_VIEW(msg) || GET_PROTOTYPE(msg) !== U8_PROTOTYPE || GET_TAG.call(msg) !== "Uint8Array" || HAS_OWN.call(msg, "length") || HAS_OWN.call(msg, "buffer") || HAS_OWN.call(msg, "byteOffset") || HAS_OWN.call(msg, "byteLength") || msg.length > maxLen ? stateful(msg, opts) : direct(msg, msg.length)
+  );
+  return Object.freeze(Object.assign(oneShot, stateful));
+}
+function _initHasher(hashC, hashCons, info) {
   const tmp = hashCons(void 0);
   hashC.outputLen = tmp.outputLen;
   hashC.blockLen = tmp.blockLen;
   hashC.canXOF = tmp.canXOF;
   hashC.create = (opts) => hashCons(opts);
-  Object.assign(hashC, info);
+  if (info)
+    Object.assign(hashC, info);
   return Object.freeze(hashC);
 }
-var atitle, aobject, aopts, isLE, swap8IfBE, swap32IfBE, hasHexBuiltin, oidNist;
+function _createHasher(hashCons, info) {
+  const hashC = (msg, opts) => {
+    const h = hashCons(opts);
+    try {
+      return h.update(msg).digest();
+    } catch (error) {
+      h.destroy();
+      throw error;
+    }
+  };
+  return _initHasher(hashC, hashCons, info);
+}
+function _createXOFHasher(hashCons, info) {
+  const hashC = (msg, opts) => _hashOnce(hashCons(opts), msg);
+  return _initHasher(hashC, hashCons, info);
+}
+var atitle, hasOwn, aobject, aopts, isLE, swap8IfBE, swap32IfBE, hasHexBuiltin, oidNist;
 var init_utils = __esm({
   "node_modules/@noble/hashes/utils.js"() {
     atitle = (title) => title ? `"${title}" ` : "";
+    hasOwn = (o, k) => Object.prototype.hasOwnProperty.call(o, k);
     aobject = (value, label) => {
-      if (value === null || typeof value !== "object" || Array.isArray(value))
-        throw new TypeError((label === "object" ? "" : `"${label}" `) + "expected object, got type=" + typeof value);
+      if (value === null || typeof value !== "object" || Array.isArray(value) || Object.prototype.toString.call(value) !== "[object Object]")
+        throw new TypeError(atitle(label === "object" ? "" : label) + "expected object, got type=" + typeof value);
     };
     aopts = (value, label) => {
       aobject(value, label);
-      const proto = Object.getPrototypeOf(value);
-      if (proto !== Object.prototype && proto !== null)
-        throw new TypeError(`"${label}" expected plain object`);
-      if (Object.hasOwn(value, "__proto__"))
+      if (ArrayBuffer.isView(value))
+        throw new TypeError(`"${label}" expected object, got ArrayBuffer view`);
+      if (hasOwn(value, "__proto__"))
         throw new TypeError(`"${label}.__proto__" is not allowed`);
     };
     isLE = /* @__PURE__ */ (() => new Uint8Array(new Uint32Array([287454020]).buffer)[0] === 68)();
@@ -5248,11 +5304,21 @@ var init_u64 = __esm({
 });
 
 // node_modules/@noble/hashes/_md.js
-function Chi(a, b, c) {
-  return a & b ^ ~a & c;
-}
-function Maj(a, b, c) {
-  return a & b ^ a & c ^ b & c;
+function _primeRoots(out, fn, check) {
+  let h = 0;
+  for (let p = 2, i = 0; i < out.length; p++) {
+    let d = 2;
+    while (p % d)
+      d++;
+    if (d === p) {
+      const w = fn(p) % 1 * 2 ** 32 | 0;
+      out[i++] = w;
+      h = (h << 5) - h + w | 0;
+    }
+  }
+  if (h !== check)
+    throw new Error("invalid SHA2 constants");
+  return out;
 }
 var HashMD, SHA256_IV;
 var init_md = __esm({
@@ -5273,6 +5339,10 @@ var init_md = __esm({
       pos = 0;
       destroyed = false;
       constructor(blockLen, outputLen, padOffset, isLE3) {
+        anumber(blockLen, "blockLen");
+        anumber(outputLen, "outputLen");
+        anumber(padOffset, "padOffset");
+        abool(isLE3, "isLE");
         this.blockLen = blockLen;
         this.outputLen = outputLen;
         this.padOffset = padOffset;
@@ -5289,6 +5359,14 @@ var init_md = __esm({
         for (let pos = 0; pos < len; ) {
           const take = Math.min(blockLen - this.pos, len - pos);
           if (take === blockLen) {
+            if (len - pos < 2 * blockLen && data.byteLength - pos >= blockLen) {
+              buffer.set(len === blockLen ? data : data.subarray(pos, pos + blockLen));
+              this.process(view, 0);
+              buffer.fill(0);
+              pos += blockLen;
+              processed = true;
+              continue;
+            }
             const dataView = createView(data);
             for (; blockLen <= len - pos; pos += blockLen)
               this.process(dataView, pos);
@@ -5324,14 +5402,25 @@ var init_md = __esm({
         setU64FromNum(view, blockLen - 8, this.length * 8, isLE3);
         this.process(view, 0);
         this.roundClean();
-        const oview = out === buffer ? view : createView(out);
         const len = this.outputLen;
         const outLen = len / 4;
         const state = this.get();
         if (len % 4 || outLen > state.length)
           throw new Error("invalid outputLen");
-        for (let i = 0; i < outLen; i++)
-          oview.setUint32(4 * i, state[i], isLE3);
+        for (let i = 0, p = 0; i < outLen; i++, p += 4) {
+          const w = state[i];
+          if (isLE3) {
+            out[p] = w;
+            out[p + 1] = w >>> 8;
+            out[p + 2] = w >>> 16;
+            out[p + 3] = w >>> 24;
+          } else {
+            out[p] = w >>> 24;
+            out[p + 1] = w >>> 16;
+            out[p + 2] = w >>> 8;
+            out[p + 3] = w;
+          }
+        }
       }
       digest() {
         const { buffer, outputLen } = this;
@@ -5354,71 +5443,25 @@ var init_md = __esm({
         return this._cloneInto();
       }
     };
-    SHA256_IV = /* @__PURE__ */ Uint32Array.from([
-      1779033703,
-      3144134277,
-      1013904242,
-      2773480762,
-      1359893119,
-      2600822924,
-      528734635,
-      1541459225
-    ]);
-  }
-});
-
-// node_modules/@noble/hashes/_blake.js
-function G1s(a, b, c, d, x) {
-  a = a + b + x | 0;
-  d = rotr(d ^ a, 16);
-  c = c + d | 0;
-  b = rotr(b ^ c, 12);
-  return { a, b, c, d };
-}
-function G2s(a, b, c, d, x) {
-  a = a + b + x | 0;
-  d = rotr(d ^ a, 8);
-  c = c + d | 0;
-  b = rotr(b ^ c, 7);
-  return { a, b, c, d };
-}
-var init_blake = __esm({
-  "node_modules/@noble/hashes/_blake.js"() {
-    init_utils();
+    SHA256_IV = /* @__PURE__ */ _primeRoots(
+      /* @__PURE__ */ new Uint32Array(8),
+      Math.sqrt,
+      -1516613119
+    );
   }
 });
 
 // node_modules/@noble/hashes/blake2.js
-function _compress(s, offset, msg, rounds, v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15) {
-  let j = 0;
-  for (let i = 0; i < rounds; i++) {
-    ({ a: v0, b: v4, c: v8, d: v12 } = G1s(v0, v4, v8, v12, msg[offset + s[j++]]));
-    ({ a: v0, b: v4, c: v8, d: v12 } = G2s(v0, v4, v8, v12, msg[offset + s[j++]]));
-    ({ a: v1, b: v5, c: v9, d: v13 } = G1s(v1, v5, v9, v13, msg[offset + s[j++]]));
-    ({ a: v1, b: v5, c: v9, d: v13 } = G2s(v1, v5, v9, v13, msg[offset + s[j++]]));
-    ({ a: v2, b: v6, c: v10, d: v14 } = G1s(v2, v6, v10, v14, msg[offset + s[j++]]));
-    ({ a: v2, b: v6, c: v10, d: v14 } = G2s(v2, v6, v10, v14, msg[offset + s[j++]]));
-    ({ a: v3, b: v7, c: v11, d: v15 } = G1s(v3, v7, v11, v15, msg[offset + s[j++]]));
-    ({ a: v3, b: v7, c: v11, d: v15 } = G2s(v3, v7, v11, v15, msg[offset + s[j++]]));
-    ({ a: v0, b: v5, c: v10, d: v15 } = G1s(v0, v5, v10, v15, msg[offset + s[j++]]));
-    ({ a: v0, b: v5, c: v10, d: v15 } = G2s(v0, v5, v10, v15, msg[offset + s[j++]]));
-    ({ a: v1, b: v6, c: v11, d: v12 } = G1s(v1, v6, v11, v12, msg[offset + s[j++]]));
-    ({ a: v1, b: v6, c: v11, d: v12 } = G2s(v1, v6, v11, v12, msg[offset + s[j++]]));
-    ({ a: v2, b: v7, c: v8, d: v13 } = G1s(v2, v7, v8, v13, msg[offset + s[j++]]));
-    ({ a: v2, b: v7, c: v8, d: v13 } = G2s(v2, v7, v8, v13, msg[offset + s[j++]]));
-    ({ a: v3, b: v4, c: v9, d: v14 } = G1s(v3, v4, v9, v14, msg[offset + s[j++]]));
-    ({ a: v3, b: v4, c: v9, d: v14 } = G2s(v3, v4, v9, v14, msg[offset + s[j++]]));
-  }
-  return { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 };
-}
-var _BLAKE2;
+var swapWordsIfBE, _BLAKE2;
 var init_blake2 = __esm({
   "node_modules/@noble/hashes/blake2.js"() {
-    init_blake();
     init_utils();
+    swapWordsIfBE = swap32IfBE;
     _BLAKE2 = class {
+      S;
       buffer;
       buffer32;
+      words;
       finished = false;
       destroyed = false;
       length = 0;
@@ -5426,13 +5469,14 @@ var init_blake2 = __esm({
       blockLen;
       outputLen;
       canXOF = false;
-      constructor(blockLen, outputLen) {
+      constructor(blockLen, outputLen, words) {
         anumber(blockLen);
         anumber(outputLen);
         this.blockLen = blockLen;
         this.outputLen = outputLen;
         this.buffer = new Uint8Array(blockLen);
-        this.buffer32 = u32(this.buffer);
+        this.words = words || Uint32Array;
+        this.buffer32 = new this.words(this.buffer.buffer, 0, blockLen >>> 2);
       }
       update(data) {
         aexists(this);
@@ -5443,21 +5487,19 @@ var init_blake2 = __esm({
         const buf = data.buffer;
         for (let pos = 0; pos < len; ) {
           if (this.pos === blockLen) {
-            swap32IfBE(buffer32);
+            swapWordsIfBE(buffer32);
             this.compress(buffer32, 0, false);
-            swap32IfBE(buffer32);
+            swapWordsIfBE(buffer32);
             this.pos = 0;
           }
           const take = Math.min(blockLen - this.pos, len - pos);
           const dataOffset = offset + pos;
-          if (take === blockLen && !(dataOffset % 4) && pos + take < len) {
-            const data32 = new Uint32Array(buf, dataOffset, Math.floor((len - pos) / 4));
-            swap32IfBE(data32);
+          if (isLE && take === blockLen && !(dataOffset % 4) && pos + take < len) {
+            const data32 = new this.words(buf, dataOffset, Math.floor((len - pos) / 4));
             for (let pos32 = 0; pos + blockLen < len; pos32 += buffer32.length, pos += blockLen) {
               this.length += blockLen;
               this.compress(data32, pos32, false);
             }
-            swap32IfBE(data32);
             continue;
           }
           buffer.set(pos === 0 && take === len ? data : data.subarray(pos, pos + take), this.pos);
@@ -5475,9 +5517,9 @@ var init_blake2 = __esm({
         const { pos, buffer32 } = this;
         this.finished = true;
         this.buffer.fill(0, pos);
-        swap32IfBE(buffer32);
+        swapWordsIfBE(buffer32);
         this.compress(buffer32, 0, true);
-        swap32IfBE(buffer32);
+        swapWordsIfBE(buffer32);
         const state = this.get();
         const out32 = out === this.buffer ? buffer32 : u32(out);
         const full = Math.floor(this.outputLen / 4);
@@ -5501,7 +5543,8 @@ var init_blake2 = __esm({
       _cloneInto(to) {
         const { buffer, length, finished, destroyed, outputLen, pos } = this;
         to ||= new this.constructor({ dkLen: outputLen });
-        to.set(...this.get());
+        if (this.S)
+          to.S.set(this.S);
         to.buffer.set(buffer);
         to.destroyed = destroyed;
         to.finished = finished;
@@ -5518,7 +5561,313 @@ var init_blake2 = __esm({
 });
 
 // node_modules/@noble/hashes/blake3.js
-var B3_Flags, B3_IV, B3_SIGMA, _BLAKE3, blake3;
+function b3Compress(msg, offset, cv, dst, t0, t1, blockLen, flags, full) {
+  t0 |= 0;
+  t1 |= 0;
+  blockLen |= 0;
+  flags |= 0;
+  let v0 = cv[0] | 0, v1 = cv[1] | 0, v2 = cv[2] | 0, v3 = cv[3] | 0;
+  let v4 = cv[4] | 0, v5 = cv[5] | 0, v6 = cv[6] | 0, v7 = cv[7] | 0;
+  let v8 = 1779033703, v9 = -1150833019, v10 = 1013904242, v11 = -1521486534;
+  let v12 = t0, v13 = t1, v14 = blockLen, v15 = flags;
+  let m0 = msg[offset] | 0, m1 = msg[offset + 1] | 0, m2 = msg[offset + 2] | 0, m3 = msg[offset + 3] | 0;
+  let m4 = msg[offset + 4] | 0, m5 = msg[offset + 5] | 0, m6 = msg[offset + 6] | 0, m7 = msg[offset + 7] | 0;
+  let m8 = msg[offset + 8] | 0, m9 = msg[offset + 9] | 0, m10 = msg[offset + 10] | 0, m11 = msg[offset + 11] | 0;
+  let m12 = msg[offset + 12] | 0, m13 = msg[offset + 13] | 0, m14 = msg[offset + 14] | 0, m15 = msg[offset + 15] | 0;
+  for (let i = 0, t = 0; i < 4; i++) {
+    v0 = (v0 + m0 | 0) + v4 | 0;
+    v1 = (v1 + m2 | 0) + v5 | 0;
+    v2 = (v2 + m4 | 0) + v6 | 0;
+    v3 = (v3 + m6 | 0) + v7 | 0;
+    v12 ^= v0;
+    v12 = v12 >>> 16 | v12 << 16;
+    v13 ^= v1;
+    v13 = v13 >>> 16 | v13 << 16;
+    v14 ^= v2;
+    v14 = v14 >>> 16 | v14 << 16;
+    v15 ^= v3;
+    v15 = v15 >>> 16 | v15 << 16;
+    v8 = v8 + v12 | 0;
+    v9 = v9 + v13 | 0;
+    v10 = v10 + v14 | 0;
+    v11 = v11 + v15 | 0;
+    v4 ^= v8;
+    v4 = v4 >>> 12 | v4 << 20;
+    v5 ^= v9;
+    v5 = v5 >>> 12 | v5 << 20;
+    v6 ^= v10;
+    v6 = v6 >>> 12 | v6 << 20;
+    v7 ^= v11;
+    v7 = v7 >>> 12 | v7 << 20;
+    v0 = (v0 + m1 | 0) + v4 | 0;
+    v1 = (v1 + m3 | 0) + v5 | 0;
+    v2 = (v2 + m5 | 0) + v6 | 0;
+    v3 = (v3 + m7 | 0) + v7 | 0;
+    v12 ^= v0;
+    v12 = v12 >>> 8 | v12 << 24;
+    v13 ^= v1;
+    v13 = v13 >>> 8 | v13 << 24;
+    v14 ^= v2;
+    v14 = v14 >>> 8 | v14 << 24;
+    v15 ^= v3;
+    v15 = v15 >>> 8 | v15 << 24;
+    v8 = v8 + v12 | 0;
+    v9 = v9 + v13 | 0;
+    v10 = v10 + v14 | 0;
+    v11 = v11 + v15 | 0;
+    v4 ^= v8;
+    v4 = v4 >>> 7 | v4 << 25;
+    v5 ^= v9;
+    v5 = v5 >>> 7 | v5 << 25;
+    v6 ^= v10;
+    v6 = v6 >>> 7 | v6 << 25;
+    v7 ^= v11;
+    v7 = v7 >>> 7 | v7 << 25;
+    v0 = (v0 + m8 | 0) + v5 | 0;
+    v1 = (v1 + m10 | 0) + v6 | 0;
+    v2 = (v2 + m12 | 0) + v7 | 0;
+    v3 = (v3 + m14 | 0) + v4 | 0;
+    v15 ^= v0;
+    v15 = v15 >>> 16 | v15 << 16;
+    v12 ^= v1;
+    v12 = v12 >>> 16 | v12 << 16;
+    v13 ^= v2;
+    v13 = v13 >>> 16 | v13 << 16;
+    v14 ^= v3;
+    v14 = v14 >>> 16 | v14 << 16;
+    v10 = v10 + v15 | 0;
+    v11 = v11 + v12 | 0;
+    v8 = v8 + v13 | 0;
+    v9 = v9 + v14 | 0;
+    v5 ^= v10;
+    v5 = v5 >>> 12 | v5 << 20;
+    v6 ^= v11;
+    v6 = v6 >>> 12 | v6 << 20;
+    v7 ^= v8;
+    v7 = v7 >>> 12 | v7 << 20;
+    v4 ^= v9;
+    v4 = v4 >>> 12 | v4 << 20;
+    v0 = (v0 + m9 | 0) + v5 | 0;
+    v1 = (v1 + m11 | 0) + v6 | 0;
+    v2 = (v2 + m13 | 0) + v7 | 0;
+    v3 = (v3 + m15 | 0) + v4 | 0;
+    v15 ^= v0;
+    v15 = v15 >>> 8 | v15 << 24;
+    v12 ^= v1;
+    v12 = v12 >>> 8 | v12 << 24;
+    v13 ^= v2;
+    v13 = v13 >>> 8 | v13 << 24;
+    v14 ^= v3;
+    v14 = v14 >>> 8 | v14 << 24;
+    v10 = v10 + v15 | 0;
+    v11 = v11 + v12 | 0;
+    v8 = v8 + v13 | 0;
+    v9 = v9 + v14 | 0;
+    v5 ^= v10;
+    v5 = v5 >>> 7 | v5 << 25;
+    v6 ^= v11;
+    v6 = v6 >>> 7 | v6 << 25;
+    v7 ^= v8;
+    v7 = v7 >>> 7 | v7 << 25;
+    v4 ^= v9;
+    v4 = v4 >>> 7 | v4 << 25;
+    if (i < 3) {
+      v0 = (v0 + m2 | 0) + v4 | 0;
+      v1 = (v1 + m3 | 0) + v5 | 0;
+      v2 = (v2 + m7 | 0) + v6 | 0;
+      v3 = (v3 + m4 | 0) + v7 | 0;
+      v12 ^= v0;
+      v12 = v12 >>> 16 | v12 << 16;
+      v13 ^= v1;
+      v13 = v13 >>> 16 | v13 << 16;
+      v14 ^= v2;
+      v14 = v14 >>> 16 | v14 << 16;
+      v15 ^= v3;
+      v15 = v15 >>> 16 | v15 << 16;
+      v8 = v8 + v12 | 0;
+      v9 = v9 + v13 | 0;
+      v10 = v10 + v14 | 0;
+      v11 = v11 + v15 | 0;
+      v4 ^= v8;
+      v4 = v4 >>> 12 | v4 << 20;
+      v5 ^= v9;
+      v5 = v5 >>> 12 | v5 << 20;
+      v6 ^= v10;
+      v6 = v6 >>> 12 | v6 << 20;
+      v7 ^= v11;
+      v7 = v7 >>> 12 | v7 << 20;
+      v0 = (v0 + m6 | 0) + v4 | 0;
+      v1 = (v1 + m10 | 0) + v5 | 0;
+      v2 = (v2 + m0 | 0) + v6 | 0;
+      v3 = (v3 + m13 | 0) + v7 | 0;
+      v12 ^= v0;
+      v12 = v12 >>> 8 | v12 << 24;
+      v13 ^= v1;
+      v13 = v13 >>> 8 | v13 << 24;
+      v14 ^= v2;
+      v14 = v14 >>> 8 | v14 << 24;
+      v15 ^= v3;
+      v15 = v15 >>> 8 | v15 << 24;
+      v8 = v8 + v12 | 0;
+      v9 = v9 + v13 | 0;
+      v10 = v10 + v14 | 0;
+      v11 = v11 + v15 | 0;
+      v4 ^= v8;
+      v4 = v4 >>> 7 | v4 << 25;
+      v5 ^= v9;
+      v5 = v5 >>> 7 | v5 << 25;
+      v6 ^= v10;
+      v6 = v6 >>> 7 | v6 << 25;
+      v7 ^= v11;
+      v7 = v7 >>> 7 | v7 << 25;
+      v0 = (v0 + m1 | 0) + v5 | 0;
+      v1 = (v1 + m12 | 0) + v6 | 0;
+      v2 = (v2 + m9 | 0) + v7 | 0;
+      v3 = (v3 + m15 | 0) + v4 | 0;
+      v15 ^= v0;
+      v15 = v15 >>> 16 | v15 << 16;
+      v12 ^= v1;
+      v12 = v12 >>> 16 | v12 << 16;
+      v13 ^= v2;
+      v13 = v13 >>> 16 | v13 << 16;
+      v14 ^= v3;
+      v14 = v14 >>> 16 | v14 << 16;
+      v10 = v10 + v15 | 0;
+      v11 = v11 + v12 | 0;
+      v8 = v8 + v13 | 0;
+      v9 = v9 + v14 | 0;
+      v5 ^= v10;
+      v5 = v5 >>> 12 | v5 << 20;
+      v6 ^= v11;
+      v6 = v6 >>> 12 | v6 << 20;
+      v7 ^= v8;
+      v7 = v7 >>> 12 | v7 << 20;
+      v4 ^= v9;
+      v4 = v4 >>> 12 | v4 << 20;
+      v0 = (v0 + m11 | 0) + v5 | 0;
+      v1 = (v1 + m5 | 0) + v6 | 0;
+      v2 = (v2 + m14 | 0) + v7 | 0;
+      v3 = (v3 + m8 | 0) + v4 | 0;
+      v15 ^= v0;
+      v15 = v15 >>> 8 | v15 << 24;
+      v12 ^= v1;
+      v12 = v12 >>> 8 | v12 << 24;
+      v13 ^= v2;
+      v13 = v13 >>> 8 | v13 << 24;
+      v14 ^= v3;
+      v14 = v14 >>> 8 | v14 << 24;
+      v10 = v10 + v15 | 0;
+      v11 = v11 + v12 | 0;
+      v8 = v8 + v13 | 0;
+      v9 = v9 + v14 | 0;
+      v5 ^= v10;
+      v5 = v5 >>> 7 | v5 << 25;
+      v6 ^= v11;
+      v6 = v6 >>> 7 | v6 << 25;
+      v7 ^= v8;
+      v7 = v7 >>> 7 | v7 << 25;
+      v4 ^= v9;
+      v4 = v4 >>> 7 | v4 << 25;
+      t = m0;
+      m0 = m3;
+      m3 = m12;
+      m12 = m11;
+      m11 = t;
+      t = m1;
+      m1 = m4;
+      m4 = m13;
+      m13 = m15;
+      m15 = t;
+      t = m2;
+      m2 = m10;
+      m10 = m9;
+      m9 = m5;
+      m5 = t;
+      t = m6;
+      m6 = m7;
+      m7 = m14;
+      m14 = m8;
+      m8 = t;
+    }
+  }
+  if (full) {
+    dst[8] = v8 ^ cv[0];
+    dst[9] = v9 ^ cv[1];
+    dst[10] = v10 ^ cv[2];
+    dst[11] = v11 ^ cv[3];
+    dst[12] = v12 ^ cv[4];
+    dst[13] = v13 ^ cv[5];
+    dst[14] = v14 ^ cv[6];
+    dst[15] = v15 ^ cv[7];
+  }
+  dst[0] = v0 ^ v8;
+  dst[1] = v1 ^ v9;
+  dst[2] = v2 ^ v10;
+  dst[3] = v3 ^ v11;
+  dst[4] = v4 ^ v12;
+  dst[5] = v5 ^ v13;
+  dst[6] = v6 ^ v14;
+  dst[7] = v7 ^ v15;
+}
+function b3LoadBlock(input, inputOffset, blockLen, w) {
+  let pos = 0;
+  let i = 8;
+  for (; pos + 4 <= blockLen; pos += 4, i++) {
+    const o = inputOffset + pos;
+    w[i] = input[o] | input[o + 1] << 8 | input[o + 2] << 16 | input[o + 3] << 24;
+  }
+  if (pos < blockLen) {
+    let word = 0;
+    for (let shift = 0; pos < blockLen; pos++, shift += 8)
+      word |= input[inputOffset + pos] << shift;
+    w[i++] = word;
+  }
+  for (; i < 24; i++)
+    w[i] = 0;
+}
+function b3HashChunkCore(input, len, w) {
+  let flags = B3_Flags.CHUNK_START;
+  let cv = B3_IV32;
+  let offset = 0;
+  if (isLE && len > 64 && !(input.byteOffset & 3)) {
+    const input32 = new Int32Array(input.buffer, input.byteOffset, len >>> 2);
+    for (; len - offset > 64; offset += 64, flags = 0, cv = w)
+      b3Compress(input32, offset >>> 2, cv, w, 0, 0, 64, flags, false);
+  } else {
+    for (; len - offset > 64; offset += 64, flags = 0, cv = w) {
+      b3LoadBlock(input, offset, 64, w);
+      b3Compress(w, 8, cv, w, 0, 0, 64, flags, false);
+    }
+  }
+  const blockLen = len - offset;
+  b3LoadBlock(input, offset, blockLen, w);
+  b3Compress(w, 8, cv, w, 0, 0, blockLen, flags | B3_Flags.CHUNK_END | B3_Flags.ROOT, false);
+  const out = new Uint8Array(32);
+  for (let i = 0; i < 8; i++) {
+    const word = w[i];
+    const pos = i * 4;
+    out[pos] = word;
+    out[pos + 1] = word >>> 8;
+    out[pos + 2] = word >>> 16;
+    out[pos + 3] = word >>> 24;
+  }
+  return out;
+}
+function b3HashChunk(input, len) {
+  const shared = !b3ChunkBusy;
+  const w = shared ? B3_CHUNK_WORDS : new Int32Array(24);
+  if (shared)
+    b3ChunkBusy = true;
+  try {
+    return b3HashChunkCore(input, len, w);
+  } finally {
+    for (let i = 0; i < 24; i++)
+      w[i] = 0;
+    if (shared)
+      b3ChunkBusy = false;
+  }
+}
+var B3_Flags, B3_IV, B3_IV32, B3_KEYS, swapWordsIfBE2, B3_CHUNK_WORDS, b3ChunkBusy, _BLAKE3, blake3;
 var init_blake3 = __esm({
   "node_modules/@noble/hashes/blake3.js"() {
     init_md();
@@ -5535,14 +5884,11 @@ var init_blake3 = __esm({
       DERIVE_KEY_MATERIAL: 64
     };
     B3_IV = /* @__PURE__ */ SHA256_IV.slice();
-    B3_SIGMA = /* @__PURE__ */ (() => {
-      const Id = Array.from({ length: 16 }, (_, i) => i);
-      const permute = (arr) => [2, 6, 3, 10, 7, 0, 4, 13, 1, 11, 12, 5, 9, 14, 15, 8].map((i) => arr[i]);
-      const res = [];
-      for (let i = 0, v = Id; i < 7; i++, v = permute(v))
-        res.push(...v);
-      return Uint8Array.from(res);
-    })();
+    B3_IV32 = /* @__PURE__ */ new Int32Array(B3_IV);
+    B3_KEYS = ["dkLen", "key", "context"];
+    swapWordsIfBE2 = swap32IfBE;
+    B3_CHUNK_WORDS = /* @__PURE__ */ new Int32Array(24);
+    b3ChunkBusy = false;
     _BLAKE3 = class __BLAKE3 extends _BLAKE2 {
       canXOF = true;
       chunkPos = 0;
@@ -5556,16 +5902,17 @@ var init_blake3 = __esm({
       stack = [];
       // Output
       posOut = 0;
-      bufferOut32 = new Uint32Array(16);
+      bufferOut32 = new Int32Array(16);
       bufferOut;
       // Index of output chunk; exact while this stays within JS's
       // safe-integer range.
       chunkOut = 0;
       enableXOF = true;
-      constructor(opts = {}, flags = 0) {
-        opts = checkOpts({}, opts);
-        super(64, opts.dkLen === void 0 ? 32 : opts.dkLen);
-        const { key, context } = opts;
+      constructor(opts, flags = 0) {
+        const o = opts === void 0 ? void 0 : checkOpts({}, opts, "opts", B3_KEYS);
+        super(64, o === void 0 || o.dkLen === void 0 ? 32 : o.dkLen, Int32Array);
+        const key = o?.key;
+        const context = o?.context;
         const hasContext = context !== void 0;
         if (key !== void 0) {
           if (hasContext)
@@ -5586,7 +5933,8 @@ var init_blake3 = __esm({
           this.IV = B3_IV;
           this.flags = flags;
         }
-        this.state = this.IV.slice();
+        this.state = new Int32Array(8);
+        this.state.set(this.IV);
         this.bufferOut = u8(this.bufferOut32);
       }
       // _BLAKE2's scalar-state hooks are unused here: BLAKE3 keeps its tree/XOF state in arrays and
@@ -5596,22 +5944,6 @@ var init_blake3 = __esm({
       }
       set() {
       }
-      // Truncated chunk/parent compression: seed v8..v15 as IV[0..3], t0, t1,
-      // block length, and flags, then keep only the first 8 output words.
-      b2Compress(counter, flags, buf, bufPos = 0) {
-        const { state: s, pos } = this;
-        const t0 = fromNumL(counter);
-        const t1 = fromNumH(counter);
-        const { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 } = _compress(B3_SIGMA, bufPos, buf, 7, s[0], s[1], s[2], s[3], s[4], s[5], s[6], s[7], B3_IV[0], B3_IV[1], B3_IV[2], B3_IV[3], t0, t1, pos, flags);
-        s[0] = v0 ^ v8;
-        s[1] = v1 ^ v9;
-        s[2] = v2 ^ v10;
-        s[3] = v3 ^ v11;
-        s[4] = v4 ^ v12;
-        s[5] = v5 ^ v13;
-        s[6] = v6 ^ v14;
-        s[7] = v7 ^ v15;
-      }
       compress(buf, bufPos = 0, isLast = false) {
         let flags = this.flags;
         if (!this.chunkPos)
@@ -5620,24 +5952,31 @@ var init_blake3 = __esm({
           flags |= B3_Flags.CHUNK_END;
         if (!isLast)
           this.pos = this.blockLen;
-        this.b2Compress(this.chunksDone, flags, buf, bufPos);
+        const counter = this.chunksDone;
+        b3Compress(buf, bufPos, this.state, this.state, fromNumL(counter), fromNumH(counter), this.pos, flags, false);
         this.chunkPos += 1;
         if (this.chunkPos === 16 || isLast) {
-          let chunk = this.state;
-          this.state = this.IV.slice();
-          for (let last, chunks = this.chunksDone + 1; isLast || !(chunks & 1); chunks = Math.floor(chunks / 2)) {
-            if (!(last = this.stack.pop()))
+          const { IV: IV3, stack, buffer32 } = this;
+          const chunk = this.state;
+          let spare;
+          for (let chunks = this.chunksDone + 1; isLast || !(chunks & 1); chunks = Math.floor(chunks / 2)) {
+            const left = stack.pop();
+            if (!left)
               break;
-            this.buffer32.set(last, 0);
-            this.buffer32.set(chunk, 8);
-            this.pos = this.blockLen;
-            this.b2Compress(0, this.flags | B3_Flags.PARENT, this.buffer32, 0);
-            chunk = this.state;
-            this.state = this.IV.slice();
+            buffer32.set(left, 0);
+            buffer32.set(chunk, 8);
+            chunk.set(IV3);
+            b3Compress(buffer32, 0, chunk, chunk, 0, 0, 64, this.flags | B3_Flags.PARENT, false);
+            if (spare)
+              clean(spare);
+            spare = left;
           }
           this.chunksDone++;
           this.chunkPos = 0;
-          this.stack.push(chunk);
+          stack.push(chunk);
+          const next = spare || new Int32Array(8);
+          next.set(IV3);
+          this.state = next;
         }
         this.pos = 0;
       }
@@ -5648,7 +5987,7 @@ var init_blake3 = __esm({
         to = super._cloneInto(to);
         const { IV: IV3, flags, state, chunkPos, posOut, chunkOut, stack, chunksDone } = this;
         to.state.set(state);
-        to.stack = stack.map((i) => Uint32Array.from(i));
+        to.stack = stack.map((i) => Int32Array.from(i));
         if (IV3 === B3_IV) {
           if (to.IV !== B3_IV)
             clean(to.IV);
@@ -5680,32 +6019,15 @@ var init_blake3 = __esm({
       }
       // Root/XOF compression: rerun the same ROOT inputs with incrementing output
       // counter `t` and materialize all 16 output words.
-      // Same as b2Compress, but doesn't modify state and returns 16 u32 array (instead of 8)
       b2CompressOut() {
         const { state: s, pos, flags, buffer32, bufferOut32: out32 } = this;
         const outCounter = this.chunkOut++;
         const t0 = fromNumL(outCounter);
         const t1 = fromNumH(outCounter);
-        swap32IfBE(buffer32);
-        const { v0, v1, v2, v3, v4, v5, v6, v7, v8, v9, v10, v11, v12, v13, v14, v15 } = _compress(B3_SIGMA, 0, buffer32, 7, s[0], s[1], s[2], s[3], s[4], s[5], s[6], s[7], B3_IV[0], B3_IV[1], B3_IV[2], B3_IV[3], t0, t1, pos, flags);
-        out32[0] = v0 ^ v8;
-        out32[1] = v1 ^ v9;
-        out32[2] = v2 ^ v10;
-        out32[3] = v3 ^ v11;
-        out32[4] = v4 ^ v12;
-        out32[5] = v5 ^ v13;
-        out32[6] = v6 ^ v14;
-        out32[7] = v7 ^ v15;
-        out32[8] = s[0] ^ v8;
-        out32[9] = s[1] ^ v9;
-        out32[10] = s[2] ^ v10;
-        out32[11] = s[3] ^ v11;
-        out32[12] = s[4] ^ v12;
-        out32[13] = s[5] ^ v13;
-        out32[14] = s[6] ^ v14;
-        out32[15] = s[7] ^ v15;
-        swap32IfBE(buffer32);
-        swap32IfBE(out32);
+        swapWordsIfBE2(buffer32);
+        b3Compress(buffer32, 0, s, out32, t0, t1, pos, flags, true);
+        swapWordsIfBE2(buffer32);
+        swapWordsIfBE2(out32);
         this.posOut = 0;
       }
       finish() {
@@ -5716,16 +6038,16 @@ var init_blake3 = __esm({
         let flags = this.flags | B3_Flags.ROOT;
         if (this.stack.length) {
           flags |= B3_Flags.PARENT;
-          swap32IfBE(this.buffer32);
+          swapWordsIfBE2(this.buffer32);
           this.compress(this.buffer32, 0, true);
-          swap32IfBE(this.buffer32);
+          swapWordsIfBE2(this.buffer32);
           this.chunksDone = 0;
           this.pos = this.blockLen;
         } else {
           flags |= (!this.chunkPos ? B3_Flags.CHUNK_START : 0) | B3_Flags.CHUNK_END;
         }
         this.flags = flags;
-        this.b2CompressOut();
+        this.posOut = this.blockLen;
       }
       writeInto(out) {
         aexists(this, false);
@@ -5736,7 +6058,11 @@ var init_blake3 = __esm({
           if (this.posOut >= blockLen)
             this.b2CompressOut();
           const take = Math.min(blockLen - this.posOut, len - pos);
-          out.set(bufferOut.subarray(this.posOut, this.posOut + take), pos);
+          if (this.posOut === 0 && take === blockLen)
+            out.set(bufferOut, pos);
+          else
+            for (let i = 0; i < take; i++)
+              out[pos + i] = bufferOut[this.posOut + i];
           this.posOut += take;
           pos += take;
         }
@@ -5748,8 +6074,7 @@ var init_blake3 = __esm({
         return this.writeInto(out);
       }
       xof(bytes2) {
-        anumber(bytes2);
-        return this.xofInto(new Uint8Array(bytes2));
+        return this.xofInto(new Uint8Array(_checkOutputLength(bytes2, "bytes")));
       }
       digestInto(out) {
         aoutput(out, this);
@@ -5760,12 +6085,16 @@ var init_blake3 = __esm({
         this.destroy();
       }
       digest() {
-        const out = new Uint8Array(this.outputLen);
-        this.digestInto(out);
-        return out;
+        aexists(this);
+        return _digestOutput(this);
       }
     };
-    blake3 = /* @__PURE__ */ createHasher((opts = {}) => new _BLAKE3(opts));
+    blake3 = /* @__PURE__ */ _wrapShortHash(
+      /* @__PURE__ */ _createXOFHasher((opts) => new _BLAKE3(opts)),
+      1024,
+      b3HashChunk,
+      true
+    );
   }
 });
 
@@ -7532,7 +7861,7 @@ function isForEncrypted({ value, case: name }) {
   const { group, encrypted: encrypted2 } = value;
   return Boolean(encrypted2) || group !== void 0 && isEncrypted(group) && name !== "getCall";
 }
-var PING, isReply2, isArrayBuffer, Session;
+var isUnexplained, PING, isReply2, isArrayBuffer, Session;
 var init_session = __esm({
   "src/session.ts"() {
     "use strict";
@@ -7543,6 +7872,7 @@ var init_session = __esm({
     init_inflate();
     init_limits();
     init_visitor();
+    isUnexplained = (error) => asError(error).message === closeError(1006, "").message;
     PING = { case: "ping", value: {} };
     isReply2 = (name, expect) => name === expect || name === "marked" && expect === "ok";
     isArrayBuffer = (data) => Object.prototype.toString.call(data) === "[object ArrayBuffer]";
@@ -7899,15 +8229,35 @@ var init_hmac = __esm({
         this.outputLen = this.iHash.outputLen;
         const blockLen = this.blockLen;
         const pad = new Uint8Array(blockLen);
-        pad.set(key.length > blockLen ? hash.create().update(key).digest() : key);
-        for (let i = 0; i < pad.length; i++)
-          pad[i] ^= 54;
-        this.iHash.update(pad);
-        this.oHash = hash.create();
-        for (let i = 0; i < pad.length; i++)
-          pad[i] ^= 54 ^ 92;
-        this.oHash.update(pad);
-        clean(pad);
+        let hashedKey;
+        let oHash;
+        try {
+          if (key.length > blockLen) {
+            const keyHash = hash.create();
+            try {
+              hashedKey = new Uint8Array(_checkOutputLength(keyHash.outputLen));
+              keyHash.update(key).digestInto(hashedKey);
+            } finally {
+              keyHash.destroy();
+            }
+          }
+          pad.set(hashedKey ?? key);
+          for (let i = 0; i < pad.length; i++)
+            pad[i] ^= 54;
+          this.iHash.update(pad);
+          this.oHash = oHash = hash.create();
+          for (let i = 0; i < pad.length; i++)
+            pad[i] ^= 54 ^ 92;
+          oHash.update(pad);
+        } catch (error) {
+          this.iHash.destroy();
+          oHash?.destroy();
+          throw error;
+        } finally {
+          clean(pad);
+          if (hashedKey)
+            clean(hashedKey);
+        }
       }
       update(buf) {
         aexists(this);
@@ -7925,11 +8275,11 @@ var init_hmac = __esm({
         this.destroy();
       }
       digest() {
-        const out = new Uint8Array(this.oHash.outputLen);
-        this.digestInto(out);
-        return out;
+        aexists(this);
+        return _digestOutput(this);
       }
       _cloneInto(to) {
+        const existing = to;
         to ||= Object.create(Object.getPrototypeOf(this), {});
         const { oHash, iHash, finished, destroyed, blockLen, outputLen, canXOF } = this;
         to = to;
@@ -7938,8 +8288,8 @@ var init_hmac = __esm({
         to.blockLen = blockLen;
         to.outputLen = outputLen;
         to.canXOF = canXOF;
-        to.oHash = oHash._cloneInto(to.oHash);
-        to.iHash = iHash._cloneInto(to.iHash);
+        to.oHash = oHash._cloneInto(existing?.oHash);
+        to.iHash = iHash._cloneInto(existing?.iHash);
         return to;
       }
       clone() {
@@ -7952,7 +8302,7 @@ var init_hmac = __esm({
       }
     };
     hmac = /* @__PURE__ */ (() => {
-      const hmac_ = ((hash, key, message) => new _HMAC(hash, key).update(message).digest());
+      const hmac_ = ((hash, key, message) => _hashOnce(new _HMAC(hash, key), message));
       hmac_.create = (hash, key) => new _HMAC(hash, key);
       return hmac_;
     })();
@@ -7971,7 +8321,7 @@ function expand(hash, prk, info, length = 32, _recycled) {
     throw new Error("Length must be <= 255*HashLen");
   const blocks = Math.ceil(length / olen);
   if (info === void 0)
-    info = EMPTY_BUFFER;
+    info = EMPTY_BUFFER2;
   else
     abytes(info, void 0, "info");
   if (!blocks) {
@@ -8010,15 +8360,16 @@ function expand(hash, prk, info, length = 32, _recycled) {
   clean(okm);
   return res;
 }
-var HKDF_COUNTER, EMPTY_BUFFER, hkdf;
+var HKDF_COUNTER, EMPTY_BUFFER2, hkdf;
 var init_hkdf = __esm({
   "node_modules/@noble/hashes/hkdf.js"() {
     init_hmac();
     init_utils();
     HKDF_COUNTER = /* @__PURE__ */ Uint8Array.of(0);
-    EMPTY_BUFFER = /* @__PURE__ */ Uint8Array.of();
+    EMPTY_BUFFER2 = /* @__PURE__ */ Uint8Array.of();
     hkdf = (hash, ikm, salt, info, length) => {
       ahash(hash);
+      anumber(length, "length");
       if (salt === void 0)
         salt = new Uint8Array(hash.outputLen);
       const HMAC = hmac.create(hash, salt).update(ikm);
@@ -8028,163 +8379,155 @@ var init_hkdf = __esm({
 });
 
 // node_modules/@noble/hashes/sha2.js
-var SHA256_K, SHA256_W, SHA2_32B, _SHA256, sha256;
+function setBig32(out, pos, word) {
+  out[pos] = word >>> 24;
+  out[pos + 1] = word >>> 16;
+  out[pos + 2] = word >>> 8;
+  out[pos + 3] = word;
+}
+function sha256Compress(S, W) {
+  let A = S[0], B = S[1], C = S[2], D = S[3], E = S[4], F = S[5], G = S[6], H = S[7];
+  let T1 = 0, T2 = 0;
+  for (let i = 0; i < 64; i += 2) {
+    const j = i & 15;
+    let w0 = W[j];
+    if (i >= 16) {
+      const W15 = W[j + 1 & 15], W22 = W[j + 14 & 15];
+      w0 = (w0 + ((W15 >>> 7 | W15 << 25) ^ (W15 >>> 18 | W15 << 14) ^ W15 >>> 3) | 0) + (W[j + 9 & 15] + ((W22 >>> 17 | W22 << 15) ^ (W22 >>> 19 | W22 << 13) ^ W22 >>> 10) | 0) | 0;
+      W[j] = w0;
+    }
+    T1 = ((H + SHA256_K[i] | 0) + w0 | 0) + (G ^ E & (F ^ G)) | 0;
+    T1 = T1 + ((E >>> 6 | E << 26) ^ (E >>> 11 | E << 21) ^ (E >>> 25 | E << 7)) | 0;
+    T2 = ((A >>> 2 | A << 30) ^ (A >>> 13 | A << 19) ^ (A >>> 22 | A << 10)) + (A & B ^ C & (A ^ B)) | 0;
+    H = G;
+    G = F;
+    F = E;
+    E = D + T1 | 0;
+    D = C;
+    C = B;
+    B = A;
+    A = T1 + T2 | 0;
+    const j1 = i + 1 & 15;
+    let w1 = W[j1];
+    if (i >= 16) {
+      const W15 = W[j1 + 1 & 15], W22 = W[j1 + 14 & 15];
+      w1 = (w1 + ((W15 >>> 7 | W15 << 25) ^ (W15 >>> 18 | W15 << 14) ^ W15 >>> 3) | 0) + (W[j1 + 9 & 15] + ((W22 >>> 17 | W22 << 15) ^ (W22 >>> 19 | W22 << 13) ^ W22 >>> 10) | 0) | 0;
+      W[j1] = w1;
+    }
+    T1 = ((H + SHA256_K[i + 1] | 0) + w1 | 0) + (G ^ E & (F ^ G)) | 0;
+    T1 = T1 + ((E >>> 6 | E << 26) ^ (E >>> 11 | E << 21) ^ (E >>> 25 | E << 7)) | 0;
+    T2 = ((A >>> 2 | A << 30) ^ (A >>> 13 | A << 19) ^ (A >>> 22 | A << 10)) + (A & B ^ C & (A ^ B)) | 0;
+    H = G;
+    G = F;
+    F = E;
+    E = D + T1 | 0;
+    D = C;
+    C = B;
+    B = A;
+    A = T1 + T2 | 0;
+  }
+  S[0] = A + S[0] | 0;
+  S[1] = B + S[1] | 0;
+  S[2] = C + S[2] | 0;
+  S[3] = D + S[3] | 0;
+  S[4] = E + S[4] | 0;
+  S[5] = F + S[5] | 0;
+  S[6] = G + S[6] | 0;
+  S[7] = H + S[7] | 0;
+}
+function sha256OneShotCore(input, len, IV3, outputLen, W, S) {
+  S.set(IV3);
+  for (let start = 0; ; start += 64) {
+    const blockLen = Math.min(64, Math.max(0, len - start));
+    let pos = 0;
+    for (; pos + 4 <= blockLen; pos += 4) {
+      const offset = start + pos;
+      W[pos >>> 2] = input[offset] << 24 | input[offset + 1] << 16 | input[offset + 2] << 8 | input[offset + 3];
+    }
+    for (let i = pos >>> 2; i < 16; i++)
+      W[i] = 0;
+    let word = 0;
+    let shift = 24;
+    for (; pos < blockLen; pos++, shift -= 8)
+      word |= input[start + pos] << shift;
+    if (len >= start && blockLen < 64)
+      W[pos >>> 2] = word | 128 << shift;
+    const last = len - start < 56;
+    if (last)
+      W[15] = len * 8;
+    sha256Compress(S, W);
+    if (last)
+      break;
+  }
+  const out = new Uint8Array(outputLen);
+  for (let pos = 0; pos < outputLen; pos += 4)
+    setBig32(out, pos, S[pos >>> 2]);
+  return out;
+}
+function sha256HashOneShot(input, len, IV3, outputLen) {
+  const shared = !sha256OneShotBusy;
+  const W = shared ? SHA256_W : new Int32Array(16);
+  const S = shared ? SHA256_S : new Int32Array(8);
+  if (shared)
+    sha256OneShotBusy = true;
+  try {
+    return sha256OneShotCore(input, len, IV3, outputLen, W, S);
+  } finally {
+    for (let i = 0; i < 16; i++)
+      W[i] = 0;
+    for (let i = 0; i < 8; i++)
+      S[i] = 0;
+    if (shared)
+      sha256OneShotBusy = false;
+  }
+}
+function sha256Wrap(stateful, IV3) {
+  const outputLen = stateful.outputLen;
+  return _wrapShortHash(stateful, 119, (input, len) => sha256HashOneShot(input, len, IV3, outputLen));
+}
+var SHA256_K, SHA256_W, sha256OneShotBusy, SHA256_S, SHA2_32B, _SHA256, sha256;
 var init_sha2 = __esm({
   "node_modules/@noble/hashes/sha2.js"() {
     init_md();
     init_utils();
-    SHA256_K = /* @__PURE__ */ Uint32Array.from([
-      1116352408,
-      1899447441,
-      3049323471,
-      3921009573,
-      961987163,
-      1508970993,
-      2453635748,
-      2870763221,
-      3624381080,
-      310598401,
-      607225278,
-      1426881987,
-      1925078388,
-      2162078206,
-      2614888103,
-      3248222580,
-      3835390401,
-      4022224774,
-      264347078,
-      604807628,
-      770255983,
-      1249150122,
-      1555081692,
-      1996064986,
-      2554220882,
-      2821834349,
-      2952996808,
-      3210313671,
-      3336571891,
-      3584528711,
-      113926993,
-      338241895,
-      666307205,
-      773529912,
-      1294757372,
-      1396182291,
-      1695183700,
-      1986661051,
-      2177026350,
-      2456956037,
-      2730485921,
-      2820302411,
-      3259730800,
-      3345764771,
-      3516065817,
-      3600352804,
-      4094571909,
-      275423344,
-      430227734,
-      506948616,
-      659060556,
-      883997877,
-      958139571,
-      1322822218,
-      1537002063,
-      1747873779,
-      1955562222,
-      2024104815,
-      2227730452,
-      2361852424,
-      2428436474,
-      2756734187,
-      3204031479,
-      3329325298
-    ]);
-    SHA256_W = /* @__PURE__ */ new Uint32Array(64);
+    SHA256_K = /* @__PURE__ */ _primeRoots(
+      /* @__PURE__ */ new Int32Array(64),
+      Math.cbrt,
+      -366505483
+    );
+    SHA256_W = /* @__PURE__ */ new Int32Array(/* @__PURE__ */ new ArrayBuffer(64));
+    sha256OneShotBusy = false;
+    SHA256_S = /* @__PURE__ */ new Int32Array(8);
     SHA2_32B = class extends HashMD {
-      // We cannot use array here since array allows indexing by variable
-      // which means optimizer/compiler cannot use registers.
-      // Numeric initializers matter: starting the fields as `undefined` changes
-      // V8's field representation and makes sha256 3x slower (measured).
-      A = 0;
-      B = 0;
-      C = 0;
-      D = 0;
-      E = 0;
-      F = 0;
-      G = 0;
-      H = 0;
+      // Chaining value in one Int32Array(8), updated in place by the shared sha256Compress().
+      S;
       constructor(outputLen, IV3) {
         super(64, outputLen, 8, false);
-        this.A = IV3[0] | 0;
-        this.B = IV3[1] | 0;
-        this.C = IV3[2] | 0;
-        this.D = IV3[3] | 0;
-        this.E = IV3[4] | 0;
-        this.F = IV3[5] | 0;
-        this.G = IV3[6] | 0;
-        this.H = IV3[7] | 0;
+        const S = new Int32Array(8);
+        S.set(IV3);
+        this.S = S;
       }
       get() {
-        const { A, B, C, D, E, F, G, H } = this;
-        return [A, B, C, D, E, F, G, H];
-      }
-      // prettier-ignore
-      set(A, B, C, D, E, F, G, H) {
-        this.A = A | 0;
-        this.B = B | 0;
-        this.C = C | 0;
-        this.D = D | 0;
-        this.E = E | 0;
-        this.F = F | 0;
-        this.G = G | 0;
-        this.H = H | 0;
+        return this.S;
       }
       _cloneInto(to) {
-        (to ||= new this.constructor()).set(...this.get());
+        (to ||= new this.constructor()).S.set(this.S);
         return this._cloneIntoMeta(to);
       }
       process(view, offset) {
         for (let i = 0; i < 16; i++, offset += 4)
-          SHA256_W[i] = view.getUint32(offset, false);
-        for (let i = 16; i < 64; i++) {
-          const W15 = SHA256_W[i - 15];
-          const W22 = SHA256_W[i - 2];
-          const s0 = rotr(W15, 7) ^ rotr(W15, 18) ^ W15 >>> 3;
-          const s1 = rotr(W22, 17) ^ rotr(W22, 19) ^ W22 >>> 10;
-          SHA256_W[i] = s1 + SHA256_W[i - 7] + s0 + SHA256_W[i - 16] | 0;
-        }
-        let { A, B, C, D, E, F, G, H } = this;
-        for (let i = 0; i < 64; i++) {
-          const sigma1 = rotr(E, 6) ^ rotr(E, 11) ^ rotr(E, 25);
-          const T1 = H + sigma1 + Chi(E, F, G) + SHA256_K[i] + SHA256_W[i] | 0;
-          const sigma0 = rotr(A, 2) ^ rotr(A, 13) ^ rotr(A, 22);
-          const T2 = sigma0 + Maj(A, B, C) | 0;
-          H = G;
-          G = F;
-          F = E;
-          E = D + T1 | 0;
-          D = C;
-          C = B;
-          B = A;
-          A = T1 + T2 | 0;
-        }
-        A = A + this.A | 0;
-        B = B + this.B | 0;
-        C = C + this.C | 0;
-        D = D + this.D | 0;
-        E = E + this.E | 0;
-        F = F + this.F | 0;
-        G = G + this.G | 0;
-        H = H + this.H | 0;
-        this.set(A, B, C, D, E, F, G, H);
+          SHA256_W[i] = view.getInt32(offset, false);
+        sha256Compress(this.S, SHA256_W);
       }
       roundClean() {
-        clean(SHA256_W);
+        for (let i = 0; i < 16; i++)
+          SHA256_W[i] = 0;
       }
       destroy() {
         this.destroyed = true;
-        this.set(0, 0, 0, 0, 0, 0, 0, 0);
-        clean(this.buffer);
+        this.buffer.fill(0);
+        for (let i = 0; i < 8; i++)
+          this.S[i] = 0;
       }
     };
     _SHA256 = class extends SHA2_32B {
@@ -8192,9 +8535,9 @@ var init_sha2 = __esm({
         super(32, SHA256_IV);
       }
     };
-    sha256 = /* @__PURE__ */ createHasher(
-      () => new _SHA256(),
-      /* @__PURE__ */ oidNist(1)
+    sha256 = /* @__PURE__ */ sha256Wrap(
+      /* @__PURE__ */ _createHasher(() => new _SHA256(), /* @__PURE__ */ oidNist(1)),
+      SHA256_IV
     );
   }
 });
@@ -8816,15 +9159,6 @@ var init_entries = __esm({
 });
 
 // src/platform/browser.ts
-async function packageSocket() {
-  try {
-    const { WebSocket } = await import("ws");
-    return WebSocket;
-  } catch {
-    const help = 'install the package "ws", or pass a WebSocket class as the option `WebSocket`';
-    throw new FolkmootError(LocalCode.Closed, "no_websocket", `this platform has no WebSocket: ${help}`, false);
-  }
-}
 function onReturn(check) {
   const platform = globalThis;
   const page = platform.document;
@@ -8893,10 +9227,14 @@ var init_browser = __esm({
     browserPlatform = {
       carriers: ["websocket", "webtransport", "http"],
       get values() {
-        return globalThis.localStorage;
+        const { get, enumerable } = Object.getOwnPropertyDescriptor(globalThis, "localStorage") ?? {};
+        return get !== void 0 && !enumerable ? void 0 : globalThis.localStorage;
       },
-      // Node has a WebSocket from version 22 on.
-      webSocket: async () => globalThis.WebSocket ?? packageSocket(),
+      async webSocket() {
+        const { WebSocket } = globalThis;
+        if (WebSocket !== void 0) return WebSocket;
+        throw new FolkmootError(LocalCode.Closed, "no_websocket", "this platform has no WebSocket: pass a class as the option `WebSocket`", false);
+      },
       fillRandom(bytes2) {
         if (!("crypto" in globalThis)) throw new TypeError("this platform has no random numbers: pass `platform`, see `nativePlatform`");
         crypto.getRandomValues(bytes2);
@@ -12831,7 +13169,7 @@ var init_streamed = __esm({
 
 // src/incoming/message.ts
 var Delivery;
-var init_message2 = __esm({
+var init_message3 = __esm({
   "src/incoming/message.ts"() {
     "use strict";
     init_esm();
@@ -13549,7 +13887,7 @@ var init_incoming = __esm({
   "src/incoming.ts"() {
     "use strict";
     init_ids();
-    init_message2();
+    init_message3();
     init_positions();
     init_reader();
     init_rules();
@@ -20508,7 +20846,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
       } catch (error) {
         const { code } = asError(error);
         if (code !== LocalCode.Disconnected && code !== Code.Deadline) throw error;
-        failure ??= error;
+        if (failure === void 0 || isUnexplained(failure)) failure = error;
       }
     }
     throw failure;
@@ -24865,6 +25203,23 @@ Code generated by the Protocol Buffer compiler is owned by the owner
 of the input file used when generating it.  This code is not
 standalone and requires a support library to be linked with it.  This
 support library is itself covered by the above license.
+
+@bufbuild/protobuf
+
+Copyright 2021-2026 Buf Technologies, Inc.
+
+Licensed under the Apache License, Version 2.0 (the "License");
+you may not use this file except in compliance with the License.
+You may obtain a copy of the License at
+
+     http://www.apache.org/licenses/LICENSE-2.0
+
+Unless required by applicable law or agreed to in writing, software
+distributed under the License is distributed on an "AS IS" BASIS,
+WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
+See the License for the specific language governing permissions and
+limitations under the License.
+Native Uint8Array.prototype.setFromBase64, if the runtime provides it.
 
 @noble/hashes
 

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import ts from "typescript";
+import { API, flattenDiagnosticMessage, ScriptTarget } from "typescript/sync";
 import { notices } from "./notices.mjs";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
@@ -16,10 +16,8 @@ const nativeInflate = {
 /** Returns the content of each file by its path in dist/. */
 export async function distFiles() {
   const files = new Map([
-    // Only a Node without WebSocket loads `ws`.
-    ...(await javascript("folkmoot.js", { external: ["ws"], sourcemap: "linked" })),
-    // Metro follows every import, also one that never runs, and `ws` needs the modules of Node.
-    ...(await javascript("react-native.js", { alias: { ws: "./scripts/without-ws.mjs" }, plugins: [nativeInflate] })),
+    ...(await javascript("folkmoot.js", { sourcemap: "linked" })),
+    ...(await javascript("react-native.js", { plugins: [nativeInflate] })),
     ...(await javascript("encryption.js", { entryPoints: ["src/encryption/module.ts"] })),
     ...(await javascript("keys-worker.js", { entryPoints: ["src/encryption/worker.ts"] })),
     ...(await javascript("call-worker.js", { entryPoints: ["src/calls/worker.ts"] })),
@@ -28,7 +26,8 @@ export async function distFiles() {
   ]);
   files.set("encryption.d.ts", 'export * from "./types/encryption/module.js";\n');
   files.set("folkmoot.d.ts", 'export * from "./types/index.js";\n');
-  for (const [name, text] of declarations("encryption/module.ts", declarations("index.ts"))) files.set(`types/${name}`, text);
+  using compiler = new API();
+  for (const [name, text] of declarations(compiler, "encryption/module.ts", declarations(compiler, "index.ts"))) files.set(`types/${name}`, text);
   return files;
 }
 
@@ -48,18 +47,18 @@ async function javascript(name, options) {
 }
 
 /** Returns the declarations of a source file and of all the files that they import. */
-function declarations(entry, found = new Map()) {
-  const { outputText, diagnostics } = ts.transpileDeclaration(readFileSync(join(root, "src", entry), "utf8"), {
+function declarations(compiler, entry, found = new Map()) {
+  const { outputText, diagnostics = [] } = compiler.transpileDeclaration(readFileSync(join(root, "src", entry), "utf8"), {
     fileName: entry,
     reportDiagnostics: true,
-    compilerOptions: { target: "ES2022", strict: true, isolatedDeclarations: true, stripInternal: true },
+    compilerOptions: { target: ScriptTarget.ES2022, strict: true, isolatedDeclarations: true, stripInternal: true },
   });
-  for (const { messageText } of diagnostics) throw new Error(`src/${entry}: ${ts.flattenDiagnosticMessageText(messageText, "\n")}`);
+  for (const diagnostic of diagnostics) throw new Error(`src/${entry}: ${flattenDiagnosticMessage(diagnostic, "\n")}`);
   const imports = /(?<= from ")(\.[^"]+)\.ts(?=")/g;
   found.set(entry.replace(/\.ts$/, ".d.ts"), outputText.replace(imports, "$1.js"));
   for (const [, path] of outputText.matchAll(imports)) {
     const next = posix.join(posix.dirname(entry), `${path}.ts`);
-    if (!found.has(next.replace(/\.ts$/, ".d.ts"))) declarations(next, found);
+    if (!found.has(next.replace(/\.ts$/, ".d.ts"))) declarations(compiler, next, found);
   }
   return found;
 }

@@ -23,7 +23,7 @@ if (names.length === 0) {
 const alone = names.filter((name) => needsNode(name) || name === "shared_outbox.test.ts");
 const together = names.filter((name) => !alone.includes(name));
 const options = {
-  absWorkingDir: root, bundle: true, packages: "external", format: "esm", platform: "node", target: "node20", sourcemap: "inline", logLevel: "warning",
+  absWorkingDir: root, bundle: true, packages: "external", format: "esm", platform: "node", target: "node26", sourcemap: "inline", logLevel: "warning",
   ignoreAnnotations: true, // package.json says that imports have no side effects, but tests have
 };
 rmSync(".test-out", { recursive: true, force: true });
@@ -38,7 +38,6 @@ await Promise.all([
 const LONGEST = ["package", "unit", "shared_outbox", "node_devices", "node_encryption", "node_incoming_killed"].map((name) => `${name}.test.mjs`);
 const built = [...alone.map((name) => name.replace(/ts$/, "mjs")), ...(together.length > 0 ? ["unit.test.mjs"] : [])];
 const files = built.sort((a, b) => LONGEST.includes(b) - LONGEST.includes(a)).map((name) => `.test-out/${name}`);
-// Node 20 applies it to a whole file.
 const timeout = process.env.BOT_GROUPS === undefined ? 360_000 : 900_000;
 const flags = ["--enable-source-maps", "--test-concurrency=4", "--test-force-exit", `--test-timeout=${timeout}`];
 const run = spawnSync(process.execPath, ["../../scripts/retry/node.mjs", ...flags, ...files], { stdio: "inherit" });

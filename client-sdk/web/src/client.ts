@@ -38,7 +38,7 @@ import { browserPlatform } from "./platform/browser.ts";
 import type { Platform } from "./platform/platform.ts";
 import { Push } from "./push.ts";
 import { Reports } from "./reports.ts";
-import { Session, type PushBody, type Reply, type ReplyCase, type RequestShape, type SocketConstructor } from "./session.ts";
+import { Session, isUnexplained, type PushBody, type Reply, type ReplyCase, type RequestShape, type SocketConstructor } from "./session.ts";
 import type { SharedNews } from "./shared_news.ts";
 import { OtherClusterError, StoreOwner } from "./store/owner.ts";
 import type { Store } from "./store/store.ts";
@@ -528,7 +528,8 @@ export class Folkmoot extends ClientRequests {
       } catch (error) {
         const { code } = asError(error);
         if (code !== LocalCode.Disconnected && code !== Code.Deadline) throw error; // the node refuses this client
-        failure ??= error; // the other carriers usually fail for the same reason, and say less about it
+        // The carriers usually fail for the same reason. Node's WebSocket hides it, but its `fetch` tells it.
+        if (failure === undefined || isUnexplained(failure)) failure = error;
       }
     }
     throw failure;

@@ -42,7 +42,7 @@ export interface ConnectOptions {
   platform?: Platform;
   /** Id of this device, from `newDevice`. Store it and pass it each time. Default: that of `store`, a fixed id with `positions`, or a random one. */
   device?: bigint;
-  /** The WebSocket class to use. Default: that of the platform, or of the package `ws` in Node 20. */
+  /** The WebSocket class to use. Default: that of the platform. */
   WebSocket?: SocketConstructor;
   /**
    * How to reach the nodes. The client uses the first carrier, and the others in networks that block it. Default:

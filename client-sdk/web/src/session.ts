@@ -12,7 +12,7 @@ import {
 } from "./limits.ts";
 import { refusalForVisitor } from "./visitor.ts";
 
-/** The part of a WebSocket that this client uses. Browsers' sockets have it, and those of the package `ws`. */
+/** The part of a WebSocket that this client uses. Those of browsers, of Node and of the package `ws` have it. */
 export interface Socket {
   binaryType: string;
   onopen: ((event: never) => void) | null;
@@ -54,6 +54,9 @@ export function closeError(close: number, text: string): FolkmootError {
   const known = FolkmootError.of(number === undefined ? close - 4000 : Number(number));
   return new FolkmootError(known.code, known.name, reason || known.message, known.temporary);
 }
+
+/** Whether a connection broke and its socket did not tell why. */
+export const isUnexplained = (error: unknown): boolean => asError(error).message === closeError(1006, "").message;
 
 const PING: RequestShape = { case: "ping", value: {} };
 
@@ -130,7 +133,7 @@ export class Session {
     this.ended = new Promise((resolve) => (this.#finish = resolve));
     socket.binaryType = "arraybuffer";
     socket.onmessage = (event: { data: unknown }) => this.#inOrder(() => this.#receive(event.data));
-    // A close event follows each error event. In Node the error event has the reason; browsers hide it.
+    // A close event follows each error event. Only the package `ws` tells the reason in it; browsers and Node hide it.
     let reason = "";
     socket.onerror = (event: { message?: string }) => (reason = event.message ?? "");
     socket.onclose = (event: { code: number; reason: string }) =>

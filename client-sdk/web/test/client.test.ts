@@ -1,9 +1,18 @@
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import test from "node:test";
 import { runInNewContext } from "node:vm";
 import { create, toBinary } from "@bufbuild/protobuf";
+import { build } from "esbuild";
 import { badge } from "../src/badge.ts";
 import { fullJitter } from "../src/backoff.ts";
+import { Folkmoot } from "../src/client.ts";
 import { Code } from "../src/errors.ts";
 import { ClosingSchema, EdgesSchema, ServerFrameSchema, type EdgeInfo } from "../src/gen/folkmoot/v1/client_pb.ts";
 import { BACKOFF_CAP_MS } from "../src/limits.ts";
@@ -147,7 +156,7 @@ test("an empty list of conversations says whether it is loaded", async () => {
   w.close();
 });
 
-test("the error of a connection is that of the first carrier", async (t) => {
+test("the error of a connection is that of the first carrier that tells a reason", async (t) => {
   const fetched = t.mock.method(globalThis, "fetch", () => Promise.reject(new TypeError("fetch failed")));
   const w = world();
   const WebSocket = class extends w.network.WebSocket {
@@ -160,6 +169,29 @@ test("the error of a connection is that of the first carrier", async (t) => {
   await new Promise((resolve) => client.on("error", () => fetched.mock.callCount() > 0 && resolve(undefined)));
   assert.match(client.error?.message ?? "", /self-signed certificate/);
   w.close();
+});
+
+test("with Node's WebSocket, the error of a connection tells the reason", async (t) => {
+  const server = createServer((_, response) => response.writeHead(503).end()).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  t.after(() => server.close());
+  const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}/v1/ws`;
+  const client = Folkmoot.connect({ urls: [url], token: "", random: () => 0.01 });
+  t.after(() => client.close());
+  const errors: string[] = [];
+  await new Promise((resolve) => client.on("error", ({ message }) => errors.push(message) === 2 && resolve(undefined)));
+  // The first attempt uses only the WebSocket.
+  assert.deepEqual(errors, ["the connection ended: close code 1006", "the connection ended: 503 Service Unavailable"]);
+});
+
+test("in Node, the client reads localStorage only if it exists", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "folkmoot-values-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const code = 'import { browserPlatform } from "./src/platform/browser.ts"; console.log(typeof browserPlatform.values);';
+  const { outputFiles } = await build({ stdin: { contents: code, resolveDir: process.cwd() }, bundle: true, write: false });
+  const run = (...flags: string[]) => spawnSync(process.execPath, flags, { input: outputFiles[0]?.text, encoding: "utf8" }).output.join("");
+  assert.equal(run(), "undefined\n");
+  assert.equal(run(`--localstorage-file=${join(folder, "values")}`), "object\n");
 });
 
 test("the client uses the next address when a node is down or draining", async () => {

@@ -1,7 +1,7 @@
 /** The package as users get it: packed, installed in an empty project, compiled there and run against a real node. */
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import test, { after, before } from "node:test";
@@ -51,7 +51,7 @@ test("publint and arethetypeswrong find nothing", async () => {
   assert.deepEqual(messages.map((message) => formatMessage(message, pkg)), []);
   const types = await checkPackage(createPackageFromTarballData(new Uint8Array(data)));
   assert.ok(types.types !== false, "the package has types");
-  // From Node 20.19 on, which `engines` asks for, `require` loads ES modules.
+  // Node's `require` loads ES modules.
   assert.deepEqual(types.problems.filter((problem) => problem.kind !== "CJSResolvesToESM"), []);
 });
 
@@ -67,16 +67,13 @@ test("CommonJS programs can require the package", async () => {
   assert.equal(await run(process.execPath, ["--input-type=commonjs", "--eval", code]), "function");
 });
 
-test("Node without WebSocket and without the package ws says what to do", async () => {
+test("a platform without WebSocket says what to do", async () => {
   const code = `
     delete globalThis.WebSocket;
     const { Folkmoot } = await import("@folkmoot/client");
     await Folkmoot.connect({ urls: ["ws://127.0.0.1:9"], token: "" }).ready.catch((error) => console.log(error.message));`;
-  const ws = join(project, "node_modules/ws");
-  renameSync(ws, `${ws}.away`);
   const printed = await run(process.execPath, ["--input-type=module", "--eval", code]);
-  renameSync(`${ws}.away`, ws);
-  assert.match(printed, /install the package "ws", or pass a WebSocket class/);
+  assert.match(printed, /pass a class as the option `WebSocket`/);
 });
 
 test("bundlers take the package for browsers", async () => {

@@ -15,7 +15,11 @@ export type Read<C> = C extends Codec<infer Out, never> ? Out : never;
 export type Written<C> = C extends Codec<unknown, infer In> ? In : never;
 
 export class Reader {
-  constructor(public rest: Uint8Array) {}
+  rest: Uint8Array;
+
+  constructor(rest: Uint8Array) {
+    this.rest = rest;
+  }
 
   /** Consumes `length` bytes. Returns a copy, which stays valid when the memory of the WebAssembly changes. */
   take(length: number): Bytes {
@@ -100,7 +104,7 @@ export function list<Out, In>(item: Codec<Out, In>): Codec<Out[], readonly In[]>
     write: (values) => bytes.write(concat(values.map(item.write))),
     read(reader) {
       const values = [];
-      for (const items = new Reader(bytes.read(reader)); items.rest.length > 0; ) values.push(item.read(items));
+      for (const items = new Reader(bytes.read(reader)); items.rest.length > 0;) values.push(item.read(items));
       return values;
     },
   };

@@ -171,11 +171,11 @@ export type Keys = { [Name in keyof Calls]: (args: Written<Calls[Name][0]>) => R
 export class KeysError extends Error {
   override name = "KeysError";
 
-  constructor(
-    readonly code: string,
-    message: string,
-  ) {
+  readonly code: string;
+
+  constructor(code: string, message: string) {
     super(message);
+    this.code = code;
   }
 }
 

@@ -4,7 +4,7 @@ import { createInterface } from "node:readline";
 import test from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { require, sdkModule } from "../bundle.mjs";
+import { sdkModule } from "../bundle.mjs";
 import { step } from "../user.mjs";
 import { hears } from "./media.mjs";
 import { LOCAL, startScene, tokenOf } from "./scene.mjs";
@@ -30,8 +30,7 @@ test("a call between Chromium and aiortc", { timeout: 300_000 }, async (t) => {
   const [{ Folkmoot }, { groupIdBytes }, { readCall }] = await Promise.all(
     ["client.ts", "ids.ts", "calls/read.ts"].map(sdkModule),
   );
-  const { WebSocket } = require("ws");
-  const bob = Folkmoot.connect({ urls: [`ws://${LOCAL}/v1/ws`], token: await tokenOf("bob"), WebSocket });
+  const bob = Folkmoot.connect({ urls: [`ws://${LOCAL}/v1/ws`], token: await tokenOf("bob") });
   t.after(() => bob.close());
   const script = fileURLToPath(new URL("tone.py", import.meta.url));
   const program = (await network.addComputer()).spawn(process.env.PYTHON, script, String(HERTZ));

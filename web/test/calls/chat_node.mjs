@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { require, sdkModule } from "../bundle.mjs";
+import { sdkModule } from "../bundle.mjs";
 import { NODE_NAME, run } from "./network.mjs";
 
 /** Waits until `look` returns something, and returns that. */
@@ -119,11 +119,9 @@ export class ChatNode {
   /** A client of the TypeScript SDK in the process of the test, which has no WebRTC. */
   async connect(subject) {
     const { Folkmoot } = await sdk();
-    const { WebSocket } = require("ws");
     const client = Folkmoot.connect({
       urls: [`ws://${this.local}/v1/ws`],
       token: await this.tokenOf(subject),
-      WebSocket,
     });
     this.t.after(() => client.close());
     await client.ready;

@@ -40,7 +40,7 @@ async function sendingOf(user) {
 
 /** Each look is what arrived since the one before. Its `height` is 0 if that was no picture. */
 async function* looksAt(user, sender) {
-  for (let before = await countersOf(user); ; ) {
+  for (let before = await countersOf(user); ;) {
     await sleep(1_000);
     const [now, sending] = await Promise.all([countersOf(user), sendingOf(sender)]);
     const look = Object.fromEntries(Object.keys(now).map((name) => [name, now[name] - before[name]]));

@@ -2,7 +2,7 @@
 import { type MessageInitShape } from "@bufbuild/protobuf";
 import { FolkmootError } from "./errors.js";
 import { ClientFrameSchema, type ClientFrame, type EdgeInfo, type Hello, type ServerFrame, type Welcome } from "./gen/folkmoot/v1/client_pb.js";
-/** The part of a WebSocket that this client uses. Browsers' sockets have it, and those of the package `ws`. */
+/** The part of a WebSocket that this client uses. Those of browsers, of Node and of the package `ws` have it. */
 export interface Socket {
     binaryType: string;
     onopen: ((event: never) => void) | null;
@@ -37,6 +37,8 @@ export type Reply<K extends ReplyCase> = Extract<Body, {
 }>["value"];
 /** Returns the error of a close frame. Servers close with 4000 plus an error code, and the text `<code> <reason>`. */
 export declare function closeError(close: number, text: string): FolkmootError;
+/** Whether a connection broke and its socket did not tell why. */
+export declare const isUnexplained: (error: unknown) => boolean;
 /** Throws if the server has answered with something else. */
 export declare function replyOf<K extends ReplyCase>(body: PushBody, expect: K): Reply<K>;
 /** Whether a request names an encrypted conversation, or makes one. A service worker asks about a call without keys. */

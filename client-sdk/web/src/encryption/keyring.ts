@@ -26,7 +26,7 @@ export function keyCheck(key: Uint8Array): bigint {
 
 export async function readCopies(context: Context, group: string, from: number, to: number): Promise<OwnKeyCopy[]> {
   const copies: OwnKeyCopy[] = [];
-  for (let at = BigInt(from); at <= to; ) {
+  for (let at = BigInt(from); at <= to;) {
     const value = create(GetKeyCopiesSchema, { group: groupIdBytes(group), from: at, to: BigInt(to) });
     const page = await ask(context, { case: "getKeyCopies", value }, "keyCopies");
     copies.push(...page.copies);

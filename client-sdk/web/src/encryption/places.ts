@@ -75,7 +75,7 @@ function cleanPicture(bytes: Bytes): Bytes {
 
 function cleanPng(bytes: Bytes): Blob {
   const parts = [bytes.subarray(0, 8)];
-  for (let at = 8; at + 12 <= bytes.length; ) {
+  for (let at = 8; at + 12 <= bytes.length;) {
     const end = at + 12 + viewOf(bytes).getUint32(at);
     if (!["eXIf", "tEXt", "iTXt", "zTXt"].includes(textAt(bytes, at + 4, 4))) parts.push(bytes.subarray(at, end));
     at = end;
@@ -85,7 +85,7 @@ function cleanPng(bytes: Bytes): Blob {
 
 /** Turns the boxes with the metadata of a video into empty ones of the same size. */
 function cleanBoxes(bytes: Bytes, depth = 0): Bytes {
-  for (let at = 0; at + 8 <= bytes.length; ) {
+  for (let at = 0; at + 8 <= bytes.length;) {
     const [size, name] = [viewOf(bytes).getUint32(at) || bytes.length - at, textAt(bytes, at + 4, 4)];
     if (size < 8) break;
     if ((name === "moov" || name === "trak") && depth < 2) cleanBoxes(bytes.subarray(at + 8, at + size), depth + 1);

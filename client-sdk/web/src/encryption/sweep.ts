@@ -61,7 +61,7 @@ export class Sweep {
   run(): Promise<void> {
     return this.#context.vault.alone("sweep", async () => {
       await this.#device.refreshOnce();
-      for (let generation = ""; generation !== this.#device.generation; ) {
+      for (let generation = ""; generation !== this.#device.generation;) {
         await this.#device.own();
         generation = this.#device.generation;
         await this.#checkAll(generation);

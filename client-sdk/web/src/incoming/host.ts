@@ -55,7 +55,7 @@ export async function persist<T>(
   work: (session: Session) => Promise<T>,
   signal: IncomingOptions["signal"],
 ): Promise<T> {
-  for (let attempt = 0; ; ) {
+  for (let attempt = 0; ;) {
     const [stopped, session] = [host.stopped(), host.session()];
     if (stopped !== undefined) throw stopped;
     if (!session?.alive) {

@@ -172,7 +172,7 @@ export class Delivery {
     if (!Number.isSafeInteger(before) || before < 1) throw new TypeError("`before` must be the seq of a message");
     const seqs: number[] = [];
     let first = before;
-    for (let scanned = 0; first > 1 && seqs.length < limit && scanned < SCANNED_ENTRIES; ) {
+    for (let scanned = 0; first > 1 && seqs.length < limit && scanned < SCANNED_ENTRIES;) {
       const size = scanned === 0 ? limit : LARGE_PAGE;
       const value = create(HistorySchema, { group: this.#group, before: BigInt(first), limit: size, backward: true });
       const page = await this.#persist((session) => session.request({ case: "history", value }, "log"));

@@ -7,13 +7,18 @@ import type { Platform, SmallValues } from "./platform.ts";
 export const browserPlatform: Platform = {
   carriers: ["websocket", "webtransport", "http"],
   get values() {
-    return (globalThis as { localStorage?: SmallValues }).localStorage;
+    // Without `--localstorage-file`, Node has only a hidden getter, which prints a warning.
+    const { get, enumerable } = Object.getOwnPropertyDescriptor(globalThis, "localStorage") ?? {};
+    return get !== undefined && !enumerable ? undefined : (globalThis as { localStorage?: SmallValues }).localStorage;
   },
-  // Node has a WebSocket from version 22 on.
-  webSocket: async () => (globalThis as { WebSocket?: SocketConstructor }).WebSocket ?? packageSocket(),
+  async webSocket() {
+    const { WebSocket } = globalThis as { WebSocket?: SocketConstructor };
+    if (WebSocket !== undefined) return WebSocket;
+    throw new FolkmootError(LocalCode.Closed, "no_websocket", "this platform has no WebSocket: pass a class as the option `WebSocket`", false);
+  },
   fillRandom(bytes) {
     if (!("crypto" in globalThis)) throw new TypeError("this platform has no random numbers: pass `platform`, see `nativePlatform`");
-    crypto.getRandomValues(bytes);
+    crypto.getRandomValues(bytes as Uint8Array<ArrayBuffer>);
   },
   // A hidden page keeps its session.
   watch(listener) {
@@ -21,18 +26,6 @@ export const browserPlatform: Platform = {
     return () => ends.forEach((end) => end());
   },
 };
-
-/** Loads the WebSocket class of the package `ws`, for Node 20. Rejects if `ws` is not installed. */
-async function packageSocket(): Promise<SocketConstructor> {
-  try {
-    // `as string` keeps the package's types out of this program; bundlers still see its name.
-    const { WebSocket } = (await import("ws" as string)) as { WebSocket: SocketConstructor };
-    return WebSocket;
-  } catch {
-    const help = 'install the package "ws", or pass a WebSocket class as the option `WebSocket`';
-    throw new FolkmootError(LocalCode.Closed, "no_websocket", `this platform has no WebSocket: ${help}`, false);
-  }
-}
 
 /**
  * Calls `check` when the user returns to the page or the device has a network again: a sleep or another network may

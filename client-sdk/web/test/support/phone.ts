@@ -29,7 +29,7 @@ export class Phone {
         addEventListener: (_, listener) => (this.#stateListeners.add(listener), { remove: () => this.#stateListeners.delete(listener) }),
       },
       onNetworkChange: (listener) => (this.#networkListeners.add(listener), () => this.#networkListeners.delete(listener)),
-      getRandomValues: (bytes) => crypto.getRandomValues(bytes),
+      getRandomValues: (bytes) => crypto.getRandomValues(bytes as Uint8Array<ArrayBuffer>),
       values: { getItem: (key) => this.values.get(key) ?? null, setItem: (key, value) => this.values.set(key, value) },
     });
   }

@@ -6,9 +6,9 @@ import { ed25519, x25519 } from "@noble/curves/ed25519.js";
 import * as mls from "ts-mls";
 import { createGroupInfo } from "ts-mls/createCommit.js";
 import { decodeRatchetTree, encodeRatchetTree } from "ts-mls/ratchetTree.js";
-import { load, wasm } from "./bundle.mjs";
+import { about, codec, group, headerOf, id, loadKeys, none, World } from "./world.mjs";
 
-const { about, codec, group, headerOf, id, loadKeys, none, World } = await load("world.mjs");
+const wasm = readFileSync(new URL("../keys.wasm", import.meta.url));
 const { bytes, concat, u8, u32, u64 } = codec;
 const keys = await loadKeys(wasm);
 const utf8 = (text) => new TextEncoder().encode(text);

@@ -26,7 +26,6 @@ pub async fn both_sdks_share_a_group(node: &Node) {
     let status = node.at.get("/v1/status").expect("a status");
     let script = "/tests/processes/encryption/typescript.mjs";
     let program = Command::new("node")
-        .args(["--experimental-websocket", "--no-warnings"])
         .arg(format!("{}{script}", env!("CARGO_MANIFEST_DIR")))
         .arg(format!(
             "ws://{}/v1/ws",

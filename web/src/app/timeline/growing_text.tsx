@@ -49,7 +49,7 @@ function endOf(element: Element, node: Node, offset: number): End {
 function pointOf(element: Element, end: End, isStart: boolean): Point | undefined {
   if (typeof end !== "number") return end[0].isConnected ? end : undefined;
   const texts = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
-  for (let left = end; texts.nextNode() !== null; ) {
+  for (let left = end; texts.nextNode() !== null;) {
     const { length } = texts.currentNode as Text;
     if (left < length || (left === length && !isStart)) return [texts.currentNode, left];
     left -= length;

@@ -103,7 +103,7 @@ export function useList(rows: readonly Row[], isPast = false): List {
     };
     const landed = async (): Promise<void> => {
       let last: ReturnType<typeof place>;
-      for (let frames = 0; frames < LANDING_FRAMES; ) {
+      for (let frames = 0; frames < LANDING_FRAMES;) {
         await new Promise(requestAnimationFrame);
         const now = place();
         frames = now === undefined ? 0 : now === last ? frames + 1 : 1;

@@ -64,7 +64,7 @@ export type CredentialsValue = Message<"folkmoot.v1.CredentialsValue"> & {
      *
      * @generated from field: folkmoot.v1.PasswordLink link = 9;
      */
-    link?: PasswordLink;
+    link?: PasswordLink | undefined;
     /**
      * when an operator last made a password link; 0: never
      *
@@ -205,7 +205,7 @@ export type PasswordLink = Message<"folkmoot.v1.PasswordLink"> & {
     /**
      * @generated from field: folkmoot.v1.Creator by = 240;
      */
-    by?: Creator;
+    by?: Creator | undefined;
 };
 /**
  * Describes the message folkmoot.v1.PasswordLink.
@@ -295,7 +295,7 @@ export type AccountSession = Message<"folkmoot.v1.AccountSession"> & {
      *
      * @generated from field: folkmoot.v1.ProviderGrant grant = 250;
      */
-    grant?: ProviderGrant;
+    grant?: ProviderGrant | undefined;
 };
 /**
  * Describes the message folkmoot.v1.AccountSession.
@@ -549,7 +549,7 @@ export type BeginSession = Message<"folkmoot.v1.BeginSession"> & {
      *
      * @generated from field: folkmoot.v1.AccountSession session = 1;
      */
-    session?: AccountSession;
+    session?: AccountSession | undefined;
     /**
      * the hash against which the node has checked the password
      *
@@ -574,7 +574,7 @@ export type BeginSession = Message<"folkmoot.v1.BeginSession"> & {
      *
      * @generated from field: folkmoot.v1.ProviderGrant grant = 250;
      */
-    grant?: ProviderGrant;
+    grant?: ProviderGrant | undefined;
 };
 /**
  * Describes the message folkmoot.v1.BeginSession.
@@ -697,7 +697,7 @@ export type OwnerLink = Message<"folkmoot.v1.OwnerLink"> & {
     /**
      * @generated from field: folkmoot.v1.Creator by = 240;
      */
-    by?: Creator;
+    by?: Creator | undefined;
 };
 /**
  * Describes the message folkmoot.v1.OwnerLink.

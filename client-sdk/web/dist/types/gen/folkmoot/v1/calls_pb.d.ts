@@ -226,7 +226,7 @@ export type CallInfo = Message<"folkmoot.v1.CallInfo"> & {
      *
      * @generated from field: folkmoot.v1.RunningCall call = 1;
      */
-    call?: RunningCall;
+    call?: RunningCall | undefined;
     /**
      * this user's devices ring for so much longer; 0: not at all
      *

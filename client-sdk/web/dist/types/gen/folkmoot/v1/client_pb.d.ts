@@ -1152,7 +1152,7 @@ export type Error = Message<"folkmoot.v1.Error"> & {
      *
      * @generated from field: folkmoot.v1.ErrorReason reason = 6;
      */
-    reason?: ErrorReason;
+    reason?: ErrorReason | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Error.
@@ -1246,11 +1246,11 @@ export type Hello = Message<"folkmoot.v1.Hello"> & {
      *
      * @generated from field: folkmoot.v1.GetOwn own = 11;
      */
-    own?: GetOwn;
+    own?: GetOwn | undefined;
     /**
      * @generated from field: folkmoot.v1.GetContacts contacts = 12;
      */
-    contacts?: GetContacts;
+    contacts?: GetContacts | undefined;
     /**
      * @generated from field: bool me = 13;
      */
@@ -1290,7 +1290,7 @@ export type Resume = Message<"folkmoot.v1.Resume"> & {
      *
      * @generated from field: folkmoot.v1.GetOpening opening = 4;
      */
-    opening?: GetOpening;
+    opening?: GetOpening | undefined;
     /**
      * a user who is no member watches the group, if it is watchable
      *
@@ -1341,13 +1341,13 @@ export type Opening = Message<"folkmoot.v1.Opening"> & {
     /**
      * @generated from field: folkmoot.v1.GroupInfo info = 1;
      */
-    info?: GroupInfo;
+    info?: GroupInfo | undefined;
     /**
      * missing: the client has this version
      *
      * @generated from field: folkmoot.v1.GroupProfile profile = 2;
      */
-    profile?: GroupProfile;
+    profile?: GroupProfile | undefined;
     /**
      * The owner and up to 50 admins. Only in groups with more than 200 members.
      *
@@ -1359,7 +1359,7 @@ export type Opening = Message<"folkmoot.v1.Opening"> & {
      *
      * @generated from field: folkmoot.v1.Responses responses = 4;
      */
-    responses?: Responses;
+    responses?: Responses | undefined;
     /**
      * 0: the client has not asked, or has to ask itself
      *
@@ -1371,7 +1371,7 @@ export type Opening = Message<"folkmoot.v1.Opening"> & {
      *
      * @generated from field: folkmoot.v1.Inbox inbox = 6;
      */
-    inbox?: Inbox;
+    inbox?: Inbox | undefined;
     /**
      * false: GetScheduled would find no message
      *
@@ -1421,7 +1421,7 @@ export type Welcome = Message<"folkmoot.v1.Welcome"> & {
     /**
      * @generated from field: folkmoot.v1.Groups changed = 8;
      */
-    changed?: Groups;
+    changed?: Groups | undefined;
     /**
      * @generated from field: repeated folkmoot.v1.Activated active = 9;
      */
@@ -1441,19 +1441,19 @@ export type Welcome = Message<"folkmoot.v1.Welcome"> & {
      *
      * @generated from field: folkmoot.v1.Edges edges = 12;
      */
-    edges?: Edges;
+    edges?: Edges | undefined;
     /**
      * missing: the cluster has no team
      *
      * @generated from field: folkmoot.v1.TeamInfo team = 240;
      */
-    team?: TeamInfo;
+    team?: TeamInfo | undefined;
     /**
      * missing: the cluster has no kinds of users, or the user's home does not answer
      *
      * @generated from field: folkmoot.v1.Rights rights = 241;
      */
-    rights?: Rights;
+    rights?: Rights | undefined;
     /**
      * @generated from field: folkmoot.v1.EncryptionMode encryption = 180;
      */
@@ -1471,19 +1471,19 @@ export type Welcome = Message<"folkmoot.v1.Welcome"> & {
      *
      * @generated from field: folkmoot.v1.OwnStates own = 13;
      */
-    own?: OwnStates;
+    own?: OwnStates | undefined;
     /**
      * @generated from field: folkmoot.v1.Contacts contacts = 14;
      */
-    contacts?: Contacts;
+    contacts?: Contacts | undefined;
     /**
      * @generated from field: folkmoot.v1.Person me = 15;
      */
-    me?: Person;
+    me?: Person | undefined;
     /**
      * @generated from field: folkmoot.v1.OwnKeys keys = 16;
      */
-    keys?: OwnKeys;
+    keys?: OwnKeys | undefined;
     /**
      * the token names groups to watch, and no user; `user` is only for this session
      *
@@ -1775,7 +1775,7 @@ export type Send = Message<"folkmoot.v1.Send"> & {
      *
      * @generated from field: folkmoot.v1.PollRules poll = 183;
      */
-    poll?: PollRules;
+    poll?: PollRules | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Send.
@@ -1855,7 +1855,7 @@ export type Activated = Message<"folkmoot.v1.Activated"> & {
     /**
      * @generated from field: folkmoot.v1.Head head = 2;
      */
-    head?: Head;
+    head?: Head | undefined;
     /**
      * True: the group's log contains the (seq, chain) from which the client resumes, and later
      * entries are pushed. False: the client must drop its copy of the group and read it again.
@@ -1874,7 +1874,7 @@ export type Activated = Message<"folkmoot.v1.Activated"> & {
      *
      * @generated from field: folkmoot.v1.CursorValue cursor = 5;
      */
-    cursor?: CursorValue;
+    cursor?: CursorValue | undefined;
     /**
      * as in MemberAuthority
      *
@@ -1886,7 +1886,7 @@ export type Activated = Message<"folkmoot.v1.Activated"> & {
      *
      * @generated from field: folkmoot.v1.Error error = 7;
      */
-    error?: Error;
+    error?: Error | undefined;
     /**
      * Clients delete entries that reach this age; 0: no age limit. It is the group's retention
      * period, within the operator's limits. After an entry that changes the period, activate the
@@ -1906,7 +1906,7 @@ export type Activated = Message<"folkmoot.v1.Activated"> & {
      *
      * @generated from field: folkmoot.v1.Opening opening = 8;
      */
-    opening?: Opening;
+    opening?: Opening | undefined;
     /**
      * the user is no member: it only reads, sends counts, and has no cursor
      *
@@ -1966,7 +1966,7 @@ export type LogSlice = Message<"folkmoot.v1.LogSlice"> & {
     /**
      * @generated from field: folkmoot.v1.Covers covers = 2;
      */
-    covers?: Covers;
+    covers?: Covers | undefined;
     /**
      * the chain of the entry before covers.from
      *
@@ -1980,7 +1980,7 @@ export type LogSlice = Message<"folkmoot.v1.LogSlice"> & {
     /**
      * @generated from field: folkmoot.v1.Head head = 5;
      */
-    head?: Head;
+    head?: Head | undefined;
     /**
      * the beginning of the range was deleted
      *
@@ -2060,7 +2060,7 @@ export type UserCursor = Message<"folkmoot.v1.UserCursor"> & {
     /**
      * @generated from field: folkmoot.v1.CursorValue cursor = 2;
      */
-    cursor?: CursorValue;
+    cursor?: CursorValue | undefined;
 };
 /**
  * Describes the message folkmoot.v1.UserCursor.
@@ -2353,26 +2353,26 @@ export type UpdateDetails = Message<"folkmoot.v1.UpdateDetails"> & {
      *
      * @generated from field: folkmoot.v1.Attachment picture = 1;
      */
-    picture?: Attachment;
+    picture?: Attachment | undefined;
     /**
      * at most 140 characters
      *
      * @generated from field: optional string status = 2;
      */
-    status?: string;
+    status?: string | undefined;
     /**
      * Hides this user's delivery and read receipts from others. In return, this user does not see
      * theirs.
      *
      * @generated from field: optional bool hides_receipts = 150;
      */
-    hidesReceipts?: boolean;
+    hidesReceipts?: boolean | undefined;
     /**
      * replaces the former one; with all fields 0, the user has none
      *
      * @generated from field: folkmoot.v1.QuietTime quiet_time = 240;
      */
-    quietTime?: QuietTime;
+    quietTime?: QuietTime | undefined;
 };
 /**
  * Describes the message folkmoot.v1.UpdateDetails.
@@ -2473,7 +2473,7 @@ export type Person = Message<"folkmoot.v1.Person"> & {
      *
      * @generated from field: folkmoot.v1.QuietTime quiet_time = 240;
      */
-    quietTime?: QuietTime;
+    quietTime?: QuietTime | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Person.
@@ -2565,7 +2565,7 @@ export type Member = Message<"folkmoot.v1.Member"> & {
     /**
      * @generated from field: folkmoot.v1.MemberValue value = 2;
      */
-    value?: MemberValue;
+    value?: MemberValue | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Member.
@@ -2776,11 +2776,11 @@ export type GroupInfo = Message<"folkmoot.v1.GroupInfo"> & {
     /**
      * @generated from field: folkmoot.v1.GroupValue value = 2;
      */
-    value?: GroupValue;
+    value?: GroupValue | undefined;
     /**
      * @generated from field: folkmoot.v1.Head head = 3;
      */
-    head?: Head;
+    head?: Head | undefined;
     /**
      * name of the home region
      *
@@ -2790,11 +2790,11 @@ export type GroupInfo = Message<"folkmoot.v1.GroupInfo"> & {
     /**
      * @generated from field: folkmoot.v1.MemberValue me = 5;
      */
-    me?: MemberValue;
+    me?: MemberValue | undefined;
     /**
      * @generated from field: folkmoot.v1.CursorValue cursor = 6;
      */
-    cursor?: CursorValue;
+    cursor?: CursorValue | undefined;
 };
 /**
  * Describes the message folkmoot.v1.GroupInfo.
@@ -2852,11 +2852,11 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
     /**
      * @generated from field: folkmoot.v1.Head head = 3;
      */
-    head?: Head;
+    head?: Head | undefined;
     /**
      * @generated from field: folkmoot.v1.CursorValue cursor = 4;
      */
-    cursor?: CursorValue;
+    cursor?: CursorValue | undefined;
     /**
      * @generated from field: uint64 unread = 5;
      */
@@ -2884,7 +2884,7 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      *
      * @generated from field: folkmoot.v1.LastMessage last = 9;
      */
-    last?: LastMessage;
+    last?: LastMessage | undefined;
     /**
      * in a direct group: the other user, whose name is that of the group
      *
@@ -2963,7 +2963,7 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      *
      * @generated from field: optional uint64 joined = 260;
      */
-    joined?: bigint;
+    joined?: bigint | undefined;
     /**
      * with `last`: nobody has let the user into this encrypted conversation yet
      *
@@ -3025,11 +3025,11 @@ export type LastMessage = Message<"folkmoot.v1.LastMessage"> & {
      *
      * @generated from field: folkmoot.v1.SealedEntry entry = 180;
      */
-    entry?: SealedEntry;
+    entry?: SealedEntry | undefined;
     /**
      * @generated from field: folkmoot.v1.SealedEntry change = 181;
      */
-    change?: SealedEntry;
+    change?: SealedEntry | undefined;
 };
 /**
  * Describes the message folkmoot.v1.LastMessage.
@@ -3171,11 +3171,11 @@ export type Settings = Message<"folkmoot.v1.Settings"> & {
     /**
      * @generated from field: folkmoot.v1.GroupValue value = 1;
      */
-    value?: GroupValue;
+    value?: GroupValue | undefined;
     /**
      * @generated from field: folkmoot.v1.GroupProfile profile = 2;
      */
-    profile?: GroupProfile;
+    profile?: GroupProfile | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Settings.
@@ -3268,7 +3268,7 @@ export type ChangeSettings = Message<"folkmoot.v1.ChangeSettings"> & {
     /**
      * @generated from field: folkmoot.v1.SettingsChange change = 3;
      */
-    change?: SettingsChange;
+    change?: SettingsChange | undefined;
 };
 /**
  * Describes the message folkmoot.v1.ChangeSettings.
@@ -3340,7 +3340,7 @@ export type UpdateSelf = Message<"folkmoot.v1.UpdateSelf"> & {
     /**
      * @generated from field: folkmoot.v1.MemberSelf self = 2;
      */
-    self?: MemberSelf;
+    self?: MemberSelf | undefined;
 };
 /**
  * Describes the message folkmoot.v1.UpdateSelf.
@@ -3412,7 +3412,7 @@ export type Deliver = Message<"folkmoot.v1.Deliver"> & {
     /**
      * @generated from field: folkmoot.v1.Covers covers = 2;
      */
-    covers?: Covers;
+    covers?: Covers | undefined;
     /**
      * @generated from field: repeated folkmoot.v1.SealedEntry entries = 3;
      */
@@ -3437,7 +3437,7 @@ export type Bump = Message<"folkmoot.v1.Bump"> & {
     /**
      * @generated from field: folkmoot.v1.Head head = 2;
      */
-    head?: Head;
+    head?: Head | undefined;
     /**
      * @generated from field: uint64 unread = 3;
      */
@@ -3483,7 +3483,7 @@ export type Gap = Message<"folkmoot.v1.Gap"> & {
     /**
      * @generated from field: folkmoot.v1.Head head = 2;
      */
-    head?: Head;
+    head?: Head | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Gap.
@@ -3529,7 +3529,7 @@ export type Closing = Message<"folkmoot.v1.Closing"> & {
      *
      * @generated from field: folkmoot.v1.Edges edges = 4;
      */
-    edges?: Edges;
+    edges?: Edges | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Closing.
@@ -3662,7 +3662,7 @@ export type Settled = Message<"folkmoot.v1.Settled"> & {
      *
      * @generated from field: folkmoot.v1.Error error = 7;
      */
-    error?: Error;
+    error?: Error | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Settled.

@@ -21,13 +21,13 @@ export type SetCard = Message<"folkmoot.v1.SetCard"> & {
      *
      * @generated from field: optional bool unlisted = 2;
      */
-    unlisted?: boolean;
+    unlisted?: boolean | undefined;
     /**
      * Only friends may write to this user or add them to groups. Missing: unchanged.
      *
      * @generated from field: optional bool friends_only = 3;
      */
-    friendsOnly?: boolean;
+    friendsOnly?: boolean | undefined;
 };
 /**
  * Describes the message folkmoot.v1.SetCard.
@@ -51,7 +51,7 @@ export type UpdateContact = Message<"folkmoot.v1.UpdateContact"> & {
      *
      * @generated from field: optional bool friend = 2;
      */
-    friend?: boolean;
+    friend?: boolean | undefined;
     /**
      * the greeting in a request, at most 200 characters
      *
@@ -63,13 +63,13 @@ export type UpdateContact = Message<"folkmoot.v1.UpdateContact"> & {
      *
      * @generated from field: optional string remark = 4;
      */
-    remark?: string;
+    remark?: string | undefined;
     /**
      * A blocked user cannot write to this user or add them to groups, and is no longer a friend.
      *
      * @generated from field: optional bool blocked = 5;
      */
-    blocked?: boolean;
+    blocked?: boolean | undefined;
     /**
      * a group into which the other user has invited this one; empty: none
      *
@@ -135,7 +135,7 @@ export type Contacts = Message<"folkmoot.v1.Contacts"> & {
      *
      * @generated from field: folkmoot.v1.SetCard card = 4;
      */
-    card?: SetCard;
+    card?: SetCard | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Contacts.

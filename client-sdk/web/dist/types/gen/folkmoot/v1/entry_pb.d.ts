@@ -54,7 +54,7 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
     /**
      * @generated from field: folkmoot.v1.Epoch epoch = 3;
      */
-    epoch?: Epoch;
+    epoch?: Epoch | undefined;
     /**
      * message id, 12 bytes: timestamp and node
      *
@@ -398,13 +398,13 @@ export type Content = Message<"folkmoot.v1.Content"> & {
      *
      * @generated from field: folkmoot.v1.Poll poll = 5;
      */
-    poll?: Poll;
+    poll?: Poll | undefined;
     /**
      * only in messages whose header says that they hold one; only SendPacket creates them
      *
      * @generated from field: folkmoot.v1.Packet packet = 6;
      */
-    packet?: Packet;
+    packet?: Packet | undefined;
     /**
      * `kind` and `data` are defined by the application. A message with either also has a text, for
      * readers that do not know them. An edit replaces both.
@@ -425,7 +425,7 @@ export type Content = Message<"folkmoot.v1.Content"> & {
      *
      * @generated from field: folkmoot.v1.LinkPreview preview = 150;
      */
-    preview?: LinkPreview;
+    preview?: LinkPreview | undefined;
     /**
      * the name of the first author, as the sender claims it; at most 256 characters
      *
@@ -880,7 +880,7 @@ export type ProfileBody = Message<"folkmoot.v1.ProfileBody"> & {
     /**
      * @generated from field: folkmoot.v1.SettingsChange settings = 2;
      */
-    settings?: SettingsChange;
+    settings?: SettingsChange | undefined;
 };
 /**
  * Describes the message folkmoot.v1.ProfileBody.
@@ -897,7 +897,7 @@ export type GroupDataBody = Message<"folkmoot.v1.GroupDataBody"> & {
     /**
      * @generated from field: optional string data = 3;
      */
-    data?: string;
+    data?: string | undefined;
 };
 /**
  * Describes the message folkmoot.v1.GroupDataBody.
@@ -915,19 +915,19 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
      *
      * @generated from field: optional string name = 1;
      */
-    name?: string;
+    name?: string | undefined;
     /**
      * up to 1,024 characters
      *
      * @generated from field: optional string topic = 2;
      */
-    topic?: string;
+    topic?: string | undefined;
     /**
      * up to 16 KiB
      *
      * @generated from field: optional string announcement = 3;
      */
-    announcement?: string;
+    announcement?: string | undefined;
     /**
      * GroupProfile.version of the announcement that the user has edited. Changes by others since
      * then remain. Empty: the new text replaces the current one.
@@ -953,23 +953,23 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
      *
      * @generated from field: folkmoot.v1.Attachment picture = 10;
      */
-    picture?: Attachment;
+    picture?: Attachment | undefined;
     /**
      * Only the owner can change `open`, `member_cap` and `rules`.
      *
      * @generated from field: optional bool open = 7;
      */
-    open?: boolean;
+    open?: boolean | undefined;
     /**
      * 1 to 1,000,000; a lower number than that of the members removes nobody
      *
      * @generated from field: optional uint32 member_cap = 8;
      */
-    memberCap?: number;
+    memberCap?: number | undefined;
     /**
      * @generated from field: folkmoot.v1.GroupRules rules = 9;
      */
-    rules?: GroupRules;
+    rules?: GroupRules | undefined;
     /**
      * `keep_ms` and `keep_messages` are as in GroupValue. In a direct group, both members can change
      * them.
@@ -978,11 +978,11 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
      *
      * @generated from field: optional uint64 keep_ms = 110;
      */
-    keepMs?: bigint;
+    keepMs?: bigint | undefined;
     /**
      * @generated from field: optional uint64 keep_messages = 111;
      */
-    keepMessages?: bigint;
+    keepMessages?: bigint | undefined;
     /**
      * The next three fields are as in GroupValue, from apply version 16 on. Only the owner can change
      * them.
@@ -995,22 +995,22 @@ export type SettingsChange = Message<"folkmoot.v1.SettingsChange"> & {
     /**
      * @generated from field: optional bool members_pin = 241;
      */
-    membersPin?: boolean;
+    membersPin?: boolean | undefined;
     /**
      * @generated from field: optional folkmoot.v1.Callers callers = 242;
      */
-    callers?: Callers;
+    callers?: Callers | undefined;
     /**
      * `watchable` and `members_send_values` are as in GroupValue, from apply version 17 on. Admins
      * can change them.
      *
      * @generated from field: optional bool watchable = 500;
      */
-    watchable?: boolean;
+    watchable?: boolean | undefined;
     /**
      * @generated from field: optional bool members_send_values = 501;
      */
-    membersSendValues?: boolean;
+    membersSendValues?: boolean | undefined;
 };
 /**
  * Describes the message folkmoot.v1.SettingsChange.
@@ -1175,11 +1175,11 @@ export type Head = Message<"folkmoot.v1.Head"> & {
     /**
      * @generated from field: folkmoot.v1.Epoch epoch = 6;
      */
-    epoch?: Epoch;
+    epoch?: Epoch | undefined;
     /**
      * @generated from field: folkmoot.v1.Floor floor = 7;
      */
-    floor?: Floor;
+    floor?: Floor | undefined;
     /**
      * Index, in the shard's Raft log, of the last command that changed the log or the rows
      * of the group.
@@ -1210,14 +1210,14 @@ export type Head = Message<"folkmoot.v1.Head"> & {
      *
      * @generated from field: folkmoot.v1.Floor start = 12;
      */
-    start?: Floor;
+    start?: Floor | undefined;
     /**
      * The last entry that was moved into the archive. No store has the entries up to it, but readers get
      * those above the floor from the home. From apply version 16 on.
      *
      * @generated from field: folkmoot.v1.Floor archived = 220;
      */
-    archived?: Floor;
+    archived?: Floor | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Head.
@@ -1420,11 +1420,11 @@ export type MemberValue = Message<"folkmoot.v1.MemberValue"> & {
     /**
      * @generated from field: folkmoot.v1.MemberAuthority authority = 1;
      */
-    authority?: MemberAuthority;
+    authority?: MemberAuthority | undefined;
     /**
      * @generated from field: folkmoot.v1.MemberSelf self = 2;
      */
-    self?: MemberSelf;
+    self?: MemberSelf | undefined;
 };
 /**
  * Describes the message folkmoot.v1.MemberValue.
@@ -1506,7 +1506,7 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      *
      * @generated from field: folkmoot.v1.GroupRules rules = 12;
      */
-    rules?: GroupRules;
+    rules?: GroupRules | undefined;
     /**
      * The group's retention period: entries are deleted at the age `keep_ms`, or once `keep_messages`
      * messages follow them. 0: no such limit. The operator's limits take precedence.
@@ -1555,7 +1555,7 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      *
      * @generated from field: folkmoot.v1.RunningCall call = 190;
      */
-    call?: RunningCall;
+    call?: RunningCall | undefined;
     /**
      * who may start one
      *
@@ -1567,7 +1567,7 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      *
      * @generated from field: folkmoot.v1.UnansweredCalls unanswered = 192;
      */
-    unanswered?: UnansweredCalls;
+    unanswered?: UnansweredCalls | undefined;
     /**
      * what members cannot use, ascending; only applications set it
      *
@@ -1605,7 +1605,7 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      *
      * @generated from field: folkmoot.v1.ExpiredMark expired = 540;
      */
-    expired?: ExpiredMark;
+    expired?: ExpiredMark | undefined;
 };
 /**
  * Describes the message folkmoot.v1.GroupValue.
@@ -2016,7 +2016,7 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
      *
      * @generated from field: folkmoot.v1.QuietTime quiet_time = 241;
      */
-    quietTime?: QuietTime;
+    quietTime?: QuietTime | undefined;
     /**
      * @generated from field: fixed64 quiet_hlc = 242;
      */
@@ -2092,13 +2092,13 @@ export type ContactValue = Message<"folkmoot.v1.ContactValue"> & {
     /**
      * @generated from field: folkmoot.v1.ContactHalf mine = 2;
      */
-    mine?: ContactHalf;
+    mine?: ContactHalf | undefined;
     /**
      * a copy of what the other user's home has as `mine`
      *
      * @generated from field: folkmoot.v1.ContactHalf theirs = 3;
      */
-    theirs?: ContactHalf;
+    theirs?: ContactHalf | undefined;
     /**
      * the other user's requests up to this timestamp are answered
      *
@@ -2372,7 +2372,7 @@ export type PrivateNotice = Message<"folkmoot.v1.PrivateNotice"> & {
      *
      * @generated from field: folkmoot.v1.CaseNotice about = 400;
      */
-    about?: CaseNotice;
+    about?: CaseNotice | undefined;
 };
 /**
  * Describes the message folkmoot.v1.PrivateNotice.
@@ -2409,13 +2409,13 @@ export type ReactionsValue = Message<"folkmoot.v1.ReactionsValue"> & {
      *
      * @generated from field: folkmoot.v1.PollValue poll = 4;
      */
-    poll?: PollValue;
+    poll?: PollValue | undefined;
     /**
      * only of a message with a red packet
      *
      * @generated from field: folkmoot.v1.PacketValue packet = 5;
      */
-    packet?: PacketValue;
+    packet?: PacketValue | undefined;
     /**
      * the latest edit without `based_on`; from apply version 16 on
      *
@@ -2427,7 +2427,7 @@ export type ReactionsValue = Message<"folkmoot.v1.ReactionsValue"> & {
      *
      * @generated from field: folkmoot.v1.CallValue call = 190;
      */
-    call?: CallValue;
+    call?: CallValue | undefined;
 };
 /**
  * Describes the message folkmoot.v1.ReactionsValue.
@@ -2443,7 +2443,7 @@ export type PacketValue = Message<"folkmoot.v1.PacketValue"> & {
     /**
      * @generated from field: folkmoot.v1.PacketRules rules = 1;
      */
-    rules?: PacketRules;
+    rules?: PacketRules | undefined;
     /**
      * @generated from field: folkmoot.v1.PacketState state = 2;
      */
@@ -2479,7 +2479,7 @@ export type PollValue = Message<"folkmoot.v1.PollValue"> & {
     /**
      * @generated from field: folkmoot.v1.PollRules rules = 1;
      */
-    rules?: PollRules;
+    rules?: PollRules | undefined;
     /**
      * for each option
      *
@@ -2517,7 +2517,7 @@ export type Taken = Message<"folkmoot.v1.Taken"> & {
     /**
      * @generated from field: folkmoot.v1.PacketValue packet = 2;
      */
-    packet?: PacketValue;
+    packet?: PacketValue | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Taken.

@@ -55,7 +55,7 @@ export type SweepValue = Message<"folkmoot.v1.SweepValue"> & {
     /**
      * @generated from field: folkmoot.v1.SweepProgress progress = 8;
      */
-    progress?: SweepProgress;
+    progress?: SweepProgress | undefined;
     /**
      * its seq in the audit log of the person's region; 0: none yet
      *

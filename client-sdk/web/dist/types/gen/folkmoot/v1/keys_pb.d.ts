@@ -152,7 +152,7 @@ export type Rekey = Message<"folkmoot.v1.Rekey"> & {
     /**
      * @generated from field: folkmoot.v1.RekeyBody body = 3;
      */
-    body?: RekeyBody;
+    body?: RekeyBody | undefined;
     /**
      * the GroupInfo of MLS, for external commits
      *
@@ -229,13 +229,13 @@ export type GroupKeys = Message<"folkmoot.v1.GroupKeys"> & {
     /**
      * @generated from field: folkmoot.v1.GroupKeysValue value = 2;
      */
-    value?: GroupKeysValue;
+    value?: GroupKeysValue | undefined;
     /**
      * with `with_tree`, after the first rekey; has the number of `value`
      *
      * @generated from field: folkmoot.v1.KeyTreeValue tree = 3;
      */
-    tree?: KeyTreeValue;
+    tree?: KeyTreeValue | undefined;
 };
 /**
  * Describes the message folkmoot.v1.GroupKeys.
@@ -587,7 +587,7 @@ export type UserDevices = Message<"folkmoot.v1.UserDevices"> & {
      *
      * @generated from field: folkmoot.v1.DevicesValue value = 2;
      */
-    value?: DevicesValue;
+    value?: DevicesValue | undefined;
 };
 /**
  * Describes the message folkmoot.v1.UserDevices.
@@ -614,7 +614,7 @@ export type OwnKeys = Message<"folkmoot.v1.OwnKeys"> & {
      *
      * @generated from field: folkmoot.v1.DevicesValue devices = 1;
      */
-    devices?: DevicesValue;
+    devices?: DevicesValue | undefined;
     /**
      * @generated from field: bytes own_keys = 2;
      */
@@ -644,7 +644,7 @@ export type SetDevices = Message<"folkmoot.v1.SetDevices"> & {
      *
      * @generated from field: folkmoot.v1.DevicesValue devices = 2;
      */
-    devices?: DevicesValue;
+    devices?: DevicesValue | undefined;
     /**
      * @generated from field: bytes own_keys = 3;
      */
@@ -852,7 +852,7 @@ export type ChangeDevices = Message<"folkmoot.v1.ChangeDevices"> & {
     /**
      * @generated from field: folkmoot.v1.SetDevices set = 1;
      */
-    set?: SetDevices;
+    set?: SetDevices | undefined;
     /**
      * the one that asks
      *

@@ -80,7 +80,7 @@ export type Signals = Message<"folkmoot.v1.Signals"> & {
      *
      * @generated from field: optional uint64 viewers = 5;
      */
-    viewers?: bigint;
+    viewers?: bigint | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Signals.

@@ -18,7 +18,7 @@ export type Meet = Message<"folkmoot.v1.Meet"> & {
     /**
      * @generated from field: folkmoot.v1.Place place = 2;
      */
-    place?: Place;
+    place?: Place | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Meet.
@@ -70,7 +70,7 @@ export type EnterMeeting = Message<"folkmoot.v1.EnterMeeting"> & {
     /**
      * @generated from field: folkmoot.v1.Place place = 2;
      */
-    place?: Place;
+    place?: Place | undefined;
 };
 /**
  * Describes the message folkmoot.v1.EnterMeeting.
@@ -90,7 +90,7 @@ export type LeaveMeeting = Message<"folkmoot.v1.LeaveMeeting"> & {
     /**
      * @generated from field: folkmoot.v1.Place place = 2;
      */
-    place?: Place;
+    place?: Place | undefined;
 };
 /**
  * Describes the message folkmoot.v1.LeaveMeeting.

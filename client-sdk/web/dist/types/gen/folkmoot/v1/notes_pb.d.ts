@@ -76,7 +76,7 @@ export type NoteValue = Message<"folkmoot.v1.NoteValue"> & {
      *
      * @generated from field: folkmoot.v1.NoteMoment first_write = 12;
      */
-    firstWrite?: NoteMoment;
+    firstWrite?: NoteMoment | undefined;
 };
 /**
  * Describes the message folkmoot.v1.NoteValue.
@@ -147,7 +147,7 @@ export type NoteVersion = Message<"folkmoot.v1.NoteVersion"> & {
      *
      * @generated from field: folkmoot.v1.NoteMoment replaced = 3;
      */
-    replaced?: NoteMoment;
+    replaced?: NoteMoment | undefined;
 };
 /**
  * Describes the message folkmoot.v1.NoteVersion.
@@ -345,7 +345,7 @@ export type NoteState = Message<"folkmoot.v1.NoteState"> & {
      *
      * @generated from field: folkmoot.v1.NoteValue value = 2;
      */
-    value?: NoteValue;
+    value?: NoteValue | undefined;
     /**
      * number of changes before those in `value`
      *

@@ -22,7 +22,7 @@ export type UpdateOwn = Message<"folkmoot.v1.UpdateOwn"> & {
      *
      * @generated from field: optional string draft = 2;
      */
-    draft?: string;
+    draft?: string | undefined;
     /**
      * @generated from field: fixed64 after = 3;
      */
@@ -44,7 +44,7 @@ export type UpdateOwn = Message<"folkmoot.v1.UpdateOwn"> & {
      *
      * @generated from field: optional uint64 mute_for_ms = 6;
      */
-    muteForMs?: bigint;
+    muteForMs?: bigint | undefined;
     /**
      * `folder` and `marked_unread` need apply version 15, and are ignored before it.
      *
@@ -52,11 +52,11 @@ export type UpdateOwn = Message<"folkmoot.v1.UpdateOwn"> & {
      *
      * @generated from field: optional string folder = 170;
      */
-    folder?: string;
+    folder?: string | undefined;
     /**
      * @generated from field: optional bool marked_unread = 171;
      */
-    markedUnread?: boolean;
+    markedUnread?: boolean | undefined;
     /**
      * counts with `marked_unread`; from apply version 16 on
      *
@@ -135,7 +135,7 @@ export type OwnState = Message<"folkmoot.v1.OwnState"> & {
      *
      * @generated from field: folkmoot.v1.OwnValue value = 2;
      */
-    value?: OwnValue;
+    value?: OwnValue | undefined;
 };
 /**
  * Describes the message folkmoot.v1.OwnState.

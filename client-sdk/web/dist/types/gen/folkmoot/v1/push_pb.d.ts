@@ -198,7 +198,7 @@ export type SetPush = Message<"folkmoot.v1.SetPush"> & {
      *
      * @generated from field: folkmoot.v1.PushTarget target = 1;
      */
-    target?: PushTarget;
+    target?: PushTarget | undefined;
 };
 /**
  * Describes the message folkmoot.v1.SetPush.
@@ -248,7 +248,7 @@ export type PushDevice = Message<"folkmoot.v1.PushDevice"> & {
     /**
      * @generated from field: folkmoot.v1.PushTarget target = 2;
      */
-    target?: PushTarget;
+    target?: PushTarget | undefined;
     /**
      * True if the directory records this user as the token's owner, so that the token's next owner
      * will remove this device.
@@ -269,7 +269,7 @@ export type PushDevice = Message<"folkmoot.v1.PushDevice"> & {
      *
      * @generated from field: folkmoot.v1.Creator creator = 5;
      */
-    creator?: Creator;
+    creator?: Creator | undefined;
 };
 /**
  * Describes the message folkmoot.v1.PushDevice.
@@ -291,7 +291,7 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
      *
      * @generated from field: folkmoot.v1.PushTarget target = 2;
      */
-    target?: PushTarget;
+    target?: PushTarget | undefined;
     /**
      * The push service no longer accepts `target`: removes the device if it still has this target.
      *
@@ -315,14 +315,14 @@ export type ChangePush = Message<"folkmoot.v1.ChangePush"> & {
      *
      * @generated from field: optional uint64 waiting_since_ms = 6;
      */
-    waitingSinceMs?: bigint;
+    waitingSinceMs?: bigint | undefined;
     /**
      * As in PushDevice. With `ended`, the command does nothing but set this creator on each device
      * that has neither a creator nor a session. From apply version 18 on.
      *
      * @generated from field: folkmoot.v1.Creator creator = 7;
      */
-    creator?: Creator;
+    creator?: Creator | undefined;
 };
 /**
  * Describes the message folkmoot.v1.ChangePush.

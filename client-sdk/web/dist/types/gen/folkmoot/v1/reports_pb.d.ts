@@ -357,7 +357,7 @@ export type CasePlaceValue = Message<"folkmoot.v1.CasePlaceValue"> & {
     /**
      * @generated from field: folkmoot.v1.CaseId id = 2;
      */
-    id?: CaseId;
+    id?: CaseId | undefined;
 };
 /**
  * Describes the message folkmoot.v1.CasePlaceValue.

@@ -174,7 +174,7 @@ export type Balance = Message<"folkmoot.v1.Balance"> & {
      *
      * @generated from field: optional uint64 cents = 1;
      */
-    cents?: bigint;
+    cents?: bigint | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Balance.
@@ -246,13 +246,13 @@ export type MessageResponses = Message<"folkmoot.v1.MessageResponses"> & {
      *
      * @generated from field: folkmoot.v1.MessageReactions reactions = 2;
      */
-    reactions?: MessageReactions;
+    reactions?: MessageReactions | undefined;
     /**
      * missing: unchanged, or none
      *
      * @generated from field: folkmoot.v1.OwnReactions own = 3;
      */
-    own?: OwnReactions;
+    own?: OwnReactions | undefined;
     /**
      * in an answer: number of replies in the thread
      *
@@ -297,15 +297,15 @@ export type MessageReactions = Message<"folkmoot.v1.MessageReactions"> & {
     /**
      * @generated from field: folkmoot.v1.PollValue poll = 3;
      */
-    poll?: PollValue;
+    poll?: PollValue | undefined;
     /**
      * @generated from field: folkmoot.v1.PacketValue packet = 4;
      */
-    packet?: PacketValue;
+    packet?: PacketValue | undefined;
     /**
      * @generated from field: folkmoot.v1.CallValue call = 190;
      */
-    call?: CallValue;
+    call?: CallValue | undefined;
 };
 /**
  * Describes the message folkmoot.v1.MessageReactions.

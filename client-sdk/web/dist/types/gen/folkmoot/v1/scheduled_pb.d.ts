@@ -137,7 +137,7 @@ export type Schedule = Message<"folkmoot.v1.Schedule"> & {
     /**
      * @generated from field: folkmoot.v1.ScheduledMessage message = 2;
      */
-    message?: ScheduledMessage;
+    message?: ScheduledMessage | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Schedule.
@@ -158,7 +158,7 @@ export type EditScheduled = Message<"folkmoot.v1.EditScheduled"> & {
     /**
      * @generated from field: folkmoot.v1.ScheduledMessage message = 2;
      */
-    message?: ScheduledMessage;
+    message?: ScheduledMessage | undefined;
 };
 /**
  * Describes the message folkmoot.v1.EditScheduled.
@@ -185,7 +185,7 @@ export type Reschedule = Message<"folkmoot.v1.Reschedule"> & {
      *
      * @generated from field: optional uint64 at_ms = 3;
      */
-    atMs?: bigint;
+    atMs?: bigint | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Reschedule.

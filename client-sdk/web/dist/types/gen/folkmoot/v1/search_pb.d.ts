@@ -125,13 +125,13 @@ export type SearchHit = Message<"folkmoot.v1.SearchHit"> & {
     /**
      * @generated from field: folkmoot.v1.SealedEntry entry = 2;
      */
-    entry?: SealedEntry;
+    entry?: SealedEntry | undefined;
     /**
      * the latest edit
      *
      * @generated from field: folkmoot.v1.SealedEntry change = 3;
      */
-    change?: SealedEntry;
+    change?: SealedEntry | undefined;
     /**
      * True for a fuzzy match: the message has a word that differs by a letter or two. Fuzzy hits
      * follow the exact ones, if there are fewer than 10 exact ones.

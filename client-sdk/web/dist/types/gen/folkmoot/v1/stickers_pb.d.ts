@@ -110,7 +110,7 @@ export type AddSticker = Message<"folkmoot.v1.AddSticker"> & {
     /**
      * @generated from field: folkmoot.v1.Sticker sticker = 2;
      */
-    sticker?: Sticker;
+    sticker?: Sticker | undefined;
 };
 /**
  * Describes the message folkmoot.v1.AddSticker.

@@ -32,7 +32,7 @@ export type MarkThread = Message<"folkmoot.v1.MarkThread"> & {
      *
      * @generated from field: optional bool follow = 4;
      */
-    follow?: boolean;
+    follow?: boolean | undefined;
 };
 /**
  * Describes the message folkmoot.v1.MarkThread.

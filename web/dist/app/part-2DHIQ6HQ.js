@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-5GCY3IUT.js";import"./part-QP4TOWIM.js";import"./part-I2PM2DAV.js";import"./part-ONPXYH34.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-IE7HAFND.js";import"./part-AIFMKCCY.js";import"./part-F4UPDZSE.js";import"./part-INIDPLL5.js";import"./part-W5GHQZS2.js";import"./part-NKXUGDML.js";import"./part-5RGJYDZB.js";import"./part-6LKZ3RWC.js";import"./part-VQXJATWE.js";import"./part-M3XOW4RZ.js";import"./part-I2PM2DAV.js";import"./part-ONPXYH34.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-E2T3E22H.js";import"./part-POSMCSBG.js";import"./part-FTTM7IP6.js";import"./part-D7ZJS3IC.js";import"./part-LNUV6ESC.js";import"./part-QP4TOWIM.js";import"./part-I2PM2DAV.js";import"./part-ONPXYH34.js";export{r as EncryptionPanel,o as EncryptionSummary};

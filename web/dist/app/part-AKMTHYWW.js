@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-B2ZB5GOO.js";import"./part-I5YIK4WR.js";import"./part-3MSYEVN2.js";import"./part-MLSJI4DW.js";import"./part-RAQEN6AA.js";import"./part-ERNSO6AF.js";import"./part-QP4TOWIM.js";import"./part-I2PM2DAV.js";import"./part-ONPXYH34.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-3JBIBWPN.js";import"./part-TKSFEPPP.js";import"./part-FSUA5T4U.js";import"./part-I2PM2DAV.js";import"./part-ONPXYH34.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-TKSFEPPP.js";import"./part-FSUA5T4U.js";import"./part-I2PM2DAV.js";import"./part-ONPXYH34.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

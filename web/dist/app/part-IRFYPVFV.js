@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-6AR4QMTK.js";import"./part-QP4TOWIM.js";import"./part-I2PM2DAV.js";import"./part-ONPXYH34.js";export{r as setNotifications,o as showNotification,m as useNotifications};

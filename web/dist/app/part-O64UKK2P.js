@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-7S2BCJJM.js";import"./part-UG5E5GKY.js";import"./part-QVCQZJT2.js";import"./part-I2PM2DAV.js";import"./part-ONPXYH34.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-KNVE7MX4.js";import"./part-AMQ7GXOX.js";import"./part-KJ6PLN3B.js";import"./part-KO3HXAT2.js";import"./part-QP4TOWIM.js";import"./part-I2PM2DAV.js";import"./part-ONPXYH34.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

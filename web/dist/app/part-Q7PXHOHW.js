@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-JOYSPCMK.js";import"./part-AMQ7GXOX.js";import"./part-KJ6PLN3B.js";import"./part-QP4TOWIM.js";import"./part-I2PM2DAV.js";import"./part-ONPXYH34.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-QP4TOWIM.js";import"./part-I2PM2DAV.js";import{Sd as o,Td as r,Vd as m,Wd as p,Yd as t}from"./part-ONPXYH34.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-TB2QACJG.js";import"./part-IN3MF7NX.js";import"./part-MLSJI4DW.js";import"./part-RAQEN6AA.js";import"./part-ERNSO6AF.js";import"./part-QP4TOWIM.js";import"./part-I2PM2DAV.js";import"./part-ONPXYH34.js";export{o as Devices};
