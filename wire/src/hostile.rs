@@ -1,6 +1,8 @@
 //! The fuzz targets in `fuzz/`: each passes arbitrary bytes to one parser and panics only
 //! if this crate breaks a guarantee. The property tests call them too.
 
+use std::assert_matches;
+
 use bytes::BytesMut;
 use prost::Message;
 
@@ -92,7 +94,7 @@ pub fn rows(bytes: &[u8]) {
         assert_eq!(again, print(&ab));
     } else {
         // Only profiles can contradict each other.
-        assert!(matches!(a.value, Some(proto::row::Value::Profile(_))));
+        assert_matches!(a.value, Some(proto::row::Value::Profile(_)));
     }
 }
 

@@ -1,5 +1,7 @@
 //! The plan of the leader, together with the checks of apply.
 
+use std::assert_matches;
+
 use folkmoot_storage::{Batch, Store, log};
 use folkmoot_wire::entry::{APPEND_PACKET, holds};
 use folkmoot_wire::expiry::kind_with_timer;
@@ -209,14 +211,14 @@ fn a_cut_waits_for_an_open_red_packet_and_a_week_for_a_hook() {
     assert_eq!(home.one(group(1), packet), Got::Seq(5));
     home.say(group(1), user(3));
     home.ms += 2 * HOUR_MS;
-    assert!(matches!(cut(&mut home, hour, Some(4)), Plan::Blocked(_)));
+    assert_matches!(cut(&mut home, hour, Some(4)), Plan::Blocked(_));
     assert_eq!(floor(&home), 2);
     home.ms += HOOK_WAIT_MS;
     let head = home.head(group(1));
     let planner = Planner::new(&*home.store, group(1), &head, hour, home.ms).expect("reads");
     let held = planner.held_for_hook(true).plan(|| Ok(Some(4)));
-    assert!(matches!(held, Ok(Plan::Blocked(_))), "a paused hook");
-    assert!(matches!(cut(&mut home, hour, Some(4)), Plan::Blocked(_)));
+    assert_matches!(held, Ok(Plan::Blocked(_)), "a paused hook");
+    assert_matches!(cut(&mut home, hour, Some(4)), Plan::Blocked(_));
     assert_eq!(floor(&home), 4);
     assert_eq!(
         run(&mut home, step(hour, Step::Floor(5))),

@@ -1,6 +1,7 @@
 //! Helpers that the tests share: a home that applies commands, and invariants
 //! that every store must keep.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -208,7 +209,7 @@ impl Home {
     pub fn open_group(&mut self, id: GroupId, owner: UserId, members: &[UserId]) {
         assert_eq!(self.create(id, owner, open_body()), Got::Seq(1));
         for member in members {
-            assert!(matches!(self.join(id, *member), Got::Seq(_)));
+            assert_matches!(self.join(id, *member), Got::Seq(_));
         }
     }
 

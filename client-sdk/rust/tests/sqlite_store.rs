@@ -1,6 +1,7 @@
 //! The store in a SQLite file: restarts, pages, searches, and files that cannot
 //! be used.
 
+use std::assert_matches;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -129,10 +130,7 @@ async fn the_state_survives_a_restart() {
         first.append(records()).await.expect("written");
         first.remember_edges(&["a:1".into(), "b:2".into()]).await;
         let in_use = store().load().await;
-        assert!(
-            matches!(in_use, Err(StoreError::InUse { .. })),
-            "{in_use:?}"
-        );
+        assert_matches!(in_use, Err(StoreError::InUse { .. }));
         drop(first);
         let mut second = store();
         let saved = second.load().await.expect("the same");
@@ -471,10 +469,7 @@ async fn a_store_of_the_older_kind_is_converted() {
     old.append(records()).await.expect("written");
     let before = old.load().await.expect("the same");
     let in_use = folder.store().load().await;
-    assert!(
-        matches!(in_use, Err(StoreError::InUse { .. })),
-        "{in_use:?}"
-    );
+    assert_matches!(in_use, Err(StoreError::InUse { .. }));
     drop(old);
     for _ in 0..2 {
         let saved = folder.store().load().await.expect("converted");
@@ -517,7 +512,7 @@ async fn a_paused_store_works_without_keeping_its_lock() {
     store.resume();
     assert_eq!(archive.page(group(1), None, 9).await.len(), 1);
     let in_use = folder.store().load().await;
-    assert!(matches!(in_use, Err(StoreError::InUse { .. })));
+    assert_matches!(in_use, Err(StoreError::InUse { .. }));
 }
 
 #[tokio::test]

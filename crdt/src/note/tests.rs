@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use automerge::transaction::Transactable;
 use automerge::{ObjType, ROOT, ScalarValue};
 use proptest::prelude::{ProptestConfig, any, proptest};
@@ -54,7 +56,7 @@ fn hostile_changes_are_refused() {
     let judge = |change: Vec<u8>| accept(&held, &[change], 1, LIMITS).unwrap_err();
     let edit = |actor: &[u8], text: &str| note.clone().set_text(actor, text).unwrap().unwrap();
 
-    assert!(matches!(judge(b"hello".to_vec()), NoteError::Malformed(_)));
+    assert_matches!(judge(b"hello".to_vec()), NoteError::Malformed(_));
     let long = judge(edit(b"b", &"x".repeat(300)));
     assert_eq!(long, NoteError::TooLong { got: 300, max: 200 });
     let huge = judge(edit(b"b", &"x".repeat(700)));
@@ -63,12 +65,12 @@ fn hostile_changes_are_refused() {
     let mut ahead = note.clone();
     ahead.set_text(b"b", "milk and").unwrap();
     let orphan = ahead.set_text(b"b", "milk and tea").unwrap().unwrap();
-    assert!(matches!(judge(orphan), NoteError::Conflict(_)));
+    assert_matches!(judge(orphan), NoteError::Conflict(_));
     let same_author_and_number = first("tea").1;
     let refusal = judge(same_author_and_number);
-    assert!(matches!(refusal, NoteError::Conflict(_)), "{refusal}");
+    assert_matches!(refusal, NoteError::Conflict(_), "{refusal}");
     let second_text = Note::default().set_text(b"b", "tea").unwrap().unwrap();
-    assert!(matches!(judge(second_text), NoteError::Malformed(_)));
+    assert_matches!(judge(second_text), NoteError::Malformed(_));
 
     let with_list = |values: usize| {
         let mut doc = note.doc.fork();
@@ -79,7 +81,7 @@ fn hostile_changes_are_refused() {
         tx.commit();
         doc.get_last_local_change().unwrap().raw_bytes().to_vec()
     };
-    assert!(matches!(judge(with_list(1)), NoteError::Malformed(_)));
+    assert_matches!(judge(with_list(1)), NoteError::Malformed(_));
     // A few bytes of a run-length encoded column stand for all these values.
     let many = with_list(601);
     assert!(many.len() < 200);

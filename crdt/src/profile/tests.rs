@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use proptest::prelude::{any, prop_assert, prop_assert_eq, prop_oneof, proptest};
 use proptest::strategy::{Just, Strategy};
 
@@ -269,10 +271,7 @@ fn a_run_of_billions_of_operations_is_rejected_at_once() {
         let bomb = crafted(1, &deletions(count));
         assert!(bomb.len() < 100);
         let refused = profile.apply(&[bomb], MAX);
-        assert!(
-            matches!(&refused, Err(ProfileError::Malformed { why, .. }) if why.contains("represents")),
-            "{refused:?}"
-        );
+        assert_matches!(&refused, Err(ProfileError::Malformed { why, .. }) if why.contains("represents"));
     }
 }
 
@@ -326,24 +325,22 @@ fn a_profile_that_would_be_too_large_stays_unchanged() {
     let mut profile = Profile::new();
     assert_eq!(profile.apply(&small, 2000), Ok(true));
     let before = profile.fingerprint_input();
-    assert!(matches!(
+    assert_matches!(
         profile.apply(&large, 2000),
         Err(ProfileError::TooLarge { max: 2000, .. })
-    ));
+    );
     assert_eq!(profile.fingerprint_input(), before);
     assert_eq!(profile.announcement(), "");
     // A limit of exactly its size is enough, one byte less is not.
     let size = writer.size();
-    assert!(matches!(
-        profile.apply(&large, size - 1),
-        Err(ProfileError::TooLarge { got, .. }) if got == size
-    ));
+    assert_matches!(profile.apply(&large, size - 1),
+        Err(ProfileError::TooLarge { got, .. }) if got == size);
     assert_eq!(profile.apply(&large, size), Ok(true));
     assert!(Profile::load(&profile.save(), size).is_ok());
-    assert!(matches!(
+    assert_matches!(
         Profile::load(&profile.save(), size - 1),
         Err(ProfileError::TooLarge { .. })
-    ));
+    );
 }
 
 #[test]
@@ -366,11 +363,8 @@ fn two_changes_with_the_same_number_are_a_conflict() {
     let (mut one, mut other) = (Profile::new(), Profile::new());
     edit(&mut one, b"same", &Write::Name("a".into()));
     let contrary = edit(&mut other, b"same", &Write::Name("b".into()));
-    assert!(matches!(
-        one.apply(&contrary, MAX),
-        Err(ProfileError::Conflict(_))
-    ));
-    assert!(matches!(one.merge(&other), Err(ProfileError::Conflict(_))));
+    assert_matches!(one.apply(&contrary, MAX), Err(ProfileError::Conflict(_)));
+    assert_matches!(one.merge(&other), Err(ProfileError::Conflict(_)));
     assert_eq!(one.name(), "a");
 }
 
@@ -484,15 +478,15 @@ fn a_large_content_can_only_become_smaller() {
         );
         next.settle(&profile, 3_000, MAX)
     };
-    assert!(matches!(written(5_001), Err(ProfileError::TooLarge { .. })));
+    assert_matches!(written(5_001), Err(ProfileError::TooLarge { .. }));
     assert_eq!(written(4_000).map(|next| next.generation()), Ok(1));
     let mut cheat = profile.clone();
     let mut tx = cheat.doc.transaction();
     automerge::transaction::Transactable::put(&mut tx, automerge::ROOT, "folkmoot_generation", 9)
         .unwrap();
     tx.commit();
-    assert!(matches!(
+    assert_matches!(
         cheat.settle(&profile, MAX, MAX),
         Err(ProfileError::Malformed { .. })
-    ));
+    );
 }

@@ -1,6 +1,7 @@
 mod cuts;
 mod sim;
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -315,20 +316,17 @@ fn invalid_timings_are_rejected() {
         probe_rtt: secs(1),
         ..good.clone()
     };
-    assert!(matches!(
-        slow.validate(),
-        Err(SwimConfigError::Probe { .. })
-    ));
+    assert_matches!(slow.validate(), Err(SwimConfigError::Probe { .. }));
     let hasty = SwimConfig {
         suspect_for: secs(1),
         ..good.clone()
     };
-    assert!(matches!(hasty.validate(), Err(SwimConfigError::Suspect(_))));
+    assert_matches!(hasty.validate(), Err(SwimConfigError::Suspect(_)));
     let mute = SwimConfig {
         gossip_every: Duration::ZERO,
         ..good
     };
-    assert!(matches!(mute.validate(), Err(SwimConfigError::Zero(_))));
+    assert_matches!(mute.validate(), Err(SwimConfigError::Zero(_)));
 }
 
 proptest! {

@@ -142,6 +142,8 @@ pub async fn claim(repository: &Repository, since_ms: u64) -> anyhow::Result<()>
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
     use crate::tests::backup_in;
 
@@ -191,10 +193,7 @@ mod tests {
         std::fs::remove_dir_all(&place).unwrap();
         std::os::unix::fs::symlink(&disk, &place).unwrap();
         let error = compete(repository, 10, 20, true).await.unwrap_err();
-        assert!(matches!(
-            error.downcast_ref(),
-            Some(Unclaimed::Unwritten(_))
-        ));
+        assert_matches!(error.downcast_ref(), Some(Unclaimed::Unwritten(_)));
 
         let mounted = async {
             tokio::time::sleep(RETRY / 2).await;

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{self, Receiver};
@@ -189,7 +190,7 @@ fn after_a_failure_everything_fails() {
         commit.submit(one(1), results.done(1));
         let (_, result) = results.next();
         let error = result.unwrap_err();
-        assert!(matches!(error, StoreError::Failed { .. }), "{error:?}");
+        assert_matches!(error, StoreError::Failed { .. });
         commit.submit(one(2), results.done(2));
         assert_eq!(results.next(), (2, Err(error.clone())));
         commit.stop();
@@ -212,7 +213,7 @@ fn batches_that_wait_during_a_failure_fail_too() {
     for n in 0..=3 {
         let (of, result) = results.next();
         assert_eq!(of, n);
-        assert!(matches!(result, Err(StoreError::Failed { .. })));
+        assert_matches!(result, Err(StoreError::Failed { .. }));
     }
 }
 
@@ -317,10 +318,7 @@ fn a_panic_in_a_callback_stops_the_committer_and_blocks_no_caller() {
     commit.submit(one(3), results.done(3));
     let last = std::iter::from_fn(|| Some(results.next())).find(|(n, _)| *n == 3);
     let (_, result) = last.unwrap();
-    assert!(
-        matches!(result, Err(StoreError::Failed { .. })),
-        "{result:?}"
-    );
+    assert_matches!(result, Err(StoreError::Failed { .. }));
 }
 
 #[test]

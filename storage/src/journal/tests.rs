@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -224,9 +225,9 @@ fn a_value_that_changes_on_the_disk_is_not_returned() {
     bytes[synced(&journal) as usize - 1] ^= 1;
     fs::write(&path, bytes).unwrap();
     let read = journal.get(Table::Raft, &1u64.to_be_bytes());
-    assert!(matches!(read, Err(StoreError::Corrupt { .. })), "{read:?}");
+    assert_matches!(read, Err(StoreError::Corrupt { .. }));
     let copied = journal.rewrite(Table::Raft, &[]);
-    assert!(matches!(copied, Err(StoreError::Corrupt { .. })));
+    assert_matches!(copied, Err(StoreError::Corrupt { .. }));
 }
 
 #[test]
@@ -338,11 +339,11 @@ fn a_failed_write_stops_the_journal() {
     // The next file cannot be created.
     fs::create_dir(folder.join("new")).unwrap();
     let failed = journal.write(put(2, text(2)));
-    assert!(matches!(failed, Err(StoreError::Io { .. })), "{failed:?}");
+    assert_matches!(failed, Err(StoreError::Io { .. }));
     fs::remove_dir(folder.join("new")).unwrap();
     let read = journal.get(Table::Raft, b"").map(drop);
     for later in [journal.write(put(3, "")), journal.sync(), read] {
-        assert!(matches!(later, Err(StoreError::Failed { .. })), "{later:?}");
+        assert_matches!(later, Err(StoreError::Failed { .. }));
     }
     assert!(journal.close().is_err());
     assert_eq!(all(&Journal::open(&folder, 0, 100).unwrap()).len(), 1);

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_wire::proto::{Head, MemberValue, Row, SealedEntry, row};
 use folkmoot_wire::row::{RowKey, RowKind};
@@ -132,7 +134,7 @@ fn errors_name_group_and_seq() {
     );
     store.write(batch).unwrap();
     let error = read_entries(&store, &g, 0, 0, ALL, ALL).unwrap_err();
-    assert!(matches!(error, StoreError::Entry { group, seq: 7, .. } if group == g));
+    assert_matches!(error, StoreError::Entry { group, seq: 7, .. } if group == g);
     let text = error.to_string();
     let begin = format!("entry 7 of group {g}: a stored SealedEntry cannot be read: ");
     assert!(text.starts_with(&begin), "{text}");

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use super::{VERSION, decode_value, encode_value};
 use crate::StoreError;
 use bytes::Bytes;
@@ -48,7 +50,7 @@ fn errors_name_the_cause() {
         }
     );
     let error = decode_value::<Head>(Bytes::from_static(&[0])).unwrap_err();
-    assert!(matches!(error, StoreError::Value { what: "Head", .. }));
+    assert_matches!(error, StoreError::Value { what: "Head", .. });
     let error = decode_value::<Head>(Bytes::from_static(&[VERSION, 0xff])).unwrap_err();
-    assert!(matches!(error, StoreError::Value { what: "Head", .. }));
+    assert_matches!(error, StoreError::Value { what: "Head", .. });
 }

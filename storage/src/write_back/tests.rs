@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
@@ -189,7 +190,7 @@ fn a_disk_that_fills_during_a_checkpoint_stops_the_store() {
     disk.set_capacity(Some(disk.approximate_bytes() + 10));
     store.write(put("first", "2")).unwrap();
     store.write(put("second", vec![0; 100])).unwrap();
-    assert!(matches!(store.sync(), Err(StoreError::NoSpace { .. })));
+    assert_matches!(store.sync(), Err(StoreError::NoSpace { .. }));
     let is_stopped = |error| matches!(error, StoreError::Failed { .. });
     assert!(is_stopped(store.get(Table::Heads, b"first").unwrap_err()));
     assert!(is_stopped(store.write(put("third", "3")).unwrap_err()));

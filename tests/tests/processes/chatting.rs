@@ -1,5 +1,6 @@
 //! Reactions, polls, threads, names and drafts with the Rust SDK on a real node.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -224,7 +225,7 @@ async fn a_new_name_reaches_an_open_group(ann: &Client, other: &Node, group: Gro
         ..Hello::default()
     };
     bob.ask(Request::Hello(hello)).await.expect("written");
-    assert!(matches!(bob.frame().await, Some(Body::Welcome(_))));
+    assert_matches!(bob.frame().await, Some(Body::Welcome(_)));
     name(ann, "Ann").await;
     name(ann, "Anna").await;
     let pushed = async {

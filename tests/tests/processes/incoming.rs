@@ -1,5 +1,6 @@
 //! A bot with the stream of incoming messages.
 
+use std::assert_matches;
 use std::path::Path;
 
 use folkmoot_client::proto::Role;
@@ -159,10 +160,7 @@ fn a_stream_starts_where_it_is_told_and_a_stop_loses_no_new_group() {
         group.ban(bot.user()).await.expect("banned");
         let end = timeout(PATIENCE, history.next()).await.expect("an end");
         let code = end.expect_err("no access").code();
-        assert!(
-            matches!(code, Some(Code::Banned | Code::NotFound)),
-            "{code:?}"
-        );
+        assert_matches!(code, Some(Code::Banned | Code::NotFound));
         let mut events = bot.events();
         drop(of_bot.submit("nobody waits for this").await);
         let refusal = async {

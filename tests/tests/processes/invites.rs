@@ -1,5 +1,7 @@
 //! Links, invitations and approvals with the Rust SDK on real nodes.
 
+use std::assert_matches;
+
 use folkmoot_client::{
     Carrier, Client, Code, GroupInvitation, Joined, Link, NewGroup, NewLink, UserId,
 };
@@ -45,7 +47,7 @@ fn people_of_two_regions_enter_a_closed_group() {
         let asks = group.create_link(NewLink::new().approval()).await;
         let asks: Link = asks.expect("a link").to_string().parse().expect("a link");
         let asked = cleo.join_by(&asks, "cleo", "I like tea").await;
-        assert!(matches!(asked, Ok(Joined::Asked)), "{asked:?}");
+        assert_matches!(asked, Ok(Joined::Asked));
         let waiting = until("an applicant", || async {
             group.applicants().await.ok()?.pop()
         });

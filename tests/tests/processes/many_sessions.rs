@@ -5,6 +5,7 @@
 //! `TlsAcceptor` and `NodeAcceptor` take only TCP: here, `tokio-rustls` runs the node's TLS
 //! configuration, with more memory for each connection.
 
+use std::assert_matches;
 use std::collections::HashMap;
 use std::io;
 use std::net::SocketAddr;
@@ -155,7 +156,7 @@ async fn keep_alive(client: Arc<Mutex<Client>>) {
 
 async fn ping(client: Arc<Mutex<Client>>) {
     let answer = client.lock().await.ask(Request::Ping(Ping {})).await;
-    assert!(matches!(answer, Ok(Body::Pong(_))), "{answer:?}");
+    assert_matches!(answer, Ok(Body::Pong(_)));
 }
 
 /// Serves the node's routes on pipes, until the runtime ends.

@@ -1,6 +1,8 @@
 //! Groups made face to face: people at several nodes type the same digits, and the leader that has
 //! their meeting in memory dies.
 
+use std::assert_matches;
+
 use folkmoot_client::{Carrier, Client, ClientError, Code, Meeting, Place, UserId};
 use tokio::time::timeout;
 
@@ -73,6 +75,6 @@ fn people_at_two_nodes_enter_one_group_although_a_leader_dies() {
         let at_carl = carls.enter().await.expect("a group of his own");
         assert_ne!(at_carl.id(), at_ann.id());
         let refused = carl.group(at_ann.id()).join("carl").await;
-        assert!(matches!(refused, Err(ClientError::Fault(fault)) if fault.code == Code::NotFound));
+        assert_matches!(refused, Err(ClientError::Fault(fault)) if fault.code == Code::NotFound);
     });
 }

@@ -1,5 +1,6 @@
 //! The key of the CA alone does not make anybody a node of the cluster.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
@@ -51,10 +52,7 @@ fn a_certificate_with_another_key_or_an_unknown_number_is_refused() {
                 .await
                 .expect("an end");
             let refused = Code::WrongCluster as u32;
-            assert!(
-                matches!(end, TransportError::Closed { code, .. } if code == refused),
-                "{end}"
-            );
+            assert_matches!(end, TransportError::Closed { code, .. } if code == refused, "{end}");
         }
     });
     // The real nodes still work together.

@@ -1,5 +1,6 @@
 //! What users keep for themselves: drafts on all devices, deleted messages and private notices.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use folkmoot_client::{
@@ -75,9 +76,7 @@ fn drafts_and_deleted_messages_follow_the_user(eu: &Node, us: &Node) {
             |one: &Conversation| one.last.as_ref().is_some_and(|last| last.seq == second);
         until(&mut list, is_second).await;
         let wrong = ann.group(id).hide(&[third + 9]).await;
-        assert!(
-            matches!(wrong, Err(ClientError::Fault(fault)) if fault.code == Code::TargetNotFound)
-        );
+        assert_matches!(wrong, Err(ClientError::Fault(fault)) if fault.code == Code::TargetNotFound);
 
         ann.group(id).set_draft("dear Bob");
         until(&mut list, |one| one.draft == "dear Bob").await;
@@ -145,6 +144,6 @@ fn a_private_notice_reaches_one_member(eu: &Node, us: &Node) {
         assert_eq!(notice.sender, Some(ann.user()));
         assert_eq!(tea.notices().await, []);
         let refused = room.tell(ann.user(), "no").await;
-        assert!(matches!(refused, Err(ClientError::Fault(fault)) if fault.code == Code::Forbidden));
+        assert_matches!(refused, Err(ClientError::Fault(fault)) if fault.code == Code::Forbidden);
     });
 }

@@ -1,5 +1,6 @@
 //! Messages that expire leave the devices, the HTTP API, the search and the disks of all nodes.
 
+use std::assert_matches;
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
@@ -33,8 +34,9 @@ fn texts(view: &View) -> Vec<String> {
 async fn shows(view: &mut View, wanted: &[&str]) {
     while texts(view) != wanted {
         let change: Result<Option<Change>, _> = timeout(Duration::from_mins(1), view.next()).await;
-        assert!(
-            matches!(change, Ok(Some(_))),
+        assert_matches!(
+            change,
+            Ok(Some(_)),
             "{:?} instead of {wanted:?}",
             texts(view)
         );

@@ -1,5 +1,7 @@
 //! One command configures all nodes.
 
+use std::assert_matches;
+
 use folkmoot_client::Carrier;
 use folkmoot_wire::Code;
 use folkmoot_wire::proto::server_frame::Body;
@@ -55,10 +57,7 @@ fn shared_values_reach_running_restarted_and_new_nodes() {
         for node in &cluster.nodes {
             let _session = Raw::hello(node, "ann", Carrier::Quic).await;
             let (_, answer) = Raw::try_hello(node, "ann", Carrier::Quic).await;
-            assert!(
-                matches!(&answer, Some(Body::Error(error)) if error.code == Code::Busy as u32),
-                "{answer:?}"
-            );
+            assert_matches!(&answer, Some(Body::Error(error)) if error.code == Code::Busy as u32);
         }
     });
 
@@ -73,10 +72,7 @@ fn shared_values_reach_running_restarted_and_new_nodes() {
                 break;
             }
         }
-        assert!(
-            matches!(&last, Some(Body::Closing(end)) if end.code == Code::TokenExpired as u32),
-            "{last:?}"
-        );
+        assert_matches!(&last, Some(Body::Closing(end)) if end.code == Code::TokenExpired as u32);
         Raw::hello(&cluster.nodes[1], "cat", Carrier::Quic).await;
     });
 

@@ -1,5 +1,6 @@
 //! A team from its first minute: colleagues, a guest, and the commands that change them.
 
+use std::assert_matches;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use folkmoot_client::{Client, ClientError, Code, GroupId, NewGroup, NewLink};
@@ -60,7 +61,7 @@ fn a_newcomer_finds_the_team_and_a_guest_finds_nobody_until_their_time_ends() {
         let guss = gus.connect(&node).await;
         guss.group(groups[2]).send("hello").await.expect("a member");
         let refused = guss.colleagues("").await;
-        assert!(matches!(refused, Err(ClientError::Fault(f)) if f.code == Code::Forbidden));
+        assert_matches!(refused, Err(ClientError::Fault(f)) if f.code == Code::Forbidden);
         assert!(guss.open_direct(bobs.user()).await.is_err());
         assert_eq!(colleagues(&bobs).await, ["Ada L", "Bob"]);
         assert!(guss.group(groups[0]).settings().await.is_err());

@@ -1,5 +1,6 @@
 //! What a phone sends and receives, counted in front of the node.
 
+use std::assert_matches;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
@@ -154,7 +155,7 @@ fn a_phone_in_the_background_sends_no_packet_and_returns_after_a_restart() {
         let phone = counter.phone(&node, &folder.path().join("store")).await;
         let view = phone.group(group.id()).view().await.expect("a view");
         let refused = clock.client(&node).keep_alive(Duration::ZERO).connect();
-        assert!(matches!(refused.await, Err(ClientError::Config(_))));
+        assert_matches!(refused.await, Err(ClientError::Config(_)));
         let desktop = clock.client(&node).keep_alive(Duration::from_secs(1));
         let _desktop = desktop.connect().await.expect("a session");
 

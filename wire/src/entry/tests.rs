@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use bytes::Bytes;
 use proptest::prelude::{any, prop_assert, prop_assert_eq, prop_assert_ne, proptest};
 use proptest::strategy::Strategy;
@@ -170,10 +172,7 @@ fn errors_name_the_cause() {
         header: "\u{ff}".into(),
         ..sealed
     };
-    assert!(matches!(
-        garbage.verify(&start(), 1),
-        Err(EntryError::Header(_))
-    ));
+    assert_matches!(garbage.verify(&start(), 1), Err(EntryError::Header(_)));
 }
 
 #[test]

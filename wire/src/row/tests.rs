@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_crdt::digest::RowSetDigest;
 use folkmoot_crdt::profile::Profile;
@@ -617,12 +619,12 @@ fn errors_name_the_cause() {
         value: None,
         ..cursor.clone()
     };
-    assert!(matches!(merge(&cursor, &empty), Err(RowError::NoValue(_))));
+    assert_matches!(merge(&cursor, &empty), Err(RowError::NoValue(_)));
     let unkeyed = Row {
         key: Bytes::new(),
         ..cursor
     };
-    assert!(matches!(fingerprint_input(&unkeyed), Err(RowError::Key(_))));
+    assert_matches!(fingerprint_input(&unkeyed), Err(RowError::Key(_)));
     let member = Row {
         key: RowKey::Member(user(1)).to_bytes(),
         value: Some(Value::Member(MemberValue {
@@ -644,7 +646,7 @@ fn errors_name_the_cause() {
         key: RowKey::Profile.to_bytes(),
         value: Some(Value::Profile("not a document".into())),
     };
-    assert!(matches!(merge(&broken, &broken), Err(RowError::Profile(_))));
+    assert_matches!(merge(&broken, &broken), Err(RowError::Profile(_)));
 }
 
 #[test]

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_storage::{Place, archive, archived_unread, inbox, log};
 use folkmoot_wire::limits::retention::HOOK_WAIT_MS;
@@ -68,7 +70,7 @@ impl Chat {
     #[track_caller]
     fn accepts(&mut self, op: Op) {
         let result = got(&self.home.quiet(Some(group(1)), op));
-        assert!(matches!(result, Got::Done | Got::Seq(_)), "{result:?}");
+        assert_matches!(result, Got::Done | Got::Seq(_));
         check_laws(&*self.home.store);
     }
 
@@ -304,7 +306,7 @@ fn a_cut_deletes_whole_parts_with_their_rows() {
     chat.accepts(Op::CutLog(cut(6)));
     assert_eq!(chat.home.row(group(1), RowKey::Part(6)), None);
     assert_eq!(chat.stale(9).recalled, [4]);
-    assert!(matches!(chat.plan(), Plan::Wait(ms) if ms > chat.home.ms));
+    assert_matches!(chat.plan(), Plan::Wait(ms) if ms > chat.home.ms);
     chat.expire(10);
     assert_eq!(chat.plan(), Plan::Cut(Step::Floor(10)));
     chat.accepts(Op::CutLog(cut(10)));

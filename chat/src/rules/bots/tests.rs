@@ -1,5 +1,7 @@
 //! Webhooks that post into a group, and bots that serve it.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_wire::proto::change_bots::Change;
 use folkmoot_wire::proto::{
@@ -48,7 +50,7 @@ fn admins_and_applications_decide_about_webhooks_and_bots() {
     let (ann, bob) = (Some(user(1)), Some(user(2)));
     let add = || Change::AddWebhook(webhook(1));
     assert_eq!(change(&mut home, bob, add()), Got::No(Code::NotFound));
-    assert!(matches!(home.join(group(1), user(2)), Got::Seq(_)));
+    assert_matches!(home.join(group(1), user(2)), Got::Seq(_));
     assert_eq!(change(&mut home, bob, add()), Got::No(Code::Forbidden));
     assert_eq!(change(&mut home, ann, add()), Got::Done);
     let before = bots(&home);
@@ -80,7 +82,7 @@ fn webhooks_end_when_their_creator_is_no_longer_an_admin() {
             body: RoleBody { role: role as u32 }.encode_to_vec().into(),
             ..home.fresh(by, kind)
         };
-        assert!(matches!(home.one(group(1), append), Got::Seq(_)));
+        assert_matches!(home.one(group(1), append), Got::Seq(_));
     };
     let rule = version::APPLY_15;
     for (apply_version, by, kind, role, remaining) in [

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     EndCall, MoveCall, MuteBody, NewCall, ProfileBody, SettingsChange, row,
@@ -216,9 +218,9 @@ fn a_removal_outlasts_a_recall_and_a_departure_but_not_the_call() {
     }
     home.on(group(1), Kind::Recall, user(2), CALL);
     let left = home.on(group(1), Kind::Leave, user(2), 0);
-    assert!(matches!(left, Got::Seq(_)), "{left:?}");
+    assert_matches!(left, Got::Seq(_));
     let joined = home.join(group(1), user(2));
-    assert!(matches!(joined, Got::Seq(_)), "{joined:?}");
+    assert_matches!(joined, Got::Seq(_));
     let again = answer(&mut home, 2, 7, true, true);
     assert_eq!(again, Got::No(Code::Forbidden));
     end(&mut home);
@@ -237,13 +239,13 @@ fn a_caller_who_rings_in_vain_waits_longer_each_time_until_somebody_answers() {
         home.ms += pause_ms - 1_000;
         assert_eq!(ring(&mut home, user(2)), Got::No(Code::SlowMode));
         home.ms += 1_000;
-        assert!(matches!(ring(&mut home, user(2)), Got::Seq(_)));
+        assert_matches!(ring(&mut home, user(2)), Got::Seq(_));
     }
     end(&mut home);
-    assert!(matches!(start(&mut home, user(2), Vec::new()), Got::Seq(_)));
+    assert_matches!(start(&mut home, user(2), Vec::new()), Got::Seq(_));
     answer(&mut home, 3, 7, true, true);
     end(&mut home);
-    assert!(matches!(ring(&mut home, user(2)), Got::Seq(_)));
+    assert_matches!(ring(&mut home, user(2)), Got::Seq(_));
     check_laws(&*home.store);
 }
 
@@ -314,7 +316,7 @@ fn the_owner_decides_who_starts_calls() {
     assert_eq!(ring(&mut home, user(1)), Got::No(Code::Forbidden));
     set_callers(&mut home, 1, Callers::Admins);
     assert_eq!(ring(&mut home, user(2)), Got::No(Code::Forbidden));
-    assert!(matches!(ring(&mut home, user(1)), Got::Seq(_)));
+    assert_matches!(ring(&mut home, user(1)), Got::Seq(_));
     assert_eq!(answer(&mut home, 2, 7, true, true), Got::Done);
 
     let mut older = new_home(version::APPLY_16 - 1);

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::limits::reports::CASE_KEEP_MS;
 use folkmoot_wire::proto::command::Op;
@@ -312,7 +314,7 @@ fn a_file_is_awaited_until_each_of_its_cases_has_a_copy() {
         run(&mut home, Op::FileReport(with_photo(seq, 0, 1)));
     }
     judge(&mut home, 7, CaseDecision::Remove);
-    assert!(matches!(run(&mut home, copied(7, 1)), Got::Seq(_)));
+    assert_matches!(run(&mut home, copied(7, 1)), Got::Seq(_));
     assert_eq!(run(&mut home, copied(7, 1)), Got::Done);
     assert_eq!((open_cases(&home), case(&home, 7).copies.len()), (1, 2));
     assert!(is_awaited(&home));

@@ -1,5 +1,7 @@
 //! Friends and blocked users.
 
+use std::assert_matches;
+
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
@@ -213,12 +215,12 @@ fn a_blocked_user_cannot_write_in_the_direct_group() {
     set(&mut home, 2, 1, wants(true));
     deliver(&mut home, None);
     let group = open_direct(&mut home, user(1), user(2));
-    assert!(matches!(home.say(group, user(2)), Got::Seq(_)));
+    assert_matches!(home.say(group, user(2)), Got::Seq(_));
     set(&mut home, 1, 2, blocks(true));
     deliver(&mut home, None);
     assert_eq!(agreed(&home), (false, false), "a block ends the friendship");
     assert_eq!(home.say(group, user(2)), Got::No(Code::Muted));
-    assert!(matches!(home.say(group, user(1)), Got::Seq(_)));
+    assert_matches!(home.say(group, user(1)), Got::Seq(_));
     // The request of a blocked user is stored and stays hidden.
     set(&mut home, 2, 1, wants(true));
     deliver(&mut home, None);
@@ -227,7 +229,7 @@ fn a_blocked_user_cannot_write_in_the_direct_group() {
     deliver(&mut home, None);
     let after = contact(&home, 1, 2);
     assert_eq!(after.answered, after.theirs.expect("a request").hlc);
-    assert!(matches!(home.say(group, user(2)), Got::Seq(_)));
+    assert_matches!(home.say(group, user(2)), Got::Seq(_));
     check_laws(&*home.store);
 }
 
@@ -246,7 +248,7 @@ fn a_blocked_user_changes_nothing_in_the_direct_group_but_their_own_messages() {
         ..SettingsChange::default()
     };
     let before = set_in(&mut home, group, user(2), keep(48));
-    assert!(matches!(before, Got::Seq(_)), "as older nodes decide");
+    assert_matches!(before, Got::Seq(_), "as older nodes decide");
 
     home.raise(version::APPLY_17);
     let pin = SettingsChange {
@@ -276,14 +278,8 @@ fn a_blocked_user_changes_nothing_in_the_direct_group_but_their_own_messages() {
     ] {
         assert_eq!(answer, Got::No(Code::Muted));
     }
-    assert!(matches!(
-        set_in(&mut home, group, user(1), keep(24)),
-        Got::Seq(_)
-    ));
-    assert!(matches!(
-        home.on(group, Kind::Recall, user(2), seq),
-        Got::Seq(_)
-    ));
+    assert_matches!(set_in(&mut home, group, user(1), keep(24)), Got::Seq(_));
+    assert_matches!(home.on(group, Kind::Recall, user(2), seq), Got::Seq(_));
 }
 
 #[test]

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_crdt::note::Note;
 use folkmoot_storage::log;
@@ -206,7 +208,7 @@ fn a_hold_keeps_the_items_of_an_author_whose_member_row_is_gone() {
         assert_eq!(run(&mut home, id, op), Got::Done);
     }
     let leave = home.fresh(author, Kind::Leave);
-    assert!(matches!(home.one(id, leave), Got::Seq(_)));
+    assert_matches!(home.one(id, leave), Got::Seq(_));
     let collect = home.collectable(id);
     home.run(vec![collect]);
     assert!(home.row(id, RowKey::Member(author)).is_none());
@@ -389,7 +391,7 @@ fn a_takedown_removes_the_name_and_all_members_in_steps() {
     let early = run(&mut home, group(1), Op::TakeDown(TakeDown::default()));
     assert_eq!(early, Got::No(Code::Invalid));
     let dissolved = home.on(group(1), Kind::Dissolve, ann(), 0);
-    assert!(matches!(dissolved, Got::Seq(_)));
+    assert_matches!(dissolved, Got::Seq(_));
 
     let mut from = Bytes::new();
     for is_last in [false, true] {

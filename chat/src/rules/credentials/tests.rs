@@ -1,5 +1,7 @@
 //! Accounts and their sessions.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::push_target::Service;
@@ -444,7 +446,7 @@ fn an_address_changes_once_all_voters_know_how() {
     for email in ["ann@example.org", ""] {
         assert_eq!(apply(&mut home, set(email)), Got::Done);
         let held = home.row(user(1).self_group(), RowKey::Credentials);
-        assert!(matches!(held, Some(row::Value::Credentials(held)) if held.email == email));
+        assert_matches!(held, Some(row::Value::Credentials(held)) if held.email == email);
     }
     assert_eq!(sign_in(&mut home, 1, "first"), Got::Done);
 }

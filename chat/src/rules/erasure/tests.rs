@@ -1,5 +1,7 @@
 //! Sweeps and erasures, with the commands that a leader would propose.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_crdt::note::Note;
@@ -212,7 +214,7 @@ fn the_group_of_an_erased_owner_goes_to_a_member_or_is_dissolved() {
         Op::ForgetUser(forgetting(Some(Bytes::new()))),
     );
     assert!(home.group_value(group(3)).owner.is_empty());
-    assert!(matches!(home.say(group(3), user(2)), Got::Seq(_)));
+    assert_matches!(home.say(group(3), user(2)), Got::Seq(_));
 }
 
 #[test]

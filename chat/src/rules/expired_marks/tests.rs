@@ -1,5 +1,7 @@
 //! No cut runs between the changes in these tests, as under a hold.
 
+use std::assert_matches;
+
 use folkmoot_storage::log;
 use folkmoot_wire::expiry::Period;
 use folkmoot_wire::proto::command::Op;
@@ -62,7 +64,7 @@ impl Chat {
             hold_check: Some(Box::new(check)),
             ..self.home.fresh(user(1), Kind::Profile)
         };
-        assert!(matches!(self.home.one(group(1), append), Got::Seq(_)));
+        assert_matches!(self.home.one(group(1), append), Got::Seq(_));
     }
 
     fn enforce(&mut self, keep_hours: u64, at_least_hours: u64, dissolved_hours: u64) {
@@ -76,7 +78,7 @@ impl Chat {
 
     fn import(&mut self, kind: Kind, said_ms: u64) -> u64 {
         let answer = self.try_import(kind, said_ms);
-        assert!(matches!(answer, Got::Seq(_) | Got::Done));
+        assert_matches!(answer, Got::Seq(_) | Got::Done);
         self.home.head(group(1)).seq
     }
 

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, DropCopies, FenceCuts, HoldCheck, Kind};
@@ -48,7 +50,7 @@ fn fence(home: &mut Home, meta_version: u64) {
 
 fn leave(home: &mut Home, person: u8) {
     let leave = home.fresh(user(person), Kind::Leave);
-    assert!(matches!(home.one(group(1), leave), Got::Seq(_)));
+    assert_matches!(home.one(group(1), leave), Got::Seq(_));
 }
 
 #[test]

@@ -1,6 +1,8 @@
 //! Creating, joining and leaving groups: who is allowed to, and what outsiders
 //! learn.
 
+use std::assert_matches;
+
 use folkmoot_wire::proto::{
     Append, Cipher, CreateBody, CursorValue, GroupKind, JoinBody, Kind, MemberStatus, Role, row,
 };
@@ -158,7 +160,7 @@ fn only_admins_add_users_to_a_closed_group() {
     let by_outsider = home.act(group(1), Kind::Join, user(4), user(3), &nick);
     assert_eq!(by_outsider, Got::No(Code::NotFound));
     let leave = home.fresh(user(2), Kind::Leave);
-    assert!(matches!(home.one(group(1), leave), Got::Seq(_)));
+    assert_matches!(home.one(group(1), leave), Got::Seq(_));
     assert_eq!(home.join(group(1), user(2)), Got::No(Code::Forbidden));
 }
 
@@ -218,14 +220,14 @@ fn a_group_never_exceeds_its_member_cap() {
     };
     home.create(group(1), user(1), body);
     for n in 2..=3 {
-        assert!(matches!(home.join(group(1), user(n)), Got::Seq(_)));
+        assert_matches!(home.join(group(1), user(n)), Got::Seq(_));
     }
     assert_eq!(home.join(group(1), user(4)), Got::No(Code::GroupFull));
     let add = home.act(group(1), Kind::Join, user(1), user(4), &JoinBody::default());
     assert_eq!(add, Got::No(Code::GroupFull));
     let leave = home.fresh(user(3), Kind::Leave);
     home.one(group(1), leave);
-    assert!(matches!(home.join(group(1), user(4)), Got::Seq(_)));
+    assert_matches!(home.join(group(1), user(4)), Got::Seq(_));
     assert_eq!(home.group_value(group(1)).member_count, 3);
     check_laws(&*home.store);
 }
@@ -321,7 +323,7 @@ fn only_added_lasts_until_the_first_message() {
             let Got::Seq(first) = home.say(id, user(3)) else {
                 panic!("a member speaks")
             };
-            assert!(matches!(home.say(id, user(3)), Got::Seq(_)));
+            assert_matches!(home.say(id, user(3)), Got::Seq(_));
             let now = told(&home, 3);
             assert_eq!((now.only_added, now.seq), (false, first), "written once");
             home.act(id, Kind::Leave, user(1), user(3), &());

@@ -1,5 +1,7 @@
 //! Messages, edits, recalls and notices: who may send them.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_storage::log;
 use folkmoot_wire::proto::{Append, Kind, MemberStatus, MuteBody, Role, RoleBody};
@@ -115,7 +117,7 @@ fn only_admins_send_notices() {
     };
     home.act(group(1), Kind::Role, user(1), user(2), &role);
     let by_admin = home.fresh(user(2), Kind::Notice);
-    assert!(matches!(home.one(group(1), by_admin), Got::Seq(_)));
+    assert_matches!(home.one(group(1), by_admin), Got::Seq(_));
     assert_eq!(home.head(group(1)).count, 0);
 }
 

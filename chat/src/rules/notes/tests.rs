@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use folkmoot_crdt::note::Note;
 use folkmoot_wire::proto::{
     Append, Command, CreateBody, EditNote, Kind, MuteBody, NoteValue, RemoveNote, RestartNote,
@@ -170,7 +172,7 @@ fn a_thousand_writers_take_turns_and_the_group_stays_responsive() {
     assert_eq!(accepted + busy.count(), 1_000);
     assert!((20..=101).contains(&accepted), "{accepted}");
     assert_eq!(text(&home, 7), format!("{}.", "x".repeat(accepted)));
-    assert!(matches!(home.say(group(1), user(1)), Got::Seq(_)));
+    assert_matches!(home.say(group(1), user(1)), Got::Seq(_));
 
     home.ms += 2 * limits::NOTE_BURST_MS;
     let (writer, write) = &waiting[999];

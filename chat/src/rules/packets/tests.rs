@@ -1,5 +1,7 @@
 //! Red packets, the tasks of the ledger, and the built-in ledger.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_wire::entry::{APPEND_PACKET, holds};
 use folkmoot_wire::proto::{
@@ -217,10 +219,10 @@ fn a_packet_without_money_never_opens() {
     work(&mut home);
     assert_eq!(packet(&home).state(), PacketState::Unpaid);
     assert_eq!(take(&mut home, user(1)), 0);
-    assert!(matches!(
+    assert_matches!(
         home.on(group(1), Kind::Recall, user(2), PACKET),
         Got::Seq(_)
-    ));
+    );
     check_laws(&*home.store);
 }
 

@@ -1,5 +1,7 @@
 //! What the rules of a group allow its members.
 
+use std::assert_matches;
+
 use folkmoot_wire::proto::{Append, GroupRules, Kind, SettingsChange};
 use folkmoot_wire::{Code, limits};
 
@@ -16,7 +18,7 @@ fn ruled(rules: GroupRules) -> Home {
         ..SettingsChange::default()
     };
     assert_eq!(set(&mut home, 2, change.clone()), Got::No(Code::Forbidden));
-    assert!(matches!(set(&mut home, 1, change), Got::Seq(_)));
+    assert_matches!(set(&mut home, 1, change), Got::Seq(_));
     home
 }
 
@@ -38,7 +40,7 @@ fn only_admins_post_in_a_channel_and_members_answer_in_threads() {
     let Got::Seq(news) = home.say(group(1), user(2)) else {
         panic!("an admin can speak")
     };
-    assert!(matches!(answer(&mut home, 3, news), Got::Seq(_)));
+    assert_matches!(answer(&mut home, 3, news), Got::Seq(_));
     assert_eq!(answer(&mut home, 3, 1), Got::No(Code::Forbidden));
     assert_eq!(answer(&mut home, 3, 999), Got::No(Code::Forbidden));
 }
@@ -55,7 +57,7 @@ fn members_edit_and_recall_for_a_time_and_admins_recall_at_any_time() {
     };
     home.ms += HOUR_MS;
     let edited = home.on(group(1), Kind::Edit, user(3), said);
-    assert!(matches!(edited, Got::Seq(_)));
+    assert_matches!(edited, Got::Seq(_));
     home.ms += limits::CHANGE_GRACE_MS;
     let edited = home.on(group(1), Kind::Edit, user(3), said);
     assert_eq!(edited, Got::No(Code::Forbidden));
@@ -63,7 +65,7 @@ fn members_edit_and_recall_for_a_time_and_admins_recall_at_any_time() {
     let recalled = home.on(group(1), Kind::Recall, user(3), said);
     assert_eq!(recalled, Got::No(Code::Forbidden));
     let recalled = home.on(group(1), Kind::Recall, user(2), said);
-    assert!(matches!(recalled, Got::Seq(_)));
+    assert_matches!(recalled, Got::Seq(_));
 }
 
 #[test]
@@ -77,7 +79,7 @@ fn members_add_others_if_the_rules_say_so() {
         members_add: true,
         ..GroupRules::default()
     });
-    assert!(matches!(join(&mut home), Got::Seq(_)));
+    assert_matches!(join(&mut home), Got::Seq(_));
 }
 
 #[test]

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::row::Value;
@@ -99,7 +101,7 @@ fn a_member_sees_the_log_from_their_first_leaf_on() {
     let entry = seq(chat.rekey(2, &[(3, 1)], &[]));
     assert_eq!(visible_from(&chat, 3), entry);
     let cursor = chat.home.row(chat.id, RowKey::Cursor(user(3)));
-    assert!(matches!(cursor, Some(Value::Cursor(cursor)) if cursor.seq > message));
+    assert_matches!(cursor, Some(Value::Cursor(cursor)) if cursor.seq > message);
     assert_eq!(chat.say(1, 1), OLD_KEY);
     seq(chat.say(3, 2));
 }

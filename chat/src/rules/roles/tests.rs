@@ -1,5 +1,7 @@
 //! Roles, mutes, bans and nicks.
 
+use std::assert_matches;
+
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{
     Append, BanBody, CreateBody, Kind, MuteBody, RenameBody, Role, RoleBody,
@@ -23,7 +25,7 @@ fn staffed_at(apply_version: u32) -> Home {
     home.open_group(group(1), user(1), &[user(2), user(3), user(4), user(5)]);
     for n in [2, 3] {
         let made = home.act(group(1), Kind::Role, user(1), user(n), &role(Role::Admin));
-        assert!(matches!(made, Got::Seq(_)));
+        assert_matches!(made, Got::Seq(_));
     }
     home
 }
@@ -77,7 +79,7 @@ fn members_only_assign_lower_roles() {
         invalid
     );
     let quiet = home.act(g, Kind::Role, user(2), user(4), &role(Role::ReadOnly));
-    assert!(matches!(quiet, Got::Seq(_)));
+    assert_matches!(quiet, Got::Seq(_));
     assert_eq!(home.say(g, user(4)), no);
     assert_eq!(home.on(g, Kind::Edit, user(4), 1), no);
 }
@@ -86,12 +88,12 @@ fn members_only_assign_lower_roles() {
 fn a_new_owner_replaces_the_old_one() {
     let mut home = staffed();
     let given = home.act(group(1), Kind::Role, user(1), user(4), &role(Role::Owner));
-    assert!(matches!(given, Got::Seq(_)));
+    assert_matches!(given, Got::Seq(_));
     let of = |home: &Home, n| home.member(group(1), user(n)).authority.expect("a").role();
     assert_eq!((of(&home, 1), of(&home, 4)), (Role::Admin, Role::Owner));
     assert_eq!(home.group_value(group(1)).owner, user(4).to_bytes());
     let leave = home.fresh(user(1), Kind::Leave);
-    assert!(matches!(home.one(group(1), leave), Got::Seq(_)));
+    assert_matches!(home.one(group(1), leave), Got::Seq(_));
     check_laws(&*home.store);
 }
 
@@ -107,15 +109,15 @@ fn a_mute_ends_by_the_time_of_the_log() {
     let stranger = home.act(group(1), Kind::Mute, user(2), user(9), &until);
     assert_eq!(stranger, Got::No(Code::Invalid));
     let muted = home.act(group(1), Kind::Mute, user(2), user(4), &until);
-    assert!(matches!(muted, Got::Seq(_)));
+    assert_matches!(muted, Got::Seq(_));
     assert_eq!(home.say(group(1), user(4)), Got::No(Code::Muted));
     // Leaving and joining again does not end the mute.
     let leave = home.fresh(user(4), Kind::Leave);
-    assert!(matches!(home.one(group(1), leave), Got::Seq(_)));
-    assert!(matches!(home.join(group(1), user(4)), Got::Seq(_)));
+    assert_matches!(home.one(group(1), leave), Got::Seq(_));
+    assert_matches!(home.join(group(1), user(4)), Got::Seq(_));
     assert_eq!(home.say(group(1), user(4)), Got::No(Code::Muted));
     home.ms = until.until_ms;
-    assert!(matches!(home.say(group(1), user(4)), Got::Seq(_)));
+    assert_matches!(home.say(group(1), user(4)), Got::Seq(_));
 }
 
 #[test]
@@ -128,17 +130,17 @@ fn a_ban_ends_by_the_time_of_the_log() {
     };
     let end = home.ms + 60_000;
     // Older replicas do not read the body.
-    assert!(matches!(ban(&mut home, 3, end), Got::Seq(_)));
+    assert_matches!(ban(&mut home, 3, end), Got::Seq(_));
     home.raise(version::APPLY_15);
     for n in [4, 5] {
-        assert!(matches!(ban(&mut home, n, end), Got::Seq(_)));
+        assert_matches!(ban(&mut home, n, end), Got::Seq(_));
     }
     assert_eq!(ban(&mut home, 5, end), Got::Done);
-    assert!(matches!(ban(&mut home, 5, 0), Got::Seq(_)));
+    assert_matches!(ban(&mut home, 5, 0), Got::Seq(_));
     assert_eq!(home.join(group(1), user(4)), Got::No(Code::Banned));
     home.ms = end;
     assert_eq!(home.say(group(1), user(4)), Got::No(Code::NotFound));
-    assert!(matches!(home.join(group(1), user(4)), Got::Seq(_)));
+    assert_matches!(home.join(group(1), user(4)), Got::Seq(_));
     for n in [3, 5] {
         assert_eq!(home.join(group(1), user(n)), Got::No(Code::Banned));
     }
@@ -149,7 +151,7 @@ fn a_ban_ends_by_the_time_of_the_log() {
 #[test]
 fn a_banned_user_cannot_append() {
     let mut home = staffed();
-    assert!(matches!(home.say(group(1), user(4)), Got::Seq(_)));
+    assert_matches!(home.say(group(1), user(4)), Got::Seq(_));
     let count = home.group_value(group(1)).member_count;
     let banned = home.act(group(1), Kind::Ban, user(2), user(4), &());
     let Got::Seq(ban) = banned else {
@@ -207,10 +209,10 @@ fn members_only_ban_lower_roles_and_also_users_who_never_joined() {
     assert_eq!(home.act(group(1), Kind::Ban, user(2), user(2), &()), no);
     assert_eq!(home.act(group(1), Kind::Ban, user(4), user(5), &()), no);
     let count = home.group_value(group(1)).member_count;
-    assert!(matches!(
+    assert_matches!(
         home.act(group(1), Kind::Ban, user(2), user(9), &()),
         Got::Seq(_)
-    ));
+    );
     assert_eq!(home.group_value(group(1)).member_count, count);
     assert_eq!(home.join(group(1), user(9)), Got::No(Code::Banned));
     assert_eq!(
@@ -236,7 +238,7 @@ fn a_ban_applies_to_later_commands_of_its_payload() {
         .iter()
         .map(crate::testing::got)
         .collect();
-    assert!(matches!(answers[..2], [Got::Seq(_), Got::Seq(_)]));
+    assert_matches!(answers[..2], [Got::Seq(_), Got::Seq(_)]);
     assert_eq!(answers[2], Got::No(Code::Banned));
 }
 
@@ -269,7 +271,7 @@ fn members_only_rename_themselves() {
         body: to("dee").encode_to_vec().into(),
         ..home.fresh(user(4), Kind::Rename)
     };
-    assert!(matches!(home.one(g, renamed), Got::Seq(_)));
+    assert_matches!(home.one(g, renamed), Got::Seq(_));
     let own = home.member(g, user(4)).self_.expect("self");
     assert_eq!(own.nick, "dee");
     assert!(Hlc::from_u64(own.hlc) > Hlc::ZERO);
@@ -287,7 +289,7 @@ fn a_read_only_member_stays_read_only_after_joining_again() {
         home.join(g, user(4));
         home.act(g, Kind::Role, user(1), user(4), &role(Role::ReadOnly));
         let leave = home.fresh(user(4), Kind::Leave);
-        assert!(matches!(home.one(g, leave), Got::Seq(_)));
+        assert_matches!(home.one(g, leave), Got::Seq(_));
         // Deleting tombstones does not remove the role either.
         let collect = home.collectable(g);
         home.run(vec![collect]);

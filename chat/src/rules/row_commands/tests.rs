@@ -1,5 +1,7 @@
 //! Commands without an entry: read cursors and members' own settings.
 
+use std::assert_matches;
+
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{
     CursorBatch, CursorChange, CursorValue, Kind, MemberSelf, RenameBody, SelfRowChange, SelfRows,
@@ -236,7 +238,7 @@ fn values_from_entries_win_over_settings() {
         to: "a".into(),
     };
     let renamed = home.act(group(1), Kind::Rename, user(2), user(2), &to);
-    assert!(matches!(renamed, Got::Seq(_)));
+    assert_matches!(renamed, Got::Seq(_));
     assert_eq!(own(&home).nick, "a");
     assert!(own(&home).muted);
     assert!((own(&home).hlc, own(&home).node) > (held.hlc, held.node));

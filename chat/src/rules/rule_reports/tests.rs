@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Kind, Reported};
 use folkmoot_wire::row::RowKey;
@@ -92,7 +94,7 @@ fn a_refused_message_is_not_reported() {
     let mut home = new_home();
     let message = home.fresh(user(2), Kind::Message);
     for _ in 0..2 {
-        assert!(matches!(send_reported(&mut home, &message), Got::No(_)));
+        assert_matches!(send_reported(&mut home, &message), Got::No(_));
     }
     assert!(tasks(&home).is_empty() && !is_awaited(&home));
 }

@@ -1,5 +1,7 @@
 //! Changes of a group's settings, and profiles that are never full.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_crdt::profile::Profile;
 use folkmoot_wire::entry::{APPEND_GROUP_DATA, APPEND_SETTINGS};
@@ -64,7 +66,7 @@ fn admins_change_name_and_topic_and_the_owner_who_may_join() {
         ..SettingsChange::default()
     };
     assert_eq!(set(&mut home, 3, named.clone()), Got::No(Code::Forbidden));
-    assert!(matches!(set(&mut home, 2, named.clone()), Got::Seq(_)));
+    assert_matches!(set(&mut home, 2, named.clone()), Got::Seq(_));
     assert_eq!(set(&mut home, 2, named), Got::Done, "it is so already");
     let profile = document(&home);
     assert_eq!(
@@ -79,7 +81,7 @@ fn admins_change_name_and_topic_and_the_owner_who_may_join() {
         ..SettingsChange::default()
     };
     assert_eq!(set(&mut home, 2, closed.clone()), Got::No(Code::Forbidden));
-    assert!(matches!(set(&mut home, 1, closed), Got::Seq(_)));
+    assert_matches!(set(&mut home, 1, closed), Got::Seq(_));
     let value = home.group_value(group(1));
     assert_eq!((value.open, value.member_cap), (false, 2));
     assert_eq!(value.member_count, 3, "a lower cap removes nobody");
@@ -94,7 +96,7 @@ fn admins_change_name_and_topic_and_the_owner_who_may_join() {
         ..SettingsChange::default()
     };
     set(&mut home, 1, larger);
-    assert!(matches!(home.join(group(1), user(4)), Got::Seq(_)));
+    assert_matches!(home.join(group(1), user(4)), Got::Seq(_));
     check_laws(&*home.store);
 }
 
@@ -152,7 +154,7 @@ fn pins_name_messages_and_end_with_a_recall() {
     assert_eq!(set(&mut home, 3, pin(said)), Got::No(Code::Forbidden));
     assert_eq!(set(&mut home, 2, pin(1)), Got::No(Code::TargetNotFound));
     assert_eq!(set(&mut home, 2, pin(99)), Got::No(Code::TargetNotFound));
-    assert!(matches!(set(&mut home, 2, pin(said)), Got::Seq(_)));
+    assert_matches!(set(&mut home, 2, pin(said)), Got::Seq(_));
     assert_eq!(document(&home).pins(), [said]);
     home.on(group(1), Kind::Recall, user(3), said);
     assert_eq!(document(&home).pins(), []);
@@ -162,7 +164,7 @@ fn pins_name_messages_and_end_with_a_recall() {
         let Got::Seq(said) = home.say(group(1), user(2)) else {
             panic!("an admin can speak")
         };
-        assert!(matches!(set(&mut home, 2, pin(said)), Got::Seq(_)));
+        assert_matches!(set(&mut home, 2, pin(said)), Got::Seq(_));
     }
     let Got::Seq(said) = home.say(group(1), user(2)) else {
         panic!("an admin can speak")
@@ -185,13 +187,13 @@ fn a_pin_allocates_less_than_ten_messages_whatever_the_profile_has() {
         ..SettingsChange::default()
     };
     for change in [pin(said), unpin].iter().cycle().take(200) {
-        assert!(matches!(set(&mut home, 1, change.clone()), Got::Seq(_)));
+        assert_matches!(set(&mut home, 1, change.clone()), Got::Seq(_));
     }
     let message = allocation_counter::measure(|| {
-        assert!(matches!(home.say(group(1), user(1)), Got::Seq(_)));
+        assert_matches!(home.say(group(1), user(1)), Got::Seq(_));
     });
     let pinning = allocation_counter::measure(|| {
-        assert!(matches!(set(&mut home, 1, pin(said)), Got::Seq(_)));
+        assert_matches!(set(&mut home, 1, pin(said)), Got::Seq(_));
     });
     assert!(
         pinning.count_total < 10 * message.count_total,
@@ -266,8 +268,8 @@ fn a_profile_is_never_full_for_old_and_new_clients() {
     home.raise(version::APPLY_14);
     let before = document(&home);
     for n in 200..230 {
-        assert!(matches!(old(&mut home, n), Got::Seq(_)), "{n}");
-        assert!(matches!(set(&mut home, 1, topic(n)), Got::Seq(_)), "{n}");
+        assert_matches!(old(&mut home, n), Got::Seq(_), "{n}");
+        assert_matches!(set(&mut home, 1, topic(n)), Got::Seq(_), "{n}");
         assert!(document(&home).size() <= limits::PROFILE_HISTORY);
     }
     assert_eq!(document(&home).topic(), "new 229");
@@ -299,18 +301,15 @@ fn admins_change_the_data_of_a_group() {
     assert_eq!(set_by(3, "{}"), Got::No(Code::Forbidden));
     let large = " ".repeat(limits::ROW_DATA_MAX + 1);
     assert_eq!(set_by(2, &large), Got::No(Code::TooLarge));
-    assert!(matches!(set_by(2, "{}"), Got::Seq(_)));
+    assert_matches!(set_by(2, "{}"), Got::Seq(_));
     assert_eq!(set_by(2, "{}"), Got::Done, "it is so already");
     let renamed = SettingsChange {
         name: Some("Tea".into()),
         ..SettingsChange::default()
     };
-    assert!(matches!(set(&mut home, 2, renamed), Got::Seq(_)));
+    assert_matches!(set(&mut home, 2, renamed), Got::Seq(_));
     assert_eq!(home.group_value(group(1)).data, "{}");
-    assert!(matches!(
-        set_data(&mut home, 1, APPEND_GROUP_DATA, ""),
-        Got::Seq(_)
-    ));
+    assert_matches!(set_data(&mut home, 1, APPEND_GROUP_DATA, ""), Got::Seq(_));
     assert_eq!(home.group_value(group(1)).data, "");
 }
 
@@ -361,7 +360,7 @@ fn admins_make_a_group_watchable_while_it_is_open() {
         set_marked(&mut home, 3, &live(true)),
         Got::No(Code::Forbidden)
     );
-    assert!(matches!(set_marked(&mut home, 2, &live(true)), Got::Seq(_)));
+    assert_matches!(set_marked(&mut home, 2, &live(true)), Got::Seq(_));
     assert!(admits(&home) && home.group_value(group(1)).members_send_values);
     for is_open in [false, true] {
         let change = SettingsChange {

@@ -1,5 +1,7 @@
 //! Slow mode: who has to wait, and for how long.
 
+use std::assert_matches;
+
 use folkmoot_wire::proto::{Append, Kind, Role, RoleBody, SlowBody, outcome};
 use folkmoot_wire::{Code, limits, version};
 use prost::Message;
@@ -40,12 +42,12 @@ fn said_at(home: &mut Home, who: u8, ms: u64) -> Got {
 fn slow_mode_allows_one_message_per_interval() {
     let mut home = talkers();
     assert_eq!(slow(&mut home, 2, EVERY_MS), Got::No(Code::Forbidden));
-    assert!(matches!(slow(&mut home, 1, EVERY_MS), Got::Seq(_)));
+    assert_matches!(slow(&mut home, 1, EVERY_MS), Got::Seq(_));
     assert_eq!(slow(&mut home, 1, EVERY_MS), Got::Done, "it is so already");
     assert_eq!(home.group_value(group(1)).slow_ms, EVERY_MS);
 
     let first = home.ms;
-    assert!(matches!(home.say(group(1), user(2)), Got::Seq(_)));
+    assert_matches!(home.say(group(1), user(2)), Got::Seq(_));
     let early = home.fresh(user(2), Kind::Message);
     let told = home.run(vec![command(group(1), early.clone())]).remove(0);
     let Some(outcome::Result::Rejected(told)) = told.result else {
@@ -53,17 +55,14 @@ fn slow_mode_allows_one_message_per_interval() {
     };
     assert_eq!(told.code, Code::SlowMode as u32);
     assert_eq!(told.retry_after_ms, EVERY_MS - 10);
-    assert!(matches!(home.say(group(1), user(3)), Got::Seq(_)), "others");
+    assert_matches!(home.say(group(1), user(3)), Got::Seq(_), "others");
 
     home.ms = first + EVERY_MS;
     assert_eq!(home.one(group(1), early), Got::No(Code::SlowMode), "final");
-    assert!(matches!(
-        said_at(&mut home, 2, first + EVERY_MS),
-        Got::Seq(_)
-    ));
+    assert_matches!(said_at(&mut home, 2, first + EVERY_MS), Got::Seq(_));
 
-    assert!(matches!(slow(&mut home, 1, 0), Got::Seq(_)));
-    assert!(matches!(home.say(group(1), user(2)), Got::Seq(_)));
+    assert_matches!(slow(&mut home, 1, 0), Got::Seq(_));
+    assert_matches!(home.say(group(1), user(2)), Got::Seq(_));
     check_laws(&*home.store);
 }
 
@@ -101,16 +100,13 @@ fn admins_and_edits_are_exempt_from_slow_mode() {
     home.act(group(1), Kind::Role, user(1), user(3), &admin);
     slow(&mut home, 1, EVERY_MS);
     for who in [1, 3, 1, 3] {
-        assert!(matches!(home.say(group(1), user(who)), Got::Seq(_)));
+        assert_matches!(home.say(group(1), user(who)), Got::Seq(_));
     }
     let Got::Seq(said) = home.say(group(1), user(2)) else {
         panic!("the first one passes")
     };
     for kind in [Kind::Edit, Kind::Recall] {
-        assert!(matches!(
-            home.on(group(1), kind, user(2), said),
-            Got::Seq(_)
-        ));
+        assert_matches!(home.on(group(1), kind, user(2), said), Got::Seq(_));
     }
     assert_eq!(home.say(group(1), user(2)), Got::No(Code::SlowMode));
 }
@@ -119,12 +115,12 @@ fn admins_and_edits_are_exempt_from_slow_mode() {
 fn joining_again_does_not_reset_slow_mode() {
     let mut home = talkers();
     slow(&mut home, 1, EVERY_MS);
-    assert!(matches!(home.say(group(1), user(2)), Got::Seq(_)));
+    assert_matches!(home.say(group(1), user(2)), Got::Seq(_));
     let leave = home.fresh(user(2), Kind::Leave);
-    assert!(matches!(home.one(group(1), leave), Got::Seq(_)));
+    assert_matches!(home.one(group(1), leave), Got::Seq(_));
     let collect = home.collectable(group(1));
     home.run(vec![collect]);
-    assert!(matches!(home.join(group(1), user(2)), Got::Seq(_)));
+    assert_matches!(home.join(group(1), user(2)), Got::Seq(_));
     assert_eq!(home.say(group(1), user(2)), Got::No(Code::SlowMode));
 }
 
@@ -134,13 +130,10 @@ fn messages_from_an_outage_count_by_the_time_of_sending() {
     slow(&mut home, 1, EVERY_MS);
     let cut = home.ms;
     home.ms += 10 * EVERY_MS;
-    assert!(
-        matches!(home.say(group(1), user(2)), Got::Seq(_)),
-        "elsewhere"
-    );
+    assert_matches!(home.say(group(1), user(2)), Got::Seq(_), "elsewhere");
     for n in 0..3 {
         let said = said_at(&mut home, 2, cut + n * EVERY_MS);
-        assert!(matches!(said, Got::Seq(_)), "{n}: {said:?}");
+        assert_matches!(said, Got::Seq(_), "{n}: {said:?}");
     }
     assert_eq!(home.say(group(1), user(2)), Got::No(Code::SlowMode));
 }
@@ -150,7 +143,7 @@ fn the_interval_is_limited() {
     let mut home = talkers();
     let most = limits::SLOW_MAX.as_millis() as u64;
     assert_eq!(slow(&mut home, 1, most + 1), Got::No(Code::Invalid));
-    assert!(matches!(slow(&mut home, 1, most), Got::Seq(_)));
+    assert_matches!(slow(&mut home, 1, most), Got::Seq(_));
 }
 
 /// Older voters commit these entries, so newer ones must do the same.
@@ -168,10 +161,7 @@ fn a_malformed_new_field_does_not_change_the_outcome_beside_older_voters() {
             body: body.into(),
             ..home.fresh(user(1), kind)
         };
-        assert!(
-            matches!(home.one(group(1), append), Got::Seq(_)),
-            "{kind:?}"
-        );
+        assert_matches!(home.one(group(1), append), Got::Seq(_), "{kind:?}");
     }
     let value = home.group_value(group(1));
     assert_eq!((value.slow_ms, value.name.as_str()), (100, "a"));

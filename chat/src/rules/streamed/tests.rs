@@ -1,5 +1,7 @@
 //! Streamed messages: who moves them to which state, and when.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_storage::log;
 use folkmoot_wire::entry::{APPEND_POLL, APPEND_SETTINGS};
@@ -216,7 +218,7 @@ fn nothing_follows_a_recall_or_the_end_of_the_group() {
         let mut home = answering();
         assert_eq!(home.on(group(1), kind, user(OWNER), ANSWER), Got::Seq(7));
         for state in [Writing, Finished, Stopped, Interrupted] {
-            assert!(matches!(write(&mut home, state, ANSWER), Got::No(_)));
+            assert_matches!(write(&mut home, state, ANSWER), Got::No(_));
         }
         assert_eq!(write(&mut home, Interrupted, ANSWER), Got::No(code));
     }

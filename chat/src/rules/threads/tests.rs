@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::log;
@@ -151,7 +153,7 @@ fn a_plain_reply_writes_one_row_although_400_follow() {
         home.join(group(1), follower);
         let mut append = home.fresh(follower, Kind::Message);
         append.thread = root;
-        assert!(matches!(home.one(group(1), append), Got::Seq(_)));
+        assert_matches!(home.one(group(1), append), Got::Seq(_));
     }
     reply(&mut home, 2, root);
     assert_eq!(followers_of(&home, root).unwrap().len(), 400);
@@ -369,8 +371,8 @@ fn nothing_is_new_before_all_nodes_are() {
     };
     assert_eq!(set(&mut home, 2, pin.clone()), Got::No(Code::Forbidden));
     assert_eq!(set(&mut home, 2, change.clone()), Got::No(Code::Forbidden));
-    assert!(matches!(set(&mut home, 1, change), Got::Seq(_)));
-    assert!(matches!(set(&mut home, 2, pin), Got::Seq(_)));
+    assert_matches!(set(&mut home, 1, change), Got::Seq(_));
+    assert_matches!(set(&mut home, 2, pin), Got::Seq(_));
     assert!(reply(&mut home, 2, root).in_thread);
 }
 

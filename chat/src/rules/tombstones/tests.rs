@@ -1,5 +1,7 @@
 //! Tombstones are deleted on request, and only then.
 
+use std::assert_matches;
+
 use folkmoot_wire::proto::{
     CollectRows, Command, CursorBatch, CursorChange, Done, GroupPush, Kind, MemberSelf,
     MemberStatus, MuteBody, SelfRowChange, SelfRows, command, row,
@@ -91,7 +93,7 @@ fn a_deleted_member_is_an_outsider_and_joins_like_a_new_one() {
 fn bans_and_running_mutes_are_not_deleted() {
     let mut home = left();
     let ban = home.act(group(1), Kind::Ban, user(1), user(2), &Done {});
-    assert!(matches!(ban, Got::Seq(_)));
+    assert_matches!(ban, Got::Seq(_));
     let until_ms = home.ms + 100;
     home.act(
         group(1),
@@ -123,7 +125,7 @@ fn bans_and_running_mutes_are_not_deleted() {
 fn rows_that_changed_since_the_proposal_stay() {
     let mut home = left();
     let asked = home.collectable(group(1));
-    assert!(matches!(home.join(group(1), user(3)), Got::Seq(_)));
+    assert_matches!(home.join(group(1), user(3)), Got::Seq(_));
     home.run(vec![asked.clone()]);
     assert_eq!(has(&home, user(3)), (true, true));
     // The user leaves again, which is another departure.

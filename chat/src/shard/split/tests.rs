@@ -1,5 +1,6 @@
 //! A shard that loses slots, and the new shard that gets them.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use folkmoot_storage::{Batch, MemStore, Store};
@@ -44,7 +45,7 @@ fn with_groups() -> Home {
     let mut home = Home::new();
     for n in 1..=4 {
         home.open_group(group(n), user(n), &[user(7)]);
-        assert!(matches!(home.say(group(n), user(7)), Got::Seq(_)));
+        assert_matches!(home.say(group(n), user(7)), Got::Seq(_));
     }
     home
 }
@@ -108,7 +109,7 @@ fn deliveries_after_a_split_wait_for_earlier_ones() {
     split_off(&mut home, slot(3), CHILD);
     assert_eq!(numbers(&home, SHARD), waiting, "they stay where they are");
     let mut child = child(&home);
-    assert!(matches!(child.join(group(3), user(8)), Got::Seq(_)));
+    assert_matches!(child.join(group(3), user(8)), Got::Seq(_));
     assert!(numbers(&child, CHILD).is_empty());
     let begin = |up_to| command::Op::BeginOutbox(BeginOutbox { up_to });
     let early = child.quiet(None, begin(last - 1));
@@ -134,7 +135,7 @@ fn a_new_shard_does_not_wait_for_an_empty_outbox() {
     home.quiet(None, command::Op::OutboxAck(OutboxAck { up_to }));
     split_off(&mut home, slot(3), CHILD);
     let mut child = child(&home);
-    assert!(matches!(child.join(group(3), user(8)), Got::Seq(_)));
+    assert_matches!(child.join(group(3), user(8)), Got::Seq(_));
     assert_eq!(numbers(&child, CHILD), [1]);
 }
 

@@ -1,5 +1,7 @@
 //! One `(user, device, client_msg_id)` makes at most one entry.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_storage::{Batch, Direction, Read, Store, Table, keys, value};
 use folkmoot_wire::proto::{Append, CreateBody, JoinBody, Kind, MuteBody, StoredDedup};
@@ -177,7 +179,7 @@ fn ids_expire_by_the_time_of_the_log() {
     // silence.
     home.ms += limits::DEDUP_WINDOW_MS + 60_000;
     assert_eq!(home.one(group(1), message.clone()), Got::Again(3));
-    assert!(matches!(home.say(group(1), user(1)), Got::Seq(4)));
+    assert_matches!(home.say(group(1), user(1)), Got::Seq(4));
     assert_eq!(home.one(group(1), message), Got::No(Code::Expired));
     assert_eq!(home.head(group(1)).seq, 4);
 }
@@ -257,7 +259,7 @@ fn a_refusal_is_final() {
     home.act(group(1), Kind::Leave, user(1), user(2), &());
     let refused = home.fresh(user(2), Kind::Message);
     assert_eq!(home.one(group(1), refused.clone()), Got::No(Code::NotFound));
-    assert!(matches!(home.join(group(1), user(2)), Got::Seq(_)));
+    assert_matches!(home.join(group(1), user(2)), Got::Seq(_));
     assert_eq!(home.one(group(1), refused.clone()), Got::No(Code::NotFound));
     let other = Append {
         body: Bytes::from_static(b"other"),
@@ -294,7 +296,7 @@ fn a_message_refused_because_of_a_mute_is_never_committed() {
     mute(&mut home, 0);
     assert_eq!(home.one(group(1), message), Got::No(Code::Muted));
     let another = home.fresh(user(2), Kind::Message);
-    assert!(matches!(home.one(group(1), another), Got::Seq(_)));
+    assert_matches!(home.one(group(1), another), Got::Seq(_));
 }
 
 /// Otherwise an outsider could fill the disk.
@@ -316,7 +318,7 @@ fn answers_to_outsiders_are_not_stored() {
     let before = kept(&home);
     for kind in [Kind::Message, Kind::Join, Kind::Leave, Kind::Ban] {
         let knock = home.fresh(user(9), kind);
-        assert!(matches!(home.one(group(1), knock), Got::No(_)), "{kind:?}");
+        assert_matches!(home.one(group(1), knock), Got::No(_), "{kind:?}");
     }
     assert_eq!(kept(&home), before);
 }

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::io::Write;
 
 use bytes::Bytes;
@@ -132,16 +133,13 @@ async fn damaged_and_foreign_files_are_errors() {
     store.load().await.expect("empty");
     store.append(records()).await.expect("written");
     let other = FileStore::new(&path).load().await;
-    assert!(matches!(other, Err(StoreError::InUse { .. })), "{other:?}");
+    assert_matches!(other, Err(StoreError::InUse { .. }));
     drop(store);
     let mut bytes = std::fs::read(&path).expect("there");
     bytes[60] ^= 1;
     std::fs::write(&path, &bytes).expect("written");
     let damaged = FileStore::new(&path).load().await;
-    assert!(
-        matches!(damaged, Err(StoreError::Damaged { .. })),
-        "{damaged:?}"
-    );
+    assert_matches!(damaged, Err(StoreError::Damaged { .. }));
     assert_eq!(
         std::fs::read(&path).expect("there"),
         bytes,
@@ -150,10 +148,7 @@ async fn damaged_and_foreign_files_are_errors() {
     let mut file = std::fs::File::create(&path).expect("made");
     file.write_all(b"something else entirely").expect("written");
     let foreign = FileStore::new(&path).load().await;
-    assert!(
-        matches!(foreign, Err(StoreError::Foreign { .. })),
-        "{foreign:?}"
-    );
+    assert_matches!(foreign, Err(StoreError::Foreign { .. }));
     let mut unloaded = FileStore::new(folder.path().join("new"));
     assert!(unloaded.append(Vec::new()).await.is_err());
 }

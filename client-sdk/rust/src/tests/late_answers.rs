@@ -1,5 +1,6 @@
 //! Answers that arrive after the engine has asked for their group again.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -192,7 +193,7 @@ async fn the_welcome_does_not_confirm_a_position_that_the_hello_lacked() {
     let entries = client.open(other_history());
     client.reply(hello, welcome(vec![activated(true)]));
     let next = client.last_request();
-    assert!(matches!(next.request, Some(Request::Activate(_))));
+    assert_matches!(next.request, Some(Request::Activate(_)));
     client.reply_and_serve(next.id, Body::Activated(activated(false)));
     assert_eq!(seqs(entries), [1, 2, 3]);
 }
@@ -206,5 +207,5 @@ async fn a_group_that_is_activated_after_access_was_lost_is_deactivated() {
     client.lose_access();
     client.reply(activate, Body::Activated(activated(true)));
     let next = client.last_request().request;
-    assert!(matches!(next, Some(Request::Deactivate(_))));
+    assert_matches!(next, Some(Request::Deactivate(_)));
 }

@@ -1,5 +1,6 @@
 //! The requests that the engine holds back or answers itself.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -97,7 +98,7 @@ impl Client {
         if let Some(id) = sent {
             self.reply(id, Body::Own(states()));
         }
-        assert!(matches!(answer.try_recv(), Ok(Ok(Body::Own(_)))));
+        assert_matches!(answer.try_recv(), Ok(Ok(Body::Own(_))));
         sent.is_some()
     }
 }

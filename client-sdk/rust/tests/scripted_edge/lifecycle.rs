@@ -1,5 +1,7 @@
 //! The application goes to the background, and comes back.
 
+use std::assert_matches;
+
 use tokio::time::sleep;
 
 use super::*;
@@ -131,5 +133,5 @@ async fn a_known_user_who_starts_with_an_expired_token_gets_a_new_one() {
         panic!("the first event must report the refusal");
     };
     assert_eq!(reason.code(), Some(Code::TokenExpired));
-    assert!(matches!(events.next().await, Some(Event::Connected { .. })));
+    assert_matches!(events.next().await, Some(Event::Connected { .. }));
 }

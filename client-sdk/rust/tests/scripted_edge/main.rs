@@ -10,6 +10,7 @@ mod support;
 mod tokens;
 mod view;
 
+use std::assert_matches;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
@@ -67,10 +68,7 @@ async fn a_call_does_not_wait_for_a_retry_that_its_deadline_forbids() {
     edge.state().busy = [1_000, 3_600_000].into();
     let page = room.history(folkmoot_client::Range::default());
     let answer = tokio::time::timeout(Duration::from_secs(5), page).await;
-    assert!(
-        matches!(&answer, Ok(Err(ClientError::Fault(fault))) if fault.retry_after_ms == 3_600_000),
-        "{answer:?}"
-    );
+    assert_matches!(&answer, Ok(Err(ClientError::Fault(fault))) if fault.retry_after_ms == 3_600_000);
 }
 
 #[tokio::test(start_paused = true)]
@@ -414,7 +412,7 @@ async fn refusals_are_returned_to_the_caller() {
     edge.lose_access();
     assert!(entries.next().await.is_none());
     let lost = events.next().await.expect("told");
-    assert!(matches!(lost, Event::AccessLost { fault, .. } if fault.code == Code::Banned));
+    assert_matches!(lost, Event::AccessLost { fault, .. } if fault.code == Code::Banned);
 }
 
 /// The edge ends the session because of the token, and refuses the token again.
@@ -480,7 +478,7 @@ async fn a_store_of_another_user_is_refused() {
         .await
         .expect("kept");
     let refused = edge.builder(&store).connect().await;
-    assert!(matches!(refused, Err(ClientError::WrongStore { .. })));
+    assert_matches!(refused, Err(ClientError::WrongStore { .. }));
 }
 
 /// A trace of one session with disconnects and refusals.

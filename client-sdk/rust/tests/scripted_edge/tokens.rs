@@ -1,5 +1,6 @@
 //! Sources of tokens that fail, refuse and renew.
 
+use std::assert_matches;
 use std::collections::VecDeque;
 use std::sync::Mutex;
 
@@ -107,11 +108,9 @@ async fn only_a_later_token_replaces_the_session_and_no_outage_is_reported() {
     assert_eq!(tokens(&edge), [first, next]);
     let events = std::iter::from_fn(|| events.next().now_or_never().flatten());
     let events: Vec<Event> = events.collect();
-    assert!(
-        matches!(
-            events[..],
-            [Event::Connected { .. }, Event::Connected { .. }]
-        ),
+    assert_matches!(
+        events[..],
+        [Event::Connected { .. }, Event::Connected { .. }],
         "{events:?}"
     );
     edge.say("in the second session");

@@ -1,5 +1,6 @@
 //! A failure of the store or of the machine stops the replica.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use super::ledger::{PANIC, POISON};
@@ -11,13 +12,10 @@ async fn assert_stopped(cluster: &Cluster, node: u32) {
     failed.wait_for(Option::is_some).await.unwrap();
     for _ in 0..3 {
         let refused = cluster.propose(node, "after").await;
-        assert!(
-            matches!(refused, Err(ProposeError::Failed(_))),
-            "{refused:?}"
-        );
+        assert_matches!(refused, Err(ProposeError::Failed(_)));
     }
     let read = cluster.shard(node).linearizable().await;
-    assert!(matches!(read, Err(ProposeError::Failed(_))));
+    assert_matches!(read, Err(ProposeError::Failed(_)));
     assert!(!cluster.shard(node).status().is_leader);
 }
 
@@ -28,7 +26,7 @@ async fn a_failed_sync_acknowledges_nothing() {
     assert_eq!(number(cluster.propose(1, "before").await), 1);
     cluster.nodes[&1].disk.journal.fail_next_sync();
     let lost = cluster.propose(1, "lost").await;
-    assert!(matches!(lost, Err(ProposeError::Failed(_))), "{lost:?}");
+    assert_matches!(lost, Err(ProposeError::Failed(_)));
     assert_stopped(&cluster, 1).await;
 
     // After a repair and a restart the replica continues with the durable entries.
@@ -45,7 +43,7 @@ async fn a_full_disk_stops_the_replica() {
     cluster.leader().await;
     cluster.nodes[&1].disk.journal.set_capacity(Some(0));
     let lost = cluster.propose(1, "lost").await;
-    assert!(matches!(lost, Err(ProposeError::Failed(_))), "{lost:?}");
+    assert_matches!(lost, Err(ProposeError::Failed(_)));
     assert_stopped(&cluster, 1).await;
 }
 
@@ -56,7 +54,7 @@ async fn the_others_continue_without_a_failed_leader() {
     number(cluster.propose(leader, "before").await);
     cluster.nodes[&leader].disk.journal.fail_next_write();
     let lost = cluster.propose(leader, "lost").await;
-    assert!(matches!(lost, Err(ProposeError::Failed(_))), "{lost:?}");
+    assert_matches!(lost, Err(ProposeError::Failed(_)));
     assert_stopped(&cluster, leader).await;
 
     let rest: Vec<u32> = (1..=3).filter(|node| *node != leader).collect();
@@ -79,10 +77,7 @@ async fn a_machine_that_fails_stops_the_replica() {
         let poisoned = cluster.propose(1, payload);
         let poisoned = tokio::time::timeout(Duration::from_secs(5), poisoned).await;
         let poisoned = poisoned.expect("an answer");
-        assert!(
-            matches!(poisoned, Err(ProposeError::Failed(_))),
-            "{poisoned:?}"
-        );
+        assert_matches!(poisoned, Err(ProposeError::Failed(_)));
         assert_stopped(&cluster, 1).await;
         assert_eq!(cluster.payloads(1).len(), 1);
     }

@@ -1,5 +1,6 @@
 //! Three voters: replication, partitions, transfer of the leadership, growth.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -94,10 +95,7 @@ async fn an_isolated_leader_commits_nothing() {
 
     cluster.hub.heal();
     let refused = lost.await.unwrap();
-    assert!(
-        matches!(refused, Err(ProposeError::NotLeader { .. })),
-        "{refused:?}"
-    );
+    assert_matches!(refused, Err(ProposeError::NotLeader { .. }));
     assert_eq!(texts(&cluster.converged().await), ["before", "after"]);
 }
 
@@ -141,7 +139,7 @@ async fn without_a_quorum_a_limited_number_of_proposals_waits() {
     let busy = cluster.propose(leader, "p").await;
     assert_eq!(busy.unwrap_err(), ProposeError::Busy);
     let large = cluster.propose(leader, &"p".repeat(101)).await;
-    assert!(matches!(large, Err(ProposeError::Refused(_))));
+    assert_matches!(large, Err(ProposeError::Refused(_)));
 
     cluster.leader_among(&others(leader)).await;
     cluster.hub.heal();
@@ -177,7 +175,7 @@ async fn leadership_is_handed_over() {
         leader = next;
     }
     let refused = cluster.shard(leader).transfer(NodeId(9)).await;
-    assert!(matches!(refused, Err(ProposeError::Refused(_))));
+    assert_matches!(refused, Err(ProposeError::Refused(_)));
     cluster
         .shard(leader)
         .transfer(NodeId(leader))
@@ -211,7 +209,7 @@ async fn a_group_grows_and_shrinks() {
     assert_eq!(cluster.shard(leader).status().voters, rest);
     assert_eq!(number(cluster.propose(leader, "r").await), 12);
     let none = cluster.shard(leader).set_voters(&[]).await;
-    assert!(matches!(none, Err(ProposeError::Refused(_))));
+    assert_matches!(none, Err(ProposeError::Refused(_)));
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,5 +1,6 @@
 //! Shards that sleep, and what wakes them.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
@@ -65,8 +66,8 @@ async fn an_isolated_sleeping_leader_neither_leads_nor_confirms_a_read() {
     cluster.hub.isolate(leader);
     let shard = cluster.shard(leader);
     let (read, write) = tokio::join!(shard.linearizable(), cluster.propose(leader, "lost"));
-    assert!(matches!(read, Err(ProposeError::NotLeader { .. })));
-    assert!(matches!(write, Err(ProposeError::NotLeader { .. })));
+    assert_matches!(read, Err(ProposeError::NotLeader { .. }));
+    assert_matches!(write, Err(ProposeError::NotLeader { .. }));
     assert!(!shard.is_leader());
     let next = cluster.leader_among(&[follower, follower % 3 + 1]).await;
     cluster.propose(next, "kept").await.unwrap();

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
 use std::time::Duration;
@@ -150,7 +151,7 @@ async fn a_wrong_step_of_the_system_clock_is_ignored() {
         assert_eq!(node.ahead(), 0);
         assert_eq!(node.clocks.settle(), None);
         let trouble = node.clocks.trouble(&node.stamps).expect("it is told");
-        assert!(matches!(trouble, ClockProblem::System(off) if (off - step).abs() < 10));
+        assert_matches!(trouble, ClockProblem::System(off) if (off - step).abs() < 10);
         assert!(!trouble.bars_from_leading());
         assert!(node.clocks.civil_ms().abs_diff(NOW + 7_000) < 10);
         node.set(0);

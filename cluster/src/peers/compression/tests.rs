@@ -1,5 +1,7 @@
 //! Compressed streams return the same frames, and hostile bytes do no harm.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_transport::TransportError;
 use folkmoot_wire::limits;
@@ -132,8 +134,5 @@ fn a_window_larger_than_agreed_is_refused() {
         .expect("packs");
     let mut unpacker = unpacker();
     unpacker.push(packed.into());
-    assert!(matches!(
-        unpacker.next(),
-        Err(TransportError::Protocol { .. })
-    ));
+    assert_matches!(unpacker.next(), Err(TransportError::Protocol { .. }));
 }

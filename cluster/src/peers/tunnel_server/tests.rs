@@ -4,6 +4,7 @@
 mod choose;
 mod refused;
 
+use std::assert_matches;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
@@ -267,10 +268,7 @@ async fn calls_under_way_are_answered_when_the_direct_way_returns() {
     assert_eq!(w.calls(X, DEADLINE).await, Ok((W, X)));
     assert!(w.peers.ways().direct.is_up(NodeId(X)));
     let answer = slow.await.expect("it ends");
-    assert!(
-        matches!(answer, Ok(node_reply::Reply::Status(_))),
-        "{answer:?}"
-    );
+    assert_matches!(answer, Ok(node_reply::Reply::Status(_)));
     sleep(Duration::from_secs(1)).await;
     assert_eq!(w.through(), []);
 }

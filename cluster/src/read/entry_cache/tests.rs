@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use folkmoot_storage::{Batch, MemStore, Store, Table, keys, value};
 use folkmoot_wire::proto::{EntryHeader, Floor, Kind};
 use folkmoot_wire::{RegionId, Slot, entry};
@@ -157,7 +159,7 @@ fn what_was_kept_is_not_read_again_and_what_is_new_is() {
     copy.append(10);
     let page = copy.page(60, 102, false);
     let damaged = recent.read(&copy.source(), &page).unwrap_err();
-    assert!(matches!(damaged, ProofError::Damaged { seq: 70 }));
+    assert_matches!(damaged, ProofError::Damaged { seq: 70 });
 }
 
 #[test]
@@ -170,7 +172,7 @@ fn damage_beside_what_is_asked_for_keeps_nobody_from_reading() {
         assert_eq!(seqs(&recent.read(&copy.source(), &page).unwrap()), (11, 39));
         let page = copy.page(5, 40, backward);
         let damaged = recent.read(&copy.source(), &page).unwrap_err();
-        assert!(matches!(damaged, ProofError::Damaged { seq: 7 }));
+        assert_matches!(damaged, ProofError::Damaged { seq: 7 });
     }
 }
 

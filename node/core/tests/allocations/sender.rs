@@ -1,6 +1,7 @@
 //! A client without the SDK. It encodes its messages before the test counts, and decodes the
 //! answers afterwards.
 
+use std::assert_matches;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -98,7 +99,7 @@ impl Sender {
         let join = |group| self.entry(group, Kind::Join, body.clone());
         let requests = groups.iter().map(join).collect();
         for answer in self.ask(requests).await {
-            assert!(matches!(answer, Body::Sent(_)), "{answer:?}");
+            assert_matches!(answer, Body::Sent(_));
         }
     }
 

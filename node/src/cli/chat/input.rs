@@ -103,6 +103,8 @@ fn next(input: &mut impl BufRead, longest: usize) -> Option<Input> {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use folkmoot_wire::limits;
 
     use super::{Input, next};
@@ -118,7 +120,7 @@ mod tests {
         assert_eq!(super::command_name("/Dice\t2"), "dice");
         assert_eq!(Input::of("  \n"), Input::Nothing);
         for line in ["/me", "/nick ", "/"] {
-            assert!(matches!(Input::of(line), Input::Unusable(_)), "{line}");
+            assert_matches!(Input::of(line), Input::Unusable(_), "{line}");
         }
     }
 
@@ -131,10 +133,7 @@ mod tests {
             next(&mut input, limits::BODY_MAX),
             Some(Input::Say("one".into()))
         );
-        assert!(matches!(
-            next(&mut input, limits::BODY_MAX),
-            Some(Input::Unusable(_))
-        ));
+        assert_matches!(next(&mut input, limits::BODY_MAX), Some(Input::Unusable(_)));
         assert_eq!(
             next(&mut input, limits::BODY_MAX),
             Some(Input::Say("two".into()))

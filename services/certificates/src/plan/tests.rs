@@ -1,5 +1,7 @@
 //! These tests only decide. They order nothing.
 
+use std::assert_matches;
+
 use super::*;
 
 const LETS_ENCRYPT: &str = "https://acme-v02.api.letsencrypt.org/directory";
@@ -49,7 +51,7 @@ fn lets_encrypt_is_never_asked_for_what_it_cannot_check() {
         let url = format!("https://{host}");
         for acme in [LETS_ENCRYPT, staging] {
             let decision = decide(&options(&url, acme), "n1.folkmoot.org", 443);
-            assert!(matches!(decision, Decision::Impossible(_)), "{host}");
+            assert_matches!(decision, Decision::Impossible(_), "{host}");
         }
     }
 }

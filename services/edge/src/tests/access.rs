@@ -1,5 +1,6 @@
 //! Users whom the application disables, and sessions that it ends.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use folkmoot_ports::{ClockPort, PlacementPort, ReadPort, WritePort};
@@ -45,7 +46,7 @@ async fn a_session_stores_the_sub_of_its_token() {
     tokio::time::sleep(std::time::Duration::from_secs(5)).await;
     let row = world.row(ann.user.unwrap().self_group(), RowKey::Person);
     let value = row.await.unwrap().and_then(|row| row.value);
-    assert!(matches!(value, Some(row::Value::Person(person)) if person.sub == "ann"));
+    assert_matches!(value, Some(row::Value::Person(person)) if person.sub == "ann");
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,5 +1,7 @@
 //! The application's own data.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
@@ -80,10 +82,7 @@ async fn a_list_of_groups_with_long_names_and_much_data_fits_into_frames() {
         let group = ann
             .create(&name, |create| create.nick = "🍵".repeat(limits::NICK_MAX))
             .await;
-        assert!(matches!(
-            set_data(&mut ann, group, &data).await,
-            Body::Sent(_)
-        ));
+        assert_matches!(set_data(&mut ann, group, &data).await, Body::Sent(_));
         let send = ann.entry(group, Kind::Message, text(&name));
         ann.send(send).await;
         // The limit of the user's requests recovers.
@@ -126,10 +125,7 @@ async fn others_see_the_status_of_a_user() {
     };
     let long = "x".repeat(limits::STATUS_MAX + 1);
     assert_eq!(error(bob.call(update(long)).await).0, Code::TooLarge);
-    assert!(matches!(
-        bob.call(update("at\nlunch".into())).await,
-        Body::Ok(_)
-    ));
+    assert_matches!(bob.call(update("at\nlunch".into())).await, Body::Ok(_));
     let users = vec![bob.user()];
     let Body::People(found) = ann.call(Request::GetDetails(GetDetails { users })).await else {
         panic!("no people");

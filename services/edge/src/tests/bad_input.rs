@@ -1,5 +1,6 @@
 //! Invalid input: each kind gets its error code, and the session continues if possible.
 
+use std::assert_matches;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
@@ -67,10 +68,7 @@ async fn an_unknown_request_gets_an_error_and_the_session_continues() {
     ann.raw(frame.into()).await;
     let (code, _) = error(ann.answer(77).await);
     assert_eq!(code, Code::UnknownRequest);
-    assert!(matches!(
-        ann.call(Request::Ping(Ping {})).await,
-        Body::Pong(_)
-    ));
+    assert_matches!(ann.call(Request::Ping(Ping {})).await, Body::Pong(_));
     let (code, _) = error(ann.call(Request::Hello(hello("ann"))).await);
     assert_eq!(code, Code::Invalid);
 }
@@ -264,7 +262,7 @@ async fn extreme_ranges_get_a_reply() {
                     backward,
                 };
                 let answer = ann.call(Request::History(history)).await;
-                assert!(matches!(answer, Body::Log(_) | Body::Error(_)));
+                assert_matches!(answer, Body::Log(_) | Body::Error(_));
             }
         }
     }

@@ -1,5 +1,6 @@
 //! Calls: who is rung, who keeps a seat, and when a call ends. The forwarder only keeps a list.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -193,13 +194,13 @@ async fn answer(client: &mut Client, CallId { group, seq }: CallId, accept: bool
         accept,
         ..AnswerRing::default()
     });
-    assert!(matches!(client.call(answer).await, Body::Ok(_)));
+    assert_matches!(client.call(answer).await, Body::Ok(_));
 }
 
 async fn leave(client: &mut Client, CallId { group, seq }: CallId, seat: u64) {
     let group = group.to_bytes();
     let leave = Request::LeaveCall(LeaveCall { group, seq, seat });
-    assert!(matches!(client.call(leave).await, Body::Ok(_)));
+    assert_matches!(client.call(leave).await, Body::Ok(_));
     sleep(CHECKED).await;
 }
 
@@ -496,7 +497,7 @@ async fn an_edge_takes_a_direct_call_over_and_its_former_forwarder_sends_its_sea
 async fn a_test_of_the_network_ends_by_itself_and_starts_are_limited() {
     let (_world, lists, mut ann, _) = two_people().await;
     let seat = ann.call(Request::JoinCall(JoinCall::default())).await;
-    assert!(matches!(seat, Body::CallSeat(_)));
+    assert_matches!(seat, Body::CallSeat(_));
     assert_eq!(lists.senders(), [(1, false)]);
     sleep(TEST_TIME + CHECKED).await;
     assert!(lists.calls.lock().is_empty());
@@ -625,10 +626,7 @@ async fn only_a_client_that_seals_takes_part_in_a_call_of_an_encrypted_conversat
     answer(&mut bob, CallId { group, seq }, false).await;
     for request in requests(true) {
         let reply = bob.call(request).await;
-        assert!(
-            matches!(reply, Body::Ok(_) | Body::CallSeat(_)),
-            "{reply:?}"
-        );
+        assert_matches!(reply, Body::Ok(_) | Body::CallSeat(_));
     }
     assert_eq!(lists.senders(), [(1, true)]);
 }

@@ -1,5 +1,6 @@
 //! The usual requests: send, read, resume, list and create.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -121,7 +122,7 @@ async fn a_message_does_not_overtake_the_one_that_it_follows() {
     assert!(world.calls.lock().is_empty());
     for (seq, send) in (2..).zip(sends) {
         let answer = ann.call(Request::Send(send)).await;
-        assert!(matches!(answer, Body::Sent(sent) if sent.seq == seq));
+        assert_matches!(answer, Body::Sent(sent) if sent.seq == seq);
     }
 }
 
@@ -141,7 +142,7 @@ async fn a_failed_disk_holds_back_later_messages_until_the_retry() {
     assert_eq!(*world.calls.lock(), [1]);
     for (seq, send) in (2..).zip(sends) {
         let answer = ann.call(Request::Send(send)).await;
-        assert!(matches!(answer, Body::Sent(sent) if sent.seq == seq));
+        assert_matches!(answer, Body::Sent(sent) if sent.seq == seq);
     }
 }
 
@@ -189,7 +190,7 @@ async fn others_see_a_cursor_and_it_cannot_pass_the_head() {
             seq,
         })
     };
-    assert!(matches!(bob.call(mark(seq)).await, Body::Ok(_)));
+    assert_matches!(bob.call(mark(seq)).await, Body::Ok(_));
     let (code, _) = error(bob.call(mark(seq + 1)).await);
     assert_eq!(code, Code::CursorAhead);
     // The head on this node is outdated while bob marks an entry as read that he has received
@@ -199,7 +200,7 @@ async fn others_see_a_cursor_and_it_cannot_pass_the_head() {
     tokio::time::sleep(Duration::from_secs(1)).await;
     *world.latency.lock() = Duration::ZERO;
     assert_eq!(ann.say(group, "and this").await, seq + 1);
-    assert!(matches!(bob.answer(asked).await, Body::Ok(_)));
+    assert_matches!(bob.answer(asked).await, Body::Ok(_));
     let user = bob.user();
     let cursor = ann
         .push_of(|push| match push {
@@ -239,10 +240,7 @@ async fn members_come_by_page_without_the_settings_of_others() {
                 ..MemberSelf::default()
             }),
         };
-        assert!(matches!(
-            other.call(Request::UpdateSelf(update)).await,
-            Body::Ok(_)
-        ));
+        assert_matches!(other.call(Request::UpdateSelf(update)).await, Body::Ok(_));
         match other
             .call(Request::GetGroup(GetGroup {
                 group: group.to_bytes(),
@@ -273,7 +271,7 @@ async fn a_repeated_create_returns_the_same_group() {
     };
     let first = ann.call(Request::CreateGroup(create.clone())).await;
     let again = ann.call(Request::CreateGroup(create.clone())).await;
-    assert!(matches!(&first, Body::GroupCreated(_)));
+    assert_matches!(&first, Body::GroupCreated(_));
     assert_eq!(first, again);
     let nowhere = CreateGroup {
         region: "atlantis".into(),
@@ -302,7 +300,7 @@ async fn both_users_get_the_same_direct_group() {
     };
     let first = ann.call(Request::OpenDirect(by_ann)).await;
     let other = bob.call(Request::OpenDirect(by_bob)).await;
-    assert!(matches!(&first, Body::GroupCreated(_)));
+    assert_matches!(&first, Body::GroupCreated(_));
     assert_eq!(first, other);
 }
 
@@ -317,10 +315,7 @@ async fn a_passive_group_gets_one_bump_with_its_unread_count() {
     let deactivate = Deactivate {
         groups: vec![group.to_bytes()],
     };
-    assert!(matches!(
-        bob.call(Request::Deactivate(deactivate)).await,
-        Body::Ok(_)
-    ));
+    assert_matches!(bob.call(Request::Deactivate(deactivate)).await, Body::Ok(_));
     for i in 0..7 {
         ann.say(group, &i.to_string()).await;
     }
@@ -386,7 +381,7 @@ async fn profile_digest_and_ping_get_replies() {
     let ask = Request::GetProfile(GetProfile {
         group: group.clone(),
     });
-    assert!(matches!(ann.call(ask).await, Body::Profile(p) if !p.document.is_empty()));
+    assert_matches!(ann.call(ask).await, Body::Profile(p) if !p.document.is_empty());
     let digest = match ann
         .call(Request::DigestRows(DigestRows {
             group: group.clone(),

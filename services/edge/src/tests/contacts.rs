@@ -1,5 +1,6 @@
 //! Friends, friend requests and blocked users.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -174,7 +175,7 @@ async fn blocked_users_and_strangers_are_kept_away() {
     update(&mut ann, friend(bob.user(), true)).await;
     update(&mut bob, friend(ann.user(), true)).await;
     let request = open(&mut bob, ann.user());
-    assert!(matches!(bob.call(request).await, Body::GroupCreated(_)));
+    assert_matches!(bob.call(request).await, Body::GroupCreated(_));
 
     // After a block, neither the requests nor the invitations of the user arrive.
     assert!(update(&mut ann, blocked(bob.user(), true)).await.blocked);
@@ -189,7 +190,7 @@ async fn blocked_users_and_strangers_are_kept_away() {
     assert_eq!(error(bob.call(Request::Send(add)).await).0, Code::Forbidden);
     // The direct group stays readable.
     let request = open(&mut bob, ann.user());
-    assert!(matches!(bob.call(request).await, Body::GroupCreated(_)));
+    assert_matches!(bob.call(request).await, Body::GroupCreated(_));
 }
 
 #[tokio::test(start_paused = true)]
@@ -226,7 +227,7 @@ async fn an_addition_outlasts_an_election_at_the_home_of_its_user() {
         world.silent_groups.lock().clear();
     };
     let (added, ()) = tokio::join!(bob.call(Request::Send(add)), election);
-    assert!(matches!(added, Body::Sent(_)), "{added:?}");
+    assert_matches!(added, Body::Sent(_));
 }
 
 #[tokio::test(start_paused = true)]
@@ -258,7 +259,7 @@ async fn the_additions_of_a_batch_wait_only_once_for_a_silent_home() {
     tokio::time::sleep(Duration::from_secs(5)).await;
     world.silent_groups.lock().clear();
     let added = bob.answer(asked.pop().unwrap()).await;
-    assert!(matches!(added, Body::Sent(_)), "{added:?}");
+    assert_matches!(added, Body::Sent(_));
     for id in asked {
         let (_, refusal) = error(bob.answer(id).await);
         assert!(refusal.message.contains("does not answer"), "{refusal:?}");
@@ -307,7 +308,7 @@ async fn wrong_requests_are_refused() {
             }
         };
         match n < limits::FRIEND_REQUESTS {
-            true => assert!(matches!(answer, Body::Contacts(_)), "{answer:?}"),
+            true => assert_matches!(answer, Body::Contacts(_)),
             false => assert_eq!(error(answer).0, Code::TooLarge),
         }
     }

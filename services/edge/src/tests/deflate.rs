@@ -1,5 +1,7 @@
 //! Compressed answers.
 
+use std::assert_matches;
+
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{History, ServerFrame};
@@ -33,11 +35,11 @@ async fn only_large_answers_to_clients_with_the_feature_are_compressed() {
     assert!(welcome.features.iter().any(|f| f == version::DEFLATE));
 
     let plain = newest(&mut older, group, 20).await;
-    assert!(matches!(plain, Body::Log(_)));
+    assert_matches!(plain, Body::Log(_));
     let body = Some(newest(&mut newer, group, 20).await);
-    assert!(matches!(body, Some(Body::Deflated(_))));
+    assert_matches!(body, Some(Body::Deflated(_)));
     let envelope = ServerFrame { id: 1, body }.encode_to_vec();
     let inflated = deflate::inflate(envelope.into()).unwrap();
     assert_eq!(ServerFrame::decode(inflated).unwrap().body, Some(plain));
-    assert!(matches!(newest(&mut newer, group, 1).await, Body::Log(_)));
+    assert_matches!(newest(&mut newer, group, 1).await, Body::Log(_));
 }

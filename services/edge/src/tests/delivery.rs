@@ -1,5 +1,6 @@
 //! Which entries a session receives: around its activation, after a ban, and in batches.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -199,7 +200,7 @@ async fn a_ban_ends_the_delivery_within_a_push() {
     let deliver = bob.delivery().await;
     assert_eq!(deliver.covers.unwrap().to, 4);
     assert_eq!(deliver.entries.len(), 2);
-    assert!(matches!(bob.push().await, Body::AccessLost(_)));
+    assert_matches!(bob.push().await, Body::AccessLost(_));
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,5 +1,6 @@
 //! Encrypted conversations, for sessions that support them. Nodes run no MLS, so any bytes will do.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -130,7 +131,7 @@ async fn a_member_sees_nothing_until_a_rekey_lets_them_in() {
     });
     assert_eq!(error(bob.call(keys.clone()).await).0, Code::NotFound);
     let joined = bob.join(group, "bob").await;
-    assert!(matches!(bob.call(keys).await, Body::GroupKeys(_)));
+    assert_matches!(bob.call(keys).await, Body::GroupKeys(_));
     assert_eq!(
         bob.activate(group, 0, Bytes::new()).await.visible_from,
         WAITING
@@ -143,7 +144,7 @@ async fn a_member_sees_nothing_until_a_rekey_lets_them_in() {
         ..History::default()
     };
     let page = bob.call(Request::History(history)).await;
-    assert!(matches!(page, Body::Log(page) if page.entries.is_empty()));
+    assert_matches!(page, Body::Log(page) if page.entries.is_empty());
     assert!(bob.only_summary().await.waits);
 
     let rekey = ann.rekey(group, 2, Some(&bob)).await;
@@ -307,7 +308,7 @@ async fn members_vote_and_react_without_a_readable_word() {
         seq,
         choices: vec![1],
     };
-    assert!(matches!(ann.call(Request::VoteIn(vote)).await, Body::Ok(_)));
+    assert_matches!(ann.call(Request::VoteIn(vote)).await, Body::Ok(_));
     let react = |emoji| {
         Request::ReactTo(ReactTo {
             group: group.to_bytes(),
@@ -316,10 +317,7 @@ async fn members_vote_and_react_without_a_readable_word() {
             remove: false,
         })
     };
-    assert!(matches!(
-        ann.call(react("A".repeat(123))).await,
-        Body::Ok(_)
-    ));
+    assert_matches!(ann.call(react("A".repeat(123))).await, Body::Ok(_));
     assert_eq!(error(ann.call(react("👍".into())).await).0, Code::Invalid);
 }
 
@@ -363,7 +361,7 @@ async fn devices_reach_the_own_sessions_and_others_ask_for_them_by_page() {
         own_keys: "own".into(),
     };
     let stored = ann.call(Request::SetDevices(set)).await;
-    assert!(matches!(stored, Body::OwnKeys(own) if own.own_keys == "own"));
+    assert_matches!(stored, Body::OwnKeys(own) if own.own_keys == "own");
     assert_eq!(
         phone.keys_changed().await,
         ann.user.unwrap().self_group().to_bytes()

@@ -1,5 +1,6 @@
 //! The names and pictures that come with the entries of large groups, and after a change.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -47,7 +48,7 @@ async fn rename(client: &mut Client, name: &str) {
         ..SetCard::default()
     };
     let answer = client.call(Request::SetCard(card)).await;
-    assert!(matches!(answer, Body::Ok(_)), "{answer:?}");
+    assert_matches!(answer, Body::Ok(_));
 }
 
 /// A member with a name, whose client lacks the feature.
@@ -106,10 +107,7 @@ async fn seen(client: &mut Client) -> Vec<String> {
 /// The pushes that arrive before the reply.
 async fn before_reply(client: &mut Client, request: Request) -> Vec<String> {
     let reply = client.call(request).await;
-    assert!(
-        matches!(reply, Body::Log(_) | Body::Messages(_)),
-        "{reply:?}"
-    );
+    assert_matches!(reply, Body::Log(_) | Body::Messages(_));
     client.pushes.drain(..).filter_map(describe).collect()
 }
 
@@ -233,7 +231,7 @@ async fn a_changed_face_reaches_each_session_once() {
         client_msg_id: friend.new_id(),
         ..OpenDirect::default()
     });
-    assert!(matches!(friend.call(direct).await, Body::GroupCreated(_)));
+    assert_matches!(friend.call(direct).await, Body::GroupCreated(_));
     let direct = GroupId::direct(&friend.user.unwrap(), &cid.user.unwrap());
     friend.say(direct, "hi").await;
     sleep(WHILE).await;

@@ -1,5 +1,6 @@
 //! The user's list of groups: changes since the last session, and unread counts.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -98,10 +99,10 @@ async fn one_reply_contains_all_unread_counts() {
     assert_eq!(unread(ann.call(ask()).await), BTreeMap::new());
     for (group, _, last) in groups.iter().filter(|(_, said, _)| *said == 2) {
         let (group, seq) = (group.to_bytes(), last - 1);
-        assert!(matches!(
+        assert_matches!(
             bob.call(Request::MarkRead(MarkRead { group, seq })).await,
             Body::Ok(_)
-        ));
+        );
     }
     let one = unread(bob.call(ask()).await);
     assert!(one.len() == 20 && one.values().all(|count| *count == 1));
@@ -242,9 +243,9 @@ async fn mentions_have_their_own_counts() {
             seq,
         })
     };
-    assert!(matches!(bob.call(read(seqs[1])).await, Body::Ok(_)));
+    assert_matches!(bob.call(read(seqs[1])).await, Body::Ok(_));
     assert_eq!(counts(&mut bob).await, (2, 1, 1));
-    assert!(matches!(bob.call(read(seqs[2])).await, Body::Ok(_)));
+    assert_matches!(bob.call(read(seqs[2])).await, Body::Ok(_));
     assert_eq!(counts(&mut bob).await, (1, 0, 0));
 }
 

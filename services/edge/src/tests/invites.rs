@@ -1,5 +1,6 @@
 //! Invitations into groups, and users who ask to join.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -148,7 +149,7 @@ async fn an_admin_answers_users_who_ask() {
         };
         for _ in 0..2 {
             let request = Request::AnswerApplicant(answer.clone());
-            assert!(matches!(ann.call(request).await, Body::Ok(_)));
+            assert_matches!(ann.call(request).await, Body::Ok(_));
         }
     }
     assert!(preview(&mut bob, group, SECRET).await.unwrap().member);

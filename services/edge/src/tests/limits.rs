@@ -1,5 +1,6 @@
 //! Limits for silent, slow and demanding clients, and the ways in which an edge ends.
 
+use std::assert_matches;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
@@ -71,10 +72,7 @@ async fn heartbeats_keep_a_session_open() {
     let mut ann = Client::connect(&world, "ann").await;
     for _ in 0..10 {
         tokio::time::sleep(limits::HEARTBEAT).await;
-        assert!(matches!(
-            ann.call(Request::Ping(Ping {})).await,
-            Body::Pong(_)
-        ));
+        assert_matches!(ann.call(Request::Ping(Ping {})).await, Body::Pong(_));
     }
     assert_eq!(world.edge().stats().sessions_sim, 1);
     ann.ask(Request::Goodbye(Goodbye {})).await;
@@ -340,7 +338,7 @@ async fn a_drain_answers_open_requests_and_sends_clients_away() {
     tokio::time::sleep(Duration::from_millis(1)).await;
     let edge = std::sync::Arc::clone(world.edge());
     let draining = tokio::spawn(async move { edge.drain().await });
-    assert!(matches!(ann.answer(id).await, Body::Sent(_)));
+    assert_matches!(ann.answer(id).await, Body::Sent(_));
     assert_eq!(ann.closing().await, Code::Draining);
     draining.await.unwrap();
     let mut late = Client::silent(&world, true);
@@ -394,7 +392,7 @@ async fn a_cursor_without_room_is_refused_temporarily() {
     let (code, detail) = error(bob.call(mark.clone()).await);
     assert_eq!(code, Code::Busy);
     assert!(detail.retry_after_ms > 0, "the client has to send it again");
-    assert!(matches!(bob.call(mark).await, Body::Ok(_)));
+    assert_matches!(bob.call(mark).await, Body::Ok(_));
 }
 
 #[tokio::test(start_paused = true)]

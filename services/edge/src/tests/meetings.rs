@@ -1,5 +1,6 @@
 //! Groups made face to face.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use folkmoot_wire::proto::client_frame::Request;
@@ -48,7 +49,7 @@ async fn people_nearby_see_each_other_until_they_leave() {
         place: place(30.0),
     };
     let left = bob.call(Request::LeaveMeeting(leave)).await;
-    assert!(matches!(left, Body::Ok(_)));
+    assert_matches!(left, Body::Ok(_));
     assert_eq!(others(&mut ann, place(0.0)).await, 0);
     let unreachable = Fault::from(Code::Unavailable);
     *world.homes_unreachable.lock() = Some(unreachable);
@@ -67,13 +68,13 @@ async fn nobody_can_try_all_digits_or_places() {
     assert_eq!(others(&mut eve, place(1_000.0)).await, 0);
     for n in 2..limits::MEETINGS_PER_MINUTE {
         let tried = meet(&mut eve, &format!("{n:04}"), place(0.0)).await;
-        assert!(matches!(tried, Body::Meeting(_)));
+        assert_matches!(tried, Body::Meeting(_));
     }
     let (code, refusal) = error(meet(&mut eve, "1234", place(0.0)).await);
     assert_eq!(code, Code::TooManyRequests);
     tokio::time::sleep(Duration::from_millis(refusal.retry_after_ms)).await;
     let tried = meet(&mut eve, "1234", place(0.0)).await;
-    assert!(matches!(tried, Body::Meeting(_)));
+    assert_matches!(tried, Body::Meeting(_));
     let wrong = [
         ("12345", place(0.0)),
         ("1234", place(f64::NAN)),

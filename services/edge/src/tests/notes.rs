@@ -1,5 +1,7 @@
 //! What new members get of the past of a note.
 
+use std::assert_matches;
+
 use folkmoot_crdt::note::Note;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
@@ -39,7 +41,7 @@ pub(super) async fn write(client: &mut Client, group: GroupId, held: NoteValue, 
         ..WriteNote::default()
     };
     let answer = client.call(Request::WriteNote(request)).await;
-    assert!(matches!(answer, Body::Ok(_)), "{answer:?}");
+    assert_matches!(answer, Body::Ok(_));
 }
 
 fn versions(note: &NoteState) -> Vec<&str> {

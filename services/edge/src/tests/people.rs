@@ -1,5 +1,6 @@
 //! The names of users, and the names in the list of groups.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -45,10 +46,7 @@ async fn find(client: &mut Client, subject: &str) -> Vec<String> {
 #[tokio::test(start_paused = true)]
 async fn users_find_each_other_by_the_ids_of_the_application() {
     let (_world, mut ann, mut bob) = ann_and_bob(EdgeOptions::default()).await;
-    assert!(matches!(
-        name(&mut bob, " Bo B. ", false).await,
-        Body::Ok(_)
-    ));
+    assert_matches!(name(&mut bob, " Bo B. ", false).await, Body::Ok(_));
     assert_eq!(find(&mut ann, "bob").await, ["Bo B."]);
     assert!(find(&mut ann, "nobody").await.is_empty());
     let users = vec![bob.user(), ann.user()];
@@ -170,10 +168,7 @@ async fn the_list_has_the_settings_of_the_user() {
         group: group.to_bytes(),
         self_: Some(own),
     };
-    assert!(matches!(
-        ann.call(Request::UpdateSelf(update)).await,
-        Body::Ok(_)
-    ));
+    assert_matches!(ann.call(Request::UpdateSelf(update)).await, Body::Ok(_));
     let after = listed(&mut ann, group).await;
     assert_eq!(
         (after.pinned, after.muted, after.hidden),

@@ -1,5 +1,7 @@
 //! Polls and votes.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
@@ -99,7 +101,7 @@ async fn members_see_the_votes_as_they_come() {
         seq,
     };
     let ended = bob.call(Request::EndPoll(end)).await;
-    assert!(matches!(ended, Body::Ok(_)), "{ended:?}");
+    assert_matches!(ended, Body::Ok(_));
     let late = vote(&mut ann, group, seq, &[1]).await;
     assert_eq!(error(late).0, Code::Forbidden);
 }

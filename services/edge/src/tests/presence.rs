@@ -1,5 +1,6 @@
 //! Which members are online or typing.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -106,12 +107,12 @@ async fn watching_clients_see_a_user_type_and_stop() {
     let (group, mut ann, mut bob) = two(&world).await;
     watch(&mut ann, group, &[bob.user()]).await;
     assert!(next_change(&mut ann).await.online);
-    assert!(matches!(types(&mut bob, group, false).await, Body::Ok(_)));
+    assert_matches!(types(&mut bob, group, false).await, Body::Ok(_));
     let is = timeout(SOON, next_change(&mut ann))
         .await
         .expect("a push arrives soon");
     assert!(is.online && is.typing);
-    assert!(matches!(types(&mut bob, group, true).await, Body::Ok(_)));
+    assert_matches!(types(&mut bob, group, true).await, Body::Ok(_));
     let is = timeout(SOON, next_change(&mut ann))
         .await
         .expect("a push arrives soon");
@@ -191,7 +192,7 @@ async fn a_user_who_replies_during_the_look_up_is_visible() {
     tokio::time::sleep(Duration::from_millis(10)).await;
     *world.row_latency.lock() = Duration::ZERO;
     bob.say(group, "who are you?").await;
-    assert!(matches!(ann.answer(asked).await, Body::Presences(_)));
+    assert_matches!(ann.answer(asked).await, Body::Presences(_));
     let is = timeout(SOON, next_change(&mut ann))
         .await
         .expect("a push arrives soon");
@@ -225,10 +226,7 @@ async fn a_banned_user_is_hidden_and_sees_no_presence() {
     assert!(!last.online && !last.typing);
     drop(cid);
     no_change_follows(&mut bob, limits::PRESENCE_LEASE).await;
-    assert!(matches!(
-        ann.call(Request::Ping(Ping {})).await,
-        Body::Pong(_)
-    ));
+    assert_matches!(ann.call(Request::Ping(Ping {})).await, Body::Pong(_));
     drop(bob);
     no_change_follows(&mut ann, limits::PRESENCE_LEASE).await;
 }
@@ -293,7 +291,7 @@ async fn the_home_learns_whether_a_session_is_in_use() {
         // The later of two requests counts.
         ann.ask(Request::SetAway(SetAway { away: !away })).await;
         let answer = ann.call(Request::SetAway(SetAway { away })).await;
-        assert!(matches!(answer, Body::Ok(_)));
+        assert_matches!(answer, Body::Ok(_));
         assert_eq!(at_home(&world, &ann).await, (Some(!away), 1));
     }
 }

@@ -1,5 +1,6 @@
 //! Read marks of a large group wait at the edge, and their user does not notice it.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -101,7 +102,7 @@ impl Room {
 }
 
 async fn done(client: &mut Client, request: Request) {
-    assert!(matches!(client.call(request).await, Body::Ok(_)));
+    assert_matches!(client.call(request).await, Body::Ok(_));
 }
 
 async fn has_unread(client: &mut Client) -> bool {

@@ -1,5 +1,6 @@
 //! How many members have read an entry, and which.
 
+use std::assert_matches;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -70,7 +71,7 @@ async fn who(client: &mut Client, group: GroupId, seq: u64, unread: bool) -> Vec
 async fn mark(client: &mut Client, group: GroupId, seq: u64) {
     let group = group.to_bytes();
     let marked = client.call(Request::MarkRead(MarkRead { group, seq }));
-    assert!(matches!(marked.await, Body::Ok(_)));
+    assert_matches!(marked.await, Body::Ok(_));
 }
 
 fn large(create: &mut CreateGroup) {
@@ -215,7 +216,7 @@ async fn list(client: &mut Client) {
         last_messages: true,
         ..ListGroups::default()
     });
-    assert!(matches!(client.call(request).await, Body::Groups(_)));
+    assert_matches!(client.call(request).await, Body::Groups(_));
 }
 
 /// The receipts that were pushed since the last call.
@@ -258,7 +259,7 @@ async fn who_hides_their_receipts_sees_none() {
         hides_receipts: Some(true),
         ..UpdateDetails::default()
     });
-    assert!(matches!(bob.call(hide).await, Body::Ok(_)));
+    assert_matches!(bob.call(hide).await, Body::Ok(_));
     // The setting holds for other sessions from their first request on.
     let mut phone = Client::connect(&world, "bob").await;
     let second = ann.say(group, "are you there?").await;

@@ -1,5 +1,6 @@
 //! The costs of requests in the quota of a user.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -54,7 +55,7 @@ async fn a_long_list_counts_with_its_size_in_memory() {
     let groups = vec![Resume::default(); 100_000];
     let long = ann.ask(Request::Activate(Activate { groups })).await;
     let pong = ann.call(Request::Ping(Ping {})).await;
-    assert!(matches!(pong, Body::Pong(_)));
+    assert_matches!(pong, Body::Pong(_));
     assert!(
         start.elapsed() > Duration::from_secs(1),
         "more is read while there is no room for the list"

@@ -1,5 +1,6 @@
 //! Reactions to messages, threads, and single messages.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -74,7 +75,7 @@ async fn members_see_the_reactions_to_a_message() {
     let (_world, mut ann, mut bob, group, seq) = chatting().await;
     for (emoji, remove) in [("👍", false), ("🎉", false), ("🎉", true)] {
         let reacted = react(&mut bob, group, seq, emoji, remove).await;
-        assert!(matches!(reacted, Body::Ok(_)), "{reacted:?}");
+        assert_matches!(reacted, Body::Ok(_));
     }
     react(&mut ann, group, seq, "👍", false).await;
     react(&mut ann, group, seq, "☕", false).await;

@@ -1,5 +1,6 @@
 //! Pushes of changed rows, and their order relative to `Welcome`.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -36,10 +37,7 @@ async fn settings_are_pushed_to_sessions_of_the_same_user_only() {
             ..MemberSelf::default()
         }),
     };
-    assert!(matches!(
-        bob.call(Request::UpdateSelf(update)).await,
-        Body::Ok(_)
-    ));
+    assert_matches!(bob.call(Request::UpdateSelf(update)).await, Body::Ok(_));
     let user = bob.user();
     for (client, pinned) in [(&mut ann, false), (&mut bobs_other, true)] {
         let value = client
@@ -76,7 +74,7 @@ async fn welcome_is_the_first_frame() {
         ann.say(passive, "news").await;
     }
     let first = again.frame().await.unwrap();
-    assert!(matches!(first.body, Some(Body::Welcome(_))), "{first:?}");
+    assert_matches!(first.body, Some(Body::Welcome(_)), "{first:?}");
     let bump = again
         .push_of(|push| match push {
             Body::Bump(bump) if bump.group == passive.to_bytes() => Some(bump),

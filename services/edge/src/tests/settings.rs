@@ -1,5 +1,7 @@
 //! The settings of a group.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
@@ -38,7 +40,7 @@ async fn members_see_the_settings_that_an_admin_changes() {
     let refused = set(&mut bob, group, change.clone()).await;
     assert_eq!(error(refused).0, Code::Forbidden);
     let sent = set(&mut ann, group, change).await;
-    assert!(matches!(sent, Body::Sent(sent) if sent.seq > seq));
+    assert_matches!(sent, Body::Sent(sent) if sent.seq > seq);
     let changed = |push| match push {
         Body::ProfileChanged(profile) => Some(profile),
         _ => None,

@@ -1,5 +1,6 @@
 //! Signals, pieces and the number of viewers, at an edge that is its own hub.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -63,7 +64,7 @@ async fn live_room(world: &Arc<World>) -> (GroupId, Client, Client) {
     let (group, mut ann, bob) = room(world).await;
     raise_apply_version(world, &ann).await;
     let sent = set(&mut ann, group, watchable(true)).await;
-    assert!(matches!(sent, Body::Sent(_)), "{sent:?}");
+    assert_matches!(sent, Body::Sent(_));
     (group, ann, bob)
 }
 
@@ -217,7 +218,7 @@ async fn a_member_who_was_only_added_is_no_viewer_until_they_write() {
     let mut add = ann.entry(group, Kind::Join, Bytes::new());
     add.subject = cid.user();
     let added = ann.call(Request::Send(add)).await;
-    assert!(matches!(added, Body::Sent(_)), "{added:?}");
+    assert_matches!(added, Body::Sent(_));
     assert_eq!(viewers(&frames(&mut ann, 3).await).last(), Some(&2));
     cid.activate(group, 0, Bytes::new()).await;
     assert!(frames(&mut ann, 5).await.is_empty());

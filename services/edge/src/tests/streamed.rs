@@ -1,5 +1,6 @@
 //! Streamed messages at the edge of their writer.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -278,7 +279,7 @@ async fn a_stop_keeps_the_text_so_far_and_others_can_only_read() {
         assert_eq!(error(eve.call(request).await).0, Code::Forbidden);
     }
     for request in [chat.stop(), chat.stop()] {
-        assert!(matches!(chat.ann.call(request).await, Body::Ok(_)));
+        assert_matches!(chat.ann.call(request).await, Body::Ok(_));
     }
     assert_eq!(chat.append(7, " so").await, Ok((7, Stopped)));
     assert_eq!(chat.finish("Because so").await, Err(Code::Conflict));

@@ -1,5 +1,6 @@
 //! Colleagues, guests and other kinds of users.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -178,7 +179,7 @@ async fn a_guest_finds_nobody_and_enters_only_where_somebody_adds_them() {
     assert_eq!(own_groups(&mut gus).await, 0);
     let project = ann.create("project", |new| new.open = false).await;
     let added = add(&mut ann, project, &gus);
-    assert!(matches!(ann.call(added).await, Body::Sent(_)));
+    assert_matches!(ann.call(added).await, Body::Sent(_));
     gus.say(project, "hello").await;
 
     let rename = RenameBody {
@@ -235,9 +236,9 @@ async fn a_guest_finds_nobody_and_enters_only_where_somebody_adds_them() {
 
     // A chat that a colleague has begun works in both directions.
     let open = open_direct(&mut ann, &gus);
-    assert!(matches!(ann.call(open).await, Body::GroupCreated(_)));
+    assert_matches!(ann.call(open).await, Body::GroupCreated(_));
     let open = open_direct(&mut gus, &ann);
-    assert!(matches!(gus.call(open).await, Body::GroupCreated(_)));
+    assert_matches!(gus.call(open).await, Body::GroupCreated(_));
 }
 
 #[tokio::test(start_paused = true)]
@@ -259,7 +260,7 @@ async fn customers_reach_agents_and_not_each_other_from_the_next_request_on() {
     assert_eq!(error(cyd.call(open).await).0, Code::NotFound);
     give_kind(&world, "dan", "agent", 0).await;
     let open = open_direct(&mut cyd, &dan);
-    assert!(matches!(cyd.call(open).await, Body::GroupCreated(_)));
+    assert_matches!(cyd.call(open).await, Body::GroupCreated(_));
     assert!(kinds::change(&*world, dan.user.unwrap(), Some("king".into()), None).is_err());
 
     // The users of a removed kind do not fall back to the default one.
@@ -280,7 +281,7 @@ async fn a_link_ends_with_the_right_of_its_creator_and_a_missing_row_gives_no_ri
         secret: secret.clone(),
         ..ChangeInvite::default()
     });
-    assert!(matches!(ann.call(link).await, Body::Invites(_)));
+    assert_matches!(ann.call(link).await, Body::Invites(_));
     give_kind(&world, "ann", kinds::GUEST, 0).await;
     let join = Request::JoinBy(JoinBy {
         group,
@@ -355,7 +356,7 @@ async fn who_was_added_and_removed_without_a_word_stays_out() {
     let open = ann.create("random", |_| {}).await;
     for group in [closed, open] {
         let added = add(&mut ann, group, &bob);
-        assert!(matches!(ann.call(added).await, Body::Sent(_)));
+        assert_matches!(ann.call(added).await, Body::Sent(_));
         sleep(MOMENT).await;
         let mut removal = ann.entry(group, Kind::Leave, Bytes::new());
         removal.subject = bob.user();
@@ -431,7 +432,7 @@ async fn a_group_follows_the_group_of_a_provider_for_those_whom_the_team_has_add
         let mut bob = Client::connect(&world, "bob").await;
         let mut cat = Client::connect(&world, "cat").await;
         let added = add(&mut ann, ops, &cat);
-        assert!(matches!(ann.call(added).await, Body::Sent(_)));
+        assert_matches!(ann.call(added).await, Body::Sent(_));
         let groups_with = async |client: &mut Client, group: &str| {
             let (user, groups) = (client.user.unwrap(), [group.to_owned()]);
             team::leave_groups(&*world, user, &groups).await.unwrap();
@@ -487,7 +488,7 @@ async fn with_applicant() -> (Arc<World>, Client, Client, GroupId, GroupId) {
         approval: true,
         ..ChangeInvite::default()
     });
-    assert!(matches!(ann.call(link).await, Body::Invites(_)));
+    assert_matches!(ann.call(link).await, Body::Invites(_));
     give_kind(&world, "bob", kinds::APPLICANT, 0).await;
     let bob = Client::connect(&world, "bob").await;
     let request = command::Op::AskToJoin(AskToJoin {
@@ -510,12 +511,12 @@ async fn an_admin_accepts_an_applicant_by_inviting_them_where_they_have_asked() 
             user: bob.user(),
             ..ChangeInvite::default()
         });
-        assert!(matches!(ann.call(invite).await, Body::Invites(_)));
+        assert_matches!(ann.call(invite).await, Body::Invites(_));
         let join = Request::JoinBy(JoinBy {
             group: group.to_bytes(),
             ..JoinBy::default()
         });
-        assert!(matches!(bob.call(join).await, Body::Joined(joined) if joined.seq > 0));
+        assert_matches!(bob.call(join).await, Body::Joined(joined) if joined.seq > 0);
         let person = kinds::person(&*world, bob.user.unwrap()).await;
         assert_eq!(person.unwrap().kind, kind);
     }
@@ -526,7 +527,7 @@ async fn an_admin_accepts_an_applicant_by_adding_them_where_they_have_asked() {
     let (world, mut ann, bob, general, staff) = with_applicant().await;
     for (group, kind) in [(general, kinds::APPLICANT), (staff, "")] {
         let added = add(&mut ann, group, &bob);
-        assert!(matches!(ann.call(added).await, Body::Sent(sent) if sent.seq > 0));
+        assert_matches!(ann.call(added).await, Body::Sent(sent) if sent.seq > 0);
         let person = kinds::person(&*world, bob.user.unwrap()).await;
         assert_eq!(person.unwrap().kind, kind);
     }
@@ -543,7 +544,7 @@ async fn who_was_removed_before_the_team_or_before_the_upgrade_stays_out() {
         }
         let staff = ann.create("staff", |new| new.open = false).await;
         let added = add(&mut ann, staff, &bob);
-        assert!(matches!(ann.call(added).await, Body::Sent(_)));
+        assert_matches!(ann.call(added).await, Body::Sent(_));
         sleep(MOMENT).await;
         let mut removal = ann.entry(staff, Kind::Leave, Bytes::new());
         removal.subject = bob.user();

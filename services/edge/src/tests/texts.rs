@@ -1,5 +1,7 @@
 //! Names and messages in any script, and those that would mislead readers.
 
+use std::assert_matches;
+
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
@@ -46,10 +48,7 @@ async fn limits_count_characters() {
         name: nick.clone(),
         ..SetCard::default()
     };
-    assert!(matches!(
-        bob.call(Request::SetCard(card)).await,
-        Body::Ok(_)
-    ));
+    assert_matches!(bob.call(Request::SetCard(card)).await, Body::Ok(_));
     for (count, fits) in [
         (limits::GREETING_MAX + 1, false),
         (limits::GREETING_MAX, true),

@@ -1,5 +1,6 @@
 //! Followed threads, the inbox, and what a list shows of them.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -59,7 +60,7 @@ async fn mark(client: &mut Client, group: GroupId, root: u64, read: u64) {
         read,
         follow: None,
     });
-    assert!(matches!(client.call(request).await, Body::Ok(_)));
+    assert_matches!(client.call(request).await, Body::Ok(_));
 }
 
 async fn inbox(client: &mut Client, group: GroupId) -> GroupInbox {
@@ -254,7 +255,7 @@ async fn a_cleared_chat_has_no_unread_threads_and_no_mentions() {
         clear_to,
         ..UpdateOwn::default()
     });
-    assert!(matches!(bob.call(clear).await, Body::Own(_)));
+    assert_matches!(bob.call(clear).await, Body::Own(_));
     assert_eq!(summary(&mut bob).await.threads, 0);
 
     let answer = send(&mut ann, group, |send| send.reply_to = root).await;

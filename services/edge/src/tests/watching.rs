@@ -1,5 +1,6 @@
 //! Users who read a group without joining it.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -36,7 +37,7 @@ pub(super) async fn room(change: fn(&mut CreateGroup)) -> (Arc<World>, Client, G
     let group = ann.create("stage", change).await;
     ann.say(group, "early").await;
     let sent = set(&mut ann, group, watchable(true)).await;
-    assert!(matches!(sent, Body::Sent(sent) if sent.seq == 3));
+    assert_matches!(sent, Body::Sent(sent) if sent.seq == 3);
     (world, ann, group)
 }
 
@@ -124,7 +125,7 @@ async fn a_watcher_reads_and_gets_deliveries_without_a_row() {
         group: group.to_bytes(),
         ..PreviewGroup::default()
     });
-    assert!(matches!(eve.call(preview).await, Body::GroupPreview(it) if it.watchable));
+    assert_matches!(eve.call(preview).await, Body::GroupPreview(it) if it.watchable);
     let before = world.head(group).await.unwrap();
 
     // A read need not wait for the answer to the activation.
@@ -248,7 +249,7 @@ async fn a_watcher_gets_nothing_that_is_only_for_members() {
         assert!(!matches!(push, Body::NotesChanged(_)));
         if let Body::RowsChanged(changed) = push {
             for one in changed.rows {
-                assert!(matches!(one.value, Some(row::Value::Group(_))), "{one:?}");
+                assert_matches!(one.value, Some(row::Value::Group(_)), "{one:?}");
                 group_rows += 1;
             }
         }
@@ -413,7 +414,7 @@ async fn a_watcher_sees_no_history_that_the_group_hides_from_new_members() {
         seqs: vec![2, seq],
         ..GetMessages::default()
     });
-    assert!(matches!(eve.call(both).await, Body::Messages(found) if found.entries.len() == 1));
+    assert_matches!(eve.call(both).await, Body::Messages(found) if found.entries.len() == 1);
     assert_eq!(watch(&mut eve, group).await.visible_from, seq + 1);
 }
 

@@ -1,5 +1,6 @@
 //! A released client, while its user has an encrypted conversation on another device.
 
+use std::assert_matches;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -106,7 +107,7 @@ async fn a_list_counts_what_it_withholds_and_an_updated_client_gets_it() {
         assert_eq!((list.groups.len(), list.withheld), (0, 1));
         changed_since = list.changed_since;
         let page = old.call(Request::ListGroups(ListGroups::default())).await;
-        assert!(matches!(page, Body::Groups(page) if page.withheld == 1));
+        assert_matches!(page, Body::Groups(page) if page.withheld == 1);
     }
     let (_, welcome) = Client::hello(
         &world,

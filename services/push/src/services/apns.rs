@@ -328,13 +328,15 @@ pub(super) fn outcome(answer: &Explained) -> Sent {
 
 #[cfg(test)]
 mod tests {
+    use std::assert_matches;
+
     use super::*;
 
     #[test]
     fn a_voip_push_that_apple_puts_off_is_refused() {
         let (voip, alert) = (Token::Voip("ac1"), Token::Alert("a1"));
-        assert!(matches!(voip.answered(Sent::Later(None)), Sent::Refused(_)));
-        assert!(matches!(voip.answered(Sent::Ended), Sent::Ended));
-        assert!(matches!(alert.answered(Sent::Later(None)), Sent::Later(_)));
+        assert_matches!(voip.answered(Sent::Later(None)), Sent::Refused(_));
+        assert_matches!(voip.answered(Sent::Ended), Sent::Ended);
+        assert_matches!(alert.answered(Sent::Later(None)), Sent::Later(_));
     }
 }

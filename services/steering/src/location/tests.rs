@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use super::*;
 
 const FRANKFURT: &str = "50.11,8.68";
@@ -163,7 +165,7 @@ fn other_files_are_refused() {
         places: vec![(198, 50.11, 8.68)],
     };
     let error = Database::open(owners.write()).unwrap_err();
-    assert!(matches!(error, DatabaseError::Kind(kind) if kind == "Test-ASN"));
+    assert_matches!(error, DatabaseError::Kind(kind) if kind == "Test-ASN");
     let good = Writer {
         kind: "Test-City",
         ..owners
@@ -176,7 +178,7 @@ fn other_files_are_refused() {
         good[9..].to_vec(),
     ] {
         let error = Database::open(damaged).unwrap_err();
-        assert!(matches!(error, DatabaseError::Damaged(_)), "{error}");
+        assert_matches!(error, DatabaseError::Damaged(_), "{error}");
     }
 }
 

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -98,7 +99,7 @@ async fn a_failure_stops_the_committer_and_is_reported() {
     let waiting = submit(&commit, one(1));
     failed.changed().await.unwrap();
     let error = failed.borrow().clone().unwrap();
-    assert!(matches!(error, StoreError::Failed { .. }));
+    assert_matches!(error, StoreError::Failed { .. });
     assert_eq!(waiting.await.unwrap(), Err(error.clone()));
     assert_eq!(submit(&commit, one(2)).await.unwrap(), Err(error));
 }

@@ -1,5 +1,6 @@
 //! How a store reacts to a disk that loses, changes or rejects data.
 
+use std::assert_matches;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -115,10 +116,7 @@ impl Crashed {
                 RocksStore::open(self.folder.path(), &options()).err(),
             ];
             for error in errors {
-                assert!(
-                    matches!(error, Some(StoreError::Corrupt { .. })),
-                    "{error:?}"
-                );
+                assert_matches!(error, Some(StoreError::Corrupt { .. }));
             }
         }
     }
@@ -221,9 +219,9 @@ fn a_damaged_table_file_is_detected_when_it_is_read() {
     flip(&file(folder.path(), "sst"), 100);
     let store = open(folder.path());
     let read = store.get(Table::Log, &0u64.to_be_bytes());
-    assert!(matches!(read, Err(StoreError::Corrupt { .. })), "{read:?}");
+    assert_matches!(read, Err(StoreError::Corrupt { .. }));
     let read = store.scan(Table::Log, b"", &[0xff; 9], 100, Direction::Forward);
-    assert!(matches!(read, Err(StoreError::Corrupt { .. })), "{read:?}");
+    assert_matches!(read, Err(StoreError::Corrupt { .. }));
 }
 
 #[test]
@@ -240,7 +238,7 @@ fn a_failed_write_stops_the_store_for_good() {
     fs::rename(folder.path().join("data"), folder.path().join("moved")).unwrap();
     let mut writes = (1..5_000).map(|i| store.write(record(i)));
     let first = writes.find_map(Result::err).expect("a write must fail");
-    assert!(matches!(first, StoreError::Io { .. }), "{first:?}");
+    assert_matches!(first, StoreError::Io { .. });
     let failed = StoreError::Failed {
         cause: first.to_string(),
     };

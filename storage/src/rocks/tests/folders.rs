@@ -1,5 +1,6 @@
 //! Opening folders that are not a store, are in use, or have another format.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
@@ -63,15 +64,13 @@ fn formats_are_distinguished() {
     assert_eq!(fs::read_to_string(&format).unwrap(), "folkmoot store 8\n");
     fs::write(&format, "folkmoot store 9\n").unwrap();
     for error in [refused(path), refused_to_read(path)] {
-        assert!(
-            matches!(&error, StoreError::NewerFormat { found, supported: 8, .. } if found == "9")
-        );
+        assert_matches!(&error, StoreError::NewerFormat { found, supported: 8, .. } if found == "9");
         assert!(error.to_string().contains("a newer one"), "{error}");
     }
     fs::write(&format, "folkmoot store one\n").unwrap();
-    assert!(matches!(refused(path), StoreError::Corrupt { .. }));
+    assert_matches!(refused(path), StoreError::Corrupt { .. });
     fs::write(&format, "another program\n").unwrap();
-    assert!(matches!(refused(path), StoreError::Foreign { .. }));
+    assert_matches!(refused(path), StoreError::Foreign { .. });
     // An older format is accepted, and the number is raised before the first write.
     fs::write(&format, "folkmoot store 1\n").unwrap();
     RocksStore::open_read_only(path).unwrap();
@@ -109,7 +108,7 @@ fn an_unknown_table_of_a_newer_build_is_named() {
     db.create_cf("polls", &rocks).unwrap();
     drop(db);
     for error in [refused(folder.path()), refused_to_read(folder.path())] {
-        assert!(matches!(&error, StoreError::NewerFormat { found, .. } if found.contains("polls")));
+        assert_matches!(&error, StoreError::NewerFormat { found, .. } if found.contains("polls"));
     }
 }
 

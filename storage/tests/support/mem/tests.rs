@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::sync::Arc;
 
 use super::{Crash, MemStore};
@@ -123,7 +124,7 @@ fn a_failed_write_stops_the_store() {
     store.write(one("a")).unwrap();
     let view = store.snapshot();
     store.fail_next_write();
-    assert!(matches!(store.write(one("b")), Err(StoreError::Io { .. })));
+    assert_matches!(store.write(one("b")), Err(StoreError::Io { .. }));
     let failed = |result| matches!(result, Err(StoreError::Failed { .. }));
     assert!(failed(store.write(one("c"))));
     assert!(failed(store.sync()));
@@ -140,8 +141,8 @@ fn writes_before_a_failed_sync_may_be_lost() {
     store.sync().unwrap();
     store.write(one("b")).unwrap();
     store.fail_next_sync();
-    assert!(matches!(store.sync(), Err(StoreError::Io { .. })));
-    assert!(matches!(store.sync(), Err(StoreError::Failed { .. })));
+    assert_matches!(store.sync(), Err(StoreError::Io { .. }));
+    assert_matches!(store.sync(), Err(StoreError::Failed { .. }));
     let survivor = store.crash(Crash::LoseUnsynced);
     assert!(has(&survivor, "a"));
     assert!(!has(&survivor, "b"));
@@ -158,10 +159,8 @@ fn a_full_disk_accepts_no_part_of_a_batch() {
     batch.put(Table::Log, "b", "1");
     batch.put(Table::Log, "c", "more than ten bytes");
     let error = store.write(batch).unwrap_err();
-    assert!(matches!(error, StoreError::NoSpace { .. }));
-    assert!(
-        matches!(store.sync(), Err(StoreError::Failed { cause }) if cause == error.to_string())
-    );
+    assert_matches!(error, StoreError::NoSpace { .. });
+    assert_matches!(store.sync(), Err(StoreError::Failed { cause }) if cause == error.to_string());
     let survivor = store.reopen();
     assert!(has(&survivor, "a") && !has(&survivor, "b"));
 }

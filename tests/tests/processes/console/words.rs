@@ -1,5 +1,6 @@
 //! Word lists, the check, and frozen groups.
 
+use std::assert_matches;
 use std::fmt::Debug;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -92,7 +93,7 @@ fn change_one_list_together(nodes: [&Node; 2]) {
         let other = scope.spawn(|| save(nodes[1], "e"));
         [save(nodes[0], "f"), other.join().expect("a status")]
     });
-    assert!(matches!(statuses, [200, 409] | [409, 200]), "{statuses:?}");
+    assert_matches!(statuses, [200, 409] | [409, 200]);
     nodes[0].json(&["words", "rm", "both"]);
 }
 
@@ -110,7 +111,7 @@ async fn stay_frozen_without_the_home(cluster: &mut Cluster, id: GroupId, name: 
         ..Hello::default()
     };
     ann.ask(Request::Hello(hello)).await.expect("written");
-    assert!(matches!(ann.frame().await, Some(Body::Welcome(_))));
+    assert_matches!(ann.frame().await, Some(Body::Welcome(_)));
     us.json(&["group", "freeze", name]);
     // The copy that has this post also knows of the freeze.
     let (desk, path) = (

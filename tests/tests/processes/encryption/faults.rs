@@ -1,5 +1,7 @@
 //! Devices and clusters that stop, go back in time, or send nonsense.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_client::proto::client_frame::Request;
 use folkmoot_client::proto::server_frame::Body;
@@ -168,7 +170,7 @@ pub async fn a_broken_client_sends_noise(node: &Node) {
         panic!("no message")
     };
     let again = answer(&mut raw, Request::Send(first.clone())).await;
-    assert!(matches!(again, Body::Sent(sent) if sent.duplicate));
+    assert_matches!(again, Body::Sent(sent) if sent.duplicate);
     let late = Send {
         client_msg_id: message_id(99),
         body: "under an old key".into(),

@@ -1,5 +1,6 @@
 //! The devices of these tests.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::sync::Arc;
@@ -235,7 +236,7 @@ impl Phone {
         let values = self.storage.key_store().load().await.expect("read");
         let device = Device::load(&values["device"], [1; 32]).expect("a device");
         let key = device.open_copy(*group.id().as_bytes(), number, &found.copies[0].copy);
-        assert!(matches!(key, Ok(_) | Err(Error::WrongKey)), "it has keys");
+        assert_matches!(key, Ok(_) | Err(Error::WrongKey), "it has keys");
         key.is_ok()
     }
 

@@ -1,5 +1,7 @@
 //! Accounts, roles, keys and the audit log after a restore.
 
+use std::assert_matches;
+
 use super::{PASSWORD, Visitor, actions, create_key, owner, team};
 use crate::backups::{Backup, moment};
 use crate::node::{Running, json};
@@ -60,7 +62,7 @@ fn sessions_and_passwords_that_have_ended_after_the_restored_time_stay_ended() {
     for password in [PASSWORD, new_password] {
         let proof = serde_json::json!({ "name": "bob", "password": password });
         let (status, answer) = Visitor::anonymous(&node).post("/v1/sign-in", &proof);
-        assert!(matches!(status, 401 | 403), "{status} {answer}");
+        assert_matches!(status, 401 | 403, "{status} {answer}");
     }
 
     let path = format!("/admin/v1/people/{bob}/password-link");
@@ -101,7 +103,7 @@ fn access_that_has_ended_after_the_restored_time_stays_ended() {
     for name in ["bob", "carl"] {
         let proof = serde_json::json!({ "name": name, "password": PASSWORD });
         let (status, answer) = Visitor::anonymous(&node).post("/admin/v1/sign-in", &proof);
-        assert!(matches!(status, 401 | 403), "{name}: {status} {answer}");
+        assert_matches!(status, 401 | 403, "{name}: {status} {answer}");
     }
     let status = |key: &str| Visitor::with_key(&node, key).get("/admin/v1/backup").0;
     assert_eq!([status(&kept), status(&revoked)], [200, 401]);

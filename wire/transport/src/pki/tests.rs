@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::time::Duration;
 
 use folkmoot_wire::NodeId;
@@ -89,7 +90,7 @@ fn keys_and_ca_survive_their_files() {
     let mixed = ClusterCa::from_pem(ca.certificate_pem(), &other.key_pem());
     assert_eq!(mixed.unwrap_err(), PkiError::KeyMismatch);
     let nonsense = ClusterCa::from_pem("nonsense", &ca.key_pem());
-    assert!(matches!(nonsense.unwrap_err(), PkiError::Pem { .. }));
+    assert_matches!(nonsense.unwrap_err(), PkiError::Pem { .. });
 }
 
 #[test]
@@ -107,7 +108,7 @@ fn an_identity_is_checked_when_it_is_created() {
         make(&key, &ours, at(NOW + 2 * DAY)),
         make(&key, &ours, at(NOW - 2 * DAY)),
     ] {
-        assert!(matches!(refused, Err(PkiError::Untrusted(_))));
+        assert_matches!(refused, Err(PkiError::Untrusted(_)));
     }
 }
 
@@ -140,7 +141,7 @@ fn invalid_requests_are_rejected() {
     let mut forged = good.clone();
     *forged.last_mut().unwrap() ^= 1;
     for bad in [&[][..], &good[..good.len() - 1], &forged, &[0x30; 9_000]] {
-        assert!(matches!(issue(bad, 7, "west"), Err(PkiError::Request(_))));
+        assert_matches!(issue(bad, 7, "west"), Err(PkiError::Request(_)));
     }
     for (node, region) in [
         (0, "west"),
@@ -149,7 +150,7 @@ fn invalid_requests_are_rejected() {
         (7, "é"),
         (7, &"x".repeat(65)),
     ] {
-        assert!(matches!(issue(&good, node, region), Err(PkiError::Name(_))));
+        assert_matches!(issue(&good, node, region), Err(PkiError::Name(_)));
     }
 }
 

@@ -1,5 +1,6 @@
 //! Peers with certificates that the public interface would not accept.
 
+use std::assert_matches;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -101,7 +102,7 @@ async fn the_server_rejects_foreign_and_expired_certificates() {
         tokio::time::timeout(HOUR / 3600, intrude(&server, &ca, Some(&good))),
         server.accept()
     );
-    assert!(matches!(accepted.unwrap().peer(), PeerKind::Node { .. }));
+    assert_matches!(accepted.unwrap().peer(), PeerKind::Node { .. });
 }
 
 #[tokio::test]

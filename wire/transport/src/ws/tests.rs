@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::future::ready;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -60,10 +61,7 @@ fn foreign_close_frames_are_understood() {
     };
     assert_eq!(decode(Some((1009, "big"))), closed(101, "big"));
     assert_eq!(decode(Some((4106, "bye bye"))), closed(106, "bye bye"));
-    assert!(matches!(
-        decode(Some((1011, ""))),
-        Some(TransportError::Lost { .. })
-    ));
+    assert_matches!(decode(Some((1011, ""))), Some(TransportError::Lost { .. }));
 }
 
 #[tokio::test]

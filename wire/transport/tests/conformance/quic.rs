@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -163,7 +164,7 @@ async fn one_port_serves_clients_nodes_and_joiners() {
     let peer_node = node(&identity(&ca, 2, "west"), &Counters::new());
     let joiner = QuicEndpoint::bind(QuicConfig::client(Trust::Public, ANY)).unwrap();
     let [_, accepted] = meet(&peer_node, &server, 1).await;
-    assert!(matches!(accepted.peer(), PeerKind::Node { .. }));
+    assert_matches!(accepted.peer(), PeerKind::Node { .. });
     let (dialled, accepted) = tokio::join!(
         joiner.dial_join(server.local(), ca.fingerprint()),
         server.accept()
@@ -179,7 +180,7 @@ async fn one_port_serves_clients_nodes_and_joiners() {
         .dial_node(NodeId(1), server.local())
         .await
         .unwrap_err();
-    assert!(matches!(refused, TransportError::Unsupported(_)));
+    assert_matches!(refused, TransportError::Unsupported(_));
 }
 
 #[tokio::test]
@@ -188,7 +189,7 @@ async fn a_joining_node_rejects_a_cluster_with_another_fingerprint() {
     let joiner = QuicEndpoint::bind(QuicConfig::client(Trust::Public, ANY)).unwrap();
     let other = Fingerprint([9; 32]);
     let refused = joiner.dial_join(server.local(), other).await.unwrap_err();
-    assert!(matches!(refused, TransportError::Tls { .. }), "{refused}");
+    assert_matches!(refused, TransportError::Tls { .. }, "{refused}");
 }
 
 #[tokio::test]
@@ -210,7 +211,7 @@ async fn a_node_of_another_ca_is_rejected() {
     // Even with the same cluster id.
     let theirs = node(&identity(&ca(1), 2, "west"), &Counters::new());
     let refused = ours.dial_node(NodeId(2), theirs.local()).await.unwrap_err();
-    assert!(matches!(refused, TransportError::Tls { .. }), "{refused}");
+    assert_matches!(refused, TransportError::Tls { .. }, "{refused}");
 }
 
 #[tokio::test]
@@ -240,7 +241,7 @@ async fn clients_trust_only_the_configured_certificates() {
         (Trust::Public, "edge.example"),
     ] {
         let refused = dial(trust, name).await.unwrap_err();
-        assert!(matches!(refused, TransportError::Tls { .. }), "{refused}");
+        assert_matches!(refused, TransportError::Tls { .. }, "{refused}");
     }
 }
 
@@ -259,7 +260,7 @@ async fn a_certificate_is_replaced_while_it_is_served() {
     let trust = Trust::Pinned(next.fingerprint());
     let client = QuicEndpoint::bind(QuicConfig::client(trust, ANY)).unwrap();
     let early = client.dial_client(server.local(), "localhost").await;
-    assert!(matches!(early, Err(TransportError::Tls { .. })));
+    assert_matches!(early, Err(TransportError::Tls { .. }));
     served.replace(&next);
     client
         .dial_client(server.local(), "localhost")
@@ -280,7 +281,7 @@ async fn a_dial_ends_by_its_deadline() {
     .unwrap();
     let addr = silent.local_addr().unwrap();
     let late = client.dial_client(addr, "localhost").await.unwrap_err();
-    assert!(matches!(late, TransportError::Deadline { .. }), "{late}");
+    assert_matches!(late, TransportError::Deadline { .. }, "{late}");
     assert_eq!(late.code(), Code::Deadline);
 }
 
@@ -308,10 +309,7 @@ async fn connections_beyond_the_limit_are_rejected() {
         .dial_client(server.local(), "localhost")
         .await
         .unwrap_err();
-    assert!(
-        matches!(refused, TransportError::Unreachable { .. }),
-        "{refused}"
-    );
+    assert_matches!(refused, TransportError::Unreachable { .. }, "{refused}");
 }
 
 #[tokio::test]

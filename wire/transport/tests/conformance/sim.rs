@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -114,7 +115,7 @@ async fn a_long_outage_breaks_connections_on_both_sides() {
     net.partition(A, B);
     let (one, other) = tokio::join!(here.rx.recv(), there.rx.recv());
     for ended in [one.unwrap_err(), other.unwrap_err()] {
-        assert!(matches!(ended, TransportError::Lost { .. }), "{ended}");
+        assert_matches!(ended, TransportError::Lost { .. }, "{ended}");
     }
 }
 
@@ -160,19 +161,16 @@ async fn killing_a_host_ends_everything_on_it() {
     net.kill(B);
     let killed = Instant::now();
     let gone = there.rx.recv().await.unwrap_err();
-    assert!(matches!(gone, TransportError::Lost { .. }), "{gone}");
+    assert_matches!(gone, TransportError::Lost { .. }, "{gone}");
     assert_eq!(killed.elapsed(), Duration::ZERO);
     let gone = here.rx.recv().await.unwrap_err();
-    assert!(matches!(gone, TransportError::Lost { .. }), "{gone}");
+    assert_matches!(gone, TransportError::Lost { .. }, "{gone}");
     assert_eq!(killed.elapsed(), LATENCY);
     // The address is free. If another host takes it, it keeps the address when the dead
     // listener is dropped.
     let other = net.host(A, None, SimOptions::default());
     let nobody = other.dial_client(AT_B, "edge").await.unwrap_err();
-    assert!(
-        matches!(nobody, TransportError::Unreachable { .. }),
-        "{nobody}"
-    );
+    assert_matches!(nobody, TransportError::Unreachable { .. }, "{nobody}");
     let reborn = net.host(B, None, SimOptions::default());
     let _listener = reborn.listen(PORT).unwrap();
     pair.keep = Box::new(());
@@ -192,9 +190,9 @@ async fn handles_of_a_killed_host_stop_working() {
     };
     let (dialled, ()) = tokio::join!(under_way, kill);
     let dead = dialled.unwrap_err();
-    assert!(matches!(dead, TransportError::Lost { .. }), "{dead}");
+    assert_matches!(dead, TransportError::Lost { .. }, "{dead}");
     let dead = before.dial_client(AT_B, "edge").await.unwrap_err();
-    assert!(matches!(dead, TransportError::Lost { .. }), "{dead}");
+    assert_matches!(dead, TransportError::Lost { .. }, "{dead}");
     assert!(before.listen(PORT).is_err());
     let reborn = net.host(A, None, SimOptions::default());
     reborn.dial_client(AT_B, "edge").await.unwrap();
@@ -254,12 +252,12 @@ async fn identities_are_those_of_the_hosts() {
 
     let fresh = net.host(A, None, SimOptions::default());
     let refused = fresh.dial_node(NodeId(2), AT_B).await.unwrap_err();
-    assert!(matches!(refused, TransportError::Unsupported(_)));
+    assert_matches!(refused, TransportError::Unsupported(_));
     let refused = fresh
         .dial_join(AT_B, Fingerprint([0; 32]))
         .await
         .unwrap_err();
-    assert!(matches!(refused, TransportError::Tls { .. }));
+    assert_matches!(refused, TransportError::Tls { .. });
     let joined = fresh.dial_join(AT_B, SIM_CA).await.unwrap();
     assert_eq!(joined.peer(), &peer(2, "east"));
     let accepted = listener.accept().await.unwrap();
@@ -279,7 +277,7 @@ async fn a_dial_ends_by_its_deadline() {
     let _listener = server.listen(PORT).unwrap();
     net.partition(A, B);
     let late = client.dial_client(AT_B, "edge").await.unwrap_err();
-    assert!(matches!(late, TransportError::Deadline { .. }), "{late}");
+    assert_matches!(late, TransportError::Deadline { .. }, "{late}");
 }
 
 #[tokio::test(start_paused = true)]

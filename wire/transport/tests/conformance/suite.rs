@@ -1,6 +1,7 @@
 //! Tests that every carrier must pass.
 
 use std::any::Any;
+use std::assert_matches;
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::Arc;
@@ -245,10 +246,10 @@ pub async fn dropping_everything_ends_the_connection(pair: &MakePair) {
     // The error depends on the carrier.
     while let Ok(Some(_)) = there.rx.recv().await {}
     assert!(pair.accepted.accept().await.unwrap().is_none());
-    assert!(matches!(
+    assert_matches!(
         pair.accepted.closed().await,
         TransportError::Closed { .. } | TransportError::Lost { .. }
-    ));
+    );
 }
 
 pub async fn a_reader_that_does_not_read_blocks_the_writer(pair: &MakePair) {
@@ -359,9 +360,9 @@ pub async fn many_streams(pair: &MakePair) {
     if pair.dialled.kind() == Carrier::WebSocket {
         let _one = streams(&pair).await;
         let again = pair.dialled.open().await.unwrap_err();
-        assert!(matches!(again, TransportError::Unsupported(_)));
+        assert_matches!(again, TransportError::Unsupported(_));
         let turned = pair.accepted.open().await.unwrap_err();
-        assert!(matches!(turned, TransportError::Unsupported(_)));
+        assert_matches!(turned, TransportError::Unsupported(_));
         return;
     }
     // More than a client may have open at the same time: the others wait.
@@ -406,7 +407,7 @@ pub async fn one_way_streams(pair: &MakePair) {
     let (_here, _there) = streams(&pair).await;
     if pair.dialled.kind() == Carrier::WebSocket {
         let refused = pair.accepted.open_one_way().await.err();
-        assert!(matches!(refused, Some(TransportError::Unsupported(_))));
+        assert_matches!(refused, Some(TransportError::Unsupported(_)));
         return;
     }
     for i in 0..2 * limits::GROUP_STREAMS_TAKEN {

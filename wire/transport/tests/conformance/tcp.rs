@@ -1,5 +1,6 @@
 //! Streams between nodes that move from QUIC to TCP, or stay on QUIC.
 
+use std::assert_matches;
 use std::net::{SocketAddr, UdpSocket};
 use std::pin::Pin;
 use std::sync::Arc;
@@ -276,7 +277,7 @@ async fn a_stalled_stream_breaks_at_both_ends_and_the_next_one_works() {
             break error;
         }
     };
-    assert!(matches!(error, TransportError::Lost { .. }), "{error}");
+    assert_matches!(error, TransportError::Lost { .. }, "{error}");
     while there.rx.recv().await.is_ok_and(|frame| frame.is_some()) {}
     assert!(there.rx.recv().await.is_err());
     nodes.moved_stream().await;

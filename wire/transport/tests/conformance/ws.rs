@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
@@ -185,7 +186,7 @@ async fn a_peer_that_only_sends_pings_is_disconnected() {
     }
     assert_eq!(stream.rx.recv().await.unwrap().unwrap(), "frame");
     let error = stream.rx.recv().await.unwrap_err();
-    assert!(matches!(error, TransportError::Protocol { .. }), "{error}");
+    assert_matches!(error, TransportError::Protocol { .. }, "{error}");
 }
 
 #[tokio::test]
@@ -197,7 +198,7 @@ async fn an_interrupted_connection_is_an_error() {
     let mut stream = accepted.accept().await.unwrap().unwrap();
     drop(browser);
     let lost = stream.rx.recv().await.unwrap_err();
-    assert!(matches!(lost, TransportError::Lost { .. }), "{lost}");
+    assert_matches!(lost, TransportError::Lost { .. }, "{lost}");
     assert_eq!(accepted.closed().await, lost);
 }
 
@@ -210,9 +211,9 @@ async fn an_edge_with_another_fingerprint_is_rejected() {
         .dial_client(server.addr, "localhost")
         .await
         .unwrap_err();
-    assert!(matches!(refused, TransportError::Tls { .. }), "{refused}");
+    assert_matches!(refused, TransportError::Tls { .. }, "{refused}");
     let node = dialer.dial_node(NodeId(1), server.addr).await.unwrap_err();
-    assert!(matches!(node, TransportError::Unsupported(_)));
+    assert_matches!(node, TransportError::Unsupported(_));
 }
 
 #[tokio::test]
@@ -226,5 +227,5 @@ async fn a_dial_ends_by_its_deadline() {
     let dialer = WsDialer::plain(options);
     let addr = silent.local_addr().unwrap();
     let late = dialer.dial_client(addr, "localhost").await.unwrap_err();
-    assert!(matches!(late, TransportError::Deadline { .. }), "{late}");
+    assert_matches!(late, TransportError::Deadline { .. }, "{late}");
 }

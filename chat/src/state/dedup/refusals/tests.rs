@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use folkmoot_wire::proto::{Kind, Outcome, command, outcome};
 use folkmoot_wire::version;
 
@@ -26,7 +28,7 @@ fn the_first_answer_stays_whichever_it_is() {
     let late = home.fresh(user(1), Kind::Message);
     for _ in 0..2 {
         let answer = refused(&mut home, &late).result;
-        assert!(matches!(answer, Some(outcome::Result::Rejected(it)) if it.detail == "no ads"));
+        assert_matches!(answer, Some(outcome::Result::Rejected(it)) if it.detail == "no ads");
         assert_eq!(home.one(group(1), late.clone()), Got::No(Code::Forbidden));
     }
     assert_eq!(home.say(group(1), user(1)), Got::Seq(3));

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -87,7 +88,7 @@ fn a_permanent_failure_leaves_the_queue_and_the_next_message_is_sent() {
     outbox.push(group(1), message("b")).expect("room");
     let sent = outbox.next(Duration::ZERO, STAMP, &mut rng).expect("sent");
     let verdict = outbox.failed(sent.local, &Code::TooLarge.into(), Duration::ZERO, &mut rng);
-    assert!(matches!(verdict, Verdict::Settled(item) if item.local == sent.local));
+    assert_matches!(verdict, Verdict::Settled(item) if item.local == sent.local);
     let next = outbox.next(Duration::ZERO, STAMP, &mut rng).expect("sent");
     assert_eq!(next.send.body, "b");
     let late = outbox.failed(sent.local, &busy(), Duration::ZERO, &mut rng);

@@ -1,6 +1,8 @@
 //! Compact pushes: the follower derives what is left out, and notices at once
 //! if the result is wrong.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_wire::proto::GroupPush;
 use folkmoot_wire::version;
@@ -68,7 +70,7 @@ fn entries_that_do_not_match_the_mark_are_not_taken() {
         net.deliver(0);
         assert_eq!(dump(&*net.tails[0].store), before);
         let asked = net.tails[0].fetches.front();
-        assert!(matches!(asked, Some(Fetch::Log { .. })), "{asked:?}");
+        assert_matches!(asked, Some(Fetch::Log { .. }));
         net.quiesce();
         net.assert_copies();
         assert!(net.tails.iter().all(|tail| tail.diverged == 0));

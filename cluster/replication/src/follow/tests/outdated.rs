@@ -1,6 +1,8 @@
 //! A replica has rows that are newer than its version, and its upstream lacks them. The simulator
 //! found that the follower took these rows for wrong ones, and moved a read cursor back.
 
+use std::assert_matches;
+
 use folkmoot_storage::log;
 use folkmoot_wire::proto::{
     Command, CursorBatch, CursorChange, FollowPush, GroupPush, Head, Kind, command, row,
@@ -166,8 +168,8 @@ fn an_answer_of_an_outdated_upstream_brings_no_deleted_row_back() {
     tail.handle(push_of_head(leader.head(group(1))));
     let late = answer_of(&outdated, &tail.fetches.pop_front().expect("a fetch"));
     let former = RowKey::Member(user(3)).to_bytes();
-    assert!(matches!(&late, Event::Rows { diff, .. }
-        if diff.listed.iter().flat_map(|listed| &listed.rows).any(|row| row.key == former)));
+    assert_matches!(&late, Event::Rows { diff, .. }
+        if diff.listed.iter().flat_map(|listed| &listed.rows).any(|row| row.key == former));
     tail.handle(change);
     tail.handle(late);
     assert_eq!(head(&*tail.store, group(1)), leader.head(group(1)));

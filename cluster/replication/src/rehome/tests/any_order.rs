@@ -1,6 +1,7 @@
 //! Events in any order: the log has one order without duplicates, there are
 //! never two homes, and there is one in the end.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use folkmoot_crdt::hlc::Hlc;
@@ -146,7 +147,7 @@ impl Run {
         }
         for number in self.committed.clone() {
             let again = self.world.say(home, 1, number);
-            assert!(matches!(again, Got::Again(_)), "{again:?}");
+            assert_matches!(again, Got::Again(_));
         }
         self.world.check_replicas();
     }

@@ -1,5 +1,7 @@
 //! One move, and other events during it.
 
+use std::assert_matches;
+
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::log;
@@ -203,7 +205,7 @@ fn a_large_group_moves_in_parts_and_changed_rows_are_sent_again() {
         number += 1;
         // Each time, a row is added in the range that was already sent.
         let said = world.say(1, 100 + parts, number);
-        assert!(matches!(said, Got::Seq(_)), "{said:?}");
+        assert_matches!(said, Got::Seq(_));
         world.drive(1, &mut driver, false);
     }
     assert!(parts > 4, "it took {parts} parts");
@@ -415,7 +417,7 @@ fn later_homes_repeat_the_refusals_from_before_and_during_a_move() {
     }
     // User 2 is no member yet.
     let refusal = world.say(1, 2, 100);
-    assert!(matches!(refusal, Got::No(_)));
+    assert_matches!(refusal, Got::No(_));
     world.begin(1, 1, 2).expect("begins");
     let (mut driver, mut first) = (world.driver(1).expect("is under way"), 100);
     while world.phase(1) == HomePhase::Leaving {

@@ -1,3 +1,5 @@
+use std::assert_matches;
+
 use folkmoot_wire::Code;
 use serde_json::{Value, json};
 
@@ -119,7 +121,7 @@ fn keys_of_a_set_that_cannot_verify_tokens_are_left_out() {
     let keys = public_keys(&set.to_string()).unwrap();
     assert_eq!(keys.len(), 1);
     assert_eq!(keys[0].kid.as_deref(), Some("a"));
-    assert!(matches!(keys[0].verifier, Verifier::Rsa { .. }));
+    assert_matches!(keys[0].verifier, Verifier::Rsa { .. });
     let why = public_keys(&json!({ "keys": others }).to_string()).unwrap_err();
     assert!(why.contains("Ed25519"), "{why}");
 }

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::sync::Arc;
 
 use axum::http::{HeaderMap, StatusCode, Uri};
@@ -376,10 +377,7 @@ async fn only_single_tokens_of_makers_with_keys_are_taken() {
     assert!(services.check(&target(Vivo, "phone")).is_err());
     for token in ["", "a,b", "a;b", "a\n"] {
         assert!(services.check(&target(Xiaomi, token)).is_err());
-        assert!(matches!(
-            send(&services, Xiaomi, token).await,
-            Sent::Refused(_)
-        ));
+        assert_matches!(send(&services, Xiaomi, token).await, Sent::Refused(_));
     }
 }
 

@@ -1,3 +1,4 @@
+use std::assert_matches;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -140,7 +141,7 @@ async fn an_early_connection_ends_if_the_edge_does_not_answer() {
     let address = silent.local_addr().unwrap();
     let connection = device.dial_early(address, NAME, Duration::ZERO).await;
     let ended = connection.unwrap().closed().await;
-    assert!(matches!(ended, crate::TransportError::ClosedHere));
+    assert_matches!(ended, crate::TransportError::ClosedHere);
     // The attempt has used the only ticket.
     assert!(device.dial_early(edge.local(), NAME, HOUR).await.is_err());
 }

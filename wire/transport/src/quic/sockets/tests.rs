@@ -1,5 +1,6 @@
 //! The system selects the socket, so the tests use enough addresses to meet several.
 
+use std::assert_matches;
 use std::io::IoSliceMut;
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
@@ -128,10 +129,7 @@ async fn connections_spread_and_are_counted_limited_and_closed_together() {
     node.close().await;
     for [_, accepted] in all {
         let ended = accepted.closed().await;
-        assert!(
-            matches!(ended, crate::TransportError::ClosedHere),
-            "{ended}"
-        );
+        assert_matches!(ended, crate::TransportError::ClosedHere, "{ended}");
     }
     assert!(node.accept().await.is_none());
 }
