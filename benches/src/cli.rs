@@ -98,8 +98,7 @@ enum What {
 
 /// Runs the command of this process.
 pub(crate) fn main() -> ExitCode {
-    // Fails only if a provider is already set.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    folkmoot_outgoing::install_crypto_provider();
     let done = match Arguments::parse().what {
         What::All(options) => all::run(&options),
         What::Path(options) => path::run(options),

@@ -78,7 +78,6 @@ const RUNTIME_END: Duration = Duration::from_secs(2);
 const EXIT_REMOVED: u8 = 3;
 
 /// Runs the command of this process.
-#[must_use]
 pub fn main() -> ExitCode {
     if let Some(missing) = processor::missing() {
         note!(
@@ -93,8 +92,7 @@ pub fn main() -> ExitCode {
     // Before the threads of the runtime start, because each takes its own part of the heap.
     #[cfg(target_os = "linux")]
     let huge_pages = is_node.then(folkmoot_node_core::huge_pages::postpone);
-    // This fails only if a provider is already set.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    folkmoot_outgoing::install_crypto_provider();
     let runtime = match tokio::runtime::Builder::new_multi_thread()
         .enable_all()
         .build()

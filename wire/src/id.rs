@@ -63,19 +63,29 @@ macro_rules! number_id {
 
 number_id!(
     /// A node. The meta shard assigns the number when the node joins. 0 belongs to no node.
-    NodeId, u32);
+    NodeId,
+    u32
+);
 number_id!(
     /// A region. The meta shard assigns the number. 0 belongs to no region.
-    RegionId, u16);
+    RegionId,
+    u16
+);
 number_id!(
     /// A shard: a range of slots of one region. 0 is the meta shard.
-    ShardId, u32);
+    ShardId,
+    u32
+);
 number_id!(
     /// A slot in the key space of a region.
-    Slot, u16);
+    Slot,
+    u16
+);
 number_id!(
     /// A device. The device itself draws the number once, at random.
-    DeviceId, u64);
+    DeviceId,
+    u64
+);
 
 impl ShardId {
     /// The meta shard.
@@ -260,11 +270,20 @@ macro_rules! placed_id {
 
 placed_id!(
     /// A user.
-    UserId, "user id", Class::User);
+    UserId,
+    "user id",
+    Class::User
+);
 placed_id!(
     /// A conversation: an ordinary, direct or self group.
-    GroupId, "group id",
-    Class::Group | Class::Direct | Class::SelfGroup | Class::EncryptedGroup | Class::EncryptedDirect);
+    GroupId,
+    "group id",
+    Class::Group
+        | Class::Direct
+        | Class::SelfGroup
+        | Class::EncryptedGroup
+        | Class::EncryptedDirect
+);
 
 impl UserId {
     /// Creates the id of a user of `region`; `unique` must be random.

@@ -109,7 +109,7 @@ pub(crate) fn safety_number(mut both: [(Id, Key); 2]) -> String {
     both.sort_unstable();
     let mut groups = Vec::new();
     for owner in both {
-        for bytes in hash("safety number", &encode(&owner)).chunks_exact(5) {
+        for bytes in hash("safety number", &encode(&owner)).as_chunks::<5>().0 {
             let number = bytes
                 .iter()
                 .fold(0, |number, byte| number << 8 | u64::from(*byte));

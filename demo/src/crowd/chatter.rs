@@ -101,7 +101,7 @@ async fn watch_head(group: Group, head: Arc<AtomicU64>) -> anyhow::Result<()> {
 /// Marks new entries as read from time to time.
 async fn read(group: Group, head: Arc<AtomicU64>, number: u64) -> anyhow::Result<()> {
     let mut read = 0;
-    for time in 0.. {
+    for time in 0..=u64::MAX {
         let pause = READ_AFTER_MIN + random(number << 32 | time) % READ_AFTER_SPREAD;
         sleep(Duration::from_millis(pause)).await;
         let head = head.load(Ordering::Relaxed);

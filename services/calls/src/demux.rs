@@ -121,10 +121,7 @@ impl Arrival {
             return None;
         }
         let count = |waiting| (waiting < WAITING_PACKETS).then_some(waiting + 1);
-        endpoint
-            .waiting
-            .fetch_update(Relaxed, Relaxed, count)
-            .ok()?;
+        endpoint.waiting.try_update(Relaxed, Relaxed, count).ok()?;
         Some(Self {
             endpoint,
             from,

@@ -1,5 +1,6 @@
 //! The ledger of an application on this machine, which answers as the test tells it.
 
+use std::assert_matches;
 use std::collections::VecDeque;
 use std::future::pending;
 use std::sync::Arc;
@@ -72,7 +73,7 @@ async fn called(
 
 async fn start(wait: Duration) -> (Arc<Application>, WebhookLedger) {
     // Another test may have installed it.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    folkmoot_outgoing::install_crypto_provider();
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let application = Arc::new(Application {
         url: format!("http://{}/ledger", listener.local_addr().unwrap()),
@@ -142,9 +143,9 @@ async fn invalid_settings_are_refused() {
     let (application, _) = start(ANSWER_WAIT).await;
     let new = |url: &str, secret: &str| WebhookLedger::new(url, secret, ANSWER_WAIT);
     let wrong = new(&application.url.replace("http", "ftp"), &secret());
-    assert!(matches!(wrong, Err(SettingsError::Url)), "{wrong:?}");
+    assert_matches!(wrong, Err(SettingsError::Url));
     for wrong in ["", "secret", "whsec_", "whsec_c2hvcnQ="] {
         let wrong = new(&application.url, wrong);
-        assert!(matches!(wrong, Err(SettingsError::Secret(_))), "{wrong:?}");
+        assert_matches!(wrong, Err(SettingsError::Secret(_)));
     }
 }

@@ -29,6 +29,7 @@ pub use networks::{InvalidNetwork, Networks, is_public};
 use proxy::Proxy;
 pub use reqwest;
 pub use signature::{InvalidSecret, SigningKey};
+pub use tls::{crypto_provider, install_crypto_provider};
 
 /// Maximum number of bytes of a response body that [`Answer::body`] reads.
 pub const ANSWER_MAX: usize = 64 * 1024;

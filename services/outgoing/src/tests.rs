@@ -1,5 +1,6 @@
 //! Calls to a server on this machine.
 
+use std::assert_matches;
 use std::convert::Infallible;
 use std::future::pending;
 use std::time::Duration;
@@ -19,7 +20,7 @@ const WAIT: Duration = Duration::from_secs(60);
 /// A server with answers that cause trouble. Returns its port.
 async fn serve() -> u16 {
     // Another test may have installed it.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    crate::install_crypto_provider();
     let endless = || async {
         let part = || Some((Ok::<_, Infallible>(vec![b'x'; 10_000]), ()));
         Body::from_stream(stream::unfold((), move |()| async move { part() }))
@@ -72,7 +73,7 @@ async fn an_answer_is_limited_and_leads_nowhere_else() {
     assert_eq!(busy.retry_after(), Some(Duration::from_secs(7)));
     let hurried = Caller::new(Reach::Anywhere, Duration::from_millis(200)).unwrap();
     let never = get_from(&hurried, &at("never")).await.unwrap_err();
-    assert!(matches!(never, CallError::Http(_)), "{never}");
+    assert_matches!(never, CallError::Http(_), "{never}");
 }
 
 #[tokio::test]
@@ -84,10 +85,7 @@ async fn addresses_that_are_not_public_need_a_permission() {
     for host in ["127.0.0.1", "localhost", "[::ffff:127.0.0.1]", "2130706433"] {
         let url = format!("http://{host}:{port}/fine");
         let refused = get_from(&public, &url).await.unwrap_err();
-        assert!(
-            matches!(refused, CallError::Refused(_)),
-            "{host}: {refused}"
-        );
+        assert_matches!(refused, CallError::Refused(_), "{host}: {refused}");
         // A machine without IPv6 cannot reach the mapped address.
         if !host.starts_with('[') {
             let answer = get_from(&allowed, &url).await;
@@ -95,10 +93,7 @@ async fn addresses_that_are_not_public_need_a_permission() {
         }
     }
     for wrong in ["ftp://example.org", "example.org", "", "http://"] {
-        assert!(
-            matches!(public.check(wrong), Err(CallError::Url)),
-            "{wrong}"
-        );
+        assert_matches!(public.check(wrong), Err(CallError::Url), "{wrong}");
     }
 }
 
@@ -110,18 +105,16 @@ async fn neither_a_name_nor_an_address_leads_to_this_node() {
     let caller = Caller::new(Reach::Public(networks.clone()), WAIT).unwrap();
     for host in ["127.0.0.1", "localhost", "2130706433"] {
         let refused = get_from(&caller, &format!("http://{host}:{own}/fine")).await;
-        assert!(
-            matches!(
-                refused,
-                Err(CallError::OwnSocket(_) | CallError::Refused(_))
-            ),
+        assert_matches!(
+            refused,
+            Err(CallError::OwnSocket(_) | CallError::Refused(_)),
             "{host}: {refused:?}"
         );
         let answer = get_from(&caller, &format!("http://{host}:{other}/fine")).await;
         assert_eq!(answer.unwrap().status(), StatusCode::OK, "{host}");
     }
     let broker = networks.check_address(&format!("127.0.0.1:{own}")).await;
-    assert!(matches!(broker, Err(CallError::OwnSocket(_))));
+    assert_matches!(broker, Err(CallError::OwnSocket(_)));
 }
 
 #[tokio::test]
@@ -145,7 +138,8 @@ async fn a_proxy_takes_only_calls_to_the_internet_and_is_no_way_around_the_guard
             Matcher::builder()
                 .all(at.as_str())
                 .no("direct.invalid")
-                .build(),
+                .build_strict()
+                .unwrap(),
         ),
         client: client.build().unwrap(),
     };
@@ -162,7 +156,7 @@ async fn a_proxy_takes_only_calls_to_the_internet_and_is_no_way_around_the_guard
     for host in ["127.0.0.1", "localhost"] {
         let url = format!("http://{host}:{port}/fine");
         let refused = get_from(&caller(""), &url).await.unwrap_err();
-        assert!(matches!(refused, CallError::Refused(_)), "{refused}");
+        assert_matches!(refused, CallError::Refused(_), "{refused}");
         let listed = get_from(&caller("127.0.0.1"), &url).await;
         assert_eq!(&listed.unwrap().body().await[..], b"fine");
     }

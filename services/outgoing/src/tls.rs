@@ -5,8 +5,21 @@ use std::sync::{Arc, OnceLock};
 
 use reqwest::{Client, ClientBuilder};
 use rustls::ClientConfig;
-use rustls::crypto::ring;
+use rustls::crypto::{CryptoProvider, ring};
 use rustls_platform_verifier::BuilderVerifierExt;
+
+/// The cryptography for TLS. rustls deprecates it, because it has no post-quantum key exchange.
+#[expect(deprecated, reason = "QUIC, certificates and calls use ring too")]
+#[must_use]
+pub fn crypto_provider() -> CryptoProvider {
+    ring::default_provider()
+}
+
+/// Makes [`crypto_provider`] the default of this process, unless it has one. Libraries that
+/// configure TLS themselves, such as reqwest, fail without a default.
+pub fn install_crypto_provider() {
+    let _ = crypto_provider().install_default();
+}
 
 /// A builder of clients that trust what the system trusts.
 pub(crate) fn builder() -> ClientBuilder {
@@ -19,7 +32,7 @@ pub(crate) fn builder() -> ClientBuilder {
 }
 
 fn configuration() -> Result<ClientConfig, rustls::Error> {
-    let mut config = ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+    let mut config = ClientConfig::builder_with_provider(Arc::new(crypto_provider()))
         .with_safe_default_protocol_versions()?
         .with_platform_verifier()?
         .with_no_client_auth();

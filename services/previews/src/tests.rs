@@ -36,7 +36,7 @@ async fn counting(ip: &str) -> (String, Arc<AtomicUsize>) {
 
 fn allowing(networks: &str) -> Previews {
     // Another test may have installed it.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    folkmoot_outgoing::install_crypto_provider();
     Previews::new(networks.parse().unwrap()).unwrap()
 }
 

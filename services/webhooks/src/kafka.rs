@@ -161,15 +161,12 @@ fn partition<'a, T>(key: &[u8], partitions: &'a [T]) -> &'a T {
 fn murmur2(bytes: &[u8]) -> u32 {
     const M: u32 = 0x5bd1_e995;
     let mut hash = 0x9747_b28c ^ bytes.len() as u32;
-    let mut chunks = bytes.chunks_exact(4);
-    for chunk in &mut chunks {
-        let mut part = [0; 4];
-        part.copy_from_slice(chunk);
-        let mut part = u32::from_le_bytes(part).wrapping_mul(M);
+    let (chunks, rest) = bytes.as_chunks();
+    for &chunk in chunks {
+        let mut part = u32::from_le_bytes(chunk).wrapping_mul(M);
         part ^= part >> 24;
         hash = hash.wrapping_mul(M) ^ part.wrapping_mul(M);
     }
-    let rest = chunks.remainder();
     for (at, byte) in rest.iter().enumerate() {
         hash ^= u32::from(*byte) << (8 * at);
     }

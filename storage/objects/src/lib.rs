@@ -438,7 +438,6 @@ impl Objects {
     }
 
     /// Lists the objects whose names begin with the folder `prefix`, in any order.
-    #[must_use]
     pub fn list(&self, prefix: &str) -> BoxStream<'static, Result<Listed>> {
         let found = self.store.list(Some(&Name::from(prefix)));
         let listed = found.map(|found| {

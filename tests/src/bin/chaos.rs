@@ -26,8 +26,7 @@ fn chaos() -> anyhow::Result<ExitCode> {
     let seed = options.seed.unwrap_or_else(rand::random);
     enclosure::enter()?;
     folkmoot_ops::open_files::raise()?;
-    // Fails only if a provider is already set.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    folkmoot_outgoing::install_crypto_provider();
     let folder = Folder::make(options.report.as_deref())?;
     let runtime = tokio::runtime::Runtime::new()?;
     let report = runtime.block_on(async {

@@ -74,7 +74,7 @@ impl Authority {
 
     /// With `company_dns`, it is a company's: it asks that name server, and demands a binding.
     fn start_with(runtime: &Runtime, port: u16, company_dns: Option<SocketAddr>) -> Self {
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        folkmoot_outgoing::install_crypto_provider();
         let folder = tempfile::tempdir().expect("a folder");
         let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).expect("made");
         let [api, management] = [(); 2].map(|()| ports::free().expect("a port"));

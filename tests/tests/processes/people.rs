@@ -16,8 +16,7 @@ const LOOKS: usize = 1_200;
 const PAUSE: Duration = Duration::from_millis(100);
 
 pub fn runtime() -> tokio::runtime::Runtime {
-    // Fails only if a provider is already set.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    folkmoot_outgoing::install_crypto_provider();
     tokio::runtime::Runtime::new().expect("a runtime")
 }
 

@@ -128,7 +128,7 @@ async fn keep_sending(
     name: String,
     acknowledged: Arc<Mutex<Vec<Placed>>>,
 ) {
-    for number in 0_usize.. {
+    for number in 0..usize::MAX {
         // Different lengths, so that records end at any place of a disk's page.
         let text = format!("{name}, message {number} {}", "x".repeat(number * 37 % 700));
         match client.group(group).send(text.clone()).await {

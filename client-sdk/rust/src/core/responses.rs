@@ -150,7 +150,7 @@ impl Messages {
                 known.own.ring_answer(),
             )
         });
-        let last_reply = Some(last).filter(|_| replies > 0);
+        let last_reply = (replies > 0).then_some(last);
         let message = &mut self.messages[at];
         let is_new = message.reactions != reactions
             || message.poll != poll

@@ -1,5 +1,6 @@
 //! What `Welcome` and `Activated` bring, so that a client need not ask for it.
 
+use std::assert_matches;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
@@ -51,7 +52,7 @@ async fn an_opening_has_the_answers_of_the_single_requests() {
     let info = bob.call(Request::GetGroup(GetGroup { group: id.clone() }));
     assert_eq!(info.await, Body::Group(opening.info.unwrap()));
     let settings = bob.call(Request::GetSettings(GetSettings { group: id }));
-    assert!(matches!(settings.await, Body::Settings(read) if read.profile == opening.profile));
+    assert_matches!(settings.await, Body::Settings(read) if read.profile == opening.profile);
     let reacted = &opening.responses.unwrap().messages[0];
     assert_eq!((opening.responses_from, reacted.seq), (1, seq));
     assert_eq!(reacted.own.as_ref().unwrap().emoji, ["👍"]);
@@ -140,14 +141,14 @@ async fn crowded() -> (Arc<World>, Client, Client, GroupId) {
     (world, ann, bob, group)
 }
 
-async fn members(client: &mut Client, group: GroupId) -> Result<Vec<Member>, Body> {
+async fn members(client: &mut Client, group: GroupId) -> Result<Vec<Member>, Box<Body>> {
     let request = GetMembers {
         group: group.to_bytes(),
         ..GetMembers::default()
     };
     match client.call(Request::GetMembers(request)).await {
         Body::Members(page) => Ok(page.members),
-        other => Err(other),
+        other => Err(Box::new(other)),
     }
 }
 

@@ -22,8 +22,7 @@ use crate::{Media, MediaOptions};
 
 /// A service whose bucket is at the returned server, which never answers.
 async fn with_bucket(cluster: Arc<Cluster>, folder: &Path) -> (Arc<Media>, TcpListener) {
-    // This fails only if another test has set it.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    folkmoot_outgoing::install_crypto_provider();
     let server = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let bucket = Bucket {
         name: "files".into(),

@@ -16,7 +16,7 @@ fn http(status: u16, body: &str) -> String {
 
 /// A server that writes these bytes after a request, and counts its connections.
 async fn server(answer: String, delay: Duration) -> (Checker, Check, Arc<AtomicU64>) {
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    folkmoot_outgoing::install_crypto_provider();
     let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let check = Check {
         url: format!("http://{}", listener.local_addr().expect("an address")),

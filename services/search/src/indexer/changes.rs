@@ -62,7 +62,7 @@ impl Changes {
         for change in written {
             let key = match change {
                 Change::Key(key) => Some(key),
-                Change::Range(from, to) => Some(from).filter(|_| keys::prefix_range(from).1 == *to),
+                Change::Range(from, to) => (keys::prefix_range(from).1 == *to).then_some(from),
             };
             match key.and_then(|key| Place::split(key).ok()) {
                 Some((place, _)) if !is_conversation(&place.group) => continue,

@@ -108,7 +108,7 @@ async fn tokens(
 
 impl World {
     async fn new(wait: Duration) -> Self {
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        folkmoot_outgoing::install_crypto_provider();
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let issuer = format!("http://{}", listener.local_addr().unwrap());
         let script = Arc::new(Mutex::new(Script {

@@ -81,7 +81,8 @@ impl Connection {
         }
         let (host, _) = address.rsplit_once(':').unwrap_or_default();
         let host = ServerName::try_from(host.trim_matches(['[', ']']).to_owned());
-        let tls = TlsConnector::from(Arc::new(tls())).connect(host.map_err(unavailable)?, tcp);
+        let connector = TlsConnector::from(Arc::new(tls().map_err(unavailable)?));
+        let tls = connector.connect(host.map_err(unavailable)?, tcp);
         Self::over(Box::new(tls.await.map_err(failed)?), server).await
     }
 
@@ -252,12 +253,14 @@ fn refused_login(error: &SaslError) -> Fault {
 }
 
 /// Trusts the certificate authorities of this machine.
-fn tls() -> ClientConfig {
+fn tls() -> Result<ClientConfig, rustls::Error> {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-    ClientConfig::builder()
+    let provider = Arc::new(folkmoot_outgoing::crypto_provider());
+    Ok(ClientConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()?
         .with_root_certificates(roots)
-        .with_no_client_auth()
+        .with_no_client_auth())
 }
 
 #[cfg(test)]

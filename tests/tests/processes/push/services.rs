@@ -116,7 +116,10 @@ pub(super) async fn serve_http2(routes: Router) -> (u16, String) {
     let certificate = certificate.self_signed(&own).expect("a certificate");
     let chain = vec![CertificateDer::from(certificate.der().to_vec())];
     let key = PrivateKeyDer::from_pem_slice(own.serialize_pem().as_bytes()).expect("a key");
-    let mut tls = rustls::ServerConfig::builder()
+    let provider = folkmoot_outgoing::crypto_provider().into();
+    let mut tls = rustls::ServerConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .expect("TLS 1.2 and 1.3")
         .with_no_client_auth()
         .with_single_cert(chain, key)
         .expect("a certificate");

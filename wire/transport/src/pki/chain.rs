@@ -11,7 +11,8 @@ use rustls::{Error, RootCertStore};
 
 use super::PkiError;
 
-/// The only crypto provider.
+/// The cryptography for TLS. rustls deprecates it, because it has no post-quantum key exchange.
+#[expect(deprecated, reason = "QUIC, certificates and calls use ring too")]
 pub(crate) fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }

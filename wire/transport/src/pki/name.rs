@@ -54,10 +54,16 @@ macro_rules! hex_bytes {
 
 hex_bytes!(
     /// A cluster's id.
-    ClusterId, 16, "cluster id");
+    ClusterId,
+    16,
+    "cluster id"
+);
 hex_bytes!(
     /// SHA-256 of the DER form of a certificate or of a public key.
-    Fingerprint, 32, "certificate fingerprint");
+    Fingerprint,
+    32,
+    "certificate fingerprint"
+);
 
 impl Fingerprint {
     /// The fingerprint of a certificate.
