@@ -6,14 +6,14 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "nod
 import { join } from "node:path";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
-import { realNode, require } from "./bundle.mjs";
+import { realNode } from "./bundle.mjs";
 import { bundle, component, folder, place } from "./package.mjs";
 import { command, step, User } from "./user.mjs";
 
 const example = (name) => place(`../../docs/examples/support/${name}`);
 const SECRET = "a secret that only this test uses to sign tokens";
 
-/** esbuild does the work of Vite and tsx. */
+/** esbuild does the work of Vite. */
 async function build() {
   const dist = join(folder, "dist");
   await bundle({ entryPoints: [example("page.tsx")], outdir: dist });
@@ -21,15 +21,7 @@ async function build() {
   writeFileSync(join(dist, "index.html"), readFileSync(example("index.html"), "utf8").replace("page.tsx", "page.js"));
   mkdirSync(join(folder, "node_modules/@folkmoot"), { recursive: true });
   symlinkSync(place("../../client-sdk/web"), join(folder, "node_modules/@folkmoot/client"));
-  await require("esbuild").build({
-    entryPoints: [example("server.ts"), example("bot.ts")],
-    outdir: folder,
-    outExtension: { ".js": ".mjs" },
-    bundle: true,
-    format: "esm",
-    platform: "node",
-    packages: "external",
-  });
+  for (const name of ["package.json", "server.ts", "bot.ts", "shop.ts"]) cpSync(example(name), join(folder, name));
 }
 
 test("a customer gets answers from the bot and an agent", { timeout: 300_000 }, async (t) => {
@@ -48,7 +40,7 @@ test("a customer gets answers from the bot and an agent", { timeout: 300_000 }, 
     t.after(() => child.kill());
     return child;
   };
-  const server = run("server.mjs");
+  const server = run("server.ts");
   const shop = String(await Promise.race([once(server.stdout, "data"), once(server, "exit")])).trim();
   assert.match(shop, /^http:/, "the server has stopped");
   const [customer, agent] = await Promise.all(["ann", "sam"].map((sub) => node.connect(sub)));
@@ -65,12 +57,12 @@ test("a customer gets answers from the bot and an agent", { timeout: 300_000 }, 
     await hers.reads(".message", "Hello!");
     await hers.say("Where is order 1001?");
     await tickets.reads(".entry", "Where is");
-    const bot = run("bot.mjs");
+    const bot = run("bot.ts");
     await ann.reads("Cast iron teapot", ".order");
     bot.kill("SIGKILL");
     await once(bot, "exit");
     await hers.say("And 1002?");
-    run("bot.mjs");
+    run("bot.ts");
     await hers.reads(".message", "cannot find 1002");
     assert.equal(await ann.browser.value(`document.querySelectorAll(".order").length`), 1);
   });

@@ -2,14 +2,13 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import test, { type TestContext } from "node:test";
-import { build } from "esbuild";
 import type { Group } from "../src/group.ts";
 import { eventually } from "./support/harness.ts";
 import { RealNode } from "./support/real_node.ts";
@@ -36,12 +35,11 @@ async function mockModel(t: TestContext) {
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/v1`, requests, next };
 }
 
-/** esbuild does the work of tsx. */
-async function install(folder: string): Promise<void> {
+function install(folder: string): void {
   mkdirSync(join(folder, "node_modules/@folkmoot"), { recursive: true });
   symlinkSync(process.cwd(), join(folder, "node_modules/@folkmoot/client"));
-  const files = { entryPoints: ["../../docs/examples/assistant/bot.ts"], outfile: join(folder, "bot.mjs") };
-  await build({ ...files, bundle: true, format: "esm", platform: "node", packages: "external" });
+  for (const name of ["package.json", "bot.ts", "model.ts"])
+    cpSync(join("../../docs/examples/assistant", name), join(folder, name));
 }
 
 const answersIn = ({ view }: Group): string[] =>
@@ -54,8 +52,8 @@ test("the assistant streams in two chats at once, stops, and outlasts a failing 
   const folder = mkdtempSync(join(tmpdir(), "folkmoot-assistant-"));
   const chat = { CHAT_URL: `http://${node.local}`, CHAT_SECRET: SECRET };
   const env = { ...chat, MODEL_URL: model.url, MODEL: "small", MODEL_KEY: "key" };
-  const start = () => spawn(process.execPath, ["bot.mjs"], { cwd: folder, env, stdio: ["ignore", "pipe", "inherit"] });
-  await install(folder);
+  const start = () => spawn(process.execPath, ["bot.ts"], { cwd: folder, env, stdio: ["ignore", "pipe", "inherit"] });
+  install(folder);
   let bot = start();
   t.after(async () => {
     bot.kill();
