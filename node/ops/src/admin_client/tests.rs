@@ -33,7 +33,8 @@ fn serve(listener: &TcpListener, key_file: &Path) -> [(String, bool); 2] {
 
 #[tokio::test]
 async fn a_large_body_is_sent_only_with_the_key() {
-    folkmoot_outgoing::install_crypto_provider();
+    #[expect(deprecated, reason = "the node uses this provider")]
+    let _ = rustls::crypto::ring::default_provider().install_default();
     for (length, first_method) in [(100, "POST"), (300_000, "GET")] {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let addr = listener.local_addr().unwrap();

@@ -22,7 +22,8 @@ use crate::{Media, MediaOptions};
 
 /// A service whose bucket is at the returned server, which never answers.
 async fn with_bucket(cluster: Arc<Cluster>, folder: &Path) -> (Arc<Media>, TcpListener) {
-    folkmoot_outgoing::install_crypto_provider();
+    #[expect(deprecated, reason = "the node uses this provider")]
+    let _ = rustls::crypto::ring::default_provider().install_default();
     let server = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let bucket = Bucket {
         name: "files".into(),
