@@ -44,7 +44,10 @@ use crate::shared::Shared;
 /// Starts and stops replicas and followers.
 pub struct Reconciler {
     pub(crate) shared: Arc<Shared>,
+    /// Whether followers replicate every group in full, and not only the groups that are wanted.
     pub(crate) follow_all: bool,
+    /// Maximum number of missing entries of a group that a follower fetches, unless `follow_all` is
+    /// set. If it lacks more, it restarts with the newest entries.
     pub(crate) catch_up: u64,
     pub(crate) cuts: Arc<CutProgress>,
     pub(crate) blocking: Arc<dyn Blocking>,
@@ -57,6 +60,7 @@ pub struct Reconciler {
     pub(crate) sweeper: Arc<Sweeper>,
     pub(crate) consumers: Arc<Consumers>,
     pub(crate) events: Arc<EventProgress>,
+    /// The cache of row summaries, with which followers find out which of their rows differ.
     pub(crate) sums: Arc<RowSums>,
     /// The journal and the store, as the replicas use them.
     pub(crate) stores: Stores,

@@ -71,7 +71,7 @@ impl Resubscriber {
         self.follow(wanted);
     }
 
-    /// Follows groups at their current home.
+    /// Queues groups, so that [`Resubscriber::run`] follows them at their current home.
     pub fn follow(&self, wanted: Vec<GroupId>) {
         if !wanted.is_empty() {
             self.due.lock().extend(wanted);

@@ -49,8 +49,8 @@ pub(crate) struct Shared {
 }
 
 impl Shared {
-    /// Answers another node's request for entries, from the archive too if it asks a voter for
-    /// that.
+    /// Answers another node's request for entries. Includes archived ones only if the request has
+    /// both `with_archive` and `as_voter`.
     pub(crate) async fn fetch_log(
         &self,
         place: Place,

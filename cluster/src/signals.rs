@@ -30,7 +30,8 @@ pub struct SignalRouter {
 
 #[derive(Default)]
 struct Routes {
-    /// Caches the hub of each shard. The cache is valid while `routes_version` equals `version`.
+    /// Caches the hub of each shard: the node that collects and distributes the signals of its
+    /// groups. The cache is valid while `routes_version` equals `version`.
     hubs: BTreeMap<ShardId, NodeId>,
     version: u64,
 }
@@ -68,6 +69,7 @@ impl SignalRouter {
         Ok(node_reply::Reply::Signals(reply))
     }
 
+    /// Groups deliveries by the node to which this node must send them next.
     fn hops(&self, deliveries: &[SignalDelivery]) -> BTreeMap<NodeId, SignalDeliveries> {
         let (me, placement) = (self.peers.me(), self.view.placement());
         next_hops(me, deliveries, &placement, &|node| self.view.alive(node))

@@ -49,7 +49,7 @@ pub struct ClusterView {
     resolved: RwLock<BTreeMap<NodeId, Vec<SocketAddr>>>,
     /// Living nodes with less free disk space than their reserve.
     short_of_disk: RwLock<Vec<NodeId>>,
-    /// The shared configuration keys whose addresses this node uses, and that are paused.
+    /// See [`ClusterView::set_paused_addresses`].
     paused_addresses: RwLock<Vec<&'static str>>,
     pub(crate) homes: Homes,
     /// Number of times that this node has learned that a group has another home.
@@ -59,6 +59,7 @@ pub struct ClusterView {
     changed: watch::Sender<u64>,
     /// Nodes that refuse connections because this node has left the cluster.
     denied_by: Mutex<BTreeSet<NodeId>>,
+    /// Cancelled once enough nodes have refused this one to prove that it was removed.
     denied: CancellationToken,
     /// The common origin of this node's periodic timers, so that they fire together.
     pub(crate) beats_from: Instant,
@@ -108,7 +109,8 @@ impl ClusterView {
         self.placement.load_full()
     }
 
-    /// Replaces the state of the meta shard by a newer one. Returns false for an older state.
+    /// Replaces the state of the meta shard by a newer one. Returns false, and changes nothing,
+    /// unless `meta` is newer.
     pub fn set_meta(&self, meta: MetaState) -> bool {
         if meta.version <= self.placement.load().state().version {
             return false;
@@ -119,9 +121,10 @@ impl ClusterView {
         true
     }
 
-    /// Sets the shared configuration keys to whose addresses this node must send nothing new. The
-    /// meta state alone cannot tell: a node uses a replaced address until it restarts, and may have
-    /// an address of its own.
+    /// Sets the keys of the shared configuration that are paused: this node must send nothing new
+    /// to the addresses that it has from them. The meta state alone cannot tell which these are,
+    /// because a node uses a replaced address until it restarts, and may have an address of its
+    /// own.
     pub fn set_paused_addresses(&self, keys: Vec<&'static str>) {
         *self.paused_addresses.write() = keys;
     }
@@ -140,8 +143,8 @@ impl ClusterView {
         while self.placement().state().version < version && changed.changed().await.is_ok() {}
     }
 
-    /// Takes the members that gossip reports. Returns true when gossip reports another node for
-    /// the first time.
+    /// Replaces the members with those that gossip reports. Returns true only once: for the first
+    /// report that includes any node besides this one.
     pub fn set_members(&self, members: &[Member]) -> bool {
         let first = {
             let mut held = self.members.write();
@@ -327,7 +330,8 @@ impl ClusterView {
         *self.changed.borrow() + self.moves.load(Ordering::Acquire)
     }
 
-    /// Notifies when the meta state, the members or a leader's slots changed.
+    /// Notifies when the meta state, the members or the slots of a local replica change, and at
+    /// every [`ClusterView::notify`].
     #[must_use]
     pub fn watch(&self) -> watch::Receiver<u64> {
         self.changed.subscribe()
@@ -371,6 +375,8 @@ impl Homes {
         }
     }
 
+    /// The home of a group: the shard to which it is known to have moved, or else the shard in
+    /// which it was created.
     fn shard<'a>(&self, group: &GroupId, placement: &'a Placement) -> Option<&'a Shard> {
         let known = self.0.read().get(group).map(|moved| ShardId(moved.shard));
         let known = known.and_then(|shard| placement.shard_since(shard, group));

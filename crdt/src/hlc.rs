@@ -132,6 +132,7 @@ pub struct Drift {
 #[derive(Debug, Clone)]
 pub struct HlcClock {
     last: Hlc,
+    /// The bound that is durable on disk.
     bound: Hlc,
 }
 

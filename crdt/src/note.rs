@@ -75,6 +75,7 @@ impl Note {
         Ok(())
     }
 
+    /// Returns the note with these changes applied. Fails if they conflict or lack dependencies.
     fn with(mut self, changes: Vec<Change>) -> Result<Self, NoteError> {
         guard::contain("change", || self.doc.apply_changes(changes))
             .map_err(|error| NoteError::Conflict(reason(error)))?;

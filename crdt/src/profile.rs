@@ -124,7 +124,7 @@ impl Profile {
     }
 
     /// Loads a document and rebuilds it from its changes, because automerge trusts some parts of a
-    /// saved document that it verifies in a change.
+    /// saved document that it verifies in a change. The inner error means that changes are missing.
     fn rebuild(bytes: &[u8]) -> Result<Result<Self, ProfileError>, automerge::AutomergeError> {
         let loaded = Automerge::load(bytes)?;
         let mut doc = Automerge::new();
@@ -188,6 +188,8 @@ impl Profile {
         self.extend(added, None)
     }
 
+    /// Adds changes, either all or none, and returns whether any was new. With `max`, also checks
+    /// that the result is within that size limit and can be loaded again.
     fn extend(&mut self, changes: Vec<Change>, max: Option<usize>) -> Result<bool, ProfileError> {
         // On a copy, so that a rejected change has no effect.
         let mut next = Self {
@@ -210,7 +212,8 @@ impl Profile {
         Ok(changed)
     }
 
-    /// Checks limits that depend only on the set of changes.
+    /// Checks that the profile has the first change that all profiles share, and is within the size
+    /// limit `max`. The result depends only on the set of changes.
     fn check(&self, max: usize) -> Result<(), ProfileError> {
         let changes = self.doc.get_changes(&[]);
         let genesis = Self::new().doc.get_heads();
@@ -360,6 +363,7 @@ fn text(doc: &impl ReadDoc, field: &str) -> String {
     }
 }
 
+/// The seq that `key` names, if that entry is pinned in the map `pins`.
 fn pinned(doc: &impl ReadDoc, pins: &automerge::ObjId, key: &str) -> Option<u64> {
     let seq: u64 = key.parse().ok()?;
     let (value, _) = doc.get(pins, key).ok()??;

@@ -19,6 +19,7 @@ pub const STEP_LASTS_MS: u64 = 300_000;
 /// `mono_ms` arguments count from any fixed start and never run backwards.
 #[derive(Debug, Clone)]
 pub struct SteadyClock {
+    /// The time that this clock showed at the monotonic time `at_ms`.
     wall_ms: u64,
     at_ms: u64,
     /// Whether the clock runs at half speed, so that the system clock can catch up.
@@ -109,6 +110,7 @@ impl SteadyClock {
         }
     }
 
+    /// The time that this clock shows at the monotonic time `mono_ms`.
     const fn at(&self, mono_ms: u64) -> u64 {
         let since = mono_ms.saturating_sub(self.at_ms);
         let since = if self.lingers { since / 2 } else { since };

@@ -356,6 +356,7 @@ impl Driver {
         }
     }
 
+    /// Publishes the list of members, and tells the exchange of node states which peers are active.
     fn changed(&self) {
         let members: Vec<Member> = self.machine.members().cloned().collect();
         let me = self.machine.me().node();

@@ -31,6 +31,7 @@ pub enum IdentityError {
 pub struct Identity {
     // Conflicts are decided by the fields in this order.
     incarnation: u64,
+    /// Rises when the node changes its identity without a restart: to drain, leave or rejoin.
     renewal: u32,
     flags: u8,
     addr: SocketAddr,

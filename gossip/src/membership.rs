@@ -32,8 +32,8 @@ use suspect_timeout::SuspectTimeout;
 
 /// Maximum number of seeds. Further ones are ignored.
 pub const SEEDS_MAX: usize = 64;
-/// Maximum number of addresses of former members that are kept for reconnecting. Further
-/// ones are not stored.
+/// Maximum number of addresses of members that are kept for reconnecting. Further ones are not
+/// stored.
 const LOST_MAX: usize = 4_096;
 /// Number of announcements in one round while this node is alone or lost nodes are returning.
 const ANNOUNCES_AT_ONCE: usize = 8;
@@ -58,6 +58,8 @@ pub struct Membership {
     seeds: Vec<SocketAddr>,
     /// The resolved addresses of the nodes that advertise a host name.
     resolved: BTreeMap<NodeId, Vec<SocketAddr>>,
+    /// The last address of each other node that has not left, even after foca has forgotten it. A
+    /// node is "lost" while it is in here and not active.
     lost: BTreeMap<NodeId, SocketAddr>,
     /// The index into the addresses of seeds and lost members at which the next round of
     /// announcements starts.
@@ -72,6 +74,7 @@ pub struct Membership {
     next_round: Option<Timer>,
     connected: bool,
     left: bool,
+    /// The sources and reasons of rejected packets that have already been reported.
     warned: BTreeSet<(SocketAddr, Refused)>,
     stats: GossipStats,
 }
@@ -222,6 +225,7 @@ impl Membership {
         }
     }
 
+    /// Counts an error of foca in the statistics.
     fn count(&mut self, result: Result<(), foca::Error>) {
         if result.is_err() {
             self.stats.swim_errors += 1;
@@ -247,7 +251,8 @@ impl Membership {
         }
     }
 
-    /// Announces this node to the next `many` seeds and lost members, except active ones.
+    /// Announces this node to the next `many` addresses, in turn, among the seeds, the lost members
+    /// and the resolved host names. Skips those of active members.
     fn announce(&mut self, many: usize, now: Duration) {
         self.announced_at = Some(now);
         let is_active = |node: &NodeId| {
@@ -375,7 +380,7 @@ impl Membership {
         }
     }
 
-    /// Updates the view. Returns whether it changed.
+    /// Updates `view`, `lost` and `returned` from foca's members. Returns whether the view changed.
     fn refresh_view(&mut self) -> bool {
         let mut changed = false;
         let mut seen = BTreeSet::new();

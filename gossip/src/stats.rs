@@ -31,7 +31,7 @@ pub struct GossipStats {
     pub state_in: u64,
     /// Dropped node-state messages: the node was unreachable, or too many were being sent.
     pub state_dropped: u64,
-    /// Unreadable node-state messages.
+    /// Received node-state messages that were unreadable or from another cluster.
     pub state_refused: u64,
 }
 

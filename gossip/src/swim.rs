@@ -147,6 +147,7 @@ pub(crate) struct SwimCodec {
     pub(crate) me: Identity,
 }
 
+/// Checks that an identity belongs to a real node, and is not the placeholder of a seed.
 fn named(identity: &Identity) -> Result<(), CodecError> {
     if identity.is_seed() {
         Err(CodecError::NoNode)

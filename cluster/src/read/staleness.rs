@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{Head, Row, RowPage, row};
 pub(crate) struct StalenessBound {
     /// The seq of the last local entry or the seq in the local member row, whichever is higher.
     seq: u64,
-    /// The version of the member row, in the order in which rows are merged.
+    /// The version of the local member row, as `member_at` gives it.
     at: (u64, u64, u64),
 }
 
@@ -30,6 +30,8 @@ impl StalenessBound {
     }
 }
 
+/// The version of a member row: its `(seq, quiet, removed_from_call)`, of which the higher wins a
+/// merge. All zeros if there is no such row.
 fn member_at(row: Option<&Row>) -> (u64, u64, u64) {
     match row.and_then(|row| row.value.as_ref()) {
         Some(row::Value::Member(value)) => {

@@ -50,6 +50,7 @@ impl Reconciler {
         }
     }
 
+    /// Starts the replica. If it is a new one, first deletes any older state of the meta shard.
     async fn begin_meta(&self, shard: &Shard) -> Result<(), StartError> {
         // The first node of the cluster has no older state to delete.
         if shard.change > 0 && !has_replica(shard.id, self.stores.stored())? {
@@ -61,6 +62,7 @@ impl Reconciler {
         self.start_meta(&shard.voters, shard.change == 0).await
     }
 
+    /// Stops the replica and deletes its data.
     async fn leave_meta(&self) -> Result<(), StartError> {
         self.end_meta().await;
         if has_replica(ShardId::META, self.stores.stored())? {
@@ -72,12 +74,14 @@ impl Reconciler {
         Ok(())
     }
 
+    /// Stops the replica and keeps its data.
     pub(super) async fn end_meta(&self) {
         if let Some(replica) = self.shared.meta.take() {
             replica.end().await;
         }
     }
 
+    /// Opens the stored state and starts Raft on it. `first`: this node may create the Raft group.
     async fn start_meta(&self, voters: &[NodeId], first: bool) -> Result<(), StartError> {
         let machine = MetaMachine::open(
             Arc::clone(&self.shared.store),
@@ -107,7 +111,7 @@ impl Reconciler {
         Ok(())
     }
 
-    /// The task that changes a shard's voters.
+    /// Builds the task that changes a shard's voters. The caller spawns it.
     pub(super) fn mover(&self, shard: ShardId, raft: &Arc<RaftShard>) -> VoterChange {
         let stamps = Arc::clone(&self.shared.stamps);
         VoterChange {

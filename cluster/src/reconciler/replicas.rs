@@ -54,6 +54,7 @@ impl Reconciler {
         node_number(&*self.shared.store, &keys::node::replica(shard.id))
     }
 
+    /// The ranges of the user directory that the shard stores.
     fn directory_of(&self, shard: &Shard) -> Vec<DirectoryRange> {
         let placement = self.shared.view.placement();
         let ranges = placement.state().directory.iter();
@@ -165,6 +166,8 @@ impl Reconciler {
         }
     }
 
+    /// Starts a replica on its stored state, with its change feed and the tasks that work while it
+    /// leads.
     async fn start_voter(&self, shard: &Shard) -> Result<(), StartError> {
         let held = self.slots_on_disk(shard)?;
         let slots = match held {
@@ -343,6 +346,8 @@ impl Reconciler {
         Ok(())
     }
 
+    /// Builds the loop that runs one kind of a leader's timed tasks with `work`. `added` changes
+    /// when there may be new tasks.
     fn tasks_of<W>(&self, voter: &LocalReplica, added: watch::Receiver<u64>, work: W) -> Tasks<W> {
         Tasks {
             voter: voter.clone(),

@@ -23,7 +23,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::replica::traffic::Traffic;
 
-/// Interval at which merged heads are sent.
+/// Interval at which followers get the heads that have changed, only the latest of each group.
 const HEADS_EVERY: Duration = Duration::from_millis(200);
 /// Maximum number of batches of changes in the feed's queue. When the queue is full, apply or the
 /// follower waits.
@@ -70,7 +70,9 @@ impl Publisher {
 pub type NameChanges = BTreeMap<GroupId, bool>;
 
 enum Control {
+    /// See [`FeedHandle::name_own`].
     NameOwn(Vec<(GroupId, bool)>),
+    /// See [`FeedHandle::watch_names`].
     WatchNames(mpsc::Sender<NameChanges>, oneshot::Sender<Vec<GroupId>>),
     Open {
         open: FollowOpen,
@@ -78,6 +80,7 @@ enum Control {
         id: oneshot::Sender<SubscriberId>,
     },
     Update(SubscriberId, FollowUpdate),
+    /// See [`Subscription::taken`].
     Taken(SubscriberId),
     Closed(SubscriberId),
 }
@@ -167,7 +170,7 @@ impl FeedHandle {
     }
 
     /// Opens a subscription. Each push that arrives on its receiver must be confirmed with
-    /// [`Subscription::taken`].
+    /// [`Subscription::taken`]. Returns `None` if the node is stopping.
     pub async fn open(&self, open: FollowOpen) -> Option<Subscription> {
         // The capacity is two more than the feed's maximum of unconfirmed pushes, so that sending
         // never blocks.
@@ -235,7 +238,8 @@ impl ChangeFeeds {
         self.feeds.lock().get(&shard).cloned()
     }
 
-    /// Starts the feed of a shard from the stored state.
+    /// Starts the feed of a shard from the stored state, which has all changes up to the version
+    /// `watermark`. If the feed is already running, only returns its handle.
     ///
     /// # Errors
     /// When the store fails.
@@ -294,6 +298,7 @@ struct FeedTask {
     store: Arc<dyn Store>,
     publisher: Arc<Publisher>,
     subscribers: BTreeMap<SubscriberId, mpsc::Sender<FollowPush>>,
+    /// The id for the next subscriber.
     next: SubscriberId,
     status: watch::Sender<FeedStatus>,
     wanted: watch::Sender<BTreeSet<GroupId>>,
@@ -329,7 +334,8 @@ impl FeedTask {
         }
     }
 
-    /// Returns `name_watcher` if the set of named groups has changed.
+    /// Returns `name_watcher` if the set of named groups has changed. Without an open watcher, it
+    /// discards the changes.
     fn watcher_with_news(&mut self) -> Option<mpsc::Sender<NameChanges>> {
         if !self.feed.has_name_changes() {
             return None;
@@ -370,6 +376,8 @@ impl FeedTask {
         self.tell(true);
     }
 
+    /// Adds the new entries to the traffic statistics, except those of users' self groups and of
+    /// records (logs without members).
     fn count(&self, pushes: &[GroupPush]) {
         let (mut traffic, now) = (self.traffic.lock(), Instant::now());
         for push in pushes.iter().filter(|push| !push.entries.is_empty()) {
@@ -438,6 +446,8 @@ impl FeedTask {
         self.tell(false);
     }
 
+    /// Passes an event to the feed, and sends the resulting pushes. Removes a subscriber whose
+    /// channel is closed or full.
     fn handle(&mut self, event: Event) {
         for send in self.feed.handle(event) {
             let gone = match self.subscribers.get(&send.to) {
@@ -452,6 +462,8 @@ impl FeedTask {
         }
     }
 
+    /// Updates the status and the wanted groups for their watchers. `published`: the feed has just
+    /// published changes of the shard.
     fn tell(&mut self, published: bool) {
         let (watermark, followers, lost) = (
             self.feed.watermark(),

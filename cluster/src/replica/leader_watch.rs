@@ -39,8 +39,10 @@ enum Note {
 /// The last known state of one replica.
 #[derive(Debug, Default)]
 struct Known {
+    /// The last leader and its term.
     leader: Option<(NodeId, u64)>,
     leaderless_since: Option<Duration>,
+    /// Whether the current period without a leader has been reported.
     said: bool,
     term: u64,
     /// Number of elections since the shard last had a leader.
@@ -48,6 +50,7 @@ struct Known {
 }
 
 impl Known {
+    /// Records the replica's current status. Returns what to log about it, if anything.
     fn see(&mut self, me: NodeId, status: &Status, now: Duration) -> Option<Note> {
         let is_new_term = std::mem::replace(&mut self.term, status.term) != status.term;
         self.elections = match status.leader {
@@ -128,6 +131,7 @@ impl LeaderWatch {
         }
     }
 
+    /// Logs a change, and counts it if the shard has a new leader.
     fn note(&self, shard: ShardId, term: u64, note: Note) {
         let shard = shard.0;
         match note {

@@ -52,6 +52,7 @@ impl LeaderWork {
     }
 }
 
+/// Sets the value, and wakes the watchers only if it has changed.
 fn set<T: Copy + PartialEq>(signal: &watch::Sender<T>, value: T) {
     signal.send_if_modified(|last| std::mem::replace(last, value) != value);
 }

@@ -30,7 +30,7 @@ use crate::opaque::Opaque;
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::view::ClusterView;
 
-/// Key, in [`Table::Node`], of the replica of the meta state.
+/// Key, in [`Table::Node`], of the meta state that is saved for the next start.
 const META_KEY: &[u8] = b"meta";
 /// Longest time that a poll waits for a new version.
 const POLL: Duration = Duration::from_secs(4);
@@ -128,7 +128,8 @@ impl MetaShard {
         self.raft().is_some_and(|raft| raft.status().is_leader)
     }
 
-    /// The voters of the meta shard, then the nodes that may become voters.
+    /// The voters of the meta shard, then the nodes that may become voters. Only this node if no
+    /// voters are known.
     #[must_use]
     pub fn may_vote(&self) -> Vec<NodeId> {
         let placement = self.view.placement();
@@ -211,7 +212,7 @@ impl MetaShard {
         }
     }
 
-    /// Keeps the replica up to date until the node stops.
+    /// Polls other nodes for newer meta states whenever this node does not lead, until it stops.
     pub async fn run(self: Arc<Self>, peers: Arc<RpcClient>, stop: CancellationToken) {
         let mut turn = 0;
         let rounds = async {
@@ -232,7 +233,8 @@ impl MetaShard {
         }
     }
 
-    /// Polls one voter. Returns whether it answered.
+    /// Polls the voter whose `turn` it is. Unless that brings a newer state, advances `turn` and
+    /// also asks a non-voter. Returns whether the voter answered.
     async fn round(&self, peers: &RpcClient, turn: &mut usize) -> bool {
         let mut voters = self.may_vote();
         voters.retain(|node| *node != self.me);
@@ -352,6 +354,8 @@ pub(crate) async fn unknown_home(peers: &RpcClient, view: &ClusterView, group: &
     Fault::new(Code::Unavailable, detail).retry_after(limits::BUSY_RETRY_MS)
 }
 
+/// Asks a node for a meta state above the version `newer_than`, for which the node waits up to
+/// `wait`. With `only_version`, the reply has just the version. `None` if the call fails.
 async fn request(
     peers: &RpcClient,
     node: NodeId,

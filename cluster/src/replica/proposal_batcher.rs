@@ -22,11 +22,12 @@ use crate::replica::fair_queue::{Bounds, QueueReceiver, Size};
 /// Maximum number of payloads of one shard in flight at once.
 const IN_FLIGHT: usize = 8;
 
-/// A small round waits for more calls until at most this long after the previous round has left.
+/// A round (the commands of one payload) with fewer than [`ENOUGH`] commands waits for more
+/// callers, until at most this long after the previous round was proposed.
 const PACE: Duration = Duration::from_millis(4);
 
-/// Number of commands from which a round is not small: they cost more than the round itself, so
-/// waiting for more would gain little.
+/// A round with this many commands does not wait for [`PACE`]. They cost more than the round
+/// itself, so waiting for more would gain little.
 const ENOUGH: usize = 32;
 
 /// Bounds of the queue in front of a shard.
@@ -132,7 +133,9 @@ impl Round {
 /// What a round needs to know about the round before it.
 #[derive(Clone, Copy)]
 struct Previous {
+    /// When it was proposed.
     left: Instant,
+    /// The number of callers whose commands it contained.
     calls: usize,
 }
 
@@ -284,11 +287,12 @@ async fn propose_round(
     }
 }
 
+/// Whether a timestamp that is `ahead_ms` ahead of the leader's clock exceeds the allowed drift.
 fn is_late(ahead_ms: u64) -> bool {
     safeguard!(DriftBound, ahead_ms > limits::HLC_DRIFT_MS)
 }
 
-/// Refuses a message from an edge whose clock is too far ahead. Its stamp must not reach the
+/// The error for a message from an edge whose clock is too far ahead. Its stamp must not reach the
 /// log, because the time of the log never goes back.
 fn drifted(ahead_ms: u64) -> Fault {
     let detail =

@@ -45,7 +45,7 @@ fn packed((first, last): Slots) -> u32 {
 }
 
 impl SlotOwnership {
-    /// Creates the record. `whole`: the replica already has state.
+    /// Records that a replica has `slots`. `whole`: the replica already has state.
     pub fn new(slots: Slots, whole: bool, view: Arc<ClusterView>) -> Self {
         Self {
             slots: AtomicU32::new(packed(slots)),

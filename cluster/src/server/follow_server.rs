@@ -98,6 +98,7 @@ async fn request(
     None
 }
 
+/// The push that tells a follower that its subscription has ended or was refused.
 fn ended(subscription: u64) -> FollowPush {
     FollowPush {
         subscription,

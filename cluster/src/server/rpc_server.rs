@@ -172,6 +172,7 @@ impl RpcServer {
         }
     }
 
+    /// Serves a stream according to the kind that its first frame, `open`, names.
     async fn opened(self: Arc<Self>, from: NodeId, mut stream: FramedStream, open: StreamOpen) {
         let far = open.packed;
         if far {
@@ -194,6 +195,7 @@ impl RpcServer {
         }
     }
 
+    /// Answers the RPC requests of one stream concurrently. `far`: the caller is in another region.
     async fn calls(self: Arc<Self>, from: NodeId, stream: FramedStream, far: bool) {
         let FramedStream { mut tx, mut rx } = stream;
         let (answers, mut queue) = mpsc::channel::<Bytes>(ANSWERS);
@@ -427,8 +429,8 @@ impl RpcServer {
     }
 
     /// Whether a node has a replica of a shard according to either the placement or the shard's
-    /// Raft membership, since each can be outdated on this node. The check is needed because Raft
-    /// itself trusts every sender.
+    /// Raft membership, since each can be outdated on this node. Also true if the placement does
+    /// not know the node or the shard. The check is needed because Raft itself trusts every sender.
     fn has_part(&self, node: NodeId, shard: ShardId, raft: &RaftShard) -> bool {
         let placement = self.shared.view.placement();
         let placed = placement.shard(shard);
@@ -473,7 +475,8 @@ fn unknown() -> Fault {
 }
 
 impl RpcServer {
-    /// The shard and the group of a request.
+    /// Resolves the shard and the group of a request. Shard 0 means the shard in which the group
+    /// was created.
     fn asked(&self, shard: u32, group: &Bytes) -> Result<(Shard, GroupId), Fault> {
         let group = GroupId::from_slice(group)
             .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
@@ -525,6 +528,8 @@ impl RpcServer {
             .moved(shard, group, self.shared.local_replicas.kept(shard.id))
     }
 
+    /// Answers with the head, the read cursor and the mentions of one user in each of several
+    /// groups.
     fn standings(&self, fetch: &FetchStandings) -> Reply {
         if fetch.groups.len() > crate::cluster_port::read_states::at_once(fetch.inbox) {
             return Err(Code::TooLarge.into());

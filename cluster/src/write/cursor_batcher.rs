@@ -32,7 +32,9 @@ type Change = (GroupId, UserId, Progress);
 #[derive(Default)]
 pub struct CursorBatcher {
     waiting: Mutex<BTreeMap<(GroupId, UserId), Progress>>,
+    /// Triggers an early flush when a full batch is waiting.
     many: Notify,
+    /// The number of sessions for which the queue has room.
     sessions: usize,
 }
 
@@ -132,7 +134,8 @@ impl CursorBatcher {
         homes.into_values().collect()
     }
 
-    /// Sends changes to one shard. Changes that it does not acknowledge stay.
+    /// Sends changes to one shard, and returns its id. Changes that it does not acknowledge stay
+    /// queued.
     async fn send(
         &self,
         router: &Router,
@@ -160,6 +163,7 @@ impl CursorBatcher {
         shard.id
     }
 
+    /// Removes acknowledged changes from the queue, except cursors that have moved on since.
     fn acknowledge(&self, sent: &[Change]) {
         let mut waiting = self.waiting.lock();
         for (group, user, progress) in sent {

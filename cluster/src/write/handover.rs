@@ -135,12 +135,17 @@ impl StoreAndForward {
         !placement.node(node).is_some_and(|node| node.no_votes)
     }
 
+    /// The relay for the groups that were created in the shard `born`: the node of this region that
+    /// hands their tentative messages over to the home.
     fn relay(&self, born: ShardId) -> NodeId {
         let nodes = self.neighbours().into_iter().chain([self.me()]);
         let nodes = nodes.filter(|node| self.has_votes(*node));
         rendezvous(&self.region(), born, nodes).unwrap_or_else(|| self.me())
     }
 
+    /// Runs one round for a batch. The relay hands the messages over to `home`. If `beat` is set,
+    /// the relay also announces them to its region again, and any other node resends them to the
+    /// relay.
     async fn pass_on(&self, home: ShardId, groups: Vec<GroupId>, relay: NodeId, beat: bool) {
         if relay != self.me() {
             if beat {
@@ -159,13 +164,15 @@ impl StoreAndForward {
         self.hand_over(home, groups).await;
     }
 
+    /// The oldest page of the tentative messages that this node stores for these groups.
     pub(crate) fn next(&self, groups: &[GroupId]) -> Vec<Tentative> {
         let known = self.known.lock();
         known.kept(|group| groups.contains(group), PAGE)
     }
 
-    /// Proposes a page of messages, in order. After a complete answer, the next round starts
-    /// immediately and includes newly accepted messages.
+    /// Proposes a page of messages to the home `shard`, in order, and continues without the groups
+    /// that turn out to be moving. If all messages get a final outcome, wakes the next round at
+    /// once.
     async fn hand_over(&self, shard: ShardId, mut groups: Vec<GroupId>) {
         let mut moving = false;
         loop {
@@ -337,6 +344,7 @@ impl StoreAndForward {
         }
     }
 
+    /// Has the node `to` store these messages, and records that it has them.
     async fn give(
         &self,
         to: NodeId,

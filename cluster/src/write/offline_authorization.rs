@@ -122,8 +122,8 @@ impl StoreAndForward {
         Ok(must_wait(&group, &who, message.id().hlc.millis()).is_some())
     }
 
-    /// Whether the message is a reply in a thread that the local replica has, and that its sender
-    /// can see.
+    /// Whether the message replies to a thread whose first message is in the local replica and is
+    /// visible to the sender.
     fn answers(&self, message: &Tentative, authority: &MemberAuthority) -> Result<bool, Fault> {
         let fetch = FetchMessages {
             wanted: Some(GetMessages {
@@ -139,6 +139,8 @@ impl StoreAndForward {
         Ok(matches!(root, Some(Ok(root)) if root.can_begin_thread()))
     }
 
+    /// The sender's latest tentative join or leave: among the earlier messages of this call
+    /// (`before`), or else among the messages accepted so far.
     fn pending_membership(
         &self,
         message: &Tentative,
@@ -166,8 +168,8 @@ impl StoreAndForward {
         )
     }
 
-    /// Whether the local replica has its rows. Without them it may not know that a user was
-    /// removed.
+    /// Whether the local replica has the rows of the message's group. Without them it may not know
+    /// that a user was removed.
     fn is_whole(&self, message: &Tentative) -> Result<bool, Fault> {
         let place = self.parts.read_router.view.place_of(&message.group);
         let head = self.parts.read_router.reads.head(&place)?;
@@ -191,6 +193,8 @@ fn is_member(authority: &MemberAuthority, pending: Option<&PendingMembership>) -
     }
 }
 
+/// Whether the sender is a member who may write and is not muted. Notices and mentions of everybody
+/// need an admin.
 fn may_speak(
     message: &Tentative,
     authority: &MemberAuthority,

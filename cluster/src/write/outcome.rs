@@ -4,8 +4,9 @@ use folkmoot_replication::tentative;
 use folkmoot_wire::proto::{Append, Kind, Moved, Outcome, command, outcome};
 use folkmoot_wire::{Code, Fault};
 
-/// Whether the sender expects to see the effect at once, as with changes of members. Messages
-/// are excluded: they arrive in the log anyway.
+/// Whether the sender expects to see the command's effect at once, as with changes of members.
+/// False for messages, edits and recalls, which arrive in the log anyway, for anything with an
+/// expiry timer, and for commands other than appends.
 pub(crate) fn effect_is_awaited(op: &command::Op) -> bool {
     op.append().is_some_and(is_awaited)
 }

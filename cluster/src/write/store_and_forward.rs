@@ -58,10 +58,12 @@ pub struct StoreAndForwardParts {
 /// Stores tentative messages on this node, and forwards them to their home.
 pub struct StoreAndForward {
     pub(super) parts: StoreAndForwardParts,
+    /// The tentative messages that this node stores, and those that it only shows.
     pub(super) known: Mutex<Tentatives>,
     /// The shards that were unreachable at the last attempt.
     pub(super) unreachable_shards: Mutex<BTreeSet<ShardId>>,
     began: Instant,
+    /// Wakes the task that hands messages over.
     pub(super) work: Notify,
     /// Notifies when a message stored on this node has an outcome.
     settled: Notify,
@@ -132,6 +134,7 @@ impl StoreAndForward {
         self.parts.read_router.peers.me()
     }
 
+    /// The time since this component was opened.
     pub(super) fn now(&self) -> Duration {
         self.began.elapsed()
     }
@@ -238,7 +241,7 @@ impl StoreAndForward {
         Ok(outcomes)
     }
 
-    /// Stores messages durably, and shows the new ones.
+    /// Stores messages durably, shows the new ones, and returns an `Accepted` outcome for each.
     async fn keep(&self, messages: &[Tentative]) -> Result<Vec<Outcome>, Fault> {
         let mut batch = Batch::default();
         let mut outcomes = Vec::with_capacity(messages.len());
@@ -435,7 +438,7 @@ impl StoreAndForward {
         all.iter().map(show).collect()
     }
 
-    /// Shows new messages and outcomes.
+    /// Passes new tentative messages and outcomes to the edge, which sends them to its clients.
     pub(crate) fn show(&self, messages: &[Tentative], settled: Vec<(GroupId, Settled)>) {
         let Some(edge_port) = self.edge_port.get().and_then(Weak::upgrade) else {
             return;
@@ -486,8 +489,8 @@ fn entry(tentative: &Tentative, nick: &str) -> SealedEntry {
     }
 }
 
-/// Queues outcomes until the local replica has their effects. The limits on tentative messages also
-/// bound this queue.
+/// Holds back the outcomes of committed commands, such as joins, until the local replica has
+/// applied them. The limits on tentative messages also bound this queue.
 #[derive(Debug, Default)]
 pub(crate) struct Effects {
     due: Mutex<Vec<(GroupId, Settled)>>,

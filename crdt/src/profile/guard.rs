@@ -98,6 +98,7 @@ fn within(weight: u64, max: usize, what: &'static str) -> Result<(), ProfileErro
     Ok(())
 }
 
+/// The result of parsing a part of a chunk. The error says why the chunk is malformed.
 type Walk<T> = Result<T, &'static str>;
 
 const SHORT: &str = "it is truncated";
@@ -152,6 +153,7 @@ impl<'a> Input<'a> {
         Ok(())
     }
 
+    /// Reads the metadata of the columns: the specification and the length in bytes of each.
     fn columns(&mut self) -> Walk<Vec<(u64, u64)>> {
         let mut columns = Vec::new();
         for _ in 0..self.unsigned()? {
@@ -161,6 +163,7 @@ impl<'a> Input<'a> {
     }
 }
 
+/// Checks the header of a chunk of the type `kind`, and returns what follows it.
 fn body(bytes: &[u8], kind: u8) -> Walk<Input<'_>> {
     let mut input = Input(bytes);
     if input.take(4)? != MAGIC {
@@ -176,6 +179,7 @@ fn body(bytes: &[u8], kind: u8) -> Walk<Input<'_>> {
     Ok(input)
 }
 
+/// The weight of a change chunk: the number of values that its largest column represents.
 fn change_weight(bytes: &[u8]) -> Walk<u64> {
     let mut input = body(bytes, CHANGE)?;
     input.skip_list(Some(HASH_LEN))?; // dependencies
@@ -191,6 +195,7 @@ fn change_weight(bytes: &[u8]) -> Walk<u64> {
     columns_weight(&mut input, &columns)
 }
 
+/// Like [`change_weight`], for a document chunk.
 fn document_weight(bytes: &[u8]) -> Walk<u64> {
     let mut input = body(bytes, DOCUMENT)?;
     input.skip_list(None)?; // actors
@@ -218,6 +223,7 @@ fn columns_weight(input: &mut Input<'_>, columns: &[(u64, u64)]) -> Walk<u64> {
     Ok(most)
 }
 
+/// The number of values in a boolean column, which is a sequence of run lengths.
 fn booleans(column: &mut Input<'_>) -> Walk<u64> {
     let mut weight = 0u64;
     while !column.0.is_empty() {
@@ -226,6 +232,7 @@ fn booleans(column: &mut Input<'_>) -> Walk<u64> {
     Ok(weight)
 }
 
+/// The number of values or characters in a run-length encoded column of the type `kind`.
 fn runs(column: &mut Input<'_>, kind: u64) -> Walk<u64> {
     // The weight of a value is at least 1. In a group column it is the announced number of items,
     // and for a string its length.

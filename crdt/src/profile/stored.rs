@@ -25,7 +25,7 @@ pub struct StoredProfile {
 }
 
 impl StoredProfile {
-    /// Saves a profile that follows the row `before`.
+    /// Saves a profile as the successor of the row `before`, with the next change number.
     #[must_use]
     pub fn new(profile: &Profile, before: Option<&Self>) -> Self {
         Self {
@@ -37,13 +37,14 @@ impl StoredProfile {
         }
     }
 
-    /// Whether a row has this form. Earlier apply versions write only the document.
+    /// Whether `row` is an encoded `StoredProfile`. Apply versions before 18 write only the
+    /// document.
     #[must_use]
     pub fn is_in(row: &[u8]) -> bool {
         row.starts_with(MAGIC)
     }
 
-    /// Reads a row. `None`: it has only a document.
+    /// Reads a row. Returns `None` for a row of an earlier apply version, which is only a document.
     ///
     /// # Errors
     /// If the row is damaged.
@@ -56,6 +57,7 @@ impl StoredProfile {
         parsed.map(|stored| stored.ok_or_else(damaged)).transpose()
     }
 
+    /// Decodes what follows [`MAGIC`]. `None` if the checksum or a length is wrong.
     fn from_checked(bytes: &[u8]) -> Option<Self> {
         let (checksum, mut rest) = bytes.split_first_chunk::<HASH_LEN>()?;
         if blake3::hash(rest).as_bytes() != checksum {
@@ -78,7 +80,7 @@ impl StoredProfile {
         })
     }
 
-    /// The row.
+    /// Encodes the row, in the format that the module's comment describes.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         let (count, length) = (self.pins.len() as u64, self.heads.len() as u64);
@@ -88,7 +90,8 @@ impl StoredProfile {
         [MAGIC, &blake3::hash(&rest).as_bytes()[..], &rest[..]].concat()
     }
 
-    /// The number of this change of the row. Of two rows, the higher one wins.
+    /// A counter that rises with each change of the row. Of two rows, the one with the higher
+    /// counter wins.
     #[must_use]
     pub fn change(&self) -> u64 {
         self.change
@@ -125,8 +128,9 @@ impl StoredProfile {
         true
     }
 
-    /// Names this state, like [`Profile::fingerprint_input`]. Later pins add half a hash, which
-    /// [`Profile::edit_since`] ignores.
+    /// Identifies this state, like [`Profile::fingerprint_input`]. If the pins have changed since
+    /// the document was saved, half a hash of them is appended, which [`Profile::edit_since`]
+    /// ignores.
     #[must_use]
     pub fn version(&self) -> Vec<u8> {
         let mut version = self.heads.clone();

@@ -180,6 +180,7 @@ pub struct ChitchatState {
     table: Arc<Table>,
     handle: Arc<ChitchatHandle>,
     active: Arc<Mutex<BTreeSet<NodeId>>>,
+    /// Notified when this node's values have changed and must be passed to chitchat.
     dirty: Arc<Notify>,
     outbox: Outbox,
     task: JoinHandle<()>,

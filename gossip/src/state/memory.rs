@@ -23,6 +23,7 @@ struct Message {
     cluster: String,
     /// Whether the receiver should answer with a message of its own.
     answer: bool,
+    /// For each node: its id, its incarnation, the version of its values, and the values.
     published: Vec<(u32, u64, u64, BTreeMap<String, String>)>,
 }
 
@@ -79,6 +80,8 @@ async fn run(shared: Arc<Shared>) {
 }
 
 impl Shared {
+    /// Drops the values of nodes that have been inactive for [`GRACE`], and starts an exchange with
+    /// the next active node.
     fn round(&self) {
         let now = Instant::now();
         let next = {
@@ -107,6 +110,7 @@ impl Shared {
         }
     }
 
+    /// Sends the known values to a node. `answer`: that node should reply with the values it knows.
     fn send(&self, to: NodeId, answer: bool) {
         let now = Instant::now();
         let mut left = MESSAGE_MAX / 2;
@@ -169,8 +173,7 @@ impl Shared {
 }
 
 impl Peers {
-    /// Whether `node` has been inactive for at least `time`. Always false for the local node, which
-    /// is not among the peers; [`Table::retain`] keeps it anyway.
+    /// Whether `node` has been missing from the active peers for at least `time`.
     fn away_for(&self, node: NodeId, time: std::time::Duration, now: Instant) -> bool {
         self.away
             .get(&node)

@@ -17,6 +17,7 @@ pub(super) struct Published {
 }
 
 impl Published {
+    /// The values without the deleted keys, which are stored with an empty value.
     fn visible(&self) -> BTreeMap<String, String> {
         self.values
             .iter()

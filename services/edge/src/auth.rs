@@ -70,6 +70,7 @@ impl Key {
 pub struct Jwt<'a> {
     algorithm: String,
     kid: Option<String>,
+    /// The part that the signature covers: the encoded header and claims.
     signed: &'a str,
     claims: &'a str,
     signature: Vec<u8>,
@@ -199,8 +200,9 @@ impl Auth {
         self
     }
 
-    /// Sets the name of a paused setting whose keys the caller has left out. The refusal of a token
-    /// that matches no key then names this setting.
+    /// Records that the caller has left out the keys of this setting, which is paused because the
+    /// owner who set it has left. The refusal of a token that matches no key then names the
+    /// setting.
     #[must_use]
     pub fn with_paused(self, paused: Option<&'static str>) -> Self {
         Self { paused, ..self }
@@ -381,6 +383,7 @@ fn decode(part: &str, what: &str) -> Result<Vec<u8>, Fault> {
         .or_else(|_| malformed(format!("the {what} is not base64url")))
 }
 
+/// Decodes a part of a token as a JSON object. `what` names the part in the error.
 fn object(part: &str, what: &str) -> Result<Value, Fault> {
     match serde_json::from_slice(&decode(part, what)?) {
         Ok(value @ Value::Object(_)) => Ok(value),

@@ -1,5 +1,5 @@
-//! The calls that this node forwards: who gets a seat, who keeps it, and when a call ends. The
-//! [`Forwarder`] carries their sound and pictures.
+//! The calls that this node forwards: who gets a seat (one device's place in a call), who keeps it,
+//! and when a call ends. The [`Forwarder`] carries their sound and pictures.
 
 mod nodes;
 mod rights;
@@ -38,8 +38,8 @@ struct Forwarded {
     /// The caller, if the call began here.
     caller: Option<UserId>,
     seats: BTreeMap<u64, Holder>,
-    /// The users who have had a seat here or have given up. They are recorded only as far as needed
-    /// to decide when the call ends.
+    /// The users who have had a seat here, or have left the call without taking one. This decides
+    /// when the call ends, for which a group call needs only the first such user.
     arrived: BTreeSet<UserId>,
     /// Whether two people were connected at the same time.
     has_connected: bool,
@@ -49,6 +49,7 @@ struct Forwarded {
 }
 
 impl Forwarded {
+    /// Replaces the row of the group, unless `group` is older.
     fn learn(&mut self, group: GroupValue) {
         if (group.seq, group.quiet) >= (self.group.seq, self.group.quiet) {
             self.group = group;
@@ -78,6 +79,7 @@ impl Forwarded {
     }
 }
 
+/// A cached reply about who is in a call. Concurrent requests share the one that fills it.
 type Description = Arc<OnceCell<CallReply>>;
 
 /// The calls of this node.
@@ -226,7 +228,8 @@ impl Calls {
         seat
     }
 
-    /// Gives a seat the credential of a newer session of its user. Its connection stays.
+    /// Gives a seat the credential of a newer session of its user. The seat's media connection is
+    /// not affected.
     fn renew(&self, call: CallId, seat: u64, holder: Holder) -> Result<CallSeat, Fault> {
         let mut all = self.forwarded.lock();
         let held = all
@@ -241,6 +244,7 @@ impl Calls {
         })
     }
 
+    /// Ends a user's seat. Seat 0 means that the user gives up before having one.
     async fn leave(self: &Arc<Self>, call: CallId, leave: &LeaveSeat) -> Result<(), Fault> {
         let user = user_of(&leave.user)?;
         if leave.seat != 0 {
@@ -255,6 +259,8 @@ impl Calls {
         Ok(())
     }
 
+    /// Lists who is in a call. If the request names an edge, also chooses the node at which a
+    /// device of that edge joins.
     async fn describe(&self, call: CallId, wanted: DescribeCall) -> Result<CallReply, Fault> {
         if !self.forwarded.lock().contains_key(&call) {
             return Err(Code::TargetNotFound.into());

@@ -122,7 +122,8 @@ async fn greet(core: Arc<Core>, calls: Option<Arc<Calls>>, connection: Arc<dyn C
     }
 }
 
-/// Sends the reason why there will be no session, and closes the connection.
+/// Sends the reason why there will be no session, and closes the connection. The reason is the
+/// reply to the request `id`, or a `Closing` frame if `id` is 0.
 async fn refuse(
     core: &Core,
     connection: &Arc<dyn Connection>,
@@ -156,6 +157,7 @@ fn closing(core: &Core, connection: &dyn Connection, fault: &Fault) -> Bytes {
     }))
 }
 
+/// Runs the session of a client whose `Hello` was accepted, until it has ended.
 async fn run(
     core: Arc<Core>,
     calls: Option<Arc<Calls>>,
@@ -231,8 +233,9 @@ pub(crate) async fn follow_providers(core: &Core) {
     }
 }
 
-/// Waits until the token or the time of the user ends, and returns the reason. A token also ends when
-/// its creator leaves, its key is replaced, or its key or provider is paused.
+/// Waits until the session's token or the user's time-limited access expires, and returns the
+/// reason. A token also ends when its creator leaves, its key is replaced, or its key or provider
+/// is paused. `token_key` is the fingerprint of the key that has verified the token.
 async fn time_ends(core: &Core, session: &Session, token_key: u64) -> Code {
     let mut key_ends = std::pin::pin!(async {
         let mut auth = core.auth.subscribe();

@@ -18,6 +18,7 @@ use tokio::time::Instant;
 /// A list is cached this long for each user or group that its scan has read, within the bounds
 /// `KEPT`. A small team thus sees a newcomer at once.
 const KEPT_PER_ITEM: Duration = Duration::from_millis(6);
+/// The shortest and the longest time for which a list is cached.
 const KEPT: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(60));
 /// Maximum number of users or groups that a scan reads, including those that it leaves out.
 const WALKED_MAX: usize = 20 * DIRECTORY;
@@ -69,6 +70,8 @@ impl Directory {
     }
 }
 
+/// Scans all shards for the open groups if `of_groups`, or else for the colleagues. Adds the number
+/// of items read to `walked`, even if it fails.
 async fn walk(cluster_port: &dyn ClusterPort, of_groups: bool, walked: &mut usize) -> List {
     let (placement, now_ms) = (cluster_port.placement(), cluster_port.wall_ms());
     let mut wanted = GroupsWanted {
@@ -116,6 +119,8 @@ fn open_group(found: ScannedGroup) -> Option<Item> {
     })
 }
 
+/// The item for the user whose self group was found. `None` unless the user is a colleague with
+/// access and a name, and is not unlisted.
 fn colleague(state: &MetaState, found: ScannedGroup, now_ms: u64) -> Option<Item> {
     let user = GroupId::from_slice(&found.group).ok()?.self_user()?;
     let person = with_mark(state, user, found.person?);

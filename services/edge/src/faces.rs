@@ -67,6 +67,7 @@ impl Slot {
         self.renew();
     }
 
+    /// Restarts the time for which the slot is fresh. It is shorter if the name is missing.
     fn renew(&mut self) {
         let kept = match self.is_complete() {
             true => KEPT,
@@ -113,6 +114,8 @@ impl Shown {
         self.users.insert(user, Instant::now());
     }
 
+    /// Whether clients may still have this user's face. After a recent overflow, true for every
+    /// user.
     fn may_have(&self, user: UserId) -> bool {
         let last = self.users.get(&user).copied().max(self.overflow);
         last.is_some_and(|at| at.elapsed() < SHOWN_FOR)
@@ -232,7 +235,8 @@ pub(crate) fn sender_of(mut header: &[u8]) -> Option<UserId> {
     }
 }
 
-/// Encodes a push with these faces, without duplicates. `None` if there are no faces.
+/// Encodes a push with as many of these faces as fit into [`FRAME_BYTES`], without duplicates.
+/// `None` if there are no faces.
 pub(crate) fn faces_frame(faces: impl IntoIterator<Item = Face>) -> Option<Bytes> {
     let (mut users, mut people, mut bytes) = (BTreeSet::new(), Vec::new(), 0);
     for face in faces {

@@ -48,7 +48,8 @@ pub fn issue_for_account(key: &SigningKey, grant: &AccountGrant<'_>) -> Result<S
     key.token(&header, &claims)
 }
 
-/// The public key with which a node signs. A node that has left the cluster has none.
+/// The public key that verifies the tokens that a node signs. A node that has left the cluster has
+/// none.
 #[must_use]
 pub fn token_key(placement: &Placement, node: NodeId) -> Option<[u8; 32]> {
     let record = placement.node(node).filter(|record| !record.left)?;
@@ -66,7 +67,8 @@ pub(crate) fn signer(token: &str) -> Option<NodeId> {
     header["kid"].as_str()?.parse().ok().map(NodeId)
 }
 
-/// Checks the token of an account with the key of its [`signer`].
+/// Checks the token of an account with the key of its [`signer`]. `key` is `None` if that node is
+/// not in the cluster; the token then counts as expired.
 pub(crate) fn check(
     token: &str,
     key: Option<[u8; 32]>,

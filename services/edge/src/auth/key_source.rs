@@ -18,6 +18,7 @@ pub(super) struct ChangingKeys {
     keys: RwLock<Arc<Vec<Key>>>,
     /// Signals that newer keys are needed. Only a [`KeySource`] subscribes to this.
     requests: watch::Sender<()>,
+    /// Signals that the [`KeySource`] has finished looking for newer keys.
     answers: watch::Sender<()>,
 }
 

@@ -110,11 +110,13 @@ fn pem(text: &str) -> Result<(Key, &str), String> {
     Ok((unnamed(verifier), rest))
 }
 
+/// The error text for a private key.
 fn private() -> String {
     "this is a private key, which only the server that signs tokens may know: use the public key"
         .into()
 }
 
+/// Reads a key in base64: the 32 bytes of an Ed25519 key, or a public key in DER.
 fn base64(text: &str) -> Result<Key, String> {
     let bytes = decode(text).ok_or("a key is neither PEM nor JSON nor base64")?;
     let verifier = match bytes.as_slice().try_into() {

@@ -1,4 +1,5 @@
-//! A call of a group at several nodes: which one a device gets, and the traffic between them.
+//! Group calls that span several nodes: chooses the node at which a device joins, and carries the
+//! traffic between the nodes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;
@@ -16,11 +17,11 @@ use tokio::time::{Instant, timeout};
 
 use super::Calls;
 
-/// How long a node that was chosen for its region stays chosen before it has reported. Many people
-/// accept a ringing call at the same moment.
+/// How long the choice of a node for a region is remembered before that node is heard from. Many
+/// people accept a ringing call at the same moment, and those of one region should get one node.
 const NAMED_FOR: Duration = Duration::from_secs(5);
-/// While a batch has waited this long for its response, later batches of the same stream are
-/// dropped. They would arrive too late, and delay all that follows.
+/// Once a batch of traffic has waited this long for its response, later batches of the same stream
+/// are dropped until the response comes. They would arrive too late, and delay all that follows.
 const CONGESTED: Duration = Duration::from_secs(1);
 
 impl Calls {

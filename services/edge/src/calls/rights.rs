@@ -32,6 +32,7 @@ pub(super) struct Holder {
     session: Option<SessionClaim>,
     /// The creator claim of the token, as in [`crate::Identity::creator`].
     creator: String,
+    /// When the user was last signed out of all sessions, as known at the start of this session.
     signed_out_ms: u64,
     /// With `session`, when a guest's access ends. Without it, when the token expires.
     until_ms: u64,
@@ -91,7 +92,8 @@ impl Holder {
         Ok(judge(token, &known.person, now_ms)?)
     }
 
-    /// Whether the home of the group still lets the member take part.
+    /// Checks that the home of the group still lets the member take part. Fails with `unavailable`
+    /// if the home does not answer in time.
     pub(super) async fn check_at_home(
         &self,
         core: &Core,

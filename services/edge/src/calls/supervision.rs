@@ -80,7 +80,7 @@ impl Calls {
         all.remove(&call);
     }
 
-    /// The node that the row of the group names for the call.
+    /// The node that the group's row names as the forwarder of the call.
     fn named_forwarder(&self, call: CallId) -> NodeId {
         NodeId(self.newest_group(call).call.unwrap_or_default().forwarder)
     }
@@ -162,7 +162,9 @@ impl Calls {
     }
 
     /// Returns when the call is over: everybody has left, one of the two people of a direct call
-    /// has left, nobody has come, or nobody has had the right to talk for a while.
+    /// has left, nobody has come, nobody has had the right to talk for a while, or an admin has
+    /// ended it. Also returns when another node is the call's forwarder and this one has no seats
+    /// left.
     async fn until_over(&self, call: CallId) -> Ending {
         let me = self.core.cluster_port.node();
         let (since, mut talker_seen) = (Instant::now(), Instant::now());
@@ -258,6 +260,7 @@ impl Calls {
         }
     }
 
+    /// Checks the seats in turn, up to [`RIGHTS_SEATS`] at a time. Never returns.
     async fn keep_checking_seats(&self, call: CallId) -> Ending {
         let mut last = 0;
         loop {
@@ -282,8 +285,9 @@ impl Calls {
         }
     }
 
-    /// Checks a seat's credential and membership, and removes the seat if either has ended. The
-    /// checks run concurrently, because the group and the user can have different homes.
+    /// Checks a seat's credential and membership. Removes the seat if either has ended, and
+    /// otherwise updates its rights. The checks run concurrently, because the group and the user
+    /// can have different homes.
     async fn check_seat(&self, call: CallId, group: &GroupValue, seat: u64, holder: &Holder) {
         let credential = async {
             if holder.check_credential(&self.core).await.is_err() {
@@ -303,8 +307,9 @@ impl Calls {
         tokio::join!(biased; credential, member, at_home);
     }
 
-    /// Periodically confirms a seat's membership with the group's home. A replica that is cut off
-    /// still answers, but learns of no ban.
+    /// Confirms a seat's membership with the group's home, if that is due: a replica that is cut
+    /// off still answers, but learns of no ban. Removes the seat if the home refuses, or has not
+    /// confirmed it for [`UNCONFIRMED`].
     async fn confirm_seat(&self, call: CallId, group: &GroupValue, seat: u64, holder: &Holder) {
         if holder.confirmed.elapsed() < CONFIRM_EVERY {
             return;

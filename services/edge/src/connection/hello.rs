@@ -83,7 +83,8 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
     })
 }
 
-/// Counts a new session, unless there are too many.
+/// Counts a new session and returns its quota. Fails with `busy` if the user has too many sessions
+/// or, for a visitor, if the node has.
 fn open_quota(core: &Core, user: UserId, identity: &Identity) -> Result<SessionQuota, Fault> {
     let detail = if identity.visitor.is_some() {
         let most =
@@ -161,6 +162,8 @@ async fn resolve_user(core: &Core, identity: &Identity) -> Result<UserId, Fault>
     ask_directory(core, identity).await
 }
 
+/// Finds or creates the user of a token in the user directory. Fails with `busy` if too many
+/// lookups are waiting.
 async fn ask_directory(core: &Core, identity: &Identity) -> Result<UserId, Fault> {
     let (realm, subject) = (&identity.realm, &identity.subject);
     let Some(_admitted) = core.user_lookups.enter().await else {
@@ -249,6 +252,8 @@ impl Session {
         });
     }
 
+    /// Encodes `Welcome` as the reply to the request `id`. If it is too large, leaves out the
+    /// user's own data and the groups' openings.
     fn welcome_frame(&self, id: u64, mut welcome: Welcome) -> Bytes {
         if welcome.encoded_len() > limits::PAGE_BYTES {
             (welcome.own, welcome.contacts, welcome.keys) = (None, None, None);

@@ -96,7 +96,8 @@ impl Session {
         }
     }
 
-    /// Charges a request to the user. Refuses it if the user has sent too much.
+    /// Charges a request to the user, and returns it. If the user has sent too much, replies with a
+    /// refusal and returns `None`.
     async fn charge(&self, pending: PendingRequest, cost: Cost) -> Option<PendingRequest> {
         let now = Instant::now();
         let (what, wait) = if cost.sends > 0

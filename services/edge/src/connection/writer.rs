@@ -83,7 +83,8 @@ pub(super) async fn write(
     main.map(|(_, tx)| tx)
 }
 
-/// Waits for the next finished write. Returns `None` if there may be more frames to write.
+/// Waits for the next finished write, and returns the number of its stream with the result. Returns
+/// `None` earlier if the queue may have new frames.
 async fn next_written(
     busy: &mut Vec<(u32, Writing)>,
     outbound: &Outbound,
