@@ -330,7 +330,7 @@ impl Edge {
     /// The number of sessions that have a group active, in all regions.
     ///
     /// # Errors
-    /// `unavailable` when the hub of the group does not answer.
+    /// `unavailable` when the node that counts the group's viewers does not answer.
     pub async fn viewers(&self, group: GroupId) -> Result<u64, Fault> {
         signals::viewers(&self.core, group).await
     }

@@ -43,7 +43,8 @@ pub struct EdgeOptions {
     pub stall: Duration,
     /// How long a drain waits for the sessions to end.
     pub drain: Duration,
-    /// The end of the first [lease](crate::Edge::set_lease). By default it never ends.
+    /// When the first [lease](crate::Edge::set_lease) ends, in milliseconds since 1970. The edge
+    /// serves requests only during a lease. By default it never ends.
     pub lease_ms: u64,
     /// Whether users can look up others by their ids in the application.
     pub find_users: bool,
@@ -64,7 +65,8 @@ pub struct EdgeOptions {
     pub moderation: Option<Arc<dyn ModerationService>>,
     /// Finds messages. Without it, clients search only what they have.
     pub search: Option<Arc<dyn SearchService>>,
-    /// Carries signals to other nodes. Without it, this node is the hub of every group.
+    /// Carries signals (ephemeral events) to other nodes. Without it, this node itself batches the
+    /// signals of every group.
     pub signals: Option<Arc<dyn SignalPort>>,
     /// The ledger that holds the money for red packets. `None` selects the built-in one.
     pub ledger: Option<Arc<dyn Ledger>>,

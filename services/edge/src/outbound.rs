@@ -57,7 +57,9 @@ pub struct Outbound {
     more: AtomicBool,
     /// Wakes the replies that wait for room: there may be room, or the queue was closed.
     room: Notify,
+    /// The first reason for which the session has to end.
     failure: OnceLock<Code>,
+    /// Wakes the task that waits for `failure`.
     failed: Notify,
     /// Whether the client supports encrypted conversations.
     shows_encrypted: bool,
@@ -82,6 +84,7 @@ impl Outbound {
         }
     }
 
+    /// Attaches the client's connection, so that a [`turns::Turn`] can use it.
     pub(crate) fn over(mut self, connection: &Arc<dyn Connection>) -> Self {
         self.carrier = connection.kind();
         self.connection = Some(Arc::downgrade(connection));
@@ -112,7 +115,7 @@ impl Outbound {
         }
     }
 
-    /// From now on, the bumps of each write share a frame.
+    /// From now on, combines the bumps (notices about passive groups) of each write into one frame.
     pub fn list_bumps(&self) {
         self.queue.lock().list_bumps();
     }
@@ -138,7 +141,8 @@ impl Outbound {
             .is_none_or(|frame| self.write(|queue| queue.push_optional(group, frame)))
     }
 
-    /// As [`OutboundQueue::push_signals`].
+    /// Queues ephemeral signals as [`OutboundQueue::push_signals`] does. Returns false if they were
+    /// dropped because the queue has a backlog.
     pub(crate) fn push_signals(&self, group: &GroupId, frame: Bytes, tick: Instant) -> bool {
         self.shown(group, frame)
             .is_none_or(|frame| self.write(|queue| queue.push_signals(group, frame, tick)))
@@ -253,8 +257,8 @@ impl Outbound {
         self.filled.notify_one();
     }
 
-    /// Drops the waiting notices and bumps of a group, because the group becomes active or
-    /// passive.
+    /// Drops the waiting notices and bumps of a group and ends its own stream, because the group
+    /// becomes active or passive.
     pub fn forget(&self, group: &GroupId) {
         self.write(|queue| queue.forget(group));
     }
@@ -264,7 +268,7 @@ impl Outbound {
         self.write(|queue| queue.end_idle_streams(Instant::now()));
     }
 
-    /// Queues the last push, even without room.
+    /// Queues the final frame of the session, even without room. Later pushes are dropped.
     pub fn last(&self, frame: Bytes) {
         self.queue.lock().last(frame);
         self.filled.notify_one();
@@ -332,8 +336,8 @@ impl Outbound {
         self.queue.lock().is_done()
     }
 
-    /// Reports that the writer cannot continue. `code` is `slow_consumer` if the client has read
-    /// nothing.
+    /// Closes the queue and drops its frames, so that the session ends with `code` and nothing more
+    /// is written. `code` is `slow_consumer` if the client has read nothing.
     pub fn fail(&self, code: Code) {
         let _ = self.failure.set(code);
         self.close();
@@ -370,7 +374,7 @@ impl Outbound {
         self.queue.lock().bytes()
     }
 
-    /// The number of gaps so far.
+    /// How often the client has had to be told of missed entries with a `Gap`.
     #[must_use]
     pub fn gaps(&self) -> u64 {
         self.queue.lock().gaps()

@@ -38,6 +38,7 @@ pub(crate) struct Presence {
     missed: Mutex<BTreeSet<(SessionId, GroupId)>>,
     /// Users who have left a group, and whom a session still shows as online. Locked before `table`.
     departed: Mutex<Vec<PresenceChange>>,
+    /// Wakes the task that reports to homes.
     report: Notify,
     started: Instant,
 }
@@ -54,6 +55,7 @@ impl Presence {
         }
     }
 
+    /// Runs `change` on the table, and wakes the task that reports to homes.
     fn change<T>(&self, change: impl FnOnce(&mut Table) -> T) -> T {
         let result = change(&mut self.table.lock());
         self.report.notify_one();
@@ -75,12 +77,12 @@ impl Presence {
         self.change(|table| table.went(recipient.id, recipient.user));
     }
 
-    /// Reports a user to the home again, which may have a new leader.
+    /// Reports a user's presence again, because the leader that tracks it may have lost it.
     pub(crate) fn report_again(&self, user: UserId) {
         self.change(|table| table.report_again(user));
     }
 
-    /// Whether this session is in use, and the user has no other session at any edge.
+    /// Whether this session is not away, and is the user's only one at any edge.
     pub(crate) fn uses_only(&self, user: &UserId, session: SessionId) -> bool {
         self.table.lock().uses_only(user, session)
     }
@@ -90,14 +92,15 @@ impl Presence {
         self.table.lock().has_other_edges(user)
     }
 
-    /// Tells the other edges of a user that the user's own state in a group has changed.
+    /// Tells the other edges of a user that the user has read a group up to the running `count`, or
+    /// has changed a setting of it (`None`).
     pub(crate) fn nudge(&self, user: UserId, group: GroupId, count: Option<u64>) {
         if self.has_other_edges(&user) {
             self.change(|table| table.nudge(user, group, count));
         }
     }
 
-    /// Sets the group in which the user is typing.
+    /// Sets the group in which the user is typing. `None` means that they have stopped.
     pub(crate) fn typing(&self, recipient: &Recipient, group: Option<GroupId>) {
         self.change(|table| table.types(recipient.user, group));
     }
@@ -193,7 +196,8 @@ impl Presence {
         let _ = self.change(|table| table.watch(session, group, BTreeMap::new()));
     }
 
-    /// Ends all watches of a user who has left the group. Watchers see the user go offline.
+    /// Stops all sessions from watching a user who has left the group. They see the user go
+    /// offline.
     pub(crate) fn left(&self, group: GroupId, user: UserId) {
         let mut departed = self.departed.lock();
         let sessions = self.change(|table| table.left(group, user));

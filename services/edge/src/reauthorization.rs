@@ -35,7 +35,7 @@ const ACCESS_WAIT: Duration = Duration::from_secs(1);
 /// Pause before the sessions of an account are read again after a failure.
 const SESSIONS_PAUSE: Duration = Duration::from_secs(2);
 
-/// What a session must know of its user from the first request on.
+/// The state of a user that a new session needs before it handles its first request.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Access {
     /// When the application last ended the user's sessions; see [`Recipient::signed_out_ms`].
@@ -206,11 +206,14 @@ impl Core {
         Ok(member)
     }
 
-    /// Whether a user shows their presence in a group. A member whom others have added does not,
-    /// until they send something. In a self group, friends show their presence. In either kind of
-    /// group, a colleague shows it to `colleague`. Returns `None` if the user is not a member or,
-    /// in a self group, neither a friend nor such a colleague. Reads the nearest replica, because a
-    /// question about many members would otherwise cause as many requests to the home.
+    /// Whether `user` shows their presence in a group. Members do, but one whom others have added
+    /// only after sending something. In a self group, the owner's friends do. `colleague` is the
+    /// asking user, if they may look up `user` in the team's directory: they can also see a `user`
+    /// whom these rules hide.
+    ///
+    /// Returns `None` if `user` is not a member or, in a self group, is not shown. Reads the
+    /// nearest replica, because a question about many members would otherwise cause as many
+    /// requests to the home.
     pub(crate) async fn shows_presence(
         &self,
         group: GroupId,
@@ -262,8 +265,8 @@ impl Core {
         while all.next().await.is_some() {}
     }
 
-    /// Closes the sessions that may have missed a change of their user's list of groups or own data
-    /// when the node replaced its replica. Their clients connect again and read everything.
+    /// Closes the sessions that may have missed a change of their user's self group when the node
+    /// replaced its replica of that group. Their clients connect again and read everything.
     async fn check_replaced_own(&self) {
         let deadline = Instant::now() + ACCESS_WAIT;
         let check = |(recipient, version): (Arc<Recipient>, u64)| async move {
@@ -346,8 +349,8 @@ impl Core {
         }
     }
 
-    /// Like [`Core::check`], for a watcher. The start of the watcher's visible history does not
-    /// change.
+    /// Like [`Core::check`], for a watcher, who reads without being a member. The start of the
+    /// watcher's visible history does not change.
     async fn check_watcher(&self, group: GroupId, recipient: &Recipient, head: &Head) -> bool {
         match watching(&*self.cluster_port, group, recipient.known_user()).await {
             Ok(found) => {

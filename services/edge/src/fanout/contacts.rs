@@ -16,7 +16,8 @@ use crate::frames::push;
 const AT_ONCE: usize = 200;
 
 impl Fanout {
-    /// Applies changes of a user's contacts.
+    /// Pushes the changed contacts to the user's sessions, and stops showing them the presence of
+    /// contacts who are not friends.
     pub(super) fn update_contacts(&self, user: UserId, changes: &GroupPush) {
         let own = user.self_group();
         let mut changed = Vec::new();

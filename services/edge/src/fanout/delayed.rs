@@ -15,7 +15,7 @@ use folkmoot_wire::proto::{GroupPush, GroupValue, MemberAuthority, MemberStatus,
 use folkmoot_wire::row::RowKey;
 use tokio::time::Instant;
 
-/// Limits how often a crowd gets a changed count.
+/// Limits how often a crowd (more than [`SMALL_GROUP`] active sessions) gets a changed count.
 #[derive(Default)]
 pub(super) struct CountPace {
     pushed: Option<Instant>,
@@ -128,7 +128,8 @@ impl Delayed {
     }
 }
 
-/// The authority in the row of a member who joined without an entry.
+/// The role and status (`MemberAuthority`) of a member who joined without an entry in the log.
+/// `None` for any other row.
 pub(super) fn quiet_member(row: &Row) -> Option<MemberAuthority> {
     let Some(row::Value::Member(member)) = &row.value else {
         return None;
@@ -137,6 +138,8 @@ pub(super) fn quiet_member(row: &Row) -> Option<MemberAuthority> {
     (authority.quiet > 0 && authority.status() == MemberStatus::Member).then_some(authority)
 }
 
+/// For a member who joined without an entry: the key of their cursor row, and the seq at which the
+/// cursor starts.
 fn first_cursor(member: &Row) -> Option<(Bytes, u64)> {
     let authority = quiet_member(member)?;
     let Ok(RowKey::Member(user)) = RowKey::from_slice(&member.key) else {

@@ -93,7 +93,8 @@ pub(super) fn public_rows(gathered: &Gathered, small: bool) -> Vec<Row> {
         .collect()
 }
 
-/// The part of a public row that watchers get.
+/// The part of a public row that watchers (readers who are not members) get. `None` for all rows
+/// but the group's own and its profile.
 pub(super) fn row_for_watchers(row: Row) -> Option<Row> {
     let value = match row.value? {
         row::Value::Group(value) => row::Value::Group(value.for_watchers()),
@@ -169,7 +170,7 @@ fn row_for_clients(row: &Row) -> Option<Row> {
     Some(row)
 }
 
-/// The frame for a changed profile.
+/// The frame with the group's new profile, or `None` if no readable profile is among the changes.
 pub(super) fn profile_changed(group: &GroupId, gathered: &Gathered) -> Option<Bytes> {
     let row = gathered.rows.get(&RowKey::Profile.to_bytes())?;
     let content = profile_content(group, row)?;
@@ -215,6 +216,7 @@ pub(crate) fn own_reactions(row: &Row) -> Option<OwnReactions> {
 #[derive(Default)]
 pub(super) struct ChangedReactions {
     public: Vec<MessageResponses>,
+    /// The encoded frames of `public`.
     frames: Vec<Bytes>,
     own: BTreeMap<UserId, Vec<MessageResponses>>,
 }

@@ -111,6 +111,8 @@ impl Fanout {
         }
     }
 
+    /// The frame with the cached faces of those `users` who are in none of the `earlier` sets.
+    /// `None` if there are no such faces.
     fn frame_without(&self, users: &Users, earlier: &[&Users]) -> Option<Bytes> {
         let is_new = |user: &UserId| !earlier.iter().any(|others| others.contains(user));
         let users = users.iter().copied().filter(is_new);

@@ -47,9 +47,9 @@ pub(super) struct PushEffects {
     pub(super) visible: Vec<UserId>,
 }
 
-/// A session that has the group in its list, but not active. Once a second it receives the
-/// number of unread entries, and mentions of its user arrive at once. A watcher whose list gains the
-/// group is passive too: a bump tells its client to activate the group again, as a member.
+/// A session whose user belongs to the group, but does not have it open. It gets bumps (notices
+/// with the unread count) once a second, and at once for a mention. A watcher (a reader who is not
+/// a member) who joins is passive too: a bump makes its client activate the group as a member.
 pub(super) struct Passive {
     pub(super) recipient: Arc<Recipient>,
     /// The `count` of the user's cursor, as last known. An outdated value makes the unread
@@ -95,8 +95,8 @@ impl Passive {
         self.sent_early = 0;
     }
 
-    /// Sends a bump because the user has read more, or changed a setting. Returns whether the
-    /// caller has to wake the writer.
+    /// Sends a bump because the user has read up to the running `count`, or changed a setting
+    /// (`None`). Returns whether the caller has to wake the writer.
     pub(super) fn own_state_changed(
         &mut self,
         group: GroupId,
@@ -162,6 +162,7 @@ impl GroupState {
         !self.active.is_empty() && head > self.entries_to
     }
 
+    /// Takes the member count, settings and head from a fresh read of the group.
     pub(super) fn update(&mut self, info: &GroupInfo) {
         self.members = info.value.member_count;
         self.admits_watchers = info.value.admits_watchers();
@@ -364,8 +365,8 @@ impl GroupState {
         effects
     }
 
-    /// Suspends the sessions that wait for entries, because these entries do not arrive and
-    /// may revoke the access of a session. Returns whether a check is necessary.
+    /// Gives up on entries that the head has announced but that have not arrived. Suspends the
+    /// sessions that lack them, since one may revoke access. Returns whether access needs a check.
     pub(super) fn stop_waiting(&mut self) -> bool {
         let head = self.head.as_ref().map_or(0, |head| head.seq);
         self.entries_to = self.entries_to.max(head);

@@ -1,4 +1,4 @@
-//! What clients see of the rows of notes.
+//! Converts the rows of notes (documents that members write together) for clients.
 
 use bytes::Bytes;
 use folkmoot_wire::GroupId;
@@ -8,7 +8,8 @@ use folkmoot_wire::row::RowKey;
 use super::window::Gathered;
 use crate::frames::push;
 
-/// A note with the changes that the `reader` lacks. Without a reader, it has no changes.
+/// Converts a note's row for clients, with only the document changes that `reader` lacks, or with
+/// none if there is no reader. `None` if the row is not a note.
 pub(crate) fn note_state(row: &Row, reader: Option<&GetNote>) -> Option<NoteState> {
     let Some(row::Value::Note(value)) = &row.value else {
         return None;
@@ -41,8 +42,8 @@ pub(crate) fn note_state(row: &Row, reader: Option<&GetNote>) -> Option<NoteStat
     })
 }
 
-/// The frame that announces changed notes, without their changes. Only the clients that have one of
-/// the notes open request those.
+/// The frame that announces changed notes; `None` if no note has changed. It omits the document
+/// changes, which a client requests only while it has the note open.
 pub(super) fn notes_changed(group: &GroupId, gathered: &Gathered) -> Option<Bytes> {
     let rows = gathered.rows.values();
     let notes: Vec<NoteState> = rows.filter_map(|row| note_state(row, None)).collect();

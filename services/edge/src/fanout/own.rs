@@ -35,6 +35,8 @@ impl Fanout {
         }
     }
 
+    /// Applies changes of the user's self group to their sessions: updates the name and settings,
+    /// ends sessions that have lost access, and pushes changed devices and private data of groups.
     pub(super) fn update_own(&self, user: UserId, changes: &GroupPush) {
         let head = changes.head.clone().unwrap_or_default();
         for recipient in self.sessions_of(&user) {
@@ -85,7 +87,8 @@ impl Fanout {
     }
 }
 
-/// What a user keeps about a group, without the notices that have expired at the time `now_ms`.
+/// The user's private data about a group, such as a draft, without the notices that have expired at
+/// the time `now_ms`.
 pub(crate) fn own_state(now_ms: u64, group: GroupId, value: &OwnValue) -> OwnState {
     let mut value = value.clone();
     value.notices.retain(|notice| notice.until_ms > now_ms);

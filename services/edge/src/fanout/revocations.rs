@@ -51,6 +51,7 @@ impl Revocation {
         self.at.seq
     }
 
+    /// Whether this revocation is newer than the membership at version `member`, and so ends it.
     pub(super) fn ends(&self, member: MemberVersion) -> bool {
         self.at > member
     }
@@ -138,6 +139,7 @@ impl Revocations {
         }
     }
 
+    /// Records the change of access in a member row. `from` is the first seq of the push, or 0.
     fn read_member(&mut self, user: UserId, value: &MemberValue, from: u64) {
         let authority = value.authority.unwrap_or_default();
         match authority.status() {

@@ -66,7 +66,8 @@ impl Senders {
         late.is_some()
     }
 
-    /// The faces for a flush, if there are any.
+    /// Takes the faces to send with the gathered entries, or `None` if there are none. A face that
+    /// is still being read follows in a later flush.
     pub(super) fn take_faces(&mut self) -> Option<SenderFaces> {
         let mut faces: Vec<(u64, Face)> = Vec::new();
         for (seq, user) in std::mem::take(&mut self.gathered) {
@@ -97,7 +98,8 @@ pub(super) struct SenderFaces {
 }
 
 impl SenderFaces {
-    /// The frame for a session that may see the entries `from` to `to`.
+    /// The frame with the faces of those who sent the entries `from` to `to`; `None` if it would be
+    /// empty.
     pub(super) fn frame_for(&self, from: u64, to: u64) -> Option<Bytes> {
         if from <= self.first && self.last <= to {
             return Some(self.frame.clone());

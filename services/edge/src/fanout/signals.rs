@@ -1,4 +1,5 @@
-//! Counts the viewers at this edge, and sends them the signals of their groups.
+//! Counts the viewers of each group (the sessions that have it active) at this edge, and sends them
+//! the group's signals: ephemeral events that are never stored.
 
 use std::collections::BTreeMap;
 
@@ -30,7 +31,7 @@ impl Fanout {
     }
 
     /// Takes the groups in which sessions have come or gone. Returns each with the number of
-    /// sessions that have it active now, and the number of hidden ones among them.
+    /// sessions that have it active now, and the number of those whose user's presence is hidden.
     pub(crate) fn take_changed_viewers(&self) -> Vec<(GroupId, u64, u64)> {
         let groups = std::mem::take(&mut *self.changed_viewers.lock());
         let count = |group: GroupId| {
@@ -48,8 +49,9 @@ impl Fanout {
     }
 
     /// Queues one frame for each session that has something new to receive. `signals.pieces` must
-    /// be sorted by seq. A session gets its first viewer count at once, and later ones only if
-    /// `is_round`. A crowd skips some rounds.
+    /// be sorted by seq. A session gets its first viewer count at once. It gets later ones only if
+    /// `is_round` says that the periodic update is due, and less often in a group with many
+    /// viewers.
     pub(crate) fn push_signals(
         &self,
         group: GroupId,

@@ -30,7 +30,7 @@ use crate::group_subscriptions::GroupSubscription;
 use crate::outbound::Pushed;
 use crate::outbound::recipient::Recipient;
 
-/// The state of a group, as read for one of its members or watchers.
+/// The state of a group, as read for a member or a watcher (a reader who is not a member).
 #[derive(Debug, Clone, Default)]
 pub(crate) struct GroupInfo {
     /// The head, read after the session was registered.
@@ -111,6 +111,7 @@ struct Skipped {
 }
 
 impl Skipped {
+    /// Stands for entries that may have been missed, whose seqs are unknown.
     fn with_a_hole() -> Self {
         Self {
             first: 1,
@@ -129,7 +130,7 @@ impl Skipped {
         }
     }
 
-    /// Whether every entry after `head` was published here.
+    /// Whether the skipped entries, if any, follow the seq `head` without a hole.
     fn continues(&self, head: u64) -> bool {
         self.first == 0 || (self.first <= head + 1 && !self.hole)
     }
@@ -209,7 +210,7 @@ impl Subscriber {
         }
     }
 
-    /// Whether nobody has let the user into the encrypted conversation yet.
+    /// Whether the user still waits for a member to give them the keys of the encrypted group.
     pub(super) fn waits_for_keys(&self) -> bool {
         self.visible_from == WAITING
     }
@@ -434,7 +435,8 @@ impl Subscriber {
         queued
     }
 
-    /// Queues the changed rows for this session.
+    /// Queues the changed rows for this session. `small` says whether the group is small enough for
+    /// members to get each other's cursors.
     pub(super) fn push_rows(
         &mut self,
         group: &GroupId,

@@ -83,8 +83,8 @@ impl Fanout {
         }
     }
 
-    /// The sessions whose self group was replaced, each with the version of it that the session
-    /// had then. The caller closes those that have missed a change.
+    /// Takes the sessions for whose user's self group the node has replaced its replica, each with
+    /// the version that the session had before. The caller closes those that have missed a change.
     pub(crate) fn take_replaced_own(&self) -> Vec<(Arc<Recipient>, u64)> {
         let replaced = std::mem::take(&mut *self.replaced_own.lock());
         replaced.into_values().collect()

@@ -1,5 +1,5 @@
-//! Tells clients about new entries in their passive groups: once a second, and at once when
-//! an entry mentions the user.
+//! Tells clients about new entries in their passive groups, those that they do not have open. Such
+//! a notice is a *bump*. It is sent once a second, and at once when an entry mentions the user.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -24,8 +24,8 @@ use folkmoot_ports::ReadState;
 const BEHIND: Duration = Duration::from_secs(2);
 
 impl Fanout {
-    /// Registers a group from the user's list as passive. Pass `head` and `cursor_count` if they
-    /// are known.
+    /// Makes a group of the user passive in this session. Pass the group's `head` and
+    /// `cursor_count`, the running count up to which the user has read, if they are known.
     pub(crate) fn add_passive(
         &self,
         recipient: &Arc<Recipient>,
@@ -63,6 +63,8 @@ impl Fanout {
         }
     }
 
+    /// Unregisters a passive group, and tells the client that it has lost access, unless it still
+    /// reads the group as a watcher.
     pub(crate) fn remove_passive(&self, recipient: &Recipient, group: &GroupId) {
         recipient.groups.lock().passive.remove(group);
         let stripe = &mut *self.stripe(group).lock();
@@ -86,7 +88,7 @@ impl Fanout {
         sessions.flat_map(|s| s.values().cloned()).collect()
     }
 
-    /// Applies changes of a user's list of groups.
+    /// Adds and removes passive groups in the user's sessions as the user's list of groups changes.
     pub(super) fn update_list(&self, user: UserId, rows: &[Row], deleted: &[Tombstone]) {
         for row in deleted {
             if let Ok(RowKey::Listed(group)) = RowKey::from_slice(&row.key) {
@@ -179,8 +181,9 @@ impl Fanout {
         })
     }
 
-    /// Runs once a second. Sends the bumps and the delayed rows, and suspends
-    /// sessions whose entries do not arrive. Returns the data that further bumps need.
+    /// Runs once a second. Sends the bumps and the delayed rows, and suspends sessions whose
+    /// entries do not arrive. Returns the heads and cursors that must be looked up for the
+    /// remaining bumps.
     pub(crate) fn notify(&self, now: Instant) -> Lookups {
         let mut lookups = Lookups::default();
         let mut bumped = BTreeMap::<SessionId, Arc<Recipient>>::new();

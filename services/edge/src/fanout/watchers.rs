@@ -1,4 +1,4 @@
-//! The sessions that have a group active without being members.
+//! Watchers: the sessions that have a group active although their user is not a member.
 
 use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_wire::GroupId;

@@ -53,7 +53,8 @@ impl Gathered {
         visible_from <= self.from && self.first_edited.is_none_or(|seq| visible_from <= seq)
     }
 
-    /// Whether entry `from` directly follows the gathered ones.
+    /// Whether the entry with the seq `from` directly follows the gathered ones, or none are
+    /// gathered.
     pub(super) fn continues(&self, from: u64) -> bool {
         self.from == 0 || from == self.to + 1
     }
@@ -169,6 +170,7 @@ impl Window {
             || self.is_full(OVERFULL, options)
     }
 
+    /// Whether the window has reached `times` its limit of entries or of bytes.
     fn is_full(&self, times: usize, options: &WindowOptions) -> bool {
         self.gathered.entries.len() >= options.entries * times
             || self.gathered.bytes >= options.bytes * times
@@ -184,7 +186,7 @@ impl Window {
         self.opened.map(|opened| opened + options.time)
     }
 
-    /// The timer has reached the deadline.
+    /// Records that the timer has fired, so that [`Window::deadline`] can ask for a new one.
     pub(super) fn timer_fired(&mut self) {
         self.has_timer = false;
     }

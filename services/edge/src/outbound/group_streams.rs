@@ -33,6 +33,7 @@ pub(super) struct GroupStreams {
     written: u32,
     /// Groups that recently used the main stream.
     recent: Vec<GroupId>,
+    /// When the streams were last checked for being idle.
     checked: Option<Instant>,
 }
 
@@ -48,6 +49,7 @@ pub(super) struct GroupStream {
     behind: Option<u32>,
     queue: VecDeque<Bytes>,
     bytes: usize,
+    /// A notice of missed entries or lost access that waits for room on this stream.
     pub(super) pending: Option<Pending>,
     /// Whether a frame was queued since the last check for idle streams.
     used: bool,
@@ -75,8 +77,8 @@ impl GroupStream {
         Some(pending.encode(self.group))
     }
 
-    /// Takes the next frames, and counts those that were in the queue. Returns no frames at
-    /// the end of the stream.
+    /// Takes the next frames, up to `frames` and `bytes`. Also returns the amount that has left the
+    /// queue, which excludes the stream's header. Returns no frames at the end of the stream.
     fn pop(&mut self, frames: usize, bytes: usize) -> (Vec<Bytes>, Limits) {
         let behind = self.behind.take();
         let mut batch: Vec<Bytes> = behind.map(|b| header(self.number, b)).into_iter().collect();
@@ -121,8 +123,8 @@ impl GroupStreams {
         self.open.iter().fold((0, 0), sum)
     }
 
-    /// Whether a group that uses the main stream should get a stream of its own. It should if it
-    /// has recently used the main stream already, and there are other groups that it could delay.
+    /// Records that a group uses the main stream, and returns whether it should get its own. It
+    /// should if it has recently used the main stream already, and could delay other groups.
     pub(super) fn is_due(&mut self, group: &GroupId) -> bool {
         if !self.recent.contains(group) {
             if self.recent.len() == limits::GROUP_STREAMS {
@@ -154,8 +156,8 @@ impl GroupStreams {
         self.open.push(stream);
     }
 
-    /// Ends the stream of a group. The caller puts a barrier with the returned number on the
-    /// main stream.
+    /// Ends the stream of a group and returns its number, or `None` if it has no stream. The caller
+    /// puts a barrier with that number on the main stream.
     pub(super) fn end(&mut self, group: &GroupId) -> Option<u32> {
         let stream = self.get_mut(group)?;
         stream.ended = true;
@@ -196,8 +198,9 @@ impl GroupStreams {
         self.taken += barriers;
     }
 
-    /// The next write on one of the streams for which `free` returns true. A stream is
-    /// removed together with its last write.
+    /// The next write on one of the streams for which `free` returns true, and the amount that it
+    /// takes from the queue. `closed` says that the session's queue is closed, which ends each
+    /// stream once it is empty. A stream is removed together with its last write.
     pub(super) fn pop(
         &mut self,
         free: impl Fn(u32) -> bool,

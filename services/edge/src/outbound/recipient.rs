@@ -30,7 +30,8 @@ pub(crate) struct Recipient {
     pub(crate) bumps: bool,
     /// Whether the client requested tentative entries.
     pub(crate) tentative: bool,
-    /// Whether the client requested changed reactions.
+    /// Whether the client has the feature `chat`, and so gets changes of reactions, profiles,
+    /// notes, contacts and the user's private data.
     pub(crate) chat: bool,
     /// Whether the client counts followed threads.
     pub(crate) threads: bool,
@@ -53,6 +54,7 @@ pub(crate) struct Recipient {
     pub(crate) account_session: Option<SessionClaim>,
     /// When the user's access expires, in milliseconds since 1970; 0 means never.
     pub(crate) until_ms: AtomicU64,
+    /// Notified when `until_ms` changes.
     pub(crate) until_changed: Notify,
 }
 

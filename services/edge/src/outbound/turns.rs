@@ -38,6 +38,7 @@ const ACKNOWLEDGED_WITHIN: Duration = Duration::from_millis(400);
 /// writer; replies do. Dropping it wakes the writer.
 pub(crate) struct Turn {
     outbound: Arc<Outbound>,
+    /// Whether the turn has written all queued frames itself, so that the writer need not wake.
     is_written: bool,
 }
 
@@ -118,6 +119,7 @@ impl TurnReceiver {
     }
 }
 
+/// Writes the queued frames of WebSocket sessions, for up to [`WRITERS`] sessions in each task.
 async fn write_directly(mut turns: mpsc::UnboundedReceiver<Turn>) {
     let mut next = Vec::new();
     while turns.recv_many(&mut next, WRITERS).await > 0 {
@@ -127,6 +129,8 @@ async fn write_directly(mut turns: mpsc::UnboundedReceiver<Turn>) {
     }
 }
 
+/// Wakes the writers of QUIC sessions, one batch per tick. The batches grow while acknowledgements
+/// arrive in time, and shrink when they are late.
 async fn pace(mut turns: mpsc::UnboundedReceiver<Turn>) {
     let threads = Handle::current().metrics().num_workers();
     let (fewest, most) = PACED_WRITERS.into_inner();

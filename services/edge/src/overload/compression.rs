@@ -43,8 +43,8 @@ impl CompressionBudget {
     }
 }
 
-/// Whether the edge may compress this answer. The size of compressed data tells a stranger
-/// whether their text resembles a secret beside it, so answers with keys or invitations stay plain.
+/// Whether the edge may compress this answer. Answers with keys or invitations stay plain: the
+/// compressed size would tell an attacker whether their own text resembles a secret beside it.
 pub(crate) fn is_compressible(body: &Body) -> bool {
     matches!(
         body,

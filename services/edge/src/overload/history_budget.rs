@@ -40,6 +40,7 @@ type Reserved = Mutex<Option<OwnedSemaphorePermit>>;
 #[derive(Debug)]
 pub(crate) struct PageReservation {
     reserved: Arc<Reserved>,
+    /// Counts the page towards the limit of its session, [`SessionPages`].
     _page: OwnedSemaphorePermit,
 }
 

@@ -41,6 +41,7 @@ impl Newcomer {
         self.groups.give_back();
     }
 
+    /// Whether both token buckets are full again, so that nothing counts as used.
     pub(super) fn is_full(&self, now: Instant) -> bool {
         self.messages.is_full(now) && self.groups.is_full(now)
     }

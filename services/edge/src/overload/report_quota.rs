@@ -1,4 +1,5 @@
-//! Limits the reports of each user, and lets a crowd of reporters copy a message only once.
+//! Limits how many reports to the moderators each user files. Also serializes the reports of one
+//! message, so that the message is copied as evidence only once.
 
 use std::time::Duration;
 
@@ -37,7 +38,8 @@ impl ReportQuota {
         self.daily.lock().give_back(&user, 1);
     }
 
-    /// The lock that all reports of this message share.
+    /// The lock to hold while a reported message is copied as evidence. All reports of this message
+    /// get the same lock.
     pub(crate) fn copying(&self, group: GroupId, seq: u64) -> &tokio::sync::Mutex<()> {
         &self.copying[(usize::from(group.slot().0) ^ seq as usize) % self.copying.len()]
     }

@@ -64,7 +64,7 @@ pub(crate) struct UserQuota {
     tells: Mutex<WorkTime>,
     /// The stricter limits for a new user. Set only while the cluster limits new users.
     newcomer: Mutex<Option<Box<Newcomer>>>,
-    /// Lets one request at a time wait for the end of a debt.
+    /// Lets one request at a time wait until the user's overdrawn CPU time (the debt) is paid off.
     next_request: Semaphore,
     /// Lets the sessions of a user in debt read one frame at a time.
     next_frame: Semaphore,

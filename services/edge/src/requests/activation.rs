@@ -32,13 +32,14 @@ const CATCH_UP: Duration = Duration::from_secs(2);
 const ASK_HOME_AFTER: Duration = Duration::from_millis(250);
 /// How long to wait for the last entry of the client, if it is in the archive.
 const ARCHIVE_WAIT: Duration = Duration::from_millis(500);
-/// Room to reserve for the reply to one group, in bytes. Without an opening, it is smaller.
+/// Room to reserve for the reply to one group, in bytes. The reply is smaller unless it has an
+/// opening, the data needed to show the group.
 const REPLY_BYTES: usize = 1_024;
 /// Maximum bytes of tentative entries sent with the replies, which do not wait for room. The client
 /// gets the other entries when they are committed.
 const TENTATIVE_BYTES: usize = limits::SESSION_QUEUE_BYTES / 4;
 
-/// The result of the first steps for one group.
+/// The result of [`prepare`] for one group, from which [`go_live`] completes the activation.
 pub(crate) struct Prepared {
     reply: Activated,
     /// Present unless the activation has failed.
@@ -197,6 +198,8 @@ pub(crate) fn tentative(session: &Session, replies: &[Activated]) -> Vec<Bytes> 
     frames.collect()
 }
 
+/// Does the work of [`prepare`] for one group, by the deadline `until`. Returns the group, the
+/// reply for the client, and the state that the fan-out needs to make the session live.
 async fn join(
     session: &Arc<Session>,
     resume: Resume,
@@ -236,8 +239,8 @@ fn timed_out() -> Fault {
     )
 }
 
-/// Makes the node follow the group, if the user is a member or may watch it. Also returns whether
-/// the session is a watcher.
+/// Makes the node follow the group, if the user is a member or may watch it (read it without
+/// joining). Also returns whether the session is a watcher.
 async fn subscribe(
     session: &Arc<Session>,
     group: GroupId,
@@ -335,7 +338,8 @@ async fn catch_up(
     }
 }
 
-/// Waits until this node has the entry that made the user a member.
+/// Waits until this node has the entry that made the user a member. Returns a head that includes
+/// that entry, and the user's membership.
 async fn membership(
     session: &Session,
     group: GroupId,
@@ -414,6 +418,7 @@ async fn can_resume(
     }
 }
 
+/// Whether the log has an entry with the client's seq and chain hash. False if it was deleted.
 async fn has_entry(session: &Session, group: GroupId, resume: &Resume) -> Result<bool, Fault> {
     let range = LogRange {
         after: resume.seq - 1,

@@ -19,7 +19,7 @@ pub(super) enum ReplySize {
     Large,
 }
 
-/// Starts a handler. Never waits: a handler that has to wait continues in a task.
+/// Runs a handler and sends its reply. Never waits: a handler that has to wait continues in a task.
 pub(super) async fn answer(
     session: &Arc<Session>,
     pending: PendingRequest,

@@ -27,8 +27,8 @@ pub(super) async fn is_answer(session: &Session, group: GroupId, user: UserId) -
         && is_admin(session, group).await == Ok(true)
 }
 
-/// Whether the session's user is accepted through an invitation when they join. Always false for a
-/// user who has the right to join anyway, and so is no applicant.
+/// Whether the session's user has asked to join, and has an invitation that accepts them. Always
+/// false for a user who has the right to join anyway, and so is no applicant.
 pub(super) async fn is_invited(session: &Session, group: GroupId) -> Result<bool, Fault> {
     Ok(!session.may(UserRight::Join).await?
         && is_accepted_by_invitation(&*session.core.cluster_port, group, session.user).await?)

@@ -19,6 +19,7 @@ pub(super) fn too_soon(wait: Duration) -> Fault {
     too_many("", wait)
 }
 
+/// Fails with `too_large` if `count` exceeds `most`. `what` names the counted thing in the error.
 pub(super) fn check_count(what: &str, count: usize, most: usize) -> Result<(), Fault> {
     if count > most {
         let detail = format!("{what}: {count}, at most {most}");

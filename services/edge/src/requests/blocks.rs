@@ -1,5 +1,5 @@
-//! Hides the status and presence of a user from those whom the user has blocked. Also hides them if
-//! the user's home does not answer in time.
+//! Hides a user's status and presence from those whom the user has blocked. They also stay hidden
+//! if the user's blocks cannot be read in time.
 
 use std::time::Duration;
 
@@ -9,6 +9,7 @@ use tokio::time::timeout;
 
 use crate::session::Session;
 
+/// Timeout for reading whether a user has blocked another.
 const WAIT: Duration = Duration::from_secs(1);
 
 /// Whether `user` has blocked the session's user. Also true if the read fails or times out.

@@ -1,4 +1,5 @@
-//! Starts calls, and connects devices to the call's forwarder (media server).
+//! Starts calls, and connects devices to the call's forwarder (media server). A *seat* is the place
+//! of one device in a call.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -34,8 +35,8 @@ use crate::session::send_queue::reply_to;
 
 /// The text that clients without support for calls show for a call's message.
 const FALLBACK_TEXT: &str = "📞 Call";
-/// Member count above which `GetCall` asks the group's home about a call that has just begun only
-/// for members whom the call may be ringing.
+/// In a group with more members, `GetCall` trusts a replica that shows no call, unless the user has
+/// an unread mention and so may be being rung. In smaller groups, it also asks the home.
 const CROWD: u32 = 1_000;
 /// Maximum time that `LeaveCall` waits for a direct call to end. Another device can keep the call
 /// going.
@@ -121,7 +122,8 @@ fn check_seals(group: GroupId, seals: bool) -> Result<(), Fault> {
     Ok(())
 }
 
-/// The users whom a new call rings.
+/// The users whom a new call rings: the `chosen` ones, or in a direct group the other member. Never
+/// the caller.
 async fn rung(session: &Session, group: GroupId, chosen: &[Bytes]) -> Result<Vec<Bytes>, Fault> {
     let mut users = (chosen.iter().map(|user| user_id(user))).collect::<Result<Vec<_>, _>>()?;
     if newest_group(session, group, |value| value.seq > 0)
@@ -288,8 +290,7 @@ async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Resul
     take_seat(session, call, forwarder, &request.offer, 0).await
 }
 
-/// Asks `forwarder`, the node that the group's row names, which node has this seat, or which should
-/// get a new one.
+/// Asks the call's `forwarder` which node has this seat, or which node should get a new one.
 async fn locate(
     session: &Session,
     call: CallId,
@@ -312,6 +313,8 @@ fn node_of_seat(session: &Session, located: &Result<CallReply, Fault>) -> NodeId
     }
 }
 
+/// Asks the node `forwarder` for a new seat if `seat` is 0, and otherwise to renew that seat.
+/// `offer` is the device's SDP offer, which a renewal may leave empty.
 async fn take_seat(
     session: &Session,
     call: CallId,

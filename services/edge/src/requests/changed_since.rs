@@ -23,9 +23,11 @@ const SHARDS_MAX: usize = 4_096;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Token {
     pub(super) user: UserId,
+    /// Whether the client's list of groups includes encrypted conversations.
     pub(super) has_encrypted: bool,
     /// The version of the list of groups.
     pub(super) list: u64,
+    /// The highest version of each shard that the client has received.
     pub(super) shards: BTreeMap<ShardId, u64>,
 }
 

@@ -18,6 +18,7 @@ pub(super) struct Command {
     group: GroupId,
     bot: BotRecord,
     name: String,
+    /// The rest of the message after the command's name.
     text: String,
 }
 
@@ -65,6 +66,7 @@ pub(super) fn run(session: &Arc<Session>, request: PendingRequest, send: &Send, 
     });
 }
 
+/// Checks that the user may post and that the bot may act, and hands the command to the bot.
 async fn start(
     session: &Session,
     command: Command,

@@ -81,12 +81,15 @@ pub(super) async fn update(
     }))
 }
 
+/// Trims a text and checks its length. `field` names it in the error.
 pub(super) fn text(field: &str, text: &str, max: usize) -> Result<String, Fault> {
     let text = text.trim();
     check_length(field, text, max)?;
     Ok(text.to_owned())
 }
 
+/// Cleans and checks a name-like text: it has no control characters, and at most the length of a
+/// nick. `field` names it in the error.
 pub(super) fn text_line(field: &str, line: &str) -> Result<String, Fault> {
     match line.chars().any(char::is_control) {
         true => Err(invalid(format!(
@@ -187,6 +190,8 @@ pub(super) async fn get_contacts(
     Ok(server_frame::Body::Contacts(contacts))
 }
 
+/// Returns a page of the contacts that have changed since `request.since`. The first page also has
+/// the user's own card: their name and privacy settings.
 pub(super) async fn list(session: &Session, request: &GetContacts) -> Result<Contacts, Fault> {
     let (is_first, mut after) = (request.page.is_empty(), Bytes::new());
     if is_first {
@@ -236,8 +241,8 @@ pub(super) fn since_before(since: u64) -> u64 {
     Hlc::from_parts(since.saturating_sub(REPEATED_MS), 0).as_u64()
 }
 
-/// Waits until this node follows the user's self group. Gives up if that takes long, and the caller
-/// then reads from the nearest replica.
+/// Waits until this node follows the user's self group, so that its changes are pushed. Returns at
+/// once for a client without the feature `bumps`, and gives up after the checks of [`FOLLOWED`].
 pub(super) async fn followed(session: &Session) {
     for _ in 0..FOLLOWED.0 {
         if !session.recipient.bumps || session.own_list.get().is_some() {

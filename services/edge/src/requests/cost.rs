@@ -73,6 +73,7 @@ pub(super) fn rekey_cost(rekey: &Rekey) -> Cost {
     cost
 }
 
+/// The memory of the decoded lists in a `Rekey`, in bytes.
 pub(super) fn rekey_lists(rekey: &Rekey) -> usize {
     let body = rekey.body.as_ref();
     list(&rekey.copies) + body.map_or(0, |body| list(&body.added) + list(&body.removed))

@@ -67,8 +67,8 @@ pub(super) async fn create(
     created(group, propose(session, group, append).await?)
 }
 
-/// Proposes the first entry of a group, within the user's daily limit of new groups. A group that
-/// the user is already a member of does not count.
+/// Proposes the first entry of a group, within the user's daily limit of new groups. Only a newly
+/// created group counts, and the limit does not refuse a group of which the user is a member.
 async fn propose(session: &Session, group: GroupId, append: Append) -> Result<Outcome, Fault> {
     let is_newcomer = session.is_new().await;
     let charged = charge(session, is_newcomer);

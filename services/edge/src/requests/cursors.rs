@@ -37,9 +37,9 @@ pub(super) async fn mark_read(
     })
 }
 
-/// Moves the read cursor of a member, and notifies their devices. With `is_hidden`, others get no
-/// read receipt. `reader` is the requesting session. Returns how long that session's next read mark
-/// would be delayed.
+/// Moves the read cursor of a member to `seq`, and notifies their devices. With `is_hidden`, others
+/// get no read receipt. `reader` is the requesting session, if any. Returns how long the edge would
+/// hold back that session's next `MarkRead` in this group.
 pub(crate) async fn move_cursor(
     core: &Core,
     group: GroupId,
@@ -168,7 +168,8 @@ pub(super) async fn get_cursors(
     }))
 }
 
-/// The cursor in a row, as far as `viewer` may see it.
+/// The cursor in a row, as far as `viewer` may see it. `has_receipts` says whether the viewer has
+/// read receipts on: without them, the cursors of others are `None`.
 fn cursor_for(viewer: UserId, has_receipts: bool, row: Row) -> Option<UserCursor> {
     let (Ok(RowKey::Cursor(user)), Some(row::Value::Cursor(cursor))) =
         (RowKey::from_slice(&row.key), row.value)
@@ -188,6 +189,7 @@ fn cursor_for(viewer: UserId, has_receipts: bool, row: Row) -> Option<UserCursor
     })
 }
 
+/// Reads the cursor rows of these users. Users without one are left out.
 async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec<Row>, Fault> {
     if users.len() > limits::PAGE_ROWS as usize {
         let detail = format!("users: at most {}", limits::PAGE_ROWS);

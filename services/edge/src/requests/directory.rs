@@ -91,6 +91,7 @@ fn position(page: &[u8]) -> Result<Option<Position<'_>>, Fault> {
     }
 }
 
+/// Adds the group's shortened topic to its entry, if the profile can be read in time.
 async fn with_topic(session: &Session, mut entry: DirectoryEntry) -> DirectoryEntry {
     if let Ok(group) = GroupId::from_slice(&entry.id)
         && let read = session.core.cluster_port.row(group, RowKey::Profile)

@@ -98,6 +98,7 @@ pub(super) fn files_of(send: &Send) -> Vec<ObjectId> {
     ids.filter_map(|id| ObjectId::from_slice(id).ok()).collect()
 }
 
+/// The fields of an encrypted message that nodes may read: which key it uses, and its files.
 pub(super) fn parts_of(send: &Send) -> Box<EncryptedParts> {
     Box::new(EncryptedParts {
         key: send.key,

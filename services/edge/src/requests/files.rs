@@ -1,4 +1,4 @@
-//! The files of messages: checks their form.
+//! Checks the attachments of messages for valid ids and for the limits on their metadata.
 
 use folkmoot_wire::proto::Content;
 use folkmoot_wire::{Fault, ObjectId, limits};

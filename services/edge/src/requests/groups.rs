@@ -36,13 +36,13 @@ const ROWS_MAX: usize = 5 * GROUPS_MAX;
 /// The first and the longest pause between attempts to follow the user's list.
 const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(30));
 
-/// A group of the list.
+/// A group in the user's list of groups, with the user's read state in it.
 struct ListedGroup {
     group: GroupId,
     listed: ListedValue,
     /// The head and the cursor. Empty if unknown, or if the group was removed from the list.
     standing: ReadState,
-    /// Number of unread entries that the user has deleted.
+    /// Number of unread entries that the user has deleted for themselves only.
     deleted: u64,
 }
 
@@ -69,7 +69,8 @@ impl ListedGroup {
     }
 }
 
-/// Reads a page of the list. Also returns the key for the next page, empty at the end.
+/// Reads a page of the user's list of groups. Also returns the key for the next page, which is
+/// empty at the end.
 async fn list_page(
     session: &Session,
     after: Bytes,
@@ -91,7 +92,7 @@ async fn list_page(
     Ok((rows.into_iter().filter_map(listed).collect(), next))
 }
 
-/// Reads the rows of these groups in the list. Groups without a row are left out.
+/// Reads these groups' rows in the user's list of groups. Groups without a row are left out.
 async fn named_groups(
     session: &Session,
     groups: &[Bytes],
@@ -113,7 +114,8 @@ async fn named_groups(
     Ok(listed)
 }
 
-/// Reads the list up to [`GROUPS_MAX`]. Also returns whether there are more groups.
+/// Reads the user's list of groups, including those recently left, until it reaches [`GROUPS_MAX`]
+/// or [`ROWS_MAX`]. Also returns whether there are more groups.
 async fn whole_list(session: &Session) -> Result<(Vec<(GroupId, ListedValue)>, bool), Fault> {
     let (mut all, mut after, mut listed) = (Vec::new(), Bytes::new(), 0);
     loop {
@@ -128,7 +130,7 @@ async fn whole_list(session: &Session) -> Result<(Vec<(GroupId, ListedValue)>, b
 }
 
 /// Adds to each group its head, the user's cursor and the number of deleted unread entries, as far
-/// as they are available.
+/// as they are available. With `with_threads`, also reads the state of the user's threads.
 async fn with_standings(
     session: &Session,
     groups: Vec<(GroupId, ListedValue)>,
@@ -212,7 +214,7 @@ fn shard_of(session: &Session, group: &GroupId) -> Option<ShardId> {
         .map(|shard| shard.id)
 }
 
-/// Returns the highest version in each shard, and reads older heads again.
+/// Returns the highest head version in each shard, and reads the heads with lower versions again.
 ///
 /// A token may name a version only if the client has received every change of that shard
 /// up to this version. The heads are read one after the other, so that a group may have
@@ -349,8 +351,8 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
     })
 }
 
-/// Whether the home confirms that the user's list is older than this version: an operator has
-/// restored a backup.
+/// Whether the home confirms that the user's list of groups is older than `version`, which means
+/// that an operator has restored a backup.
 async fn is_undone(session: &Session, version: u64) -> bool {
     let confirmed = session
         .core

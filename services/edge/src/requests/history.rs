@@ -18,7 +18,7 @@ use crate::stats::Counters;
 /// Maximum time that a watcher's request waits for this node to receive the entries of the page.
 const CATCH_UP: Duration = Duration::from_secs(1);
 
-/// Replies in a task of its own, because a page has to wait for memory.
+/// Answers a `History` request in a task of its own, because the page may have to wait for memory.
 pub(super) fn start(session: &Arc<Session>, pending: PendingRequest, request: History) {
     session.spawn(reply(Arc::clone(session), pending, request));
 }
@@ -47,6 +47,8 @@ async fn reply(session: Arc<Session>, pending: PendingRequest, request: History)
     }
 }
 
+/// Reads the requested page of a group's log, limited to what the user may see. If the read shows
+/// that the user has lost access, also deactivates the group in the session.
 pub(super) async fn history(session: &Session, request: &History) -> Result<LogPage, Fault> {
     let group = group_id(&request.group)?;
     let viewer = session.viewer(group).await?;

@@ -52,6 +52,8 @@ pub(super) async fn preview(
     }))
 }
 
+/// Joins a group that is open or has invited the user. If the group requires approval, only files a
+/// request to join.
 pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
     let reason = text("reason", &request.reason, limits::GREETING_MAX)?;
@@ -100,6 +102,7 @@ async fn add(
     })
 }
 
+/// Builds the command for a join entry. `fill` adds the invitation's secret or the user to add.
 fn join_of(
     session: &Session,
     nick: String,
@@ -216,6 +219,8 @@ fn check_for_guests(session: &Session, invite: &Invite) -> Result<(), Fault> {
     kinds::check(cluster_port.placement().state(), &invite.account_kind)
 }
 
+/// Returns the valid invitations that the user may see (on the first page only), and for an admin a
+/// page of the users who ask to join.
 pub(super) async fn list(
     session: &Session,
     request: &GetInvites,
@@ -299,6 +304,7 @@ fn applicant(row: Row) -> Option<Applicant> {
     })
 }
 
+/// Accepts or turns down a user's request to join.
 pub(super) async fn answer(
     session: &Arc<Session>,
     request: AnswerApplicant,

@@ -1,5 +1,6 @@
-//! The keys of encrypted conversations, and the devices of users. The homes check sizes, lists and
-//! rights. No node looks into the bytes.
+//! The keys of encrypted conversations, and the devices of users. A *rekey* makes a group's next
+//! key, and a *leaf* is a device's place in the group's MLS tree. The homes check sizes, lists and
+//! rights. No node interprets the key material.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
@@ -34,6 +35,7 @@ const HOME_WAIT: Duration = Duration::from_secs(4);
 /// milliseconds.
 const PAUSES_MS: [u64; 9] = [5, 10, 20, 40, 80, 160, 320, 640, 1_280];
 
+/// Repeats `look` until it returns true. Fails with a temporary error after the last pause.
 async fn wait_until<F>(look: impl Fn() -> F) -> Result<(), Fault>
 where
     F: Future<Output = Result<bool, Fault>>,
@@ -47,6 +49,7 @@ where
     look().await?.ok_or_else(not_yet)
 }
 
+/// Decodes a group id, and checks that the group is encrypted and that the client supports that.
 fn encrypted_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {
     let group = group_id(group)?;
     if !group.is_encrypted() {
@@ -119,6 +122,7 @@ async fn wait_for_group_lists(
     Ok(())
 }
 
+/// Requests the removal of the user's leaves from a group, because the user has new own keys.
 pub(super) async fn give_up_leaves(
     session: &Session,
     request: &GiveUpLeaves,

@@ -78,8 +78,8 @@ pub(super) async fn add_last_messages(session: &Session, groups: &mut [GroupSumm
     }
 }
 
-/// Drops the full entries of last messages until the groups that a client has requested by id fit
-/// into one response. The client can fetch those entries by their seqs.
+/// Drops the full entries of last messages, from the end, until `groups` fit into one response. The
+/// client can fetch those entries by their seqs.
 pub(super) fn drop_entries_beyond_page(groups: &mut [GroupSummary]) {
     let mut bytes: usize = groups.iter().map(Message::encoded_len).sum();
     for last in groups
@@ -291,8 +291,9 @@ fn last_message<'a>(
     None
 }
 
-/// Returns a placeholder for a last message that has expired or was removed by a sweep. Without it,
-/// a client would keep the text that it has, as it does while the home is unreachable.
+/// Returns a placeholder for a last message that has expired or was removed, so that the client
+/// drops its cached text. `is_cut` says that the log before `entries` was deleted. `None` if
+/// nothing shows that there was such a message.
 fn expired_message(entries: &[&SealedEntry], is_cut: bool, period: &Period) -> Option<LastMessage> {
     let has_expired = |entry: &&&SealedEntry| {
         entry.is_erased() && (period.is_limited() || entry.erase_at_ms().is_some())

@@ -30,6 +30,7 @@ const LINK: [Duration; 4] = [
 /// Maximum number of people's names in the name of a new group.
 const NAMES: usize = 3;
 
+/// Joins or stays in the meeting with these digits at this place, and returns who is there.
 pub(super) async fn meet(session: &Session, request: &Meet) -> Result<server_frame::Body, Fault> {
     let (digits, place) = (&request.digits, request.place.as_ref());
     let visited = visit(session, digits, place, VisitKind::Stay).await?;
@@ -99,7 +100,8 @@ fn group_name(session: &Session, meeting: &Meeting) -> String {
     first.join(", ")
 }
 
-/// Creates the link for the others, unless it exists. Only the owner can do this.
+/// Creates the invitation link with which the others join the meeting's group, unless it exists.
+/// Only the group's owner can do this.
 async fn open(session: &Session, door: &Door) -> Result<(), Fault> {
     // The link outlasts the meeting, because somebody who enters at the last moment joins a little
     // later.
@@ -113,6 +115,7 @@ async fn open(session: &Session, door: &Door) -> Result<(), Fault> {
     invites::change(session, link).await.map(drop)
 }
 
+/// Joins the meeting's group with its link, and retries while the link does not exist yet.
 async fn join(session: &Session, door: &Door) -> Result<(), Fault> {
     for pause in LINK {
         let by = JoinBy {
@@ -128,6 +131,8 @@ async fn join(session: &Session, door: &Door) -> Result<(), Fault> {
     Err(not_yet())
 }
 
+/// Tells the node that keeps the meeting that the user stays, enters its group or leaves. Each
+/// visit proposes a random `Door`: the id and the invitation secret for the meeting's group.
 async fn visit(
     session: &Session,
     digits: &str,

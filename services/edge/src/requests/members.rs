@@ -125,6 +125,7 @@ async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Mem
     })
 }
 
+/// Reads a page of members, or of banned users, in the order of their ids.
 async fn by_user(
     session: &Session,
     group: GroupId,
@@ -179,6 +180,7 @@ async fn by_user(
     })
 }
 
+/// Reads a page of members by role or by nick. The first page also has the count for each role.
 async fn by_index(
     session: &Session,
     group: GroupId,

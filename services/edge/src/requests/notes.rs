@@ -1,4 +1,5 @@
-//! Pages that members write together. The edge never loads their documents.
+//! Notes: documents that the members of a group write together. The edge passes their changes on
+//! without decoding them.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{
@@ -55,6 +56,7 @@ pub(super) async fn get(session: &Session, request: &GetNote) -> Result<server_f
     Ok(answer(session, group, vec![note]))
 }
 
+/// Whether the note's history may contain deleted text that this member must not see.
 fn is_hidden(row: Option<&Row>, member: &MemberAuthority) -> bool {
     let value = row.and_then(|row| row.value.as_ref());
     matches!(value, Some(row::Value::Note(note)) if !member.sees_changes(note))

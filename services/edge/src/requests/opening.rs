@@ -37,10 +37,13 @@ pub(crate) async fn add_openings(session: &Session, asked: &[Resume], replies: &
     join_all(reads).await;
 }
 
+/// Returns the result of `read`, or `None` if it fails or takes longer than [`OPENING_WAIT`].
 async fn soon<T>(read: impl Future<Output = Result<T, Fault>>) -> Option<Box<T>> {
     timeout(OPENING_WAIT, read).await.ok()?.ok().map(Box::new)
 }
 
+/// Reads the data that a client needs to show a group. If that exceeds [`OPENING_BYTES`], it drops
+/// the reactions and reply counts, and fails if the rest is still too large.
 async fn opening(session: &Session, group: &[u8], wanted: &GetOpening) -> Result<Opening, Fault> {
     let group = group_id(group)?;
     // This checks that the user is a member or a watcher.

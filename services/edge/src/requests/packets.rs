@@ -1,4 +1,4 @@
-//! Red packets: sends them, and takes shares out of them.
+//! Sends red packets (gifts of money that members share), and takes shares out of them.
 
 use bytes::Bytes;
 use folkmoot_actions::team;
@@ -94,6 +94,7 @@ fn payment(session: &Session, request: &SendPacket) -> Payment {
     }
 }
 
+/// Builds the message that carries the packet.
 fn append(session: &Session, request: &SendPacket, payment: &Payment) -> Result<Append, Fault> {
     let life_ms = match request.seconds {
         0 => limits::PACKET_LIFE.as_millis() as u64,

@@ -28,10 +28,11 @@ use crate::session::{Session, not_yet, refuse_rejected};
 
 /// Number of names that are read at the same time.
 const AT_ONCE: usize = 32;
-/// The pauses after attempts to store the name and the `sub` of a user. The first ones are short,
-/// because the events of a new user wait for the `sub`.
+/// The pauses after attempts to store a user's name and `sub`, their id in the application. The
+/// first ones are short, because the events of a new user wait for the `sub`.
 const PAUSES_MS: [u64; 7] = [50, 150, 400, 1_000, 2_000, 4_000, 8_000];
 
+/// Reads a user's `Person` row. `None` if the row or the user's self group does not exist.
 pub(super) async fn person(
     cluster_port: &dyn ClusterPort,
     user: UserId,
@@ -82,6 +83,7 @@ pub(super) async fn own_details(session: &Session) -> Result<Person, Fault> {
     Ok(me)
 }
 
+/// What the session's user may see of these users. Leaves out those whose row cannot be read.
 async fn details(session: &Session, users: Vec<UserId>) -> Vec<Person> {
     let (placement, own) = (
         session.core.cluster_port.placement(),
@@ -190,6 +192,7 @@ pub(super) async fn find_user(
     }
 }
 
+/// Sets the user's name, whether others can find them, and whether only friends can reach them.
 pub(super) async fn set_card(
     session: &Session,
     request: SetCard,
@@ -293,6 +296,8 @@ fn check_quiet_time(time: &QuietTime) -> Result<(), Fault> {
     Ok(())
 }
 
+/// Builds the command that stores `person`. `by_token` says that the name comes from a token, and
+/// so must not replace one that the user has chosen.
 fn set_person(
     session: &Session,
     person: PersonValue,
@@ -309,6 +314,7 @@ fn set_person(
     }))
 }
 
+/// Makes the session use the name that was just stored, and expires the user's cached name.
 fn name_stored(session: &Session, name: String) {
     session.core.faces.expire(session.user);
     *session.recipient.name.lock() = name;
@@ -328,9 +334,9 @@ pub(crate) async fn store_name_and_sub(session: &Session) {
     }
 }
 
-/// Retry on `NotFound`, because the self group is created a moment after its user. Retry on
-/// `UnknownRequest`, because a leader of the previous release serves a new shard before it has
-/// raised the apply version.
+/// Whether the fault is temporary or one of two that pass by themselves: `NotFound`, because the
+/// self group is created a moment after its user, and `UnknownRequest`, because a leader of the
+/// previous release serves a new shard before it has raised the apply version.
 fn is_worth_retrying(fault: &Fault) -> bool {
     fault.code.temporary() || [Code::NotFound, Code::UnknownRequest].contains(&fault.code)
 }

@@ -33,6 +33,8 @@ fn active_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {
     }
 }
 
+/// Replaces the users whose presence the session follows in a group, and returns their presence as
+/// far as it is known.
 pub(super) async fn watch(
     session: &Arc<Session>,
     request: &WatchPresence,

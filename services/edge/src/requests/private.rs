@@ -96,8 +96,9 @@ pub(super) async fn update(
     }))
 }
 
-/// Marks a cleared chat as read, without a receipt. The home of the group counts its mentions and
-/// replies, and does not know what the user has deleted. `count`: the running count at `seq`.
+/// Marks a chat that the user has cleared as read up to `seq`, without a receipt. Otherwise the
+/// group's home would still count the deleted mentions and replies as unread. `count` is the
+/// running count at `seq`.
 async fn read_cleared(
     session: &Session,
     group: GroupId,
@@ -155,6 +156,7 @@ fn value(row: Row) -> Option<OwnValue> {
     }
 }
 
+/// Splits a row of private data into its group and its value. `None` for any other row.
 fn numbered(row: Row) -> Option<(GroupId, OwnValue)> {
     match RowKey::from_slice(&row.key) {
         Ok(RowKey::Own(group)) => Some((group, value(row)?)),
@@ -166,6 +168,8 @@ pub(super) async fn get(session: &Session, request: &GetOwn) -> Result<server_fr
     states(session, request).await.map(server_frame::Body::Own)
 }
 
+/// Returns a page of the user's private data, for the groups in which it has changed since
+/// `request.since`.
 pub(super) async fn states(session: &Session, request: &GetOwn) -> Result<OwnStates, Fault> {
     let mut after = Bytes::new();
     if request.page.is_empty() {
@@ -198,6 +202,7 @@ pub(super) async fn states(session: &Session, request: &GetOwn) -> Result<OwnSta
     Ok(answer)
 }
 
+/// Sends a private notice: a line of text that only one member of the group sees.
 pub(super) async fn tell(
     session: &Session,
     request: TellMember,
@@ -223,7 +228,7 @@ pub(super) async fn tell(
     session.change(group, tell).await
 }
 
-/// Reads a page of what the user keeps about groups. Also returns whether there is more.
+/// Reads a page of the user's private data about groups. Also returns whether there is more.
 async fn own_page(
     session: &Session,
     after: Bytes,

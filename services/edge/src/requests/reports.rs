@@ -82,6 +82,8 @@ fn check_form(request: &SendReport) -> Result<GroupId, Fault> {
     }
 }
 
+/// Files a report in the case about its message, group or user. A case holds all reports about one
+/// of these.
 async fn file(session: &Session, group: GroupId, request: SendReport) -> Result<(), Fault> {
     let (core, seq) = (&session.core, request.seq);
     let visible_from = visible_from(session, group, seq).await?;
@@ -152,6 +154,8 @@ async fn visible_from(session: &Session, group: GroupId, seq: u64) -> Result<Opt
     }
 }
 
+/// Marks the user's notice of a moderator's decision as seen. A text in the request is stored in
+/// the case, as the user's answer.
 pub(super) async fn answer(
     session: &Session,
     request: AnswerNotice,
@@ -195,8 +199,8 @@ async fn find_notice(session: &Session, id: &Bytes) -> Result<Option<CaseNotice>
     Ok(notice.and_then(|notice| notice.about))
 }
 
-/// Finds the record that holds the case to which the user replies, by asking all regions. The
-/// notice does not name the record, because that would reveal the reporter's region.
+/// Finds the record (a region's log of reports) with the case that the user answers, by asking all
+/// regions. The notice does not name the record, because that would reveal the reporter's region.
 async fn record_for_answer(
     session: &Session,
     notice: &CaseNotice,

@@ -59,6 +59,8 @@ pub(super) async fn get_responses(
     Ok(server_frame::Body::Responses(answer))
 }
 
+/// Returns the reactions, votes and reply counts of the messages in the requested range that the
+/// user may see.
 pub(super) async fn responses(
     session: &Session,
     request: &GetResponses,
@@ -131,6 +133,8 @@ async fn reactions(
     Ok(messages)
 }
 
+/// Returns a page of the users who have reacted to a message, voted in its poll or taken a share of
+/// its red packet. Votes in an anonymous poll are left out.
 pub(super) async fn get_reactors(
     session: &Session,
     request: &GetReactors,
@@ -221,8 +225,8 @@ fn page_token_key(session: &Session) -> Result<&PageTokenKey, Fault> {
     key.ok_or_else(|| Fault::new(Code::Internal, "this node has no key for page tokens"))
 }
 
-/// The reactions to a message and its poll, as all members see them. `None` if it has none, or was
-/// recalled or deleted.
+/// The reactions to a message and its poll, as all members see them. `None` if the message has
+/// none, or was recalled or deleted.
 async fn totals(
     session: &Session,
     group: GroupId,

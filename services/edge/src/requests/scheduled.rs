@@ -26,6 +26,7 @@ pub(super) async fn get(
     Ok(server_frame::Body::Scheduled(value))
 }
 
+/// Reads the user's scheduled messages in a group from the group's home.
 async fn stored(session: &Session, group: GroupId) -> Result<ScheduledValue, Fault> {
     let (cluster_port, key) = (&session.core.cluster_port, RowKey::Scheduled(session.user));
     let row = cluster_port.row_at_home(group, key).await?;

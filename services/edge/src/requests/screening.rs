@@ -39,6 +39,7 @@ pub(super) async fn admit(
         .await
 }
 
+/// Whether a request counts towards the message limit for new users.
 fn is_post(request: &Request) -> bool {
     match request {
         Request::Send(send) => matches!(send.kind(), Kind::Message | Kind::Action | Kind::Notice),
@@ -73,8 +74,9 @@ fn name_of<'a>(
     }
 }
 
-/// Returns the group of a request, which may be empty, and its texts that other people see. There
-/// is no default arm, so that the compiler forces a decision for each new request.
+/// Returns the group of a request, which may be empty, and its texts that other people see. `None`
+/// if there is nothing to check here. There is no default arm, so that the compiler forces a
+/// decision for each new request.
 #[allow(clippy::match_same_arms, reason = "each arm has its own reason")]
 fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
     match request {

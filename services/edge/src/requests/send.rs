@@ -55,6 +55,8 @@ struct RawJoin {
     nick: Bytes,
 }
 
+/// Checks a `Send`, and queues its entry behind the session's earlier ones. A slash command goes to
+/// its bot instead, and a join that accepts an applicant is proposed at once.
 pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut send: Send) {
     if !send.follows.is_empty() && !session.sends.ends_with(&send.follows) {
         let fault = Fault::new(Code::Busy, "the message before this one must be sent first");
@@ -142,8 +144,8 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
     session.submit(group, command).await;
 }
 
-/// Checks that the user's kind allows this join or change of nick. Returns the applicant who is
-/// accepted by this join, if any.
+/// Checks that the user's kind allows this join or change of nick, and replaces a nick in a join
+/// that the user may not choose. Returns the applicant whom this join accepts, if any.
 async fn check_rights(
     session: &Session,
     group: GroupId,
@@ -399,7 +401,8 @@ fn check_reason(reason: &str) -> Result<(), Fault> {
     check_length("reason", reason, limits::REASON_MAX)
 }
 
-/// Whether a body has nothing but white space. Fields that this node does not know are content.
+/// Whether a body has nothing but white space. A field that this node does not know counts as
+/// content, so such a body is not blank.
 fn is_blank(content: &Content, body: &Bytes) -> bool {
     if !content.text.trim().is_empty() {
         return false;

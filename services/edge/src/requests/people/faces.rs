@@ -66,6 +66,8 @@ pub(crate) async fn push_faces(session: &Arc<Session>, group: GroupId, senders: 
     }
 }
 
+/// Pushes the faces that were too slow for the reply, as they arrive. Does nothing if the session
+/// already runs its maximum of such tasks.
 async fn push_late(session: Arc<Session>, group: GroupId, mut reads: Reads) {
     let Ok(_permit) = session.late_faces.try_acquire() else {
         return;
