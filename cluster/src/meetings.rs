@@ -45,7 +45,8 @@ impl MeetingKeeper {
         }
     }
 
-    /// Passes a person's request to the leader that has the meetings with these digits.
+    /// Passes a person's request to the leader of the shard that is responsible for `visit.digits`,
+    /// the code that the participants of a meeting enter.
     ///
     /// # Errors
     /// `unavailable` when no leader can be reached, or the leader's refusal.
@@ -77,7 +78,7 @@ impl MeetingKeeper {
         }
     }
 
-    /// Answers the edge of another node.
+    /// Handles a person's request that another node has passed on, and returns the reply.
     ///
     /// # Errors
     /// The reason why the person cannot take part in the meeting.
@@ -89,6 +90,7 @@ impl MeetingKeeper {
         }
     }
 
+    /// Handles a request with the meetings in this node's memory. Fails unless it leads the shard.
     fn take(&self, visit: Visit) -> Result<Visited, NotDone> {
         let shard = ShardId(visit.shard);
         let term = leading_term(&self.local_replicas, shard)?;

@@ -41,6 +41,7 @@ pub struct PresenceTracker {
     peers: Arc<RpcClient>,
     local_replicas: Arc<LocalReplicas>,
     view: Arc<ClusterView>,
+    /// The presence state of each shard that this node leads.
     homes: Mutex<BTreeMap<ShardId, Home>>,
     news: Notify,
     since: Instant,
@@ -157,7 +158,7 @@ impl PresenceTracker {
         }
     }
 
-    /// Passes a push from the leader of another shard on to this node's edge.
+    /// Passes presence changes that a shard's leader has pushed on to this node's edge.
     ///
     /// # Errors
     /// `invalid` when the message cannot be read.
@@ -203,6 +204,7 @@ impl PresenceTracker {
         }
     }
 
+    /// Waits until pushes may be due, and then briefly longer so that changes are batched.
     async fn wait(&self) {
         let now = self.since.elapsed();
         let wakes = {
@@ -229,6 +231,7 @@ impl PresenceTracker {
         homes.values_mut().flat_map(|home| home.due(now)).collect()
     }
 
+    /// Sends presence changes to the edge of another node. Returns that node, even after a failure.
     async fn push(&self, push: Push) -> NodeId {
         let states = encode_states(&push.states);
         let request = node_request::Request::PresenceStates(states);

@@ -1,8 +1,8 @@
 //! Finds and repairs log entries that a disk or memory fault has changed. Damage is found
 //! when an entry is read, or by a regular check of all logs.
 //!
-//! The hash chain proves which entry is correct: a correct replica from another node continues the
-//! chain of the entries before it.
+//! The hash chain proves which entry is correct: a correct copy of the entry from another node
+//! continues the chain of the entries before it.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -109,6 +109,7 @@ impl LogScrubber {
         }
     }
 
+    /// Overwrites the entry `seq` with a correct copy. Returns the chain value after that entry.
     fn put(&self, place: &Place, seq: u64, sealed: &SealedEntry) -> Result<Chain, NotYet> {
         let chain = folkmoot_wire::entry::chain_from(&sealed.chain);
         let chain = chain.map_err(|_| NotYet::Nobody(seq))?;

@@ -1,6 +1,6 @@
-//! Records the progress of other nodes: the highest start number of each, and how much of each
-//! shard's Raft log it has reported to have on disk (its "mark"). From these records, a node learns
-//! that its data folder was restored from an old backup.
+//! Records the progress of other nodes: the highest start number of each, which rises whenever that
+//! node starts, and how much of each shard's Raft log it has reported to have on disk (its "mark").
+//! From these records, a node learns that its data folder was restored from an old backup.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -98,10 +98,13 @@ impl PeerProgress {
         }
     }
 
-    /// Records the start number of a node whose data folder contained the number `before`, and
-    /// returns the highest number recorded earlier. A new highest number is on disk when this
-    /// returns. It is not recorded if `before` is lower than the last recorded start: the node must
-    /// learn of that start first, and this response can get lost.
+    /// Records that `node` has started with the number `start`. `before` is the previous start
+    /// number according to its data folder. Returns the highest start number recorded before this
+    /// call.
+    ///
+    /// A new highest number is on disk when this returns. It is not recorded if `before` is lower
+    /// than the recorded number: the node must learn of that start first, and this response can get
+    /// lost.
     ///
     /// # Errors
     /// When the store fails.
@@ -128,7 +131,7 @@ impl PeerProgress {
         Ok(known)
     }
 
-    /// What a node has reported, for every shard.
+    /// The highest mark that `node` has reported for each shard.
     #[must_use]
     pub fn marks_of(&self, node: NodeId) -> Vec<proto::Mark> {
         let known = self.known.lock();

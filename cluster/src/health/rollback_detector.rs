@@ -1,9 +1,12 @@
 //! Detects that this node's data folder was restored from an old backup. No I/O.
 //!
-//! Each start of a node has a higher number than the one before, and other nodes remember
-//! the highest. For each shard they also remember the highest mark of this node: the last
-//! term in which it voted, and the last entry of that term that it had on disk. A folder
-//! that is behind these records is an old one.
+//! Each start of a node has a higher number than the one before, and other nodes remember the
+//! highest. For each shard they also remember the highest mark of this node: the last term in which
+//! it voted, and the last entry of that term that it had on disk. A folder that is behind these
+//! records is an old one.
+//!
+//! A promise is the Raft term and the last entry that a replica has acknowledged. A node with an
+//! old folder has lost some of its promises, and recovers them from the other voters.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -66,9 +69,11 @@ pub enum Finding {
 struct PeerPromise {
     promise: Promise,
     voters: Vec<NodeId>,
+    /// Whether that voter may have lost promises itself.
     unsure: bool,
 }
 
+/// The latest answer of another node: when it arrived, and that node's promise for each shard.
 struct Answer {
     at: Duration,
     told: BTreeMap<ShardId, PeerPromise>,
@@ -84,9 +89,11 @@ pub struct RollbackDetector {
     answers: BTreeMap<NodeId, Answer>,
     /// The nodes that know this start.
     settled: BTreeSet<NodeId>,
+    /// The evidence that the folder is an old one, and when it was found.
     older: Option<(Older, Duration)>,
     /// The nodes that have sent their placement since the folder was found to be old.
     placed_by: BTreeSet<NodeId>,
+    /// The shards whose lost promises this node has recovered.
     remembered: BTreeSet<ShardId>,
     /// The first shard that did not exist yet when this node lost its promises. Without it, two
     /// nodes that were both restored at some time would wait for each other after every split.
@@ -145,7 +152,7 @@ impl RollbackDetector {
         new
     }
 
-    /// Whether this node must ask another node for the placement.
+    /// Whether the folder is an old one, and no other node has sent the current placement yet.
     #[must_use]
     pub fn lacks_place(&self) -> bool {
         self.older.is_some() && self.placed_by.is_empty()
@@ -184,7 +191,7 @@ impl RollbackDetector {
         self.older.is_some() && !is_younger && !self.remembered.contains(&shard)
     }
 
-    /// Whether another node has answered that it may have lost promises for the shard too.
+    /// Whether `node` has answered that it, too, may have lost promises for the shard.
     #[must_use]
     pub fn is_unsure(&self, node: NodeId, shard: ShardId) -> bool {
         let answer = self.answers.get(&node);
@@ -203,10 +210,12 @@ impl RollbackDetector {
         replicas.filter(|node| !is_needless(*node)).collect()
     }
 
-    /// The nodes whose answers this node needs before it trusts its list of voters: an old
-    /// folder can name this node as the only voter of a shard that has other voters now.
-    /// With an old folder, the node waits until another node has sent the placement.
-    /// Otherwise it waits for a few answers, but not forever. Empty: no need to wait.
+    /// The nodes among `others` whose answers this node needs before it trusts its list of voters;
+    /// empty if it need not wait. An old folder can name this node as the only voter of a shard
+    /// that has other voters now.
+    ///
+    /// With an old folder, the node waits until another node has sent the placement. Otherwise it
+    /// waits for a few answers, for at most [`limits::ASK_ALL_FOR`] after its start.
     #[must_use]
     pub fn waits_for_others(
         &self,
@@ -228,7 +237,7 @@ impl RollbackDetector {
         asked.filter(silent).copied().collect()
     }
 
-    /// Notes that the replica of a shard honours every promise that it may have lost.
+    /// Records that this node has recovered the promises that it may have lost for the shard.
     pub fn remembered(&mut self, shard: ShardId) {
         self.remembered.insert(shard);
     }

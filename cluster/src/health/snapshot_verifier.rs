@@ -47,6 +47,7 @@ pub struct Keeps {
     pub shard: ShardId,
     /// The slots with which the shard was created.
     pub made: Slots,
+    /// The slots that the replica has now, after the splits that it has applied.
     pub extent: Arc<SlotOwnership>,
 }
 
@@ -114,6 +115,8 @@ impl SnapshotVerifier {
         })
     }
 
+    /// Verifies that the entries `first..=last` of one log are present and continue the chain, and
+    /// that the next entry or the head follows from them.
     fn run(
         &self,
         state: &dyn Read,
@@ -164,6 +167,7 @@ impl SnapshotVerifier {
         })
     }
 
+    /// Checks that `chain`, the chain value after a log's last entry, is the one in its head.
     fn ends(&self, place: &Place, head: &Head, chain: &[u8]) -> Result<(), Wrong> {
         let (group, seq) = (place.group, head.seq);
         let is_its = head.chain[..] == *chain;

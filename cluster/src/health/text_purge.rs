@@ -56,6 +56,7 @@ const DISK_CHECK: Duration = Duration::from_mins(5);
 /// Removes recalled texts from the files.
 pub struct TextPurge {
     pub(crate) shared: Arc<Shared>,
+    /// The interval between two purges.
     pub every: Duration,
     pub journal: Arc<dyn Store>,
     pub journal_commit: Arc<dyn Commit>,
@@ -181,9 +182,10 @@ impl TextPurge {
         Ok(purged)
     }
 
-    /// Purges a Raft log up to the index that the previous purge recorded. If there are recalled
-    /// texts now (`has_entries`), records the current index for the next purge: by then, every
-    /// voter has these commands. Adds to `done` what to write once the files are rewritten too.
+    /// Purges the Raft log of `voter` up to the index that the previous purge recorded: by now,
+    /// every voter has those commands. If there are texts to remove (`has_entries`), records the
+    /// current index for the next purge. Otherwise, after a successful purge, adds the deletion of
+    /// the recorded index to `done`, which the caller writes once the files are rewritten.
     async fn purge_commands(
         &self,
         voter: &LocalReplica,
@@ -242,6 +244,8 @@ impl TextPurge {
         visit_logs(&*self.shared.store, walk, self.every, update).await
     }
 
+    /// Brings the local replica of a group up to date, unless this node already keeps it so. Fails
+    /// only with `unavailable`, when the home does not answer.
     async fn update_copy(&self, shard: &Shard, group: GroupId) -> Result<(), Fault> {
         let Some(follower) = self.shared.followers.get(shard.id) else {
             return Ok(());
@@ -310,7 +314,8 @@ fn whole_table() -> (Bytes, Bytes) {
     (Bytes::new(), Bytes::from_static(keys::TABLE_END))
 }
 
-/// Rewrites the files with former values of these entries.
+/// Rewrites the files that contain the former texts of these recalled entries, then removes the
+/// entries from the list of pending purges.
 fn rewrite(store: &dyn Store, entries: &[Recalled]) -> Result<(), StoreError> {
     let range = |key: &Bytes| (key.clone(), keys::successor(key));
     // These two tables have texts under keys that are already deleted, so rewrite them as a whole.
@@ -344,7 +349,7 @@ fn rewrite_ranges(store: &dyn Store, ranges: &[DeletedRange]) -> Result<(), Stor
     }
     let mut batch = Batch::new();
     for range in ranges {
-        // If a cut has extended the range during the rewrite, keep its note for the next purge.
+        // If a cut has extended the range during the rewrite, leave it listed for the next purge.
         if store.get(Table::Node, &range.note)?.as_ref() == Some(&range.keys.1) {
             batch.delete(Table::Node, range.note.clone());
         }

@@ -1,10 +1,11 @@
 //! Decides whether this node may vote. The node asks other nodes what they know of it, before its
 //! replicas start and regularly afterwards.
 //!
-//! If the data folder was restored from an old backup, a replica starts only after the other voters
-//! have sent the promises that it may have lost. It then copies the log from the leader, and
-//! neither votes for a shorter log nor stands for election until it has caught up. If another
-//! process has started with this node's id, this node stops.
+//! If the data folder was restored from an old backup, the node may have lost promises: the Raft
+//! terms and entries that it has acknowledged. A replica then starts only after the other voters
+//! have sent theirs. It copies the log from the leader, and neither votes for a shorter log nor
+//! stands for election until it has caught up. If another process has started with this node's id,
+//! this node stops.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -43,11 +44,12 @@ struct State {
     whole: BTreeSet<ShardId>,
 }
 
-/// The parts of a [`VoteEligibility`].
+/// The dependencies of a [`VoteEligibility`].
 pub struct VoteEligibilityParts {
     pub(crate) shared: Arc<Shared>,
     pub started: Started,
     pub stores: Stores,
+    /// Receives an error after which the node must stop.
     pub fatal: mpsc::Sender<String>,
 }
 
@@ -188,7 +190,7 @@ impl VoteEligibility {
         Ok(())
     }
 
-    /// The shards of this node about which it must ask other nodes.
+    /// The shards for which this node must ask other nodes before its replica may start.
     fn mine(&self) -> Vec<Shard> {
         let placement = self.parts.shared.view.placement();
         let mine = placement.all_shards();
@@ -197,9 +199,9 @@ impl VoteEligibility {
             .collect()
     }
 
-    /// The shards whose voters this node asks. While it lacks a horizon, they include the meta
-    /// shard: this node's placement may be outdated and assign it no shards, and a single other
-    /// node may have an old folder as well.
+    /// The shards whose voters this node asks. Until [`Self::find_horizon`] has succeeded for an
+    /// old folder, they include the meta shard: this node's placement may be outdated and assign it
+    /// no shards, and a single other node may have an old folder as well.
     fn witnessed(&self, placement: &Placement) -> Vec<Shard> {
         let needs_meta = self.state.lock().detector.lacks_horizon();
         let is_witnessed =
@@ -225,6 +227,8 @@ impl VoteEligibility {
         others
     }
 
+    /// Asks `node` what it knows of this node, and for its promises for `shards`. Returns `node`
+    /// with its answer, or with `None` if the call fails.
     async fn ask(&self, node: NodeId, shards: Vec<u32>) -> (NodeId, Option<PeerState>) {
         let (start, before) = {
             let detector = &self.state.lock().detector;
@@ -253,6 +257,7 @@ impl VoteEligibility {
         self.begun.elapsed()
     }
 
+    /// Processes another node's answer. An error means that this node must stop.
     async fn take(&self, from: NodeId, known: PeerState) -> Result<(), StartError> {
         let now = self.now();
         let found = {
@@ -278,6 +283,8 @@ impl VoteEligibility {
         Err(StartError::Replaced { node, by })
     }
 
+    /// Records on disk that the data folder is an old one. If this is a new finding and a replica
+    /// may have started already, returns the error that stops the node.
     fn is_found_older(&self, why: Older, now: Duration) -> Result<(), StartError> {
         let mut state = self.state.lock();
         let start = state.detector.start();
@@ -300,6 +307,7 @@ impl VoteEligibility {
         }
     }
 
+    /// Writes to disk the number of this start, and that of the start that detected an old folder.
     fn keep(&self, start: u64, older: u64) -> Result<(), StartError> {
         let mut batch = Batch::new();
         let value = |number: u64| Bytes::copy_from_slice(&number.to_be_bytes());
@@ -325,6 +333,8 @@ impl VoteEligibility {
         Ok(())
     }
 
+    /// Allows the replica of a shard to start if that is safe, after recovering its lost promises
+    /// if necessary. Returns true if this call has allowed a replica that is not running yet.
     async fn clear_one(&self, shard: &Shard) -> Result<bool, StartError> {
         let id = shard.id;
         let (promises, older) = {
@@ -456,7 +466,8 @@ impl VoteEligibility {
         detector.waits_for(shard.id, &shard.voters, self.now())
     }
 
-    /// Copies the placement from another node, because an old folder contains an old one.
+    /// Fetches the placement from the node `from`, if this node has an old folder and still needs
+    /// it.
     pub(crate) async fn confirm(&self, from: NodeId) {
         let is_needed = {
             let detector = &self.state.lock().detector;

@@ -97,7 +97,8 @@ impl AddressAnnouncer {
     }
 }
 
-/// Whether the node has a key that its record lacks, or another site.
+/// Whether the stored record `held` lacks a key that the current record `now` has, or names a
+/// different site.
 fn lacks_keys_or_site(held: &NodeRecord, now: &NodeRecord) -> bool {
     held.site != now.site
         || (held.key_fingerprint.is_empty() && !now.key_fingerprint.is_empty())

@@ -10,8 +10,8 @@ use super::join_server::{Authority, other_holders};
 use crate::peers::rpc_client::Class;
 use crate::shared::Shared;
 
-/// The pause after a holder did not send the key. The holder may not know yet that this node is a
-/// voter.
+/// The pause after a node that has the key did not send it. That node may not know yet that this
+/// node is a voter.
 const AGAIN: Duration = Duration::from_secs(1);
 /// The pause after this node failed to store the key.
 const AFTER_FAILURE: Duration = Duration::from_secs(60);

@@ -256,6 +256,8 @@ impl CaJoins {
     }
 }
 
+/// Checks that a node with `votes = off` may join: its region must have its shards and, if
+/// `needs_bucket` is set, the cluster's shared configuration must have `s3_bucket`.
 fn check_without_votes(
     state: &MetaState,
     node: &NodeRecord,
@@ -290,7 +292,8 @@ fn not_known_yet() -> Fault {
     Fault::new(Code::Unavailable, detail)
 }
 
-/// Whether another node has joined with the token. The same node may repeat its request.
+/// Whether a node with a key other than `key` has joined with the token of this `hash`. The same
+/// node may repeat its request.
 fn is_used(view: &ClusterView, hash: &[u8], key: &Bytes) -> bool {
     let placement = view.placement();
     let mut tokens = placement.state().tokens.iter();

@@ -1,5 +1,6 @@
-//! A shard's leader moves old entries into the bucket, and rewrites parts that contain recalled or
-//! expired ones. A cluster that never had an archive does no work for this.
+//! Moves old entries into the archive's S3 bucket, at a shard's leader. Entries are stored in
+//! parts, one object each, and a part that contains recalled or expired entries is rewritten. A
+//! cluster that never had an archive does no work for this.
 
 mod parts;
 

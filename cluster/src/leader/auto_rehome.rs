@@ -20,7 +20,7 @@ use crate::shared::Shared;
 /// Number of heads that are read at once.
 const HEADS: usize = 512;
 
-/// Moves groups to their senders.
+/// Periodically moves groups to the region of most of their recent senders.
 pub struct AutoRehome {
     pub(crate) shared: Arc<Shared>,
     pub(crate) requests: Arc<RehomeRequests>,
@@ -38,6 +38,7 @@ impl AutoRehome {
         let _ = stop.run_until_cancelled(work).await;
     }
 
+    /// Starts a move for each group that has a better home, in the shards that this node leads.
     async fn look(&self) {
         let placement = self.shared.view.placement();
         for shard in placement.shards() {

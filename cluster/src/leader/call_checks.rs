@@ -1,5 +1,5 @@
-//! Asks the forwarder of a call whether the call still exists there, and proposes the result. Apply
-//! ends a call that no forwarder has.
+//! Asks the forwarder (media server) of a voice or video call whether it still has the call, and
+//! proposes the result. When that command is applied, it ends a call that no forwarder has.
 
 use folkmoot_chat::running_call;
 use folkmoot_ports::calls::{CallId, group_of};

@@ -1,5 +1,6 @@
-//! Deletes expired entries and rows, at a shard's leader. Only the leader reads the clock, the
-//! retention limits and the holds. Its commands then delete the same data on all voters.
+//! Deletes expired entries and rows, at a shard's leader. Such a deletion is called a cut. Only the
+//! leader reads the clock, the retention limits and the legal holds. Its commands then delete the
+//! same data on all voters.
 //!
 //! A shard without retention periods, timers and limits does no work for this.
 
@@ -64,8 +65,9 @@ impl CutProgress {
         }
     }
 
-    /// Since when the shards that this node leads have kept expired data that no hold covers, in
-    /// milliseconds since 1970.
+    /// The earliest time at which data expired that a shard led by this node has not deleted yet,
+    /// in milliseconds since 1970. `None` if there is no such data. Data under a hold does not
+    /// count.
     #[must_use]
     pub fn overdue_since_ms(&self) -> Option<u64> {
         self.overdue_ms.lock().values().copied().min()
@@ -82,6 +84,8 @@ impl CutProgress {
 #[derive(Clone)]
 pub(crate) struct Cuts {
     pub(crate) voter: LocalReplica,
+    /// The groups to check in the next round, such as those that just got a retention period or an
+    /// expiry timer.
     pub(crate) deadlines: watch::Sender<BTreeSet<GroupId>>,
     pub(crate) store: Arc<dyn Store>,
     pub(crate) router: Arc<Router>,
@@ -239,6 +243,8 @@ impl Cuts {
         Ok(has_more)
     }
 
+    /// Cuts those of `groups` that belong to this shard, can expire and are under no hold. Returns
+    /// whether there is more to delete at once.
     async fn cut_all(
         &self,
         round: &Round<'_>,
@@ -313,9 +319,9 @@ impl Cuts {
         result.is_ok()
     }
 
-    /// Like [`Self::plan`], but also returns the number of bytes that apply will read. Another
-    /// thread reads that data first, so that apply finds it in the cache and no message waits for
-    /// the disk.
+    /// Like [`Self::plan`], but shortens a cut that is too large, and also returns the number of
+    /// bytes that applying it will read. Another thread reads that data first, so that it is in the
+    /// cache and no message waits for the disk.
     async fn plan_within_bytes(
         &self,
         round: &Round<'_>,
@@ -333,7 +339,7 @@ impl Cuts {
         self.blocking.on_store(work).await
     }
 
-    /// The plan for a group, and the head that it is for.
+    /// The next step in deleting a group's expired data, and the head on which that plan is based.
     fn plan(&self, round: &Round<'_>, group: GroupId) -> Result<(Plan, Head), StoreError> {
         let home = self.home(&group)?;
         match home.as_ref().map_or(HomePhase::Here, |home| home.phase()) {
@@ -383,8 +389,8 @@ impl Cuts {
         Ok(first)
     }
 
-    /// Where a new leader would continue for each hook. Notifications about expired messages are
-    /// of no use, so a cut does not wait for them.
+    /// Where a new leader would continue the delivery to each hook. Push notifications are left
+    /// out: they are of no use for expired messages, so a cut does not wait for them.
     fn starts_of_hooks(&self) -> Result<Vec<Start>, StoreError> {
         let kept = kept_positions(&*self.store, self.voter.id)?;
         let consumers = Arc::clone(&self.consumers.watch().borrow());

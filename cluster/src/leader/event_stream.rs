@@ -42,7 +42,7 @@ use stream::Stream;
 /// entries of one interval, besides those that it has to deliver anyway.
 const KEEP_EVERY: Duration = Duration::from_secs(2);
 
-/// The events of one shard.
+/// Delivers the committed entries of one shard to all consumers, such as hooks.
 pub struct EventStream {
     pub voter: LocalReplica,
     pub region: RegionId,
@@ -171,6 +171,8 @@ impl EventStream {
         kept.filter(is_gone).collect()
     }
 
+    /// Stores the consumers' `positions` in the shard, and deletes those of the `removed`
+    /// consumers.
     async fn keep(
         &self,
         positions: &BTreeMap<ConsumerId, Position>,
@@ -201,7 +203,10 @@ struct Progress(Mutex<Reported>);
 
 #[derive(Debug, Default)]
 struct Reported {
+    /// Number of known undelivered entries.
     waiting: u64,
+    /// The time up to which the consumer has everything, in milliseconds since 1970. 0 if it has
+    /// all entries.
     behind_ms: u64,
     error: String,
     stuck: Vec<StuckEvent>,

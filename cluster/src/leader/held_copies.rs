@@ -1,6 +1,6 @@
-//! Erases the copies of recalled messages that no hold covers any longer, at the leader of the
-//! record that stores them. A copy stays as long as a home has not answered whether a hold covers
-//! it.
+//! Erases the copies of recalled messages that no legal hold covers any longer. Each region keeps
+//! such copies in an internal log (a "record"), whose leader does this work. A copy stays until it
+//! is known whether a hold covers it, which may need an answer from another region.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -64,6 +64,8 @@ struct Walk {
 }
 
 impl Walk {
+    /// Checks the copies from `self.after` to the end of the record, and erases those that no hold
+    /// covers, together with their files.
     async fn finish(
         &mut self,
         port: &NodePort,

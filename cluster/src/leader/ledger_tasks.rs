@@ -1,4 +1,5 @@
-//! Does the tasks of the ledger, posts scheduled messages, and checks calls and streamed messages.
+//! Runs the timed tasks of a shard: pays for red packets (gifts of money) through the ledger, posts
+//! scheduled messages, and ends abandoned calls and streamed messages.
 
 use std::sync::Arc;
 
@@ -74,7 +75,7 @@ impl Work for LedgerTasks {
 }
 
 impl LedgerTasks {
-    /// Changes the state of the packet at the current home of its group.
+    /// Sets the state of a red packet, at the current home of its group.
     async fn settle(
         &self,
         task: &StoredDue,

@@ -1,5 +1,7 @@
-//! Completes the users' lists of groups once, after an upgrade. The leader of the meta shard finds
-//! the users who have data in each old group, and the group notifies their self groups.
+//! Completes the users' lists of groups once, after an upgrade. Each user's self group lists the
+//! groups that have data of the user, but earlier releases left some out. The leader of the meta
+//! shard finds the users who have data in each old group, and that group notifies their self
+//! groups.
 //!
 //! Each step is idempotent, so a new leader simply begins again. Until the lists are complete,
 //! erasures and exports read all groups.
@@ -77,6 +79,7 @@ async fn complete(port: &dyn ClusterPort, wanted: &mut GroupsWanted) -> Result<(
     Ok(())
 }
 
+/// Makes an old group add itself to the list of each user who has left data in it.
 async fn tell_authors(port: &dyn ClusterPort, group: GroupId) -> Result<(), Fault> {
     let Some(mut users) = authors_of_old_entries(port, group).await? else {
         return Ok(());

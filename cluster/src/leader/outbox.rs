@@ -1,5 +1,6 @@
-//! Delivers the outbox of a shard while this node leads it: in order and at least once.
-//! The receiver drops duplicates, so the deliveries of a second can share one acknowledgement.
+//! Delivers the outbox of a shard, its queue of commands for other groups, while this node leads
+//! it: in order and at least once. An acknowledgement removes delivered commands from the outbox.
+//! Receivers drop duplicates, so all deliveries of one second can share one acknowledgement.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -27,7 +28,7 @@ use crate::write::router::Router;
 const ROUND: usize = 1_024;
 /// The pause after a failure.
 const PAUSE: Duration = Duration::from_millis(500);
-/// How long a delivery waits for its acknowledgement, which costs a Raft round.
+/// How long an acknowledgement is delayed to cover more deliveries, because it costs a Raft round.
 const ACKNOWLEDGE_AFTER: Duration = Duration::from_secs(1);
 
 /// Delivers the outbox of one shard.
@@ -39,11 +40,10 @@ pub struct Outbox {
     pub added: watch::Receiver<(u64, u64)>,
     /// Notified when a move or a split waits for the deliveries to be acknowledged.
     pub awaited: Arc<Notify>,
-    /// The store.
     pub store: Arc<dyn Store>,
     /// Sends commands to other shards.
     pub router: Arc<Router>,
-    /// Knows the homes of the targets.
+    /// Used to find the shard of each target group.
     pub view: Arc<ClusterView>,
 }
 
@@ -131,7 +131,7 @@ impl Outbox {
     }
 }
 
-/// The deliveries of one term as leader. The next leader continues after the last
+/// Delivers the outbox during one term as leader. The next leader continues after the last
 /// acknowledged delivery.
 struct Leader {
     outbox: Outbox,
@@ -292,7 +292,7 @@ impl Acknowledged {
     }
 }
 
-/// A sixteenth of a region's slots.
+/// A sixteenth of a region's slots: the region, and the top four bits of the slots.
 pub(crate) type Part = (RegionId, u16);
 
 /// The part that contains a target, whichever shard owns the target's slot.
@@ -323,7 +323,7 @@ impl Progress {
         self.behind.values().copied().fold(self.read, u64::min)
     }
 
-    /// The last number that a part has taken; `None`: the part is not behind.
+    /// The number of the last delivery that a part has accepted, or `None` if it is not behind.
     pub(crate) fn behind(&self, part: Part) -> Option<u64> {
         self.behind.get(&part).copied()
     }

@@ -68,7 +68,7 @@ impl NodeHistory {
         self.builds.lock().extend(statuses.iter().map(build));
     }
 
-    /// The nodes that are up and run an older version than another node.
+    /// The nodes that are up and have an older apply version than another node that is up.
     fn behind(&self) -> BTreeSet<NodeId> {
         let (builds, there) = (self.builds.lock(), self.up.lock());
         let is_up = |node: &NodeId| there.get(node).is_some_and(|(up, _)| *up);
@@ -260,6 +260,7 @@ impl PlacementDriver {
         self.shared.change_meta(op).await.map(|_| ())
     }
 
+    /// Makes `leader` hand the leadership of a shard to the node `to`.
     async fn have_lead(&self, shard: ShardId, leader: NodeId, to: NodeId) -> Result<(), Fault> {
         let lead = LeadShard {
             shard: shard.0,

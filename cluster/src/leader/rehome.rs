@@ -102,7 +102,8 @@ impl Rehomer {
         self.voter.raft.status().is_leader
     }
 
-    /// Drives one move. Returns its remaining time if the move must continue later.
+    /// Drives one move, or cleans up after a finished one. Returns the group and, if the move was
+    /// paused because a shard does not answer, the timers with which it continues later.
     async fn one(
         &self,
         record: HomeRecord,
@@ -128,6 +129,7 @@ impl Rehomer {
         leaves || !self.leftovers(record).is_empty()
     }
 
+    /// The commands that clean up after a finished move, each with the shard that must apply it.
     fn leftovers(&self, record: &HomeRecord) -> Vec<(At, Command)> {
         let placement = self.view.placement();
         let birth = placement.birth_shard(&record.group);
@@ -146,8 +148,8 @@ impl Rehomer {
         }
     }
 
-    /// Drives one move while this node leads the shard. If the other shard does not
-    /// answer, returns the remaining time: the move continues later.
+    /// Drives one move while this node leads the shard. If a shard does not answer, pauses the move
+    /// and returns its timers, with which it continues later. Otherwise returns `None`.
     async fn drive(
         &self,
         record: &HomeRecord,
@@ -201,6 +203,7 @@ impl Rehomer {
         Ok(None)
     }
 
+    /// Counts and logs a move that has completed or was cancelled.
     fn ended(&self, group: &GroupId, home: &StoredHome) {
         let (shard, counts) = (self.voter.id.0, &self.voter.moves);
         if home.phase() == HomePhase::Gone {
@@ -258,6 +261,7 @@ pub(crate) async fn propose_step(
 struct Patience {
     epoch: u64,
     began: Instant,
+    /// When this node first saw the move in the phase `Fenced`, which has its own timeout.
     fenced: Option<Instant>,
 }
 
@@ -271,6 +275,7 @@ impl Patience {
         }
     }
 
+    /// Whether the move has timed out in its current phase.
     fn is_over(&mut self, home: &StoredHome) -> bool {
         if home.phase() == HomePhase::Fenced {
             let fenced = self.fenced.get_or_insert_with(Instant::now);

@@ -62,7 +62,8 @@ impl RehomeRequests {
         })
     }
 
-    /// The shards between which a group would move. Changes nothing.
+    /// Checks that a group can move to `region`, and returns its current shard and its new one.
+    /// Changes nothing.
     ///
     /// # Errors
     /// As for [`RehomeRequests::start`].

@@ -17,12 +17,13 @@ use crate::cluster_port::NodePort;
 use crate::shared::Shared;
 
 /// A report that has waited this long is dropped if its word lists have been switched to only count
-/// matches. Otherwise a list that was far too broad would fill the queue again and again.
+/// matches. Otherwise the reports of a word list that was far too broad would fill the moderators'
+/// queue again and again.
 const BACKLOG_MS: u64 = 60_000;
 /// How long a report is retried after a permanent error, because the reported person may be about
 /// to be created.
 const REFUSED_MS: u64 = 3_600_000;
-/// Interval at which the leader of a record of cases tries to copy the files that they wait for.
+/// Interval between attempts to copy the reported files that cases still lack.
 const COPY_EVERY: Duration = Duration::from_secs(5);
 
 /// Turns the reports that the groups of a shard have stored into cases, in the region of the
@@ -66,6 +67,7 @@ impl Work for RuleReports {
 }
 
 impl RuleReports {
+    /// Whether a report of this age should still open a case.
     fn is_wanted(&self, report: &RuleReport, age_ms: u64) -> Result<bool, Fault> {
         let is_dropped = age_ms >= BACKLOG_MS
             && (self.port.edge_port()?.moderation())
@@ -74,8 +76,8 @@ impl RuleReports {
     }
 }
 
-/// Periodically copies the files that cases wait for, in the records that this node leads. Never
-/// returns.
+/// Periodically copies the reported files that cases still lack. Each region stores its cases in an
+/// internal log (a "record"), and this covers the records that this node leads. Never returns.
 pub(crate) async fn copy_awaited_files(shared: Arc<Shared>, port: Arc<NodePort>) {
     loop {
         sleep_until(shared.view.next_beat(COPY_EVERY)).await;

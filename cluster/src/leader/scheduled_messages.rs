@@ -54,8 +54,9 @@ async fn person(read_router: &ReadRouter, user: UserId) -> Result<Option<Row>, F
     timeout(AUTHOR_DEADLINE, row).await.map_err(silent)?
 }
 
-/// Whether the author has lost the access with which they scheduled the message. Fails if their
-/// home has not answered, so that the task is retried.
+/// Whether the author has lost the access with which they scheduled the message. `answer` is the
+/// result of reading their `Person` row. Fails if that read has failed, so that the task is
+/// retried.
 fn has_ended(
     state: &MetaState,
     user: UserId,

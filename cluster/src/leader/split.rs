@@ -111,9 +111,11 @@ impl Splitter {
         }
     }
 
-    /// Purges the log up to the split. A later replica must not replay older entries:
-    /// they change slots that now belong to the new shard. The leader first waits a while
-    /// for its voters, because a voter that lacks purged entries needs a whole snapshot.
+    /// Purges the Raft log up to the split at index `at`. Returns false if it must be called again.
+    ///
+    /// A later replica must not replay older entries: they change slots that now belong to the new
+    /// shard. The leader first waits a while for its voters, because a voter that lacks purged
+    /// entries needs a whole snapshot.
     async fn purge(&self, shard: &Shard, at: u64, done: &mut Done) -> bool {
         if at == 0 {
             return true;
@@ -134,8 +136,8 @@ impl Splitter {
         self.voter.raft.purge(at).await.unwrap_or(true)
     }
 
-    /// Lets the new shards deliver their outboxes, once this shard has delivered
-    /// everything from before the split.
+    /// Lets the new shards deliver their outboxes, once this shard has delivered everything from
+    /// before the split. Returns whether no new shard is still waiting for that.
     async fn release(
         &self,
         placement: &Placement,
@@ -165,7 +167,7 @@ impl Splitter {
             .all(|child| done.released.contains(&child.id))
     }
 
-    /// Reports to the meta shard that the new shard exists.
+    /// Reports to the meta shard that the new shard exists. Returns whether the report has arrived.
     async fn settle(&self, shard: &Shard) -> bool {
         let settled = SettleSplit {
             shard: shard.id.0,
@@ -194,8 +196,9 @@ impl Splitter {
         }
     }
 
-    /// Proposes the split, at the leader. The child's replica on this node then stands for
-    /// election at once, because the child has no leader yet.
+    /// Proposes the split, at the leader. The child's replica on this node then stands for election
+    /// at once, because the child has no leader yet. Always returns false, meaning "not complete":
+    /// the split ends only when the child has reported to the meta shard.
     async fn split_off(&self, shard: &Shard, child: &Shard) -> bool {
         if !self.leads() {
             return false;

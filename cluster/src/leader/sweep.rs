@@ -1,4 +1,5 @@
-//! Runs the sweeps of the people whose self groups are in a shard, while this node leads it.
+//! Runs the sweeps of the people whose self groups are in a shard, while this node leads it. A
+//! sweep recalls a person's messages in all groups. In an erasure, it removes their other data too.
 //!
 //! Each step can be repeated, so a new leader simply begins again, and finds less to do.
 
@@ -43,8 +44,8 @@ pub(crate) struct Sweeper {
     pub(crate) port: Arc<NodePort>,
     pub(crate) edge_port: OnceLock<Weak<dyn EdgePort>>,
     steps: Semaphore,
-    /// Allows one step in the directory at a time on this node, because each keeps its shard busy
-    /// for a moment.
+    /// Allows only one command at a time on this node that removes a person from the user
+    /// directory, because each keeps its shard busy for a moment.
     directory_step: Semaphore,
 }
 
@@ -116,7 +117,7 @@ impl Sweeper {
     }
 
     /// Notifies the nodes that own these files that the entries `seqs` no longer refer to them. If
-    /// the notification is lost, their own search finds the files later.
+    /// the notification is lost, those nodes find the unused files later by themselves.
     fn release_files(&self, seqs: Vec<u64>, files: Vec<ObjectId>) {
         let edge_port = self.edge_port.get().and_then(Weak::upgrade);
         if let Some(media) = edge_port.and_then(|edge_port| edge_port.media())

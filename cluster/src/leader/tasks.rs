@@ -114,7 +114,8 @@ impl<W: Work> Tasks<W> {
         }
     }
 
-    /// Does all tasks that are due. Returns the time of the next one.
+    /// Does all tasks that are due. Returns when to read the tasks again: the due time of the next
+    /// one, but at most [`READ_ALL`] from now.
     async fn rounds(&self, none_before: &mut u64) -> Result<u64, Fault> {
         while self.round(none_before).await? {}
         let until = self.now_ms() + READ_ALL.as_millis() as u64;
@@ -123,7 +124,8 @@ impl<W: Work> Tasks<W> {
         Ok(next.first().map_or(until, |due| due.ms))
     }
 
-    /// Does the tasks that are due. Returns whether the next round should follow at once.
+    /// Does up to [`ROUND`] tasks that are due, and returns whether the next round should follow at
+    /// once. If there are none, advances `none_before`, the time at which reads of tasks begin.
     async fn round(&self, none_before: &mut u64) -> Result<bool, Fault> {
         let now = self.now_ms();
         let found = dues(&*self.store, self.voter.id, (*none_before, now), ROUND)

@@ -42,8 +42,8 @@ struct Walk {
     found: Vec<Command>,
     rows: usize,
     seen_at: u64,
-    /// The last applied index and the meta shard's version, which covers the holds, at which a walk
-    /// last found nothing to delete. No new walk starts while they stay the same.
+    /// The Raft log's applied index and the meta shard's version when a walk last found nothing to
+    /// delete. No new walk starts until either changes; the version changes with the legal holds.
     none_at: Option<(u64, u64)>,
 }
 
@@ -108,14 +108,15 @@ impl TombstoneGc {
         voters.filter(move |node| *node != me)
     }
 
+    /// Whether the group is moving out of this shard.
     fn moves(&self, group: &GroupId) -> Result<bool, StoreError> {
         let home = home_record(&*self.store, self.voter.id, group)?;
         let phase = home.map_or(HomePhase::Here, |home| home.phase());
         Ok(matches!(phase, HomePhase::Leaving | HomePhase::Fenced))
     }
 
-    /// Continues the walk by at most as many rows as one command may name. The next walk
-    /// finds skipped rows again.
+    /// Reads the next tombstones, at most as many as one command may name, and adds the commands
+    /// that delete them to `walk.found`. The next walk finds skipped rows again.
     fn look(&self, shard: &Shard, walk: &mut Walk) -> Result<(), StoreError> {
         let (first, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
         let from = match &walk.after[..] {

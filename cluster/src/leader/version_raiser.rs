@@ -1,4 +1,5 @@
-//! Raises the apply version of a shard, at its leader.
+//! Raises the apply version of a shard, at its leader. This version selects the rules by which the
+//! shard applies commands.
 //!
 //! A shard that is new, or older than the last release, takes the version of the cluster before it
 //! serves. It waits for no other node, because no older node may run beside this one. Any other

@@ -88,6 +88,7 @@ impl VoterChange {
         self.raft.lease() == timing.election_max
     }
 
+    /// Logs a step that has failed, or has timed out (`None`).
     fn report(&self, shard: &Shard, step: Option<Result<(), ProposeError>>) {
         let id = shard.id.0;
         match step {
@@ -142,6 +143,7 @@ impl VoterChange {
         raft.set_voters(&all.into_iter().collect::<Vec<_>>()).await
     }
 
+    /// Reports to the meta shard that the change of voters is complete.
     async fn tell(&self, shard: &Shard) {
         let settled = SettleShard {
             shard: shard.id.0,

@@ -94,6 +94,7 @@ struct Unpacker {
     /// Whether the last step filled its buffer, so that the decoder may have more output without
     /// new input.
     full: bool,
+    /// Maximum size of a decompressed frame, in bytes.
     max: usize,
 }
 
@@ -134,6 +135,7 @@ impl Unpacker {
         }
     }
 
+    /// Takes the first frame off the decompressed bytes. `None` if that frame is not complete yet.
     fn cut(&mut self) -> Result<Option<Bytes>> {
         let ends = |bytes: &BytesMut| bytes.iter().take(LENGTH_MAX).any(|byte| byte & 0x80 == 0);
         if !ends(&self.plain) {

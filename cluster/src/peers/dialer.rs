@@ -192,6 +192,7 @@ fn with_recorded_key(
     Err(format!("{} answered, but {why}", connection.remote()))
 }
 
+/// Waits until the slot has no dial in progress, and returns its connection or its error.
 async fn dialled(to: NodeId, slot: &Slot) -> Result<Arc<dyn Connection>, Fault> {
     let mut state = slot.subscribe();
     let state = state

@@ -114,9 +114,9 @@ fn direct(connection: Arc<dyn Connection>) -> Path {
 }
 
 /// Lists the live nodes in third regions that could forward a tunnel from `me` to `to`, best first.
-/// Nodes with an open connection come first; ties are broken by a rendezvous hash of both ends,
-/// which spreads the load. Empty if the region of an end is unknown, both ends are in the same
-/// region, or `to` is dead.
+/// Nodes with an open connection (`up`) come first; ties are broken by a rendezvous hash of both
+/// ends, which spreads the load. Empty if the region of an end is unknown, both ends are in the
+/// same region, or `to` is dead.
 #[must_use]
 pub fn through(
     me: NodeId,

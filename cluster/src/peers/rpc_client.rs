@@ -122,8 +122,9 @@ impl RpcClient {
     /// Calls a node and waits for its answer.
     ///
     /// # Errors
-    /// `unavailable` when the call was not sent. `deadline` when the node may or may not have
-    /// handled it. Otherwise the error that the node returned.
+    /// `unavailable` when the node cannot be reached, or the connection ends before the answer.
+    /// `deadline` when the answer is late. With either, the node may have handled the call.
+    /// Otherwise the error that the node returned.
     pub async fn call(
         &self,
         to: NodeId,
@@ -208,6 +209,7 @@ impl RpcClient {
         matches!(connection.peer(), PeerKind::Node { region, .. } if *region != self.region)
     }
 
+    /// Returns the stream for calls of this class to a node, and opens it if necessary.
     async fn calls(&self, to: NodeId, class: Class) -> Result<Calls, Fault> {
         let peer = self.lock(to).await;
         if let Some(calls) = peer.calls.get(&class)
@@ -396,6 +398,7 @@ async fn return_to_direct(
     tunnel.close(0, "a direct connection replaces this tunnel");
 }
 
+/// A guard that removes the call with this id from the pending calls when it is dropped.
 struct Forget<'a>(&'a Pending, u64);
 
 impl Drop for Forget<'_> {
@@ -418,6 +421,8 @@ pub(crate) struct Calls {
     pub(crate) next: Arc<AtomicU64>,
 }
 
+/// Opens a stream and sends its opening frame. With `far`, the rest of the stream is compressed.
+/// With `is_busy`, it is opened with [`Connection::open_busy`].
 pub(crate) async fn open_on(
     connection: &dyn Connection,
     what: stream_open::What,

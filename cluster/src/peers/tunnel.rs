@@ -46,6 +46,7 @@ impl End {
 pub struct Tunnel {
     to: NodeId,
     peer: PeerKind,
+    /// The connection to the intermediate node.
     below: Arc<dyn Connection>,
     /// The stream that proved that the tunnel works. The first caller of `open` gets it.
     first: Mutex<Option<FramedStream>>,
@@ -76,6 +77,8 @@ impl Tunnel {
         })
     }
 
+    /// Wraps a stream so that it ends with the tunnel. `answered` says whether its first frame, the
+    /// `TunnelAnswer`, has been read already.
     fn framed(&self, stream: FramedStream, answered: bool) -> FramedStream {
         FramedStream {
             tx: Box::new(TunnelSend {
@@ -91,6 +94,7 @@ impl Tunnel {
     }
 }
 
+/// Opens a stream to the intermediate node, and asks that node to forward it to `to`.
 async fn ask(below: &dyn Connection, to: NodeId) -> Result<FramedStream> {
     let mut stream = below.open().await?;
     let open = StreamOpen {
@@ -102,6 +106,7 @@ async fn ask(below: &dyn Connection, to: NodeId) -> Result<FramedStream> {
     Ok(stream)
 }
 
+/// Checks that the first frame of a stream is a `TunnelAnswer` in which the node `to` accepts it.
 fn check(answer: Option<Bytes>, to: NodeId) -> Result<()> {
     let refused = |reason: String| TransportError::Protocol { reason };
     let answer = answer.ok_or_else(|| refused("a tunnel ended without an answer".into()))?;
@@ -198,6 +203,7 @@ struct TunnelSend {
 }
 
 impl TunnelSend {
+    /// Returns `sent`, and ends the whole tunnel on any error except a frame that is too large.
     fn checked(&self, sent: Result<()>) -> Result<()> {
         sent.inspect_err(|error| {
             if !matches!(error, TransportError::FrameTooLarge { .. }) {

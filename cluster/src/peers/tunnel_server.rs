@@ -31,6 +31,7 @@ pub struct TunnelServer {
     view: Arc<ClusterView>,
     direct: Arc<Dialer>,
     counts: Arc<TunnelStats>,
+    /// Limits the number of streams that this node forwards at the same time.
     places: Arc<Semaphore>,
 }
 
@@ -96,6 +97,8 @@ impl TunnelServer {
         }
     }
 
+    /// Checks that this node may forward a stream from `from` to `to`, and opens the stream to
+    /// `to`. Also returns the permit to hold while forwarding.
     async fn onward(
         &self,
         from: NodeId,
@@ -186,6 +189,7 @@ impl TunnelServer {
         }
     }
 
+    /// Sends the `TunnelAnswer`: a refusal if there is a `fault`. Returns whether it was sent.
     async fn answer(&self, stream: &mut FramedStream, fault: Option<Fault>) -> bool {
         let answer = TunnelAnswer {
             error: fault.map(Into::into),

@@ -57,6 +57,8 @@ impl TunnelStats {
         OpenTunnel(Arc::clone(self), number)
     }
 
+    /// Counts a stream as open until the result is dropped. `passed_on` is true if this node
+    /// forwards the stream, and false if it is the destination.
     pub(crate) fn stream(self: &Arc<Self>, passed_on: bool) -> TunnelledStream {
         let stream = TunnelledStream {
             counts: Arc::clone(self),

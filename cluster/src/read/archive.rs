@@ -52,6 +52,7 @@ const CROWDED: &str = "too many readers wait for the bucket";
 
 /// Why the last attempt has failed, and until when operators see that.
 type LastFailure = Mutex<Option<(String, Instant)>>;
+/// The entries of a part, or `None` if they are not loaded yet or the load has failed.
 type Loaded = Option<Arc<LogSlice>>;
 
 /// This node's access to the archive bucket, with a cache of objects. All shards share it.
@@ -173,6 +174,8 @@ impl Archive {
         Err(unavailable())
     }
 
+    /// Loads the entries that `entries` has recorded as missing. Returns `None` if a load fails, or
+    /// too many readers are waiting.
     async fn load_missing(
         self: &Arc<Self>,
         group: GroupId,

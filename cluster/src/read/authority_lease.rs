@@ -37,9 +37,9 @@ const PAGE: usize = 1_000;
 /// the machine sleeps.
 pub struct AuthorityLeases {
     time: Duration,
-    /// When the lease of each shard expires. For a shard that is not listed, the lease counts from
-    /// the start of this node.
+    /// The uptime at which the lease of each shard expires.
     ends: Mutex<BTreeMap<ShardId, Duration>>,
+    /// When the lease of a shard that is not in `ends` expires: one lease after this node's start.
     unknown: Duration,
     not_served: AtomicUsize,
     commit: Arc<dyn Commit>,
@@ -167,6 +167,7 @@ impl AuthorityLeases {
         self.commit.submit(batch, Box::new(|_| ()));
     }
 
+    /// The interval between two renewals.
     fn pause(&self) -> Duration {
         (self.time / RENEWALS).min(LONGEST_PAUSE)
     }

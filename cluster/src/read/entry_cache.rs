@@ -1,5 +1,5 @@
-//! Caches proven entries, because many clients that reconnect request the newest entries of the
-//! same groups at the same time.
+//! Caches entries that were proven correct by the hash chain, because many clients that reconnect
+//! request the newest entries of the same groups at the same time.
 //!
 //! Each entry is determined by all entries before it, so a proven entry stays correct for every
 //! replica. The head of a replica decides each time which entries the replica has, and which ones
@@ -191,7 +191,7 @@ impl EntryCache {
     }
 
     /// Verifies and caches a fetched block. An empty `slice` marks the block as too large for the
-    /// cache. Returns false when entries are missing or break the hash chain.
+    /// cache. Returns whether `slice` has all entries of the block and they match the hash chain.
     pub(crate) fn learn(&self, group: &GroupId, piece: &MissingBlock, slice: &LogSlice) -> bool {
         let (from, end) = (piece.after + 1, piece.before);
         let Ok(mut chain) = entry::chain_from(&slice.chain_before) else {

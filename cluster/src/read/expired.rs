@@ -1,5 +1,6 @@
-//! Hides expired entries from readers. They are still stored until the next cut, or during a legal
-//! hold, and readers must notice neither.
+//! Hides expired entries from readers. They are still stored until the next cut deletes them, or
+//! during a legal hold, and readers must notice neither. The floor of a log is the point up to
+//! which its entries are deleted.
 
 use std::collections::BTreeSet;
 
@@ -164,6 +165,8 @@ impl LocalReads {
         Ok(part.map_err(storage)?.ok_or(Code::NotHere)?)
     }
 
+    /// The position of the archived entry `seq`, as a partial header. It comes from the row of the
+    /// entry's part, so the bucket is not read.
     fn archived_position(&self, place: &Place, seq: u64) -> Result<EntryHeader, Fault> {
         Ok(self
             .part_with(place, seq)?

@@ -16,8 +16,8 @@ use crate::read::entry_cache::MissingBlock;
 use crate::read::read_router::ReadRouter;
 
 impl ReadRouter {
-    /// Reads a page that is older than the local replica, at least in part. Returns `None` when
-    /// this is not possible.
+    /// Reads a page that is older than the local replica, at least in part, by fetching its blocks
+    /// into the cache. Returns `None` if that fails, or a block is too large for the cache.
     pub async fn older(
         self: &Arc<Self>,
         shard: &Shard,

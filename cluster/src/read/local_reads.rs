@@ -173,7 +173,8 @@ impl LocalReads {
         }
     }
 
-    /// Reads rows whose key starts with `prefix`, after the key `after`.
+    /// Reads up to `limit` rows whose key starts with `prefix`, after the key `after`. Also returns
+    /// the `after` for the next page, which is empty at the end.
     ///
     /// # Errors
     /// When the store fails.
@@ -498,8 +499,8 @@ struct CursorRow {
 }
 
 impl LocalReads {
-    /// Reads the heads of groups of one shard, and how far a user has read in each, in the
-    /// order of `groups`.
+    /// Reads the heads of groups of one shard, and how far a user has read in each, in the order of
+    /// `groups`. With `with_inbox`, also reads the user's inbox for each group.
     pub fn read_states<H: HeadCounters>(
         &self,
         shard: &Shard,
@@ -537,7 +538,8 @@ impl LocalReads {
         states.collect()
     }
 
-    /// Adds the recalls and mentions among the unread entries that are in the archive.
+    /// Adds the recalls and mentions among the unread entries that are in the archive to `state`.
+    /// Returns what it found there, which the inbox needs too.
     fn add_archived<H: HeadCounters>(
         &self,
         place: &Place,

@@ -220,6 +220,8 @@ impl LocalReads {
         Ok(slice.into())
     }
 
+    /// Determines which entries of `range` to read, given the reader's rights, expiry, and the
+    /// entries that the local replica has.
     fn wanted(
         &self,
         place: &Place,
@@ -298,6 +300,7 @@ impl LocalReads {
         Ok((slice, head.seq))
     }
 
+    /// Converts a failed proof into the reader's error, and queues a damaged log for repair.
     fn unproven(&self, place: &Place, head: &Head, why: ProofError) -> Fault {
         match why {
             ProofError::Store(error) => storage(error),

@@ -20,7 +20,8 @@ pub struct Page {
 }
 
 impl Page {
-    /// The first and the last seq to return, when only the number of entries limits the page.
+    /// The first and the last seq of the page, taking `limit` but not `max_bytes` into account. The
+    /// first is greater than the last if the page is empty.
     #[must_use]
     pub fn wanted(&self) -> (u64, u64) {
         let (first, last) = (self.after.saturating_add(1), self.before.saturating_sub(1));

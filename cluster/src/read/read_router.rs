@@ -37,8 +37,9 @@ pub struct ReadRouter {
 }
 
 impl ReadRouter {
-    /// Asks the home. Returns `None` when the caller should read the local copy: it is up to date,
-    /// or the home is unreachable and an old replica is better than no answer.
+    /// Sends `request` to the group's home if necessary. Returns `None` when the caller should read
+    /// the local replica instead: it is up to date, or the home is unreachable and an old replica
+    /// is better than no answer.
     ///
     /// # Errors
     /// When no node that has the group can be reached.
@@ -237,8 +238,8 @@ impl ReadRouter {
     }
 
     /// Waits until the local replica has the entry `seq`, so that a client finds an entry that it
-    /// already knows. Does not wait for groups that this node does not follow, because they are
-    /// read at their home.
+    /// already knows. A timeout is not an error. Does not wait for groups that this node does not
+    /// follow, because they are read at their home.
     ///
     /// # Errors
     /// When the store fails.
@@ -285,6 +286,8 @@ impl ReadRouter {
         }
     }
 
+    /// Waits until the local head satisfies `far`. Also returns `Ok` without that, after
+    /// [`limits::RPC_DEADLINE`] or if the shard has no change feed on this node.
     async fn wait_for(
         &self,
         shard: &Shard,
@@ -587,6 +590,8 @@ impl ReadRouter {
         followed
     }
 
+    /// Follows a group at `shard`, and stops following it at `before`, its previous shard. Waits
+    /// until the local replica has the entries that the home has now.
     async fn follow(
         &self,
         shard: &Shard,
@@ -628,8 +633,8 @@ impl ReadRouter {
         }
     }
 
-    /// Waits until a replica that this node follows has the entries and the floor that the home has
-    /// now.
+    /// Waits until a replica that this node follows has the entries that the home has now, and has
+    /// deleted the same expired ones. A timeout of that wait is not an error.
     ///
     /// # Errors
     /// When the home does not answer.

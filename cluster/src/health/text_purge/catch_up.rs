@@ -124,6 +124,7 @@ pub(super) fn has_reached(here: &Head, there: &Head) -> bool {
         || (here.version == there.version && here.rows_digest == there.rows_digest)
 }
 
+/// Waits until the local replica of one group has everything that its leader has now.
 async fn update_copy(shared: &Shared, leaders: &Leaders, place: Place) -> Result<(), Fault> {
     let (placement, group) = (shared.view.placement(), place.group);
     let changing = || not_yet(format!("the shard of group {group} is changing"));

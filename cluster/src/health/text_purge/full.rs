@@ -25,7 +25,8 @@ const TABLES: [Table; 5] = [
 const GRACE: Duration = Duration::from_mins(2);
 
 impl TextPurge {
-    /// Answers [`Purges::purge_store`](crate::purges::Purges::purge_store).
+    /// Brings all replicas up to date, purges their Raft logs, and rewrites all tables with
+    /// personal data. This carries out [`Purges::purge_store`](crate::purges::Purges::purge_store).
     pub(super) async fn purge_fully(&self) -> Result<(), Fault> {
         catch_up::with_all_shards(&self.shared).await?;
         let mut logs = Vec::new();
@@ -51,8 +52,8 @@ impl TextPurge {
             let rewrite = move || store.rewrite(table, &[whole_table()]);
             self.blocking.on_store(rewrite).await?;
         }
-        // The notes about later recalls are deleted below, so record their commands for the next
-        // purge.
+        // The purges below also clear the list of recalls that were applied in the meantime. Record
+        // the current Raft index, so that the next purge still removes their commands.
         for replica in self.shared.local_replicas.all() {
             self.note_commands(&replica)?;
         }

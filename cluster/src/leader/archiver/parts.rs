@@ -1,4 +1,5 @@
-//! Writes the archive parts of one group to the bucket, and proposes the rows that describe them.
+//! Writes the archive parts of one group to the S3 bucket, and proposes the rows that describe
+//! them. A part is a range of the group's entries that is stored as one object.
 
 use std::sync::Arc;
 
@@ -32,6 +33,7 @@ const PARTS: usize = 100;
 pub(super) enum Failure {
     /// The bucket does not accept objects, so the other groups need not try.
     Bucket(Fault),
+    /// The failure concerns only this group, so the other groups continue.
     Group(Fault),
 }
 
@@ -52,8 +54,10 @@ impl From<StoreError> for Failure {
 struct Due {
     /// The next part to write: the seq before its first entry, and the seq of its last.
     next: Option<(u64, u64)>,
-    /// A new floor within the group's first part, with the command that sets it.
+    /// The seq up to which entries within the group's first part have expired, with the command
+    /// that deletes them.
     cut: Option<(u64, CutLog)>,
+    /// The last seq of each part whose object still contains recalled or erased content.
     stale: Vec<u64>,
 }
 
@@ -222,8 +226,8 @@ impl GroupParts<'_> {
         };
         self.propose(Op::ReplacePart(replace)).await?;
         if cut.is_some() {
-            // Schedule another cut, because more reactions may be below the floor than one command
-            // deletes.
+            // Schedule another cut: the deleted entries may have more reactions than one command
+            // removes.
             self.cuts
                 .deadlines
                 .send_if_modified(|groups| groups.insert(self.group));

@@ -1,4 +1,5 @@
-//! Divides the cuts of several groups into proposals. New messages wait while a shard applies one.
+//! Divides the cuts (deletions of expired data) of several groups into proposals of limited size,
+//! because new messages wait while a shard applies a proposal.
 
 use folkmoot_chat::cut_plan::CUT_BYTES;
 use folkmoot_wire::GroupId;

@@ -14,6 +14,7 @@ pub(super) struct Schedule {
     next_scan_ms: Option<u64>,
 }
 
+/// A scheduled check of one group.
 #[derive(Debug, Clone, Copy)]
 struct Look {
     at_ms: u64,
@@ -35,7 +36,8 @@ impl Schedule {
         }
     }
 
-    /// Schedules another check of a group that should have been cut at `overdue_ms`.
+    /// Schedules a check of a group for the next round, because its data that expired at
+    /// `overdue_ms` is not deleted yet.
     pub(super) fn retry(&mut self, group: GroupId, overdue_ms: u64) {
         self.insert(group, 0, Some(overdue_ms));
     }

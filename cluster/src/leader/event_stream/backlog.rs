@@ -231,7 +231,8 @@ impl Backlog {
         Some(*due).max(self.next_retry).max(self.asked_until)
     }
 
-    /// A group to which to deliver now, with its first and its last waiting entry.
+    /// Begins a delivery: returns a group that is due, with the seqs of its first and last waiting
+    /// entry. `None` if no delivery may begin now.
     pub(super) fn next(&mut self, now: Instant) -> Option<(GroupId, (u64, u64))> {
         if self.delivering >= AT_ONCE || self.asked_until.is_some_and(|until| now < until) {
             return None;

@@ -1,5 +1,5 @@
-//! Holds back the positions that a consumer has reached. A position is released once no earlier
-//! event is left that the consumer has only in memory.
+//! Delays storing the positions that a consumer has reached. A consumer may accept an event before
+//! it has finished with it, so a position is stored only after all earlier events are finished.
 
 use std::collections::VecDeque;
 
@@ -18,8 +18,9 @@ impl Reached {
         self.0.push_back((now, position));
     }
 
-    /// Removes the positions that were reached before the consumer took its oldest unfinished
-    /// event, and returns the last of them.
+    /// Removes the positions that were reached before `unfinished_since`, and returns the last of
+    /// them. That is the time at which the consumer accepted its oldest unfinished event. If it is
+    /// `None`, all positions are removed.
     pub(super) fn take_before(&mut self, unfinished_since: Option<Instant>) -> Option<Position> {
         let is_finished = |at: Instant| unfinished_since.is_none_or(|since| at < since);
         let finished = self.0.partition_point(|(at, _)| is_finished(*at));

@@ -254,6 +254,8 @@ impl Stream {
         Ok(!events.is_empty())
     }
 
+    /// Tells the consumer that undelivered entries up to the seq `up_to` were deleted, unless an
+    /// operator has skipped this notice.
     async fn report_lost(&self, group: &GroupId, up_to: u64) -> Result<(), Failure> {
         let event = EventPlace {
             group: group.to_bytes(),

@@ -10,7 +10,7 @@ use folkmoot_wire::{Code, Fault, GroupId, limits};
 
 use super::{Sweeper, wake};
 
-/// The beginning of the keys of the rows that describe stale parts.
+/// The key prefix of the rows that mark archive parts whose objects still contain removed content.
 const STALE: &[u8] = &[RowKind::StalePart as u8];
 
 /// Whether an archive part of the group still has entries of erased people, and can be rewritten.
@@ -39,8 +39,8 @@ pub(super) async fn must_wait(node: &Sweeper, group: GroupId) -> Result<bool, Fa
     Ok(false)
 }
 
-/// Reads a page of rows from a replica that has at least the confirmed `version`. An older one may
-/// lack the last recalls.
+/// Reads a page of rows, and the key after which the next page begins. Fails unless the replica has
+/// at least the confirmed `version`, because an older one may lack the last recalls.
 async fn rows_after(
     node: &Sweeper,
     home: &Shard,
@@ -77,6 +77,7 @@ async fn rows_after(
     }
 }
 
+/// Whether the row marks an archive part that still contains entries of an erased person.
 fn has_forgotten(row: &Row) -> bool {
     matches!(&row.value, Some(row::Value::StalePart(stale)) if !stale.forgotten.is_empty())
 }

@@ -1,4 +1,4 @@
-//! Sweeps one group, from its newest entry back.
+//! Sweeps one group: removes a person's content from it, from the newest entry back.
 
 use std::ops::RangeInclusive;
 
@@ -32,6 +32,7 @@ const HEIRS: usize = 1_000;
 pub(super) struct Scope<'a> {
     pub(super) node: &'a Sweeper,
     pub(super) user: UserId,
+    /// Whether the sweep erases the person. Otherwise it only recalls their messages and items.
     pub(super) erases: bool,
     /// The time range of the messages to remove, in milliseconds since 1970.
     pub(super) times: RangeInclusive<u64>,
@@ -140,6 +141,8 @@ impl Scope<'_> {
         }
     }
 
+    /// Removes the person from the rows of a group. `heir` is the next owner: `None` if none has
+    /// been chosen yet, and empty if nobody can take over.
     async fn forget(
         &self,
         group: GroupId,
@@ -215,8 +218,9 @@ impl Scope<'_> {
         }
     }
 
-    /// Sweeps the page that ends with the entry `last`. Returns the last seq of the next older
-    /// page, or 0 if the sweep of the log is done.
+    /// Sweeps the page that ends with the entry `last`, and adds to `packets` the seqs of the red
+    /// packets that cannot be recalled yet. Returns the last seq of the next older page, or 0 if
+    /// the sweep of the log is done.
     async fn sweep_page(
         &self,
         group: GroupId,

@@ -17,7 +17,8 @@ pub(super) struct Place {
     pub(super) notices_in: Vec<Bytes>,
     /// The entries up to this seq are still to be read. `None`: the work has not begun.
     pub(super) unread: Option<u64>,
-    /// The seqs of red packets that have not ended.
+    /// The seqs of the person's red packets (gifts of money) that cannot be recalled until they
+    /// end.
     pub(super) packets: Vec<u64>,
     /// Whether the archive may still have entries of the person.
     pub(super) waits_for_archive: bool,
@@ -30,7 +31,8 @@ impl Place {
     }
 }
 
-/// The groups to sweep according to the rows of the person's self group.
+/// The groups to sweep according to the rows of the person's self group. An erasure (`erases`) also
+/// covers that self group, and those of other users that have data of the person.
 pub(super) async fn known(
     port: &dyn ClusterPort,
     user: UserId,

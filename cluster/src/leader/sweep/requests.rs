@@ -45,6 +45,7 @@ pub(super) async fn withdraw(
     }
 }
 
+/// The timestamp of the user's friend request, if it was made within `times` and is not accepted.
 fn open_request(contact: &ContactValue, times: &RangeInclusive<u64>) -> Option<Hlc> {
     let asked = Hlc::from_u64(contact.mine.as_ref().filter(|mine| mine.wants)?.hlc);
     let is_accepted = contact.theirs.as_ref().is_some_and(|theirs| theirs.wants);

@@ -1,5 +1,6 @@
-//! One run of a sweep. It makes passes over what is left, so that a region that does not answer, or a
-//! red packet, delays nothing else.
+//! One run of a sweep, which recalls a person's messages or erases the person. It makes repeated
+//! passes over the remaining work, so that an unreachable region, or a red packet (a gift of money)
+//! that is still open, delays nothing else.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -76,15 +77,18 @@ struct Run<'a> {
     due: Due,
 }
 
-/// What is left of a run.
+/// The remaining work of a run.
 struct Left {
     places: BTreeMap<GroupId, Place>,
     /// The groups that the self group names.
     known: BTreeSet<GroupId>,
-    /// Where the search through all groups continues.
+    /// Where the search through all groups continues. `None` if it is complete or not needed.
     search: Option<Bytes>,
+    /// Whether the person must still be removed from the user directory.
     has_subjects: bool,
+    /// Whether the person must still be disabled, and their role removed.
     has_role: bool,
+    /// Whether the person's friend requests must still be withdrawn.
     has_requests: bool,
     /// Whether the shards must still be asked for joins that the self group has not learned of yet.
     /// An erasure does not need this, because such a join makes it run again.
@@ -94,6 +98,9 @@ struct Left {
 impl<'a> Run<'a> {
     /// Makes one attempt to advance the run. Returns whether it removed the task. Usually the
     /// sweep's last step removes the task instead, which drops this run.
+    ///
+    /// `work` and `is_noted` carry over between attempts: the remaining work, and whether the
+    /// backup has recorded the erasure.
     async fn attempt(
         &self,
         work: &mut Option<(Scope<'a>, Left)>,
@@ -190,6 +197,8 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
+    /// Determines what the run removes and the work that it starts with. For an erasure (`erases`),
+    /// first deletes the person's profile and credentials.
     async fn begin(&self, sweep: &SweepValue, erases: bool) -> Result<(Scope<'a>, Left), Fault> {
         let (node, user) = (self.node, self.user);
         let person = node.port.row(user.self_group(), RowKey::Person).await?;
@@ -240,7 +249,7 @@ impl<'a> Run<'a> {
         ))
     }
 
-    /// Records the progress periodically. Returns only when the run is outdated.
+    /// Records the progress periodically. Returns only when a newer run has replaced this one.
     async fn keep_noting(&self, scope: &Scope<'_>) -> Fault {
         let mut noted = None;
         loop {
@@ -305,6 +314,7 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
+    /// Deletes the person's entries from all shards of the user directory.
     async fn forget_subjects(&self, scope: &Scope<'_>) -> Result<(), Fault> {
         let placement = self.node.shared.view.placement();
         for range in &placement.state().directory {
@@ -329,6 +339,7 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
+    /// Records one step in the sweep's row. Fails with `conflict` if a newer run has begun.
     async fn advance(&self, step: Step, meta_version: u64) -> Result<Swept, Fault> {
         let advance = Op::AdvanceSweep(AdvanceSweep {
             run: self.due.task.sweep_run,
@@ -387,8 +398,8 @@ fn counted(group: &GroupId) -> u64 {
     u64::from(group.self_user().is_none())
 }
 
-/// Sweeps these places, and removes those that are done. After a failure, the other groups of the
-/// same shard are skipped, because each failure may take seconds.
+/// Sweeps the groups in `places`, and removes those that are done. After a failure, the other
+/// groups of the same shard are skipped, because each failure may take seconds.
 async fn sweep_all(scope: &Scope<'_>, places: &mut BTreeMap<GroupId, Place>) -> Result<(), Fault> {
     let home = |group: GroupId| scope.node.port.home_of(&group).map(|home| home.id);
     let (mut failed, mut result) = (BTreeSet::new(), Ok(()));
