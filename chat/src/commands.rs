@@ -257,6 +257,8 @@ fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
     answer
 }
 
+/// Makes the shard refuse deletions that were planned with a meta state older than
+/// `fence.meta_version`, which may lack the newest retention limits and legal holds.
 fn fence_cuts(state: &mut State, fence: FenceCuts) -> Answer {
     state.applied.cut_fence = state.applied.cut_fence.max(fence.meta_version);
     done()

@@ -1,4 +1,7 @@
 //! Plans the next cut of a group, for the leader of its shard. Reads the store, but no clock.
+//!
+//! A cut deletes expired entries from the start of the group's log. The floor is the seq of the
+//! last deleted entry. A part is a run of consecutive entries that is archived as one object.
 
 use std::ops::RangeInclusive;
 
@@ -129,7 +132,8 @@ impl<'a> Planner<'a> {
         })
     }
 
-    /// Sets whether entries that a hook has not received are kept for longer than [`HOOK_WAIT_MS`].
+    /// With `is_held`, entries that a hook has not received are kept until it has them. Otherwise
+    /// they wait for at most [`HOOK_WAIT_MS`].
     #[must_use]
     pub fn held_for_hook(mut self, is_held: bool) -> Self {
         self.is_held_for_hook = is_held;
@@ -155,9 +159,9 @@ impl<'a> Planner<'a> {
         })
     }
 
-    /// Returns two counts. The first is of the imported messages up to `last`, plus the later ones
-    /// that have expired by their own time. Imported messages are never unread, so the running
-    /// count in the headers omits them. The second is of the expired entries after `last`.
+    /// Counts expired imported data, given that the log has expired up to `last`. Returns the
+    /// number of imported messages, which the running count in the headers omits, and the number of
+    /// entries after `last` that have expired by their original time.
     fn imports(&self, last: u64) -> Result<(u64, u64), StoreError> {
         // An import can also add messages to a direct chat that it did not create.
         if !self.value.imported && self.group.class() != Class::Direct {
@@ -167,6 +171,7 @@ impl<'a> Planner<'a> {
         Ok((self.imported_up_to(last)? + late_messages, late))
     }
 
+    /// Counts the imported messages after the floor and up to `last`, archived or not.
     fn imported_up_to(&self, last: u64) -> Result<u64, StoreError> {
         let (mut after, mut messages) = (self.head.floor_seq(), 0);
         while after < last
@@ -186,8 +191,8 @@ impl<'a> Planner<'a> {
         Ok(messages)
     }
 
-    /// Counts what `Step::LateImports` would recall after `last`: first the messages, then all
-    /// entries.
+    /// Counts what `Step::LateImports` would recall after `last`: old entries that were imported
+    /// after newer ones, and have expired. Returns `(messages, all such entries)`.
     fn late_imports(&self, last: u64) -> Result<(u64, u64), StoreError> {
         let is_past = |ms: Option<u64>| ms.is_some_and(|ms| ms <= self.now_ms);
         let (mut messages, mut entries) = (0, 0);
@@ -338,6 +343,7 @@ impl<'a> Planner<'a> {
         })
     }
 
+    /// Plans the next step by the retention period alone, without timers and late imports.
     fn plan_log(
         &self,
         first_owed: impl FnOnce() -> Result<Option<u64>, StoreError>,
@@ -396,8 +402,8 @@ impl<'a> Planner<'a> {
         })
     }
 
-    /// Returns when to check a group again in which nothing has expired. `is_bare` means that the
-    /// log has only one entry, which must stay.
+    /// Returns when to check a group again that has nothing to cut now. `is_bare` means that the
+    /// log has only its newest entry, which has expired but has no text to recall.
     fn wait(&self, is_bare: bool) -> Result<Plan, StoreError> {
         let keep_ms = self.period.keep_ms();
         let oldest = match is_bare {
@@ -416,6 +422,7 @@ impl<'a> Planner<'a> {
         Ok(next.map_or(Plan::Rest, Plan::Wait))
     }
 
+    /// Whether the group is dissolved and has expired, but still has rows besides its own.
     fn has_rows_to_remove(&self) -> bool {
         self.head.rows_count > 1 && self.period.ends_ms().is_some_and(|ms| ms <= self.now_ms)
     }
@@ -460,6 +467,7 @@ impl<'a> Planner<'a> {
         Ok(oldest.and_then(|header| self.period.expires_at(&header)))
     }
 
+    /// Whether the newest entry is a message, an action, a notice or an edit.
     fn newest_has_text(&self) -> Result<bool, StoreError> {
         let newest = self.header(self.head.seq)?;
         Ok(newest.as_ref().and_then(expiry::message_of).is_some())

@@ -12,6 +12,7 @@ use crate::rules::sweeps;
 use crate::rules::{contacts, create, group_list, invites, private};
 use crate::state::group::Group;
 
+/// Applies an effect that another group has sent to this one.
 pub(crate) fn deliver(group: &mut Group, delivery: OutboxDelivery) -> Answer {
     let source = ShardId(delivery.source_shard);
     if delivery.number <= group.last_delivery(source)? {

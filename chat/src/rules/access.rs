@@ -9,7 +9,8 @@ use super::{create, credentials, push, sessions};
 use crate::answer::{Answer, done};
 use crate::state::group::Group;
 
-/// Disables or enables the user of this self group, or ends the user's sessions.
+/// Disables or enables the user of this self group, or ends the user's sessions. Can also record
+/// the user's id in the application (`sub`), and recreate a self group that was lost.
 pub(crate) fn set(group: &mut Group, set: SetAccess) -> Answer {
     if set.disabled != Some(false) && group.is_erased()? {
         return done();

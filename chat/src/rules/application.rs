@@ -8,7 +8,8 @@ use crate::answer::{Checked, invalid, refuse};
 use crate::state::group::Group;
 use crate::state::request::{Source, Writer};
 
-/// Runs the checks that apply only to applications. The caller then runs the rules for all appends.
+/// Runs the checks that apply only to applications, and returns the command's append with its
+/// origin. The caller then runs the rules for all appends.
 pub(crate) fn check(group: &Group, asked: ForApplication) -> Checked<(Append, Source)> {
     let Some(append) = asked.append else {
         return refuse(Code::Invalid, "the command is empty");

@@ -62,9 +62,9 @@ pub(crate) fn add_part(group: &mut Group, add: AddPart) -> Answer {
     done()
 }
 
-/// Whether an entry after `read_to` may recall an entry up to `last`. Apply cannot tell from
-/// whether the target is erased: the store erases when it gets a write batch, and replicas batch
-/// differently.
+/// Whether an entry after `read_to` may recall an entry up to `last`. This searches for recalls
+/// instead of checking whether their targets are erased: replicas erase at different times, because
+/// each groups its writes differently.
 fn may_have_recall(group: &mut Group, last: u64, read_to: u64) -> Result<bool, ApplyError> {
     let newest = group.last_seq()?;
     if !(last..=newest).contains(&read_to) || newest - read_to > ENTRIES_SINCE_COPY {

@@ -48,6 +48,7 @@ fn end_holds(account: &mut AccountValue, now: u64) {
     });
 }
 
+/// Applies one step of a payment to the balance and the reservations (`holds`) of an account.
 fn apply(account: &mut AccountValue, payment: &Payment, now: u64) -> Result<(), Fault> {
     let held = account
         .holds

@@ -81,7 +81,8 @@ pub(crate) fn check_entry(group: &mut Group, request: &Request) -> Checked<()> {
     check(group, is_checked.then_some(request.sender))
 }
 
-/// Refuses a user whom the other member has blocked, with the same error that their messages get.
+/// In a direct group, refuses `user` if the other member has blocked them, with the same error that
+/// their messages get. `None` skips the check.
 pub(crate) fn check(group: &mut Group, user: Option<UserId>) -> Checked<()> {
     // Before version 17, a mute in a direct chat is not checked here. From then on, it refuses the
     // command.

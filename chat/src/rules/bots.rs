@@ -72,6 +72,8 @@ fn check_allowed(group: &mut Group, change: &ChangeBots) -> Checked<()> {
     encrypted::refuse_feature(group, "webhooks or bots")
 }
 
+/// Returns the group's webhooks and bots after `change`. Refuses invalid names, and more webhooks
+/// or bots than the limits allow.
 fn changed(mut value: BotsValue, change: Change, unit: Unit) -> Result<BotsValue, Fault> {
     match change {
         Change::AddWebhook(new) => {

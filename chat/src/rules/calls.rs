@@ -155,7 +155,8 @@ pub(super) fn end_pause(
     group.put_value(Age::of(message), value)
 }
 
-/// Begins the call of a new message, or notes that it rings people into the running one.
+/// Starts the call that a new message carries, if any. If a call is already running, records that
+/// the message rings more people into that one.
 pub(super) fn start(
     group: &mut Group,
     request: &Request,
@@ -273,6 +274,8 @@ fn remove(group: &mut Group, user: UserId, seq: u64) -> Result<(), ApplyError> {
     group.put_member(user, authority, row.self_.unwrap_or_default())
 }
 
+/// Records that a member has accepted or declined the call `seq`. Declining ends the call in a
+/// direct chat. `value` is the group's row.
 fn answer_ring(group: &mut Group, seq: u64, answer: &AnswerCall, value: GroupValue) -> Checked<()> {
     let user = UserId::from_slice(&answer.user).map_err(invalid)?;
     let member = group.active_member(user)?;
@@ -344,6 +347,7 @@ fn finish(
     reactions::put_of_message(group, seq, all)
 }
 
+/// Stores `value`, the group's row, with `call` as its running call. `None` means no call.
 fn put_call(
     group: &mut Group,
     mut value: GroupValue,
@@ -354,8 +358,11 @@ fn put_call(
     group.put_value(age, value)
 }
 
-/// Schedules a task for the leader to ask the forwarder whether the call still runs. Due times
-/// count from the start of the call, so a repeated check schedules only one next task.
+/// Schedules a task for the leader to ask the forwarder, the node that relays the call's media,
+/// whether the call still runs. `seen_ms` is when a forwarder last had the call, and `was_missing`
+/// says that the previous check did not find it.
+///
+/// Due times count from the start of the call, so a repeated check schedules only one next task.
 fn add_check(group: &mut Group, call: &RunningCall, seen_ms: u64, was_missing: bool) {
     let age_ms = group.proposed().millis().saturating_sub(call.started_ms);
     let number = (age_ms + CHECK_EVERY_MS / 2) / CHECK_EVERY_MS + 1;

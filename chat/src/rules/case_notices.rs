@@ -35,7 +35,8 @@ pub(super) fn tell_author(
     tell(record, &case.author, verdict, about);
 }
 
-/// Whether a moderator has taken a measure since the last copy of evidence, and has not lifted it.
+/// Whether a moderator's measure, such as a ban, stands in this case. Dismissals and lifted
+/// measures do not count, nor does a measure that both new evidence and a dismissal have followed.
 pub(super) fn is_acted_on(case: &CaseValue) -> bool {
     let mut verdicts = case.verdicts.iter().rev().enumerate();
     let measure = verdicts.find(|(_, verdict)| verdict.decision() != CaseDecision::Dismiss);
@@ -62,6 +63,7 @@ pub(super) fn tell_reporters(record: &mut Group, id: &CaseId, case: &mut CaseVal
     case.told = case.reporters.len() as u32;
 }
 
+/// Builds the fields that all notices about this case share.
 fn about(id: &CaseId, case: &CaseValue) -> CaseNotice {
     CaseNotice {
         group: id.group.clone(),
@@ -71,6 +73,7 @@ fn about(id: &CaseId, case: &CaseValue) -> CaseNotice {
     }
 }
 
+/// Sends `user` a private notice of a verdict. Only the author gets the moderator's text.
 fn tell(record: &mut Group, user: &[u8], verdict: &CaseVerdict, about: CaseNotice) {
     let Ok(user) = UserId::from_slice(user) else {
         return;

@@ -24,8 +24,8 @@ use crate::state::sequence::committed;
 pub const OPEN_PLACES: u64 = 0;
 /// The first part of a `CasePlace` row key in the list of decided cases.
 const DECIDED_PLACES: u64 = 1;
-/// Maximum number of evidence entries with only files that a case refers to. The first half stays,
-/// and the rest are the latest ones.
+/// Maximum number of evidence entries with only files that a case refers to. At this limit, the
+/// case keeps the oldest half of them and the most recent ones.
 const LATE_COPIES: usize = 2 * EVIDENCE_FILES;
 
 /// Whether a report must include evidence. A report opens a case if and only if this is true.
@@ -90,12 +90,15 @@ pub fn check_room(open: u32, report: &CaseReport) -> Result<(), Fault> {
 /// A case while a command changes it.
 struct Case {
     id: CaseId,
+    /// The group of the reported message, the reported group, or a reported person's self group.
     about: GroupId,
     value: CaseValue,
     /// The key of the case's `CasePlace` row before the command; `None` for a new case.
     place: Option<RowKey>,
 }
 
+/// Returns the key that positions a case in the list of open or of decided cases. `None` if the
+/// case has no evidence, and so does not exist.
 fn place_of(case: &CaseValue) -> Option<RowKey> {
     let places = if case.open {
         OPEN_PLACES
@@ -135,6 +138,7 @@ impl Case {
         content.encode_to_vec()
     }
 
+    /// Advances `news_ms`, the time of the case's latest evidence, answer or verdict.
     fn note_news(&mut self, record: &Group) {
         self.value.news_ms = record.proposed().millis().max(self.value.news_ms + 1);
     }
@@ -155,11 +159,13 @@ impl Case {
     }
 }
 
+/// Removes the row `place` from the list of open or of decided cases.
 fn leave_place(record: &mut Group, place: RowKey) -> Result<(), ApplyError> {
     record.delete(place)?;
     count_place(record, place, -1)
 }
 
+/// Adds `change` to the number of open cases, if `place` is in their queue.
 fn count_place(record: &mut Group, place: RowKey, change: i32) -> Result<(), ApplyError> {
     if !matches!(place, RowKey::CasePlace(OPEN_PLACES, _)) {
         return Ok(());
@@ -353,6 +359,7 @@ pub(crate) fn answer(record: &mut Group, answer: AnswerCase) -> Answer {
     done()
 }
 
+/// Adds the case to its author's list of cases if `is_listed`, and otherwise removes it from there.
 fn list_for_author(record: &mut Group, case: &Case, is_listed: bool) -> Result<(), ApplyError> {
     let Ok(author) = UserId::from_slice(&case.value.author) else {
         return Ok(());
@@ -371,7 +378,8 @@ fn list_for_author(record: &mut Group, case: &Case, is_listed: bool) -> Result<(
     }
 }
 
-/// Deletes the cases whose last evidence is among the `count` entries up to `floor`.
+/// Deletes the cases whose newest evidence is at or below the seq `floor`. `count` is the number of
+/// entries that the cut deletes, which bounds the search.
 pub(super) fn forget_up_to(record: &mut Group, floor: u64, count: usize) -> Checked<()> {
     for places in [OPEN_PLACES, DECIDED_PLACES] {
         let prefix = [&[RowKind::CasePlace as u8][..], &places.to_be_bytes()[..]].concat();

@@ -110,6 +110,7 @@ pub(super) fn repeat_block(group: &mut Group, peer: UserId) -> Result<(), ApplyE
     Ok(())
 }
 
+/// Sends the other `user` a copy of whether `me` wants to be their friend.
 fn send_copy(group: &mut Group, me: UserId, user: UserId, contact: &ContactValue) {
     let copy = ContactEffect {
         user: me.to_bytes(),
@@ -118,6 +119,7 @@ fn send_copy(group: &mut Group, me: UserId, user: UserId, contact: &ContactValue
     group.send_effect(user.self_group(), Effect::Contact(copy));
 }
 
+/// Tells the direct groups of the two users whether `me` blocks `user`.
 fn send_block(
     group: &mut Group,
     me: UserId,

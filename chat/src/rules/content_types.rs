@@ -15,7 +15,9 @@ use super::{invites, notes, scheduled, stickers};
 use crate::answer::{Answer, ApplyError, Checked, done, refuse};
 use crate::state::group::Group;
 
-/// Removes what a user has created within `times`, in milliseconds since 1970.
+/// Removes the notes, stickers, emoji and invitations that a user has created within `times`, in
+/// milliseconds since 1970, and cancels all their scheduled messages. Spares the items under a
+/// legal hold (`held`), and does nothing in the user's personal group.
 pub(super) fn sweep(
     group: &mut Group,
     user: UserId,

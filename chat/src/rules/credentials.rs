@@ -69,8 +69,8 @@ pub(crate) fn change(group: &mut Group, mut command: ChangeSignIn) -> Answer {
     }
 }
 
-/// Removes the fields about providers, and refuses the changes, that a voter before apply version
-/// 16 does not know.
+/// Reduces a command to what voters before apply version 16 know: clears its fields about identity
+/// providers, and refuses the kinds of change that came with that version.
 fn without_providers(command: &mut ChangeSignIn) -> Checked<()> {
     match &mut command.change {
         Some(Change::Create(new)) => new.identities.clear(),
@@ -110,6 +110,7 @@ fn put(group: &mut Group, mut credentials: CredentialsValue) -> Answer {
     done()
 }
 
+/// Creates the account. If one exists (`held`), succeeds only for a retry of its creation.
 fn create(group: &mut Group, new: CredentialsValue, held: Option<&CredentialsValue>) -> Answer {
     // An imported person sets the first password with a link.
     let is_imported = !new.imported_as.is_empty() && group.supports(version::APPLY_15);
@@ -189,8 +190,8 @@ fn make_link(group: &mut Group, mut held: CredentialsValue, mut link: PasswordLi
     put(group, credentials)
 }
 
-/// Stores the account's `unsent_key`, unless it has one: a browser may already have encrypted with
-/// the first key.
+/// Stores the key with which browsers encrypt the unsent content that they keep after a password
+/// change. An existing key stays, because a browser may already have encrypted with it.
 fn set_unsent_key(group: &mut Group, mut held: CredentialsValue, key: Bytes) -> Answer {
     if !group.supports(version::APPLY_18) {
         return refuse(Code::UnknownRequest, TOO_NEW);

@@ -80,6 +80,7 @@ pub(super) fn cut_within(
     Ok(last.seq)
 }
 
+/// Refuses a cut that was planned before the last change of the retention limits or legal holds.
 fn require_current(group: &Group, cut: &CutLog) -> Checked<()> {
     match cut.meta_version < group.cut_fence() {
         true => refuse(Code::Busy, "the limits or the holds have changed"),
@@ -87,6 +88,7 @@ fn require_current(group: &Group, cut: &CutLog) -> Checked<()> {
     }
 }
 
+/// Refuses while the group is moving to another shard.
 pub(super) fn require_staying(group: &mut Group) -> Checked<()> {
     match group.is_leaving()? {
         true => refuse(Code::Busy, "the group is moving to another region"),
@@ -94,6 +96,7 @@ pub(super) fn require_staying(group: &mut Group) -> Checked<()> {
     }
 }
 
+/// Returns the group's head, its row, and its retention period under the limits in `cut`.
 fn period_of(group: &mut Group, cut: &CutLog) -> Checked<(Head, GroupValue, Period)> {
     let (head, value) = group.head()?.zip(group.value()?).ok_or(Code::NotFound)?;
     let mut limits = cut.limits.unwrap_or_default();
@@ -122,8 +125,8 @@ pub(crate) fn has_open_packet(message: &ReactionsValue) -> bool {
     matches!(state, Some(PacketState::Waiting | PacketState::Open))
 }
 
-/// Deletes the expired entries up to `seq`, with their rows. `new_floor` is `None` if the log
-/// cannot begin after `seq`.
+/// Deletes the expired entries up to `seq`, with their rows. `new_floor` describes the entry `seq`.
+/// It is `None` if the log cannot be cut there, and a cut above the current floor is then refused.
 fn raise_floor(
     group: &mut Group,
     head: &Head,

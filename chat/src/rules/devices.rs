@@ -73,6 +73,8 @@ fn check_form(value: &DevicesValue, own_keys: &[u8]) -> Checked<()> {
     Ok(())
 }
 
+/// Checks that the list `after` may replace `before`. `replaces` is the change number of the list
+/// that the device has read.
 fn check_successor(before: &DevicesValue, after: &DevicesValue, replaces: u64) -> Checked<()> {
     if replaces != before.change {
         let detail = "another device has changed the keys meanwhile: read them again";

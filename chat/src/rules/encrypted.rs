@@ -51,7 +51,7 @@ pub(crate) fn normalize_parts(group: &Group, append: &mut Append, source: &Sourc
 }
 
 /// Refuses the feature `what` in an encrypted conversation, because nodes could read its content.
-/// Call it only for members.
+/// Check the sender's membership first.
 pub(super) fn refuse_feature(group: &Group, what: &str) -> Checked<()> {
     match group.id().is_encrypted() {
         true => refuse(
@@ -112,6 +112,7 @@ pub fn check_encrypted<'a>(
     Ok(parts)
 }
 
+/// Returns the refusal for a member who has no keys of the conversation yet.
 pub(super) fn not_let_in() -> Fault {
     let detail = "you have no keys of this conversation: a member must let you in first";
     Fault::new(Code::Forbidden, detail)
@@ -195,6 +196,7 @@ pub(super) fn cut_copies(group: &mut Group, floor: u64) -> Result<(), ApplyError
     Ok(())
 }
 
+/// Reads the row with the members' encrypted copies of the conversation's key `number`.
 fn copies(group: &mut Group, number: u64) -> Result<KeyCopiesValue, ApplyError> {
     group.row_or_default(RowKey::KeyCopies(number))
 }

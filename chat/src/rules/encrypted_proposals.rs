@@ -29,6 +29,8 @@ pub fn refuse_plain(op: &Op) -> Result<(), Fault> {
     })
 }
 
+/// Returns the name, for an error text, of the content in `append` that nodes could read. `None` if
+/// there is no such content.
 fn plain_in(append: &Append) -> Option<&'static str> {
     let kind = append.kind & !APPEND_MARKS;
     match (kind, Kind::try_from(kind)) {

@@ -23,9 +23,9 @@ use crate::state::group::Group;
 use crate::state::order::Age;
 use crate::state::request::Request;
 
-/// Whether a sweep of `user` recalls this entry. With `forgets`, it recalls every entry that may
-/// contain the user's name. Fields that a recall changes are ignored, because replicas change them
-/// at different times.
+/// Whether a sweep of `user` recalls this entry. `forgets` means that the user is being erased: the
+/// sweep then recalls every entry that may contain their name, and not only messages. Fields that a
+/// recall changes are ignored, because replicas change them at different times.
 #[must_use]
 pub fn is_swept(header: &EntryHeader, user: &[u8], forgets: bool) -> bool {
     let (is_sender, is_subject) = (header.sender == user, header.subject == user);
@@ -176,14 +176,15 @@ pub(crate) fn forget_user(group: &mut Group, forget: ForgetUser) -> Answer {
     swept(Swept::default())
 }
 
+/// Whether the user has a member row, a row of scheduled messages or a request to join here.
 fn is_present(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
     Ok(group.raw_row(RowKey::Member(user))?.is_some()
         || group.raw_row(RowKey::Scheduled(user))?.is_some()
         || applicants::has_asked(group, user)?)
 }
 
-/// Clears what this self group stores about another user, including the name that the group's owner
-/// gave them.
+/// Clears what this self group stores about another user: the contact, including the name that the
+/// group's owner gave them, and the private notices that they sent in the groups `notices_in`.
 fn forget_contact(group: &mut Group, user: UserId, notices_in: &[Bytes]) -> Result<(), ApplyError> {
     if let Some(ContactValue { changed, .. }) = group.row(RowKey::Contact(user))? {
         contacts::put(
@@ -226,8 +227,8 @@ fn end_conversation(group: &mut Group, user: UserId, value: GroupValue) -> Resul
     group.put_value(age, value)
 }
 
-/// Ends a user's membership or request to join. Returns false, and changes nothing, if the user
-/// owns the group and `heir` is no valid successor.
+/// Ends a user's membership or request to join, and passes on a group that they own. Returns false,
+/// and changes nothing, if the user owns the group and `heir` is no valid successor.
 fn leave(
     group: &mut Group,
     user: UserId,
@@ -265,8 +266,9 @@ fn leave(
     Ok(true)
 }
 
-/// Makes `heir` the group's owner, or dissolves the group if it has no other member. Returns false,
-/// and changes nothing, if a valid heir is needed and missing.
+/// Makes `heir` the group's owner, or dissolves the group if it has no other member. An empty
+/// `heir` leaves the group without an owner. Returns false, and changes nothing, if `heir` is
+/// needed but is `None` or no other member with at least the role `Member`.
 fn pass_on(
     group: &mut Group,
     owner: UserId,
@@ -304,6 +306,7 @@ fn pass_on(
     Ok(true)
 }
 
+/// Builds the header of an entry of this kind about the user `subject`.
 fn about(kind: Kind, subject: UserId) -> EntryHeader {
     EntryHeader {
         kind: kind as i32,

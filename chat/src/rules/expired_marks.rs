@@ -38,8 +38,8 @@ pub(super) fn until_now(
     Ok(Some(mark).filter(|mark| *mark != ExpiredMark::default()))
 }
 
-/// The mark of a group that an import creates. Its entries are dated in the past, but no former
-/// limit has ever hidden them.
+/// Returns the mark for a group that an import creates, so that former retention limits do not hide
+/// its entries, which are dated in the past. `None` if no mark is needed.
 pub(super) fn of_new_import(group: &Group, limits: Option<RetentionLimits>) -> Option<ExpiredMark> {
     let limits = limits.filter(|_| group.supports(version::APPLY_18))?;
     (limits.former).map(|_| including_former(&GroupValue::default(), &limits))

@@ -59,6 +59,8 @@ pub(super) fn give_back(group: &mut Group, back: ReturnGrant) -> Answer {
     })
 }
 
+/// Applies `change` to the grant of the session `id`, if that session exists. The callback also
+/// gets the current time in milliseconds since 1970.
 fn update(
     group: &mut Group,
     id: u64,

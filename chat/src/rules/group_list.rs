@@ -25,6 +25,7 @@ pub(super) fn remove(group: &mut Group, user: UserId, age: Age) -> Result<(), Ap
     send(group, user, age, false, None)
 }
 
+/// Tells the user's self group to add this group to its list if `listed`, or else to remove it.
 fn send(
     group: &mut Group,
     user: UserId,

@@ -21,10 +21,13 @@ use crate::state::request::{Request, Source, Writer};
 /// An imported entry whose form has been validated.
 struct Past {
     request: Request,
+    /// The entry's original time, in milliseconds since 1970.
     said_ms: u64,
     is_poll_closed: bool,
 }
 
+/// Applies one batch of an import: either messages, reactions, votes and members, or a single entry
+/// that creates or changes the group.
 pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
     if group.id().is_record() || group.id().class() == Class::SelfGroup {
         return Err(Code::NotFound.into());
@@ -111,6 +114,7 @@ fn require_importable(group: &mut Group) -> Checked<GroupValue> {
     Ok(value)
 }
 
+/// Applies an imported entry that creates the group, or changes its profile or its slow mode.
 fn change_group(group: &mut Group, past: &Past, limits: Option<RetentionLimits>) -> Answer {
     group.said_ms = Some(past.said_ms);
     let request = &past.request;
@@ -227,7 +231,8 @@ fn respond(group: &mut Group, mut response: PastResponse) -> Result<(), ApplyErr
     reactions::put_of_message(group, seq, all)
 }
 
-/// Adds a member without an entry. The log thus ends in the past, and a later import can continue it.
+/// Imports a member, a banned user or a former member. Appends no entry, so that the log still ends
+/// in the past and a later import can continue it.
 fn admit(group: &mut Group, value: &mut GroupValue, member: PastMember) -> Checked<()> {
     let user = UserId::from_slice(&member.user).map_err(invalid)?;
     let before = group.member(user)?;

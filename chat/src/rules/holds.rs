@@ -40,7 +40,8 @@ fn try_again(detail: &str) -> Checked<()> {
     Err(fault.retry_after(limits::BUSY_RETRY_MS).into())
 }
 
-/// Refuses a command whose proposer may not know the newest hold.
+/// Refuses a command whose proposer may not know the newest hold. `meta_version` is the version of
+/// the meta state that the proposer has used.
 pub(super) fn require_known_holds(group: &Group, meta_version: u64) -> Checked<()> {
     // Before version 16, the proposer's settings may have any age. From then on, they must have
     // reached the fence.
@@ -142,7 +143,8 @@ fn held_messages(
     Ok(held)
 }
 
-/// Whether no version of these messages is newer than the entry `copied_to`.
+/// Whether copies made up to the entry `copied_to` include these messages and all their edits. Also
+/// false if the later entries are archived or too many to check.
 fn are_copied(group: &mut Group, messages: &[u64], copied_to: u64) -> Result<bool, ApplyError> {
     let Some(newest) = messages.iter().max() else {
         return Ok(true);
@@ -163,7 +165,8 @@ fn are_copied(group: &mut Group, messages: &[u64], copied_to: u64) -> Result<boo
     Ok(true)
 }
 
-/// Erases or deletes copies in the record of held copies.
+/// In the log of the copies made for holds, deletes the entries up to `dropped.floor`, and erases
+/// the later copies in `dropped.seqs` by recalling them.
 pub(crate) fn drop_copies(group: &mut Group, dropped: DropCopies) -> Answer {
     let head = group.head()?.unwrap_or_default();
     if group.id() != GroupId::held_copies(group.id().region())

@@ -76,6 +76,8 @@ fn without_kind(mut set: SetInvite) -> SetInvite {
     set
 }
 
+/// Adds or withdraws an invitation. `accounts` means that it is a link with which people can also
+/// create accounts.
 fn change(group: &mut Group, set: SetInvite, accounts: bool) -> Answer {
     let (Ok(sender), Some(invite)) = (UserId::from_slice(&set.user), set.invite) else {
         return refuse(Code::Invalid, "the user or the invitation is missing");
@@ -152,7 +154,7 @@ fn check_new(group: &mut Group, mut invite: Invite) -> Checked<Option<Invite>> {
     }
 }
 
-/// Whether the sender has an invitation with which it can join at once.
+/// Whether the sender is joining by themselves, with an invitation that needs no approval.
 pub(super) fn is_invited(group: &mut Group, request: &Request) -> Result<bool, ApplyError> {
     // Before version 14, nobody counts as invited. From then on, a user who joins can have an
     // invitation.

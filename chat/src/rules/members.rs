@@ -126,8 +126,8 @@ pub(super) fn depart(
         encrypted::depart(group, user)?;
         threads::unfollow_all(group, user)?;
         group_list::remove(group, user, age)?;
-        // The user's list of groups records no departure, but the log may have their name and their
-        // notices, so leave a trace.
+        // The group list of a user who was only added records no departure. The log may have their
+        // name and their notices, so send a trace, by which their erasure finds this group.
         if before.authority.only_added && !group.has_forgotten(user)? {
             group.send_trace(user, user);
         }

@@ -70,8 +70,8 @@ pub(crate) fn edit(group: &mut Group, edit: EditNote) -> Answer {
     done()
 }
 
-/// Drops a note's edit history if it has writes from before the member's visible history. Such
-/// restarts need no rate limit, because there is a write between any two of them.
+/// Drops a note's edit history if it has writes that the member may not see, because they precede
+/// the member's visible history. Such restarts need no rate limit: a write lies between any two.
 pub(crate) fn restart(group: &mut Group, restart: RestartNote) -> Answer {
     let user = UserId::from_slice(&restart.user).map_err(invalid)?;
     let member = group.active_member(user)?;
@@ -101,6 +101,7 @@ fn moment(group: &mut Group) -> Checked<NoteMoment> {
     Ok(NoteMoment { seq, quiet })
 }
 
+/// Replaces the note's edit history with the single change `first`.
 fn begin_generation(value: &mut NoteValue, first: Vec<u8>) {
     value.generation += 1;
     value.changes = vec![first.into()];
@@ -138,6 +139,7 @@ fn check_fits(value: &NoteValue, write: &WriteNote, now_ms: u64) -> Result<(), F
     Ok(())
 }
 
+/// Records the write's number, to detect retries, and makes `writer` the note's latest writer.
 fn remember(value: &mut NoteValue, write: &WriteNote, writer: NoteWriter) {
     value.writes.retain(|known| *known != write.previous);
     value.writes.insert(0, write.write);
@@ -147,6 +149,7 @@ fn remember(value: &mut NoteValue, write: &WriteNote, writer: NoteWriter) {
     value.writers.truncate(limits::NOTE_WRITERS);
 }
 
+/// Applies an accepted write to the note's row: its history, title, preview and rate limit.
 fn take(value: &mut NoteValue, write: &WriteNote, accepted: Accepted, now_ms: u64) {
     match accepted.history {
         History::Grows(new) => {

@@ -195,7 +195,8 @@ fn next_share(cents: u64, shares: u32, equal: bool, random: u64) -> u64 {
     }
 }
 
-/// The id of a payment out of a packet.
+/// Derives the id of a payment out of a packet. `to` is the recipient's id, or a label such as
+/// `refund`.
 fn payment_id(packet: &[u8], to: &[u8]) -> Bytes {
     let mut hasher = blake3::Hasher::new_derive_key("folkmoot v1 payment id");
     hasher.update(packet);
@@ -219,6 +220,7 @@ fn task(group: &Group, seq: u64, payment: Payment) -> StoredDue {
     }
 }
 
+/// Answers an attempt to take a share. `cents` is 0 if the member got none.
 fn taken(cents: u64, packet: PacketValue) -> Answer {
     let packet = Some(packet);
     answer(outcome::Result::Taken(Taken { cents, packet }))

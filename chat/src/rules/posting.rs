@@ -58,7 +58,8 @@ pub fn may_set(group: &GroupValue, role: i32, change: &SettingsChange) -> Result
     }
 }
 
-/// Whether the change decides who may do what, and therefore must wait for the home of the group.
+/// Whether a change of settings decides who may do what, and therefore must wait for the home of
+/// the group.
 #[must_use]
 pub fn needs_home(change: &SettingsChange) -> bool {
     needs_owner(change) || change.has_live_settings()

@@ -36,6 +36,7 @@ pub(crate) fn set(group: &mut Group, set: SetOwn) -> Answer {
     done()
 }
 
+/// Returns `own`, the user's row about the group `about`, with the changes in `set` applied.
 fn changed(group: &Group, about: GroupId, mut own: OwnValue, set: SetOwn) -> Checked<OwnValue> {
     if let Some(draft) = set.draft {
         let most = match about.is_encrypted() {

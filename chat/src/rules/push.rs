@@ -23,6 +23,7 @@ pub(crate) fn change_with_call(group: &mut Group, change: ChangePush) -> Answer 
     change_devices(group, change, changed_with_call)
 }
 
+/// Checks a command and applies it. `changed` computes the new list of devices from the old one.
 fn change_devices(
     group: &mut Group,
     mut change: ChangePush,
@@ -64,6 +65,7 @@ fn change_devices(
     done()
 }
 
+/// Records that notifications about messages from `since_ms` on may still be pending; 0 means none.
 fn set_waiting(group: &mut Group, since_ms: u64) -> Answer {
     let mut value: PushValue = group.row_or_default(RowKey::Push)?;
     if !value.devices.is_empty() && since_ms != value.waiting_since_ms {
@@ -106,6 +108,7 @@ fn update_devices(
     group.put(RowKey::Push, value)
 }
 
+/// Returns the devices, with `change.creator` set on each that has neither a creator nor a session.
 fn with_creator(before: &[PushDevice], change: &ChangePush) -> Vec<PushDevice> {
     let mut devices = before.to_vec();
     for held in &mut devices {
@@ -116,6 +119,8 @@ fn with_creator(before: &[PushDevice], change: &ChangePush) -> Vec<PushDevice> {
     devices
 }
 
+/// Like [`changed`], but first takes the token for calls away from other devices. With
+/// `change.ended`, only removes that token, from all devices.
 fn changed_with_call(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {
     let mut devices = before.to_vec();
     let token = change.target.as_ref().map_or("", |target| &target.call);
@@ -136,6 +141,8 @@ fn changed_with_call(before: &[PushDevice], change: ChangePush) -> Vec<PushDevic
     }
 }
 
+/// Returns the devices after `change`. It registers a device, or removes it if the change has no
+/// target or the push service no longer accepts the target (`ended`).
 fn changed(before: &[PushDevice], change: ChangePush) -> Vec<PushDevice> {
     let mut devices = before.to_vec();
     let device = change.device;

@@ -184,6 +184,7 @@ pub(super) fn count(all: &mut ReactionsValue, emoji: &str, change: i64) -> bool 
     true
 }
 
+/// Stores `reaction` in the member's row, in place of an earlier one with the same emoji.
 fn replace(own: &mut ReactionValue, reaction: Reaction) {
     own.reactions.retain(|known| known.emoji != reaction.emoji);
     own.reactions.push(reaction);

@@ -13,7 +13,7 @@ use crate::state::group::Group;
 use crate::state::request::{Request, Source, Writer};
 use crate::state::sequence::committed;
 
-/// Appends a notice of a node, unless an earlier attempt has done so.
+/// Appends a notice that a node has written to a record, unless an earlier attempt has done so.
 pub(crate) fn append(group: &mut Group, append: Append) -> Answer {
     if !group.id().is_record() || append.kind() != Kind::Notice || !append.sender.is_empty() {
         return refuse(
@@ -32,6 +32,7 @@ pub(crate) fn append(group: &mut Group, append: Append) -> Answer {
     committed(&group.commit(&request, "")?)
 }
 
+/// Appends the command's evidence to a record.
 pub(crate) fn keep(record: &mut Group, keep: KeepEvidence) -> Answer {
     committed(&append_evidence(record, keep.evidence)?)
 }

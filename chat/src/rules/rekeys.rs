@@ -1,4 +1,5 @@
-//! Rekeys: the entries that make the keys of an encrypted conversation, in one order.
+//! Rekeys: the entries that create the keys of an encrypted conversation. The log orders them.
+//! A leaf is one device in the MLS tree, and a holder is a user who has at least one leaf.
 //!
 //! Apply runs no MLS, so it cannot know whether the lists of a rekey match its commit. Devices find
 //! that out, and correct the lists with the next rekey. It is therefore no error to remove a leaf
@@ -98,6 +99,7 @@ fn too_many_leaves<T>() -> Checked<T> {
     refuse(Code::TooLarge, detail)
 }
 
+/// Lists the holders whose leaves are not marked for removal.
 fn staying(keys: &GroupKeysValue) -> impl Iterator<Item = &KeyHolder> {
     (keys.holders.iter()).filter(|holder| !keys.is_leaving(&holder.user))
 }
@@ -168,8 +170,8 @@ fn take_copies(keys: &mut GroupKeysValue, offered: &[KeyCopy]) -> Checked<Vec<Ke
 }
 
 /// Whether a rekey retires the earlier keys, because their readers differ from those of the new
-/// key. A holder's additional device can decrypt the copies, so it retires no key, and invalidates
-/// no message in transit.
+/// key. Adding a device of an existing holder retires none, because that device can already decrypt
+/// the holder's copies of the keys. Messages in transit then stay valid.
 fn ends_keys(before: &GroupKeysValue, after: &GroupKeysValue, body: &RekeyBody) -> bool {
     let pairs = || (after.holders.iter()).map(|new| (before.holder(&new.user), new));
     let adds_user = pairs().any(|(old, _)| old.is_none());

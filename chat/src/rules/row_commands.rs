@@ -34,6 +34,8 @@ pub(crate) fn move_cursors(group: &mut Group, batch: CursorBatch) -> Answer {
     done()
 }
 
+/// Advances a member's read cursor to `seq`. With `is_hidden`, the member has turned receipts off,
+/// and other members keep seeing the earlier position.
 fn move_cursor(
     group: &mut Group,
     user: UserId,

@@ -169,11 +169,14 @@ fn checked_time(group: &mut Group, at_ms: u64) -> Checked<u64> {
     Ok(at_ms.max(now_ms))
 }
 
+/// Removes the message `id` from the member's row, and returns it.
 fn take(value: &mut ScheduledValue, id: u64) -> Option<ScheduledMessage> {
     let position = value.messages.iter().position(|held| held.id == id)?;
     Some(value.messages.remove(position))
 }
 
+/// Schedules `message` for `at_ms`: adds the leader's task, and stores the row `value` with the
+/// message added.
 fn wait(
     group: &mut Group,
     user: UserId,
@@ -191,6 +194,8 @@ fn wait(
     put(group, user, value)
 }
 
+/// Stores the row `value` with the message `id` recorded as finished, so that a retry does not
+/// schedule it again.
 fn finish(
     group: &mut Group,
     user: UserId,

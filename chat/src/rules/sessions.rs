@@ -66,8 +66,8 @@ pub(super) fn end_by_password(group: &mut Group, kept: Option<u64>) -> Result<()
     })
 }
 
-/// Ends all sessions, and forgets those that a new password has ended. So browsers that have not
-/// yet learned of the new password keep no data either.
+/// Ends all sessions, and clears the list of those that a new password has ended. Their browsers
+/// then discard their data too, if they have not yet learned of the new password.
 pub(super) fn end_all(group: &mut Group) -> Result<(), ApplyError> {
     update_row(group, |row, _| {
         row.sessions.clear();
@@ -75,8 +75,8 @@ pub(super) fn end_all(group: &mut Group) -> Result<(), ApplyError> {
     })
 }
 
-/// Drops expired sessions, and applies `change` to the rest. The push devices of ended sessions are
-/// removed.
+/// Drops expired sessions, and calls `change` with the rest and the current time in milliseconds
+/// since 1970. The push devices of ended sessions are removed.
 pub(super) fn update(
     group: &mut Group,
     change: impl FnOnce(&mut Vec<AccountSession>, u64),

@@ -59,7 +59,7 @@ pub(crate) fn set(group: &mut Group, set: SetSticker) -> Answer {
     done()
 }
 
-/// Deletes the stickers and emoji for which `goes` is true, unless they are held.
+/// Deletes the stickers and emoji for which `goes` is true, unless they are under a legal hold.
 pub(super) fn delete_where(
     group: &mut Group,
     held: &HeldItems,

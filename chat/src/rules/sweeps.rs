@@ -1,5 +1,5 @@
-//! A person's sweep, as tracked in their self group: a row with its state, and a task for the
-//! leader. `erasure.rs` has what the sweep does in each group.
+//! A sweep visits a person's groups, to recall their messages or to erase the person. Their self
+//! group tracks it with a row and a task for the leader. `erasure.rs` has the work in each group.
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
@@ -68,6 +68,8 @@ pub(crate) fn begin(group: &mut Group, begin: BeginSweep) -> Answer {
     done()
 }
 
+/// Returns the start of a new sweep's period: `since_ms`, or the start of the `last` sweep's period
+/// if that sweep is still running and reaches further back.
 fn widened(last: &SweepValue, since_ms: u64) -> u64 {
     match last.run > 0 && last.ended_ms == 0 {
         true => since_ms.min(last.since_ms),
@@ -156,6 +158,8 @@ fn check_may_delete(group: &mut Group, meta_version: u64) -> Checked<()> {
     holds::require_known_holds(group, meta_version)
 }
 
+/// Clears the erased user's profile and the texts and picture of their self group, and deletes
+/// their credentials.
 fn blank(group: &mut Group) -> Result<(), ApplyError> {
     change_person(group, |person| PersonValue {
         disabled: true,
@@ -203,9 +207,10 @@ fn change_person(
     )
 }
 
-/// Whether this self group accepts an effect. An erased user's group accepts only effects that
-/// reveal another place with their data, for example from a region that was cut off. Their sweep
-/// then runs again.
+/// Returns whether this self group accepts an effect. Effects by erased authors are rejected.
+///
+/// An erased user's own group accepts only effects that reveal another place with their data, for
+/// example from a region that was cut off. Such an effect also restarts their sweep.
 pub(crate) fn admit_effect(group: &mut Group, effect: &Effect) -> Result<bool, ApplyError> {
     if group.is_erased()? {
         let names_place = match effect {
@@ -229,6 +234,8 @@ pub(crate) fn admit_effect(group: &mut Group, effect: &Effect) -> Result<bool, A
     }
 }
 
+/// Stores a trace, if there is room: a pointer to this user's text in a place that their list of
+/// groups does not show, by which an erasure finds that text.
 pub(crate) fn receive_trace(group: &mut Group, trace: &TraceEffect) -> Result<(), ApplyError> {
     if let (Ok(about), Ok(user)) = (
         GroupId::from_slice(&trace.group),
@@ -271,6 +278,7 @@ fn update(group: &mut Group, change: impl FnOnce(&mut SweepValue)) -> Result<(),
     group.put(RowKey::Sweep, sweep)
 }
 
+/// Returns the due time and the leader's task for a sweep, or `None` if no work remains.
 fn task(group: &Group, sweep: &SweepValue) -> Option<(u64, StoredDue)> {
     let has_ended = sweep.ended_ms > 0;
     let has_work = sweep.run > 0 && (!has_ended || (sweep.erases && sweep.certificate == 0));

@@ -77,6 +77,7 @@ pub(super) fn commit_message(
     Ok(header)
 }
 
+/// Returns the message `seq` if the user can see it. A `seq` of 0 means no message.
 fn seen_message(
     group: &mut Group,
     user: UserId,
@@ -93,6 +94,7 @@ fn author(message: &EntryHeader) -> Option<UserId> {
     UserId::from_slice(&message.sender).ok()
 }
 
+/// Makes the members whom a reply concerns (see [`Part`]) follow its thread.
 fn make_followers(
     group: &mut Group,
     reply: &EntryHeader,
@@ -142,6 +144,8 @@ fn note_last_reply(group: &mut Group, root: u64, seq: u64) -> Result<(), ApplyEr
     group.put(RowKey::Followers(root), row)
 }
 
+/// Makes `user` follow the thread `root`, and updates their read position and last mention for
+/// `reply`. A member who has unfollowed the thread follows it again unless only `Part::Involved`.
 fn take_part(
     group: &mut Group,
     user: UserId,
@@ -203,6 +207,8 @@ fn move_positions(row: &mut FollowedValue, root: u64, read: u64) {
     }
 }
 
+/// Stores a member's decision to follow the thread `mark.root` if `follows`, or else to unfollow
+/// it.
 fn decide(group: &mut Group, user: UserId, mark: &SetThread, follows: bool) -> Checked<()> {
     group.check_timestamp(mark.hlc, "decision")?;
     if !group.value()?.is_some_and(|value| value.threads_apart) {
@@ -280,6 +286,8 @@ fn store(
     group.put(RowKey::Followed(user), row)
 }
 
+/// Adds `user` to the thread's list of followers if `follows` and the list has room. Removes them
+/// if not `follows`.
 fn set_follower(
     group: &mut Group,
     root: u64,

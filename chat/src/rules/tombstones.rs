@@ -128,9 +128,11 @@ fn tell_authors(group: &mut Group, users: &[Bytes]) -> Answer {
     done()
 }
 
-/// Whether the group must remember a former member, so that a team does not add them again; any
-/// group can become a team's group. The user's own list is not enough: it records no departure if
-/// they were only added, or if it is full, and a full list must not give access to a closed group.
+/// Whether the group must remember a former member after deleting their row, so that a team does
+/// not add them again; any group can become a team's group.
+///
+/// The user's own list of groups is not enough. It records no departure if the user was only added
+/// or if the list is full, and filling it must not bring the user back into a closed group.
 fn needs_trace(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
     // Before version 16, nobody needs a trace. From then on, a user can need one.
     let has_traces = group.supports(version::APPLY_16);

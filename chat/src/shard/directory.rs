@@ -173,6 +173,7 @@ pub(crate) fn forget_subjects(state: &mut State, forget: ForgetSubjects) -> Answ
     }))
 }
 
+/// Answers with a user's id. `minted` means that this command has created the user.
 fn resolved(user: Bytes, minted: bool) -> Answer {
     answer(outcome::Result::Resolved(Resolved {
         user,

@@ -17,6 +17,7 @@ use super::positions;
 use crate::answer::{Answer, ApplyError, done, refuse};
 use crate::state::State;
 
+/// Gives the slots from `split.from` on to the new shard `split.shard`.
 pub(crate) fn split_off(state: &mut State, split: SplitOff) -> Answer {
     let (first, last) = state.slots();
     let at = Slot(split.from as u16);

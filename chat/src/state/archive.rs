@@ -57,6 +57,7 @@ impl Group<'_> {
         }
     }
 
+    /// Adds the headers of archived entries to `archived_headers`, and ignores all others.
     fn keep_headers(&mut self, headers: &[Bytes]) -> Result<(), ApplyError> {
         for encoded in headers {
             if let Ok(header) = EntryHeader::decode(encoded.clone())
@@ -150,7 +151,9 @@ impl Group<'_> {
         Ok(())
     }
 
-    /// Records that a message and its edits must be erased from a part of the archive.
+    /// Records that a message and its edits must be erased from the part of the archive that ends
+    /// at the seq `part`. With `forgets`, they become wholly blank; otherwise they only lose their
+    /// texts.
     pub(crate) fn mark_stale(
         &mut self,
         part: u64,

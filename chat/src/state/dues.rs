@@ -1,6 +1,6 @@
 //! Timed tasks ("dues"): the payments that follow from applied commands, scheduled messages, the
-//! checks of calls and of streamed messages, and the reports of rules. The leader of the shard runs
-//! them, at least once, and in no particular order.
+//! checks of calls and of streamed messages, automatic reports to moderators, and sweeps. The
+//! leader of the shard runs them, at least once, and in no particular order.
 //!
 //! They are not in the outbox itself, because a ledger that does not answer would delay all later
 //! deliveries.

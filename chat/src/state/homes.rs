@@ -10,6 +10,8 @@ use super::home_records::{away, moved};
 use crate::answer::{ApplyError, Checked, refuse};
 
 impl State {
+    /// Whether the group's id falls into this shard's region and slots, which makes this shard its
+    /// first home. The group may have moved since, or may not exist.
     pub(crate) fn is_born_here(&self, group: &GroupId) -> bool {
         keys::slots::contains(self.config.region, self.slots(), group)
     }

@@ -20,6 +20,7 @@ impl MemberState {
         self.status() == MemberStatus::Member
     }
 
+    /// The user's role as a number that rises with its rights; `Role::None` for a non-member.
     pub(crate) fn rank(&self) -> i32 {
         if self.is_member() {
             self.authority.role

@@ -40,6 +40,7 @@ pub(crate) struct Request {
     /// Whether an application acts by itself, and not as a user.
     pub(crate) by_application: bool,
     pub(crate) writer: Writer,
+    /// The user whom the entry is about, such as the one who is added or banned.
     pub(crate) subject: Option<UserId>,
     pub(crate) kind: Kind,
     pub(crate) client_msg_id: Option<ClientMsgId>,

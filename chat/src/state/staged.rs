@@ -24,6 +24,7 @@ struct Index {
 pub(super) struct Staged {
     /// The writes of the current batch. Reads do not see its deleted ranges.
     pub(super) batch: Batch,
+    /// The finished batches that the store may not have written yet, oldest first.
     earlier: Vec<Batch>,
     indexes: RefCell<[Index; Table::ALL.len()]>,
 }

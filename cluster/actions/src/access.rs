@@ -50,6 +50,7 @@ pub enum Credential<'a> {
     /// when it was made. `password_ms` is when the password last changed or ended.
     Dated { made_ms: u64, password_ms: u64 },
     /// A link, an invitation or a scheduled message. It outlasts the sessions of its creator.
+    /// `could_make_now` says whether the creator still has the right to make it.
     Made { made_ms: u64, could_make_now: bool },
     /// The token of a visitor, or the address of a file that a visitor has got. It belongs to no
     /// person.
@@ -66,7 +67,8 @@ pub enum End {
     Outlived,
     /// The creator of the credential no longer has the right to make it.
     RightLost,
-    /// Its session began at a provider that is paused. It is valid again after the adoption.
+    /// The credential's session began at a provider that is paused. It is valid again once somebody
+    /// resumes that provider (see [`PROVIDER_PAUSED`]).
     Paused,
 }
 
@@ -131,7 +133,8 @@ pub fn judge(credential: Credential<'_>, person: &PersonValue, now_ms: u64) -> R
     is_current.ok_or(End::Outlived)
 }
 
-/// Judges a sign-in by the marks on the person's role, which every node has.
+/// Checks a sign-in at `made_ms` against the disablings, sign-outs and ended sessions that the meta
+/// state records with the person's role. Every node has these. A person without a role passes.
 ///
 /// # Errors
 /// As [`judge`].
@@ -195,8 +198,8 @@ pub fn is_lost(state: &MetaState, user: UserId) -> bool {
     loss_of(state, user).is_some()
 }
 
-/// Whether the home of this person was given up, and nobody has decided about their access since.
-/// `person` must be their row as stored, before [`with_mark`].
+/// Whether this person's rows were lost with their home, and nobody has decided about their access
+/// since. `person` must be their row as stored, before [`with_mark`].
 #[must_use]
 pub fn awaits_admission(state: &MetaState, user: UserId, person: &PersonValue) -> bool {
     loss_of(state, user).is_some_and(|loss| !loss.admitted && person.disabled_ms < loss.lost_ms)

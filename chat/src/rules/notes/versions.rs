@@ -14,8 +14,8 @@ use crate::state::group::Group;
 const LARGE_DELETION: usize = 10;
 /// Deletions below `LARGE_DELETION` create at most one version in this interval.
 const CORRECTIONS_MS: u64 = 60_000;
-/// Minimum age with which a version is rated, so that a burst of writes displaces only its own
-/// versions.
+/// `worth` treats a younger version as if it had this age, so that a burst of writes displaces only
+/// its own versions.
 const RECENT_MS: u64 = 3_600_000;
 
 /// Stores the text from before a write as a version, if the write deletes some of it. Returns the
@@ -80,9 +80,9 @@ fn replaced_bytes(before: &[u8], after: &[u8]) -> usize {
     before.len() - start - backwards.take_while(|(a, b)| a == b).count()
 }
 
-/// Rates how valuable the version at index `at` is; it must not be the newest. The rating is the
-/// bytes of its lines that the next newer version lacks, times a factor: the time since the next
-/// older version, in millionths of its own age, and at most one million.
+/// Rates how valuable the version at index `at` is, which must not be the newest. The rating rises
+/// with the bytes of its lines that the next newer version lacks, and with the time since the next
+/// older version, relative to its own age.
 fn worth(versions: &[NoteVersion], at: usize, now_ms: u64) -> u64 {
     let (next, version) = (&versions[at - 1], &versions[at]);
     let kept: BTreeSet<&str> = next.text.lines().collect();

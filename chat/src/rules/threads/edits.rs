@@ -13,6 +13,7 @@ use crate::state::request::Request;
 use crate::state::sequence::Addressed;
 
 /// Appends an edit. Members whom the edit newly mentions get an unread mention.
+/// `follows_interruption` means that the edit writes a streamed message that was once interrupted.
 pub(crate) fn commit_edit(
     group: &mut Group,
     request: &Request,
@@ -81,6 +82,8 @@ fn is_named(
     }))
 }
 
+/// Records in a member's row that the edit with the seq `edit` has added their mention to
+/// `message`.
 fn add(row: &mut FollowedValue, message: &EntryHeader, edit: u64) {
     let thread = (row.threads.iter_mut()).find(|held| held.root == message.thread);
     if let Some(thread) = thread.filter(|_| message.in_thread) {
@@ -99,6 +102,7 @@ fn add(row: &mut FollowedValue, message: &EntryHeader, edit: u64) {
     note(row, mention);
 }
 
+/// Records in a member's row that an edit has removed their mention from `message`.
 fn remove(row: &mut FollowedValue, message: u64) {
     for thread in row.threads.iter_mut().filter(|held| held.named == message) {
         thread.named = 0;
@@ -111,6 +115,7 @@ fn remove(row: &mut FollowedValue, message: u64) {
     note(row, mention);
 }
 
+/// Stores `mention` in place of an earlier one for its message. A full list drops its oldest item.
 fn note(row: &mut FollowedValue, mention: EditMention) {
     let noted = &mut row.edit_mentions;
     noted.retain(|held| held.message != mention.message);

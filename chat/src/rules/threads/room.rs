@@ -71,6 +71,8 @@ fn least_missed(
     Ok(found)
 }
 
+/// Returns what the member would miss without this thread. Also sets `thread.end` on first finding
+/// that the thread's first message has expired.
 fn loss(group: &mut Group, head: &Head, thread: &mut FollowedThread) -> Result<Loss, ApplyError> {
     let read = thread.read.max(head.floor_seq());
     if thread.off {

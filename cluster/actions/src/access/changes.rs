@@ -44,6 +44,7 @@ impl Change {
         }
     }
 
+    /// Returns whether the person is disabled after this change, or `None` if that stays as it is.
     fn new_state(self) -> Option<bool> {
         (self != Self::SignOut).then_some(self == Self::Disable)
     }
@@ -63,8 +64,8 @@ pub enum By {
     Application,
 }
 
-/// Disables, enables or signs out a person. Repeating a call that has failed completes it.
-/// [`complete_disablings`] also completes a disabling, if the error says so.
+/// Disables, enables or signs out a person. Repeating a call that has failed completes it. If the
+/// error says that a disabling completes by itself, [`complete_disablings`] does that later.
 ///
 /// # Errors
 /// `invalid` for the last owner; `forbidden` if the person has a role that the caller may not touch;
@@ -233,7 +234,8 @@ pub async fn sign_out_at_home(cluster_port: &dyn ClusterPort, user: UserId) -> R
     change_at_home(cluster_port, user, Change::SignOut).await
 }
 
-/// If the home of this person was given up, gives them the self group that a new account needs.
+/// If this person's rows were lost with their home, recreates their self group, which a new account
+/// needs.
 ///
 /// # Errors
 /// `user_disabled` until they are admitted; when their new home has not confirmed it.
@@ -300,6 +302,7 @@ pub async fn mark_if_disabled(cluster_port: &dyn ClusterPort, user: UserId) -> R
     }
 }
 
+/// Builds the command that records `change` in the meta shard.
 fn mark_of(user: UserId, change: Change, by: By) -> MarkPerson {
     MarkPerson {
         user: user.to_bytes(),
@@ -335,6 +338,7 @@ async fn change_at_home(
     }
 }
 
+/// Proposes `mark` to the meta shard, unless no role or credential there names the person.
 async fn set_mark(cluster_port: &dyn ClusterPort, mark: MarkPerson) -> Result<(), Fault> {
     if !is_named_in_meta_state(cluster_port.placement().state(), &mark.user) {
         return Ok(());
