@@ -13,8 +13,8 @@ use folkmoot_wire::{GroupId, UserId};
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
-/// Timeout for each of the two steps: reading the blocked users, and reading their mentions. Both
-/// must fit into the time that a `Welcome` has for its list.
+/// Timeout for each of the two steps: reading the blocked users, and reading their mentions.
+/// Together they must fit into the deadline for the list of groups in a `Welcome` response.
 const WAIT: Duration = Duration::from_millis(700);
 /// Maximum number of groups in one response whose mentions are read.
 const GROUPS_READ: usize = 50;
@@ -48,6 +48,8 @@ pub async fn hide_mentions<H: HeadCounters>(
     join_all(reads).await;
 }
 
+/// Reads the users whom the owner of the self group `own` has blocked. If a read fails, returns
+/// those found so far.
 async fn blocked_users(cluster_port: &dyn ReadPort, own: GroupId) -> BTreeSet<UserId> {
     let (mut users, mut after) = (BTreeSet::new(), Bytes::new());
     while let Ok((rows, next)) = cluster_port
@@ -69,10 +71,12 @@ async fn blocked_users(cluster_port: &dyn ReadPort, own: GroupId) -> BTreeSet<Us
     users
 }
 
+/// The number of unread mentions, capped at the number of unread entries.
 fn counted<H: HeadCounters>(state: &ReadState<H>) -> usize {
     state.mentions.min(state.unread()) as usize
 }
 
+/// Whether the group has unread mentions, in messages or in edits, or unread replies in threads.
 fn has_alerts<H: HeadCounters>(state: &ReadState<H>) -> bool {
     let has_others = |inbox: &GroupInbox| {
         !inbox.unread_edits.is_empty() || inbox.threads.iter().any(|one| one.unread > 0)
@@ -90,6 +94,8 @@ fn unread_mentions(inbox: &GroupInbox, counted: usize) -> BTreeSet<u64> {
     all.take(MENTIONS_KEPT).collect()
 }
 
+/// Removes the mentions and replies of the `blocked` users from the read state of one group. Leaves
+/// in place what it cannot read.
 async fn hide_in<H: HeadCounters>(
     cluster_port: &dyn ReadPort,
     user: UserId,

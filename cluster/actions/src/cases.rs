@@ -1,5 +1,6 @@
-//! Files reports in the reports record of this node's own region, so that a region that is cut off
-//! can still accept them.
+//! Files abuse reports. All reports about one message, group or person form a *case*. Each region
+//! keeps its cases in a *record*, a group without members. A node files in the record of its own
+//! region, so that a region that is cut off can still accept reports.
 
 pub mod awaited_files;
 mod items;
@@ -50,7 +51,7 @@ pub struct NewReport {
     pub judged: Option<SealedEntry>,
 }
 
-/// The records with the reports of all regions.
+/// The ids of the records that store reports, one for each region whose record has a known home.
 #[must_use]
 pub fn records(port: &dyn ClusterPort) -> Vec<GroupId> {
     let placement = port.placement();
@@ -185,6 +186,7 @@ pub async fn file(
     Ok(filing.new.seq)
 }
 
+/// A report that is being filed: the request, and the command and the evidence built from it.
 struct Filing<'a> {
     port: &'a dyn ClusterPort,
     record: GroupId,
@@ -199,6 +201,8 @@ impl Filing<'_> {
         Ok(row.and_then(|row| row.value))
     }
 
+    /// Reads the reported person, group or message, and fills in the command and the first
+    /// evidence. Fails if the reporter is its author or owner.
     async fn read_subject(&mut self) -> Result<(), Fault> {
         let group = self.new.group;
         let value = match self.row(RowKey::Group).await? {
@@ -270,6 +274,8 @@ impl Filing<'_> {
         Ok(())
     }
 
+    /// Makes the reported message and its latest edit the evidence. If the report names an edit,
+    /// changes `new.seq` to the message that was edited.
     async fn read_message(&mut self) -> Result<(), Fault> {
         let (port, group, visible_from) = (self.port, self.new.group, self.new.visible_from);
         let read = |seq| port.messages(group, one_message(group, seq), visible_from);
@@ -359,6 +365,8 @@ impl Filing<'_> {
         self.op.evidence = self.evidence.encode_to_vec().into();
     }
 
+    /// Reads the messages around the reported one. Empty if the report does not ask for them, or
+    /// the group is encrypted.
     async fn context(&self) -> Result<Vec<SealedEntry>, Fault> {
         let new = &self.new;
         let message = self.evidence.versions.first();

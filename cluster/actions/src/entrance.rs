@@ -81,7 +81,8 @@ pub async fn entrance(
     })
 }
 
-/// Whether the creator of an invitation could make it now, and has not been disabled since.
+/// Whether an invitation is still backed by its creator, who must have the right to make it now,
+/// and must not have been disabled since. `value` is the group's own row.
 ///
 /// # Errors
 /// When the home of the group or of the creator does not answer.

@@ -65,10 +65,10 @@ async fn disable_role(port: &dyn ClusterPort, user: UserId, by: By) -> Result<()
     access::change(port, user, Change::Disable, by).await
 }
 
-/// Checks that the cluster does not need this person.
+/// Checks that this person is not the last owner of the cluster, and so may be disabled.
 ///
 /// # Errors
-/// `invalid` for its last owner.
+/// `invalid` for the last owner.
 pub fn check_not_last_owner(port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
     let mark = MarkPerson {
         user: user.to_bytes(),
@@ -90,7 +90,7 @@ pub async fn names_all_groups(port: &dyn ClusterPort, user: UserId) -> Result<bo
     Ok(head.rows_count < TRACE_ROWS && group_lists::are_complete(port.placement().state()))
 }
 
-/// The latest sweep of a person.
+/// Reads the state of the latest sweep of a person. `None`: no sweep has ever begun.
 ///
 /// # Errors
 /// When their home does not answer.
@@ -119,11 +119,12 @@ pub async fn just_begun(port: &dyn ClusterPort, user: UserId) -> SweepValue {
 #[derive(Debug, Clone, Copy)]
 pub enum Stage {
     Running,
+    /// The sweep is blocked. Its `progress.waits_for` says by what.
     Waiting,
     Done,
 }
 
-/// The stage that both APIs show.
+/// Derives from the stored state of a sweep the stage that the APIs report.
 #[must_use]
 pub fn stage(sweep: &SweepValue) -> Stage {
     match &sweep.progress {

@@ -1,4 +1,5 @@
-//! Copies messages and their files into a record, where no recall reaches them.
+//! Copies messages and their files into a *record*: a log without members, into which only nodes
+//! write. The copies stay there even if the originals are recalled (deleted for everybody).
 
 use std::collections::BTreeSet;
 
@@ -246,6 +247,7 @@ pub(crate) async fn context(
         .collect())
 }
 
+/// Reduces a message to the beginning of its text, and the names and sizes of its files.
 fn shortened(content: Content) -> Content {
     let name_only = |file: Attachment| Attachment {
         name: text::cut(&file.name, limits::NICK_MAX).to_owned(),

@@ -95,7 +95,8 @@ pub async fn groups_of_hold(
     Ok(groups)
 }
 
-/// The ids of the records that store held copies, one for each region.
+/// The ids of the records (logs without members) that store the copies of recalled messages under a
+/// legal hold, one for each region.
 #[must_use]
 pub fn records(placement: &Placement) -> BTreeSet<GroupId> {
     let regions = placement.shards().map(|shard| shard.region);
@@ -177,7 +178,8 @@ pub async fn copies(
 #[derive(Debug, Default)]
 pub struct Coverage {
     pub retention: Retention,
-    /// The groups in the lists of the held people, as last read.
+    /// The groups that are known so far to be covered: a cache of the results of
+    /// [`groups_of_hold`].
     listed: BTreeSet<GroupId>,
 }
 
@@ -220,6 +222,7 @@ impl Coverage {
         Ok(uncovered)
     }
 
+    /// Whether a person under a hold is or was a member of the group.
     async fn has_held_person(
         &mut self,
         port: &dyn ReadPort,

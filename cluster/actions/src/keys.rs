@@ -160,7 +160,7 @@ pub async fn own_keys(port: &dyn ReadPort, user: UserId) -> Result<OwnKeys, Faul
     Err(changing())
 }
 
-/// Whether the home of a user has this group in the user's list.
+/// Whether the group is in the user's list of their current groups, as read at the user's home.
 ///
 /// # Errors
 /// When that home does not answer.

@@ -1,5 +1,5 @@
-//! Decides what the kind of a user allows. Edges check this at each use of a right; requests of
-//! applications and operators are not checked.
+//! Decides what the *kind* of a user (a named set of rights, such as member or guest) allows. Edges
+//! check this at each use of a right; requests of applications and operators are not checked.
 
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::{ALL_KINDS, BUILT_IN_KINDS};
@@ -145,8 +145,8 @@ pub fn change(
     if !matches!((kind.as_deref(), until_ms), (Some("" | MEMBER), Some(0))) {
         check(placement.state(), kind.as_deref().unwrap_or_default())?;
     }
-    // The marks on a role have no expiry time, and the last owner must not lose access through
-    // expiry.
+    // The meta shard, which protects the last owner from losing access, would not learn of this
+    // expiry time.
     let mut roles = placement.state().roles.iter();
     if until_ms.is_some_and(|ms| ms > 0) && roles.any(|held| held.user == user.to_bytes()) {
         let detail = "a person with a role cannot have an end: remove the role first";

@@ -38,6 +38,7 @@ pub struct Meetings {
 #[derive(Debug)]
 struct Meeting {
     place: Place,
+    /// The id and the invitation secret of the meeting's group.
     door: Door,
     /// The people in the meeting, in order of arrival.
     people: Vec<Person>,
@@ -50,6 +51,7 @@ struct Person {
     user: Bytes,
     name: String,
     last_seen: Duration,
+    /// Whether the person has joined the meeting's group.
     entered: bool,
 }
 
@@ -104,6 +106,7 @@ impl Meeting {
         self.people.iter().any(|person| person.user == user)
     }
 
+    /// Builds the response for `user`: the other people in the meeting, and how to join its group.
     fn visited(&self, user: &Bytes) -> Visited {
         let others = self.people.iter().filter(|person| person.user != user);
         let shown = others.take(limits::MEETING_SHOWN).map(|person| Attendee {
@@ -122,8 +125,10 @@ impl Meeting {
 }
 
 impl Meetings {
-    /// Handles the request of a person at `now` (time since any fixed start): finds or begins
-    /// the meeting, and answers with its people and the door of its group.
+    /// Handles the request of a person at `now` (time since any fixed start): finds or begins the
+    /// meeting, and answers with its people and the `Door` (id and invitation secret) of its group.
+    /// With `VisitKind::Leave`, removes the person instead, unless they have entered the group, and
+    /// returns an empty response.
     ///
     /// # Errors
     /// `invalid` for a wrong place or wrong digits, `group_full` when the meeting has no room,

@@ -19,8 +19,8 @@ pub use folkmoot_wire::words::sign_in_name;
 /// from that of the application, so that nobody becomes a user of the application by choosing a name.
 pub const ACCOUNT_REALM: &str = "folkmoot:accounts";
 
-/// The form in which a search compares texts. Unlike in a [`sign_in_name`], which the directory
-/// stores, `ß` equals `ss`, and `İ` and `ı` equal `i`.
+/// Folds the case of a text for comparison in a search. Unlike in a [`sign_in_name`], which the
+/// directory stores, `ß` equals `ss`, and `İ` and `ı` equal `i`.
 #[must_use]
 pub fn search_form(text: &str) -> String {
     let lower = text.chars().flat_map(char::to_lowercase);
@@ -168,7 +168,8 @@ pub async fn check_only(port: &dyn ClusterPort, text: &str, user: UserId) -> Res
     only_one(all).map(drop)
 }
 
-/// The people of providers with this user name, or with this `sub:`.
+/// Finds the people whom an identity provider knows by this user name or, for `sub:SUB`, by this
+/// `sub`. Empty for all other forms of names.
 async fn at_providers(port: &dyn ClusterPort, text: &str) -> Result<BTreeSet<UserId>, Fault> {
     let placement = port.placement();
     let state = placement.state();

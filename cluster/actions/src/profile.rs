@@ -54,6 +54,8 @@ pub fn profile_document(row: &Bytes) -> Option<Bytes> {
     }
 }
 
+/// Loads an automerge document, and returns its content as an encoded `GroupProfile`. `None`: the
+/// document is invalid.
 fn load(document: &[u8]) -> Option<Bytes> {
     let profile = Profile::load(document, limits::PROFILE_MAX).ok()?;
     let content = GroupProfile {

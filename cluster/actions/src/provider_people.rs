@@ -21,7 +21,8 @@ pub struct Holder {
     pub former: Vec<UserId>,
 }
 
-/// The account with the identity `sub` in a [realm](providers::realm).
+/// Looks up which account has the identity `sub` in a [realm](providers::realm), and which accounts
+/// had it before.
 ///
 /// # Errors
 /// When the directory or the home of an account is unreachable, or too many accounts had it.

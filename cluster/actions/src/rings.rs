@@ -20,6 +20,7 @@ use crate::{kinds, team};
 pub struct Ring {
     /// The seq of the message that causes the ringing: the call's own message, or a later one.
     pub seq: u64,
+    /// How much longer the call rings, in milliseconds.
     pub left_ms: u32,
     pub caller: Bytes,
     pub caller_name: String,

@@ -1,4 +1,6 @@
-//! Signals, which are delivered and never stored, and the number of viewers.
+//! Routes *signals*, the short-lived events of a group (counts, values and pieces of streamed
+//! text), which are never stored. Also counts a group's *viewers*: the sessions that have it
+//! active.
 //!
 //! Each group has a *hub*: a node of its home region, which every node [calculates](choose_hub) by
 //! itself. Four times a second, each node sends what its senders have signalled to the hubs, and

@@ -1,4 +1,5 @@
-//! The team: who is a colleague, and the groups that colleagues join by themselves.
+//! The team (the organization that uses the cluster): who counts as a colleague, and the groups to
+//! which colleagues are added automatically.
 
 use bytes::Bytes;
 use folkmoot_chat::departure;
@@ -90,6 +91,8 @@ pub async fn join_groups(
     joined
 }
 
+/// Adds the user to one group of the team. Does nothing if they are a member, are a former member
+/// who may not return, or are no colleague, or if the group is full or dissolved.
 async fn join(
     cluster_port: &dyn ClusterPort,
     team: &Team,
@@ -204,6 +207,8 @@ pub async fn leave_groups(
     left_any
 }
 
+/// Removes the user from one group, with the exceptions that [`leave_groups`] lists. Returns
+/// whether the user was removed.
 async fn leave(
     cluster_port: &dyn ClusterPort,
     team: &Team,

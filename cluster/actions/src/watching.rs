@@ -1,4 +1,5 @@
-//! Who may read a group without being a member. The edge and the media service ask here.
+//! Decides who may *watch* a group: read it without being a member. Both the edge and the media
+//! service use these checks.
 
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberStatus, PersonValue, Row, row};
@@ -75,7 +76,7 @@ pub fn not_in_token() -> Fault {
     )
 }
 
-/// The rows that let somebody watch a group.
+/// The result of a successful check by [`watching`]: the group, and the user's status in it.
 #[derive(Debug, Clone)]
 pub struct Watching {
     pub group: GroupValue,

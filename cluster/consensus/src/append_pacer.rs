@@ -124,6 +124,7 @@ where
 }
 
 impl<S: Stream<Item = Request> + Unpin> Pacer<S> {
+    /// Returns the next request to send, after any delay. `None`: the stream has ended.
     async fn next(&mut self) -> Option<Request> {
         let mut request = self.receive().await?;
         let until = Instant::now() + MAX_DELAY;
@@ -140,6 +141,7 @@ impl<S: Stream<Item = Request> + Unpin> Pacer<S> {
         Some(request)
     }
 
+    /// Takes the engine's next request, and updates `busy`.
     async fn receive(&mut self) -> Option<Request> {
         let request = self.requests.next().await?;
         if !request.entries.is_empty() {

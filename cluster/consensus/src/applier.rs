@@ -56,7 +56,9 @@ pub(crate) struct Applier {
     stores: Stores,
     /// Only one task uses the machine. The lock only makes it `Sync`, which openraft requires.
     machine: Mutex<Box<dyn Machine>>,
+    /// The last log id and the membership that have been written to the state store.
     applied: SnapshotMeta,
+    /// The size at which a batch of effects is written.
     max_bytes: usize,
     gate: Gate,
     /// See [`RaftShard::apply_time`](crate::RaftShard::apply_time).
@@ -144,6 +146,8 @@ impl Applier {
         self.apply_nanos.fetch_add(nanos, Ordering::Relaxed);
     }
 
+    /// Waits until the applied entries are durable in the log, writes their effects together with
+    /// the applied position, and then answers their proposers. Empties `unwritten`.
     async fn write(&mut self, unwritten: &mut Unwritten) -> io::Result<()> {
         let Unwritten {
             mut batch,
@@ -204,6 +208,7 @@ impl Applier {
         })
     }
 
+    /// Takes a snapshot of this replica's state. `None`: nothing has been applied yet.
     fn view(&mut self) -> Option<(SnapshotMeta, SnapshotData)> {
         self.applied.last_log_id?;
         let view = self.stores.state.snapshot();

@@ -14,7 +14,8 @@ use crate::{ConsensusError, Stored};
 /// Maximum number of entries in one read.
 const PAGE: usize = 256;
 
-/// Reads the whole log of a replica and its records; returns the number of entries.
+/// Checks that the stored log of a replica has no gaps, and that its entries and its records (such
+/// as the vote) can be decoded. Returns the number of entries.
 ///
 /// # Errors
 /// With the first entry or record that is missing or unreadable.
@@ -51,7 +52,7 @@ pub fn check(shard: ShardId, stored: Stored<'_>) -> Result<u64, ConsensusError> 
 /// replayed from the log.
 ///
 /// # Errors
-/// If it does not, or a record is unreadable.
+/// If the log is purged beyond the last applied entry, or a record is unreadable.
 pub fn check_purge_mark(shard: ShardId, stored: Stored<'_>) -> Result<(), ConsensusError> {
     let purged: Option<LogId> = record(stored.journal, "the purge mark", &keys::purged(shard))?;
     let applied = last_in_state(shard, stored.state)?.map(|applied| applied.index);

@@ -115,7 +115,7 @@ pub fn entry_author(stored: &[u8]) -> Option<(u64, Option<NodeId>)> {
     Some((*entry.log_id.leader_id, proposer))
 }
 
-/// Encodes a record.
+/// Encodes a record: a value in the Raft table that is not a log entry, such as the vote.
 pub(crate) fn encode_record(record: &impl Serialize) -> io::Result<Bytes> {
     serialize_after(&[VERSION], record)
 }

@@ -30,6 +30,8 @@ pub(crate) struct Inbound {
     shared: Arc<SharedHeartbeat>,
     pub(crate) log: ShardLog,
     first_commit: OnceLock<Mark>,
+    /// Whether this replica, while its log is empty, refuses the first entry and waits for a
+    /// snapshot.
     snapshot_first: bool,
 }
 
@@ -75,6 +77,8 @@ impl Inbound {
         self.first_commit.get().copied()
     }
 
+    /// Handles a request of the replica on node `from`, and returns the response. An error becomes
+    /// a `Refused` or `Declined` response with the reason as text.
     pub(crate) async fn handle(
         &self,
         from: NodeId,

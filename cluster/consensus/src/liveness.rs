@@ -53,6 +53,7 @@ pub(crate) struct Liveness {
     pub(crate) role: watch::Receiver<Role>,
     /// Whether the engine was asked to stop.
     pub(crate) stopped: AtomicBool,
+    /// How long a leader counts as working after its last sign of life.
     pub(crate) lease: Duration,
     /// Notified when the shard wakes up, and when a transfer of the leadership begins.
     pub(crate) woken: Notify,
@@ -97,7 +98,7 @@ impl Liveness {
         (state.heard, state.shared) = (Some(arrived), None);
     }
 
-    /// The last confirmed shared heartbeat of this term.
+    /// The time of the last confirmed shared heartbeat. `None`: there is none for the current term.
     pub(crate) fn shared_heartbeat(&self, metrics: &RaftMetrics<Types>) -> Option<Instant> {
         let (term, at) = self.state().shared?;
         (term == metrics.current_term).then_some(at)
@@ -195,7 +196,8 @@ impl Liveness {
     }
 
     /// At the leader of a sleeping shard, returns the end of the log that the followers must
-    /// confirm, and those followers. Instead wakes the shard if its log or its leader has changed.
+    /// confirm, and those followers. `None`: the shard is awake, or its log or its leader has
+    /// changed, in which case this call wakes it.
     pub(crate) fn next_heartbeat(&self) -> Option<(LogEnd, Vec<NodeId>)> {
         let end = self.state().asleep_at?;
         let metrics = self.raft.metrics();

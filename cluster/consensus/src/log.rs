@@ -38,6 +38,7 @@ struct Inner {
     shard: ShardId,
     store: Arc<dyn Store>,
     commit: Arc<dyn Commit>,
+    /// Maximum bytes of entries in one read for a follower or for the applier.
     append_bytes: usize,
     cache: Mutex<LogCache>,
     /// The last vote that is on disk.
@@ -230,6 +231,7 @@ fn without_large_payloads(mut page: Vec<Entry>) -> Vec<Entry> {
     page
 }
 
+/// Converts a range of indexes to the half-open form `[from, to)`.
 fn bounds(range: &impl RangeBounds<u64>) -> (u64, u64) {
     let from = match range.start_bound() {
         Bound::Included(&from) => from,

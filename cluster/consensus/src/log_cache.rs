@@ -10,17 +10,20 @@ use crate::types::{Entry, LogId};
 /// without a gap.
 #[derive(Debug, Default)]
 pub(crate) struct LogCache {
+    /// The entries by index, each with the number of the append that added it.
     entries: BTreeMap<u64, (u64, Entry)>,
     bytes: usize,
     max_bytes: usize,
     /// The number of the last append that is in the store.
     stored: u64,
+    /// The number of the latest append. Each call of `append` gets the next number.
     appends: u64,
     last: Option<LogId>,
     /// The index up to which the log is on disk.
     held: u64,
     purged: Option<LogId>,
     committed: Option<LogId>,
+    /// Whether `committed` has changed since the last call of `take_committed`.
     committed_is_new: bool,
 }
 
@@ -94,6 +97,7 @@ impl LogCache {
         self.held = index.min(self.last.map_or(0, |last| last.index));
     }
 
+    /// The index up to which the log is on disk.
     pub(crate) fn held(&self) -> u64 {
         self.held
     }
@@ -133,7 +137,7 @@ impl LogCache {
         }
     }
 
-    /// The commit mark, if it has changed since the last call.
+    /// The id of the last committed entry, if it has changed since the last call.
     pub(crate) fn take_committed(&mut self) -> Option<LogId> {
         std::mem::take(&mut self.committed_is_new)
             .then_some(self.committed)
@@ -174,11 +178,11 @@ impl LogCache {
 /// The result of looking entries up in the [`LogCache`].
 #[derive(Debug, PartialEq)]
 pub(crate) enum Found {
-    /// Nowhere: the log ends earlier or begins later.
+    /// The log does not have the first entry of the range, or the range is empty.
     Nothing,
     /// The entries are in memory. The list has at least one.
     Entries(Vec<Entry>),
-    /// In the store, up to this index, exclusive.
+    /// The entries before this index must be read from the store.
     InStore(u64),
 }
 

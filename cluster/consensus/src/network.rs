@@ -102,11 +102,14 @@ fn broken(error: &io::Error) -> RpcError {
 }
 
 impl PeerClient {
+    /// Tells the link that the peer has its vote of `term`, and its log up to `index`, on disk.
     fn saw(&self, term: u64, index: u64) {
         let (to, shard) = (self.to, self.network.shard);
         self.network.link.saw(to, shard, Mark { term, index });
     }
 
+    /// Sends one request, and returns the payload of the response. `held` is the index up to which
+    /// this leader has its own log on disk; 0: not reported.
     async fn exchange(
         &self,
         kind: Kind,
@@ -149,6 +152,7 @@ impl PeerClient {
         }
     }
 
+    /// Sends one request, and decodes the response.
     pub(crate) async fn ask<T: DeserializeOwned>(
         &self,
         kind: Kind,
@@ -159,6 +163,7 @@ impl PeerClient {
         self.ask_holding(kind, action, payload, 0, deadline).await
     }
 
+    /// Like `ask`, but also reports `held`: the index up to which this leader has its log on disk.
     async fn ask_holding<T: DeserializeOwned>(
         &self,
         kind: Kind,

@@ -22,7 +22,7 @@ pub struct Position {
     pub leader: NodeId,
 }
 
-/// The future that [`Machine::room`] returns.
+/// A future that completes when the machine can accept more changes. See [`Machine::room`].
 pub type Room = Pin<Box<dyn Future<Output = ()> + Send>>;
 
 /// Keys `[from, to)` of one table.
@@ -158,9 +158,8 @@ pub enum LinkError {
     Broken(String),
 }
 
-/// State that a replica reported as durable: its vote in a term, and in this term all
-/// entries up to an index. A replica never falls behind its mark, unless its disk was
-/// replaced by an older one.
+/// How far a replica has reported its log as durable: it has its vote of `term`, and the entries up
+/// to `index`, on disk. It never has less afterwards, unless its disk was replaced by an older one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Mark {
     /// The term.

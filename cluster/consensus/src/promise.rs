@@ -57,7 +57,8 @@ impl Promise {
         Self { term, last }
     }
 
-    /// The highest mark that a replica with this promise may have reported.
+    /// The highest term and log index that a replica with this promise may have reported as
+    /// durable.
     #[must_use]
     pub fn mark(&self) -> Mark {
         Mark {

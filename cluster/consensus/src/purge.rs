@@ -1,5 +1,5 @@
-//! Purges the log of a replica: automatically for entries far enough behind its last snapshot mark,
-//! and further on request. A new replica that would need purged entries receives a snapshot.
+//! Purges the log of a replica: automatically for entries far enough behind its last snapshot, and
+//! further on request. A new replica that would need purged entries receives a snapshot.
 //!
 //! Both kinds of purge are explicit requests to the engine, which never lowers its purge bound for
 //! a request. The engine's own policy would lower the bound while a purge waits for entries that
@@ -9,7 +9,7 @@ use crate::RaftOptions;
 
 /// Decides what is purged without a request.
 pub(crate) struct PurgePolicy {
-    /// Number of entries before the last mark that are kept.
+    /// Number of entries up to the last snapshot that are kept.
     keep: u64,
     /// Minimum number of entries in one purge, so that not every entry needs its own range
     /// deletion.
@@ -27,8 +27,9 @@ impl PurgePolicy {
         }
     }
 
-    /// The entry up to which to purge now, if the last mark is at `marked` and everything
-    /// up to `purged` is deleted. Never returns the same entry twice.
+    /// The entry up to which to purge now, if the last snapshot ends at the index `marked` and
+    /// everything up to `purged` is deleted. `None`: no purge is due. Never returns the same entry
+    /// twice.
     pub(crate) fn due(&mut self, marked: Option<u64>, purged: Option<u64>) -> Option<u64> {
         self.first = self.first.max(purged.map_or(0, |purged| purged + 1));
         let end = (marked? + 1).saturating_sub(self.keep);

@@ -8,6 +8,8 @@ use crate::ConsensusError;
 use crate::codec::{decode_entry, decode_record};
 use crate::types::LogId;
 
+/// Reads and decodes a record: a value that is not a log entry, such as the vote. `what` names it
+/// in errors. `None`: the key does not exist.
 pub(crate) fn record<T: serde::de::DeserializeOwned>(
     journal: &dyn Read,
     what: &str,

@@ -21,7 +21,8 @@ fn broken(error: std::io::Error) -> ConsensusError {
     ConsensusError::Damaged(error.to_string())
 }
 
-/// The last log id before the log was deleted.
+/// Reads the tombstone: the last log id that the replica had acknowledged before its log was
+/// deleted or lost. `None`: there is no tombstone.
 pub(crate) fn read(shard: ShardId, journal: &dyn Read) -> Result<Option<LogId>, ConsensusError> {
     record(journal, "the replica's tombstone", &keys::retired(shard))
 }

@@ -67,7 +67,8 @@ pub(crate) async fn publish_status(replica: Arc<Liveness>, status: watch::Sender
     }
 }
 
-/// Keeps the published leader current and the log short until the replica stops.
+/// Runs until the replica stops: publishes each change of the leader or the term to `leader`,
+/// purges old log entries, and publishes the cause of a fatal error to `failed`.
 pub(crate) async fn report(
     replica: Arc<Liveness>,
     options: RaftOptions,

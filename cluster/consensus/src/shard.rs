@@ -52,9 +52,12 @@ pub struct RaftShard {
     kept_after: AtomicU64,
     /// The highest index up to which a purge has been requested.
     purge_wanted: AtomicU64,
+    /// Set at shutdown, so that the applier writes nothing afterwards.
     gate: Gate,
     apply_nanos: Arc<AtomicU64>,
+    /// Limits the number of pending proposals.
     waiting: Arc<Semaphore>,
+    /// Limits the total size of pending proposals, with one permit for each byte.
     waiting_bytes: Arc<Semaphore>,
     max_payload: usize,
     election_max: Duration,
@@ -182,6 +185,8 @@ impl RaftShard {
         Ok(this)
     }
 
+    /// Creates the Raft group with these voters. Succeeds also if another voter has just created
+    /// it.
     async fn found(&self, voters: &[NodeId]) -> Result<(), ConsensusError> {
         let voters: BTreeSet<u32> = voters.iter().map(|node| node.0).collect();
         match self.raft.initialize(voters).await {
@@ -226,8 +231,8 @@ impl RaftShard {
         }
     }
 
-    /// Starts an election now, unless there is a leader. Meant for the moment when all voters have
-    /// just started.
+    /// Starts an election now, unless there is a leader or this replica has a [missing
+    /// entry](Self::missing_entry). Meant for the moment when all voters have just started.
     ///
     /// # Errors
     /// As for [`Sequencer::propose`].
@@ -376,7 +381,8 @@ impl RaftShard {
         self.purge_wanted.load(Ordering::Relaxed) > self.kept_after.load(Ordering::Relaxed)
     }
 
-    /// Starts to purge the applied entries up to `index`. Returns whether they are purged.
+    /// Starts to purge the applied entries up to `index`. Does not wait: returns true only if they
+    /// were already purged, so call it again to learn when they are.
     ///
     /// # Errors
     /// As for [`propose`](crate::Sequencer::propose).

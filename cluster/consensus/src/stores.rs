@@ -8,7 +8,7 @@
 //! | a purge of the log | the state up to the purged entry, or the marker of an installation |
 //! | the first vote or entry after a start | the state that the replica starts from |
 //! | the deletion of a replica's state | its tombstone in the journal |
-//! | the note that a replica has its promises back | these promises in the journal |
+//! | the batch of `adopt_promises` | the adopted vote and last log id in the journal |
 //!
 //! Appends and votes never sync the state store, which can therefore be far behind after a crash.
 
@@ -19,7 +19,8 @@ use folkmoot_storage::{Commit, Read, Store};
 /// The stores that all replicas of a node share, each with its group commit.
 #[derive(Clone)]
 pub struct Stores {
-    /// Contains entries, votes, commit marks, purge marks and tombstones of replicas.
+    /// Contains entries, votes, the ids of the last committed and the last purged entry, and the
+    /// tombstones of deleted replicas.
     pub journal: Arc<dyn Store>,
     /// The group commit of the journal.
     pub journal_commit: Arc<dyn Commit>,

@@ -17,7 +17,7 @@ use crate::log::ShardLog;
 use crate::role::Role;
 use crate::shared_heartbeat::SharedHeartbeat;
 
-/// The duty of a replica.
+/// What the timer of a replica must do in the replica's current role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Duty {
     /// The only member of the group needs no heartbeats and no elections.

@@ -135,6 +135,7 @@ pub(crate) enum AppendAnswer {
     Reserved,
     /// The log lacks the entry before those of the request.
     Conflict,
+    /// The follower has this newer vote, so the sender is no longer the leader.
     HigherVote(Vote),
 }
 
@@ -163,6 +164,7 @@ impl AppendAnswer {
     }
 }
 
+/// A request for a vote or a pre-vote, as it is sent.
 #[derive(Serialize, Deserialize)]
 struct Candidacy {
     vote: Vote,

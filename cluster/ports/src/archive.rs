@@ -16,6 +16,7 @@ pub fn setting_of(state: &MetaState) -> Option<ArchiveSetting> {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PartName {
     pub group: GroupId,
+    /// The seq of the part's last entry.
     pub last: u64,
     /// The value of `PartValue.object` in that part's row.
     pub object: Bytes,
@@ -44,6 +45,7 @@ pub trait ArchiveBucket: Send + Sync + 'static {
 pub struct PartSizes {
     /// Minimum number of entries in a part, unless the entries are large.
     pub least: u64,
+    /// Maximum number of entries in a part.
     pub most: u64,
     /// Number of newest entries that stay in the store, so that a group opens without reading the
     /// bucket.

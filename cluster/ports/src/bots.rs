@@ -55,7 +55,7 @@ pub fn bots_of(row: Option<Row>) -> BotsValue {
     }
 }
 
-/// The bots that serve a group. Bots that an application has removed are missing.
+/// The bots that are added to a group, without those that no longer exist in the cluster.
 pub fn serving<'a>(
     group: &'a BotsValue,
     state: &'a MetaState,

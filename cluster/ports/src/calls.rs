@@ -19,7 +19,7 @@ const ANSWER_DEADLINE: Duration = Duration::from_secs(2);
 /// pending, and holds later traffic back.
 const TRAFFIC_DEADLINE: Duration = Duration::from_secs(10);
 
-/// What a seat may do.
+/// What a *seat*, the connection of one device to a call, may do.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct SeatRights {
     /// Whether the seat may send media. If not, it only listens.
@@ -73,7 +73,8 @@ pub trait Forwarder: Debug + Send + Sync + 'static {
     /// call if it does not exist.
     fn receive_traffic(&self, call: CallId, traffic: CallTraffic);
 
-    /// Waits for something to send to another node. The caller fills in `node`.
+    /// Waits for traffic to send, and returns it with its call and the node that must receive it.
+    /// The caller fills in the field `CallTraffic::node`.
     async fn next_traffic(&self) -> Option<(CallId, NodeId, CallTraffic)>;
 }
 

@@ -15,7 +15,7 @@ pub trait ClockPort: Send + Sync + 'static {
     /// node could give the same stamp again.
     fn stamp(&self) -> Result<Hlc, Fault>;
 
-    /// The best known real time in milliseconds since 1970, for the expiry of tokens.
+    /// The best known real time in milliseconds since 1970.
     fn wall_ms(&self) -> u64;
 
     /// The time against which the expiry of tokens is checked, in milliseconds since 1970. While a

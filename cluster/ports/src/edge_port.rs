@@ -54,8 +54,8 @@ pub trait EdgePort: Send + Sync + 'static {
     /// can no longer be confirmed, ends their sessions.
     fn reauthorize(&self, is_of: &dyn Fn(&GroupId) -> bool);
 
-    /// Shows messages of a group whose home is unreachable, and the outcome of
-    /// earlier ones.
+    /// Shows `entries`: messages that are accepted but not committed, because the group's home is
+    /// unreachable. `settled` has the final outcome of earlier such messages.
     fn tentative(&self, group: GroupId, entries: Vec<SealedEntry>, settled: Vec<Settled>);
 
     /// Shows the presence of users, as the leader of their shard reported it.
@@ -80,7 +80,7 @@ pub trait EdgePort: Send + Sync + 'static {
     /// at this node.
     ///
     /// # Errors
-    /// How long the user has to wait.
+    /// If the limit is reached, the time until the user may try again.
     fn may_find(&self, user: UserId) -> Result<(), Duration>;
 
     /// Counts the open sessions.

@@ -9,11 +9,13 @@ pub trait ErasureProof: Send + Sync {
     /// Notes the erasure in the backup, so that a restore repeats it. Repeating the call costs little.
     ///
     /// # Errors
-    /// When the backup fails, and under a hold. The sweep can go on: the certificate waits for the note.
+    /// When the backup fails, and under a legal hold. The sweep (the recall of the person's
+    /// messages) can go on regardless: only the certificate must wait.
     async fn note(&self, user: UserId) -> Result<(), Fault>;
 
     /// Makes all nodes purge their files, once the sweep has ended. When all nodes have done so,
-    /// writes the certificate, and returns its seq in the audit log of the user's region.
+    /// writes the certificate, and returns its seq in the audit log of the user's region. `None`:
+    /// the sweep or a purge has not ended yet.
     ///
     /// # Errors
     /// When the user's home or the audit log does not answer.

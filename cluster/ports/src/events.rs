@@ -18,7 +18,7 @@ use prost::Message;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-/// Checks that the hook with this id may get events.
+/// Checks that the hook (an outgoing webhook) with this id may get events. An unknown id passes.
 ///
 /// # Errors
 /// `forbidden` while it is paused.

@@ -6,8 +6,8 @@ use folkmoot_wire::{Fault, GroupId};
 /// Controls which groups this node follows, and tells whether its replicas are current.
 #[async_trait]
 pub trait FollowPort: Send + Sync + 'static {
-    /// Whether the home of the group has answered this node within `authority_lease`. The default
-    /// suits a cluster with a single replica.
+    /// Whether the home of the group has answered this node within the configured time
+    /// `authority_lease`. The default suits a cluster with a single replica.
     fn has_lease(&self, _: &GroupId) -> bool {
         true
     }
@@ -28,9 +28,9 @@ pub trait FollowPort: Send + Sync + 'static {
     /// Stops following a group in full, because no session has it active any longer.
     fn unwant(&self, group: GroupId);
 
-    /// Subscribes to the head of a group that a session has passive: the head is published soon,
-    /// and again after each change. Does not wait. A port that publishes every change need not
-    /// implement this.
+    /// Subscribes to only the head (the latest seq and the counters) of a group, for a session that
+    /// needs no entries: the head is published soon, and again after each change. Does not wait. A
+    /// port that publishes every change need not implement this.
     fn want_head(&self, _: GroupId) {}
 
     /// Ends [`FollowPort::want_head`]. Does not wait.

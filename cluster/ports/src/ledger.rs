@@ -1,4 +1,4 @@
-//! The ledger, which has the money for red packets.
+//! The ledger, which keeps the money for red packets (gifts of money in a chat).
 
 use std::fmt::Debug;
 use std::sync::Arc;
@@ -82,6 +82,7 @@ impl Ledger for Accounts {
     }
 }
 
+/// Turns the outcome of a rejected command into an error. Any other outcome is a success.
 fn refusal(outcome: Outcome) -> Result<(), Fault> {
     match outcome.result {
         Some(outcome::Result::Rejected(rejected)) => {

@@ -65,7 +65,8 @@ pub trait MediaService: Debug + Send + Sync + 'static {
     /// can be reached.
     async fn check(&self, group: GroupId, attachments: &[Attachment]) -> Result<(), Fault>;
 
-    /// Checks that a user may name these files, which makes them readable for all members.
+    /// Checks that a user may attach these files to a message, which makes them readable for all
+    /// members.
     ///
     /// # Errors
     /// As [`MediaService::check`]: a file from before the user's history counts as missing.
@@ -98,8 +99,9 @@ pub trait MediaService: Debug + Send + Sync + 'static {
         file: ObjectId,
     ) -> Result<(Attachment, FileBytes), Fault>;
 
-    /// Copies a file of this group into a record, even a file that is about to be deleted. Returns
-    /// the id of the copy, which an entry of the record must refer to within a day.
+    /// Copies a file of this group into `record`, a log that keeps evidence, even a file that is
+    /// about to be deleted. Returns the id of the copy, which an entry of the record must refer to
+    /// within a day.
     ///
     /// # Errors
     /// As [`MediaService::describe`].
@@ -153,7 +155,7 @@ pub fn deadline(request: &MediaRequest) -> Duration {
     }
 }
 
-/// The ids of all files that an entry names.
+/// The ids of all files that an entry refers to. Empty for an erased entry.
 #[must_use]
 pub fn files_of(entry: &SealedEntry) -> Vec<ObjectId> {
     match entry.decode_header() {
@@ -162,7 +164,7 @@ pub fn files_of(entry: &SealedEntry) -> Vec<ObjectId> {
     }
 }
 
-/// The ids of all files that a row names: pictures, stickers, and those of scheduled messages.
+/// The ids of all files that a row refers to: pictures, stickers, and those of scheduled messages.
 #[must_use]
 pub fn files_of_row(row: Row) -> Vec<ObjectId> {
     let id = |bytes: &[u8]| ObjectId::from_slice(bytes).ok();

@@ -28,8 +28,8 @@ pub fn may_call_check(state: &MetaState, now_ms: u64) -> Result<(), Fault> {
 /// The moderation verdict on a streamed text that is still being written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Screened {
-    /// Number of bytes at the beginning of the text that the word lists allow. Further text decides
-    /// about the rest.
+    /// Number of bytes at the beginning of the text that the word lists allow. The remaining bytes
+    /// can be judged only when more text has arrived.
     pub passed: usize,
     /// Whether the application's check must approve the passed bytes before anybody may see them.
     pub needs_check: bool,
@@ -56,12 +56,12 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
     fn new_user_ms(&self) -> u64;
 
     /// Whether the operator has switched all word lists that made this report to the action
-    /// `count`. `false` while this node may not have the current lists yet.
+    /// `count`, which files no reports. `false` while this node may not have the current lists yet.
     fn has_dropped_rules_of(&self, report: &RuleReport) -> bool;
 
-    /// Checks a text that others receive without its author, against the word lists alone. A list
-    /// that would report the text refuses it instead, so this never causes a commit. The default
-    /// suits a service without lists.
+    /// Checks an anonymous text against the word lists alone. A list that would report the text
+    /// refuses it instead, so this never causes a commit. The default suits a service without
+    /// lists.
     ///
     /// # Errors
     /// `forbidden`.

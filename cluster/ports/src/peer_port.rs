@@ -38,7 +38,8 @@ pub trait PeerPort: Send + Sync + 'static {
     ) -> Result<(NodeId, Answer), Fault>;
 
     /// Counts a user's look-up of another user against their daily limit, by calling
-    /// [`crate::EdgePort::may_find`] at the user's home. `None`: no node there has answered.
+    /// [`crate::EdgePort::may_find`] at the user's home. `Some(Err(wait))`: the limit is reached
+    /// for that long. `None`: no node there has answered.
     async fn count_look_up(&self, _: UserId) -> Option<Result<(), Duration>> {
         None
     }

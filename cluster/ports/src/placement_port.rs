@@ -28,8 +28,8 @@ pub trait PlacementPort: Send + Sync + 'static {
         true
     }
 
-    /// Whether this node must send nothing new to the address that it has from this key of the shared
-    /// configuration, because the owner who set it has left.
+    /// Whether this node must send nothing new to the address in the shared setting `key`, because
+    /// the owner who set that address has left.
     fn is_address_paused(&self, key: &str) -> bool {
         is_setting_paused(self.placement().state(), key)
     }
@@ -40,7 +40,7 @@ pub trait PlacementPort: Send + Sync + 'static {
         std::future::pending().await
     }
 
-    /// The home of the group, as far as this node knows.
+    /// The shard that stores the group, as far as this node knows. `None`: it knows no such shard.
     fn home_of(&self, group: &GroupId) -> Option<Shard>;
 
     /// Changes the state of the meta shard. Without a cluster, this always fails.

@@ -15,8 +15,8 @@ pub struct Presence {
     pub several: bool,
 }
 
-/// A change of a user's own state in a group, for the user's other edges: the
-/// number of unread entries there changes, or a setting.
+/// Tells a user's other edges that the user has read further in a group, or has changed a setting
+/// for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Nudge {
     /// The user.
@@ -62,7 +62,7 @@ pub struct States {
 /// The answer of a home to an edge that watches users.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Answer {
-    /// The watched users who are online.
+    /// The watched users who are online, and the edge's own users who are also at other edges.
     pub states: States,
     /// Whether all other watched users are offline. A home that started less
     /// than a lease ago cannot know this, because some edges have not reported
@@ -98,7 +98,7 @@ impl PresenceUpdate {
         self.len() == 0
     }
 
-    /// The number of users in the report.
+    /// The number of items in all lists of the report. A user can count more than once.
     #[must_use]
     pub fn len(&self) -> usize {
         self.here.len()

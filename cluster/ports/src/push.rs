@@ -46,16 +46,16 @@ pub trait PushService: Debug + Send + Sync + 'static {
     /// When the directory or the home of the former owner cannot be reached.
     async fn claim(&self, user: UserId, target: &PushTarget) -> Result<(), Fault>;
 
-    /// Accepts new messages or recalls about which users whose home this node leads must be
-    /// notified. Does not wait. Returns false if the sender must repeat the call, because some of
-    /// these notifications would still be lost if this leader failed.
+    /// Queues notifications about new messages or recalls, for users whose home this node leads.
+    /// Does not wait. Returns false if the caller must repeat the call, because some of these
+    /// notifications would still be lost if this leader failed.
     fn absent(&self, news: AbsentNews) -> bool;
 }
 
 /// What the service needs from the cluster, beyond [`crate::ClusterPort`].
 #[async_trait]
 pub trait PushPort: Send + Sync + 'static {
-    /// Whether a user is connected.
+    /// Whether a user has a session in use, as far as this node can tell.
     fn connected(&self, user: &UserId) -> Connected;
 
     /// The shards that this node leads, each with the term.
@@ -67,8 +67,8 @@ pub trait PushPort: Send + Sync + 'static {
     /// When the shard has no leader.
     async fn confirm_leader(&self, shard: ShardId) -> Result<(), Fault>;
 
-    /// A page of the users of a shard that this node leads, and the `from` of the next page. Both
-    /// the first `from` and the one after the last page are empty.
+    /// Lists a page of the users of a shard that this node leads. Pass an empty `from` for the
+    /// first page. Also returns the `from` for the next page, which is empty after the last one.
     ///
     /// # Errors
     /// When the store fails, or the shard is unknown.

@@ -1,4 +1,6 @@
-//! Reads of groups, and their arguments and results.
+//! Reads of groups, and their arguments and results. A group has a log of *entries*, *rows* with
+//! its current state, and a *head* with its latest seq and counters. Its *home* is the shard that
+//! commits its changes.
 
 use async_trait::async_trait;
 use bytes::Bytes;

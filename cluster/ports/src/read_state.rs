@@ -6,7 +6,8 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{hiding, without};
 use prost::Message;
 
-/// A head, or the part of it that a caller needs.
+/// The counters in a group's head (the summary of its log). Implemented by the whole `Head`, and by
+/// [`Counts`], which has nothing else.
 pub trait HeadCounters: Message + Default + Clone + From<Head> {
     /// Number of entries so far.
     fn seq(&self) -> u64;
@@ -75,7 +76,7 @@ pub struct Counts {
     pub archived: Option<()>,
 }
 
-/// The counters of a `Floor`, without its other fields.
+/// The counters of the entries that retention has deleted. Decodes from a `Floor` message.
 #[derive(Clone, Copy, PartialEq, prost::Message)]
 pub struct DeletedCounts {
     #[prost(uint64, tag = "2")]
@@ -193,7 +194,7 @@ impl<H: HeadCounters> ReadState<H> {
     }
 
     /// Raises the cursor to this running count. Needed because the user's edge knows the new count
-    /// before the home does.
+    /// before the home does. If the cursor reaches the head, also clears the unread mentions.
     pub fn raise_cursor(&mut self, count: u64) {
         if count <= self.cursor.as_ref().map_or(0, |cursor| cursor.count) {
             return;

@@ -77,7 +77,8 @@ pub fn owner_of_files(state: &MetaState, node: NodeId) -> NodeId {
     }
 }
 
-/// The former nodes whose files a restore has given to `me`.
+/// The former nodes whose files a restore has given to `me`. Empty unless `me` is the founder, the
+/// first node of the restored cluster.
 pub fn inherited_files(state: &MetaState, me: NodeId) -> impl Iterator<Item = NodeId> + use<> {
     let end = match me == FOUNDER {
         true => first_new_node(state),

@@ -10,10 +10,10 @@ use folkmoot_wire::{Fault, GroupId, NodeId};
 /// Carries signals between the nodes.
 #[async_trait]
 pub trait SignalPort: Debug + Send + Sync + 'static {
-    /// The hub of a group, which may be this node.
+    /// The hub of a group: the node that collects and distributes its signals. It may be this node.
     fn hub_of(&self, group: &GroupId) -> NodeId;
 
-    /// Changes whenever a group may have got another hub.
+    /// A number that changes whenever the hub of some group may have changed.
     fn routes_version(&self) -> u64;
 
     /// Sends a request to another node, without retries.

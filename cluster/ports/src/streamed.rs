@@ -4,7 +4,7 @@ use async_trait::async_trait;
 use folkmoot_wire::proto::Appended;
 use folkmoot_wire::{Fault, GroupId, UserId};
 
-/// Who writes which message.
+/// Identifies a streamed message (`group` and `seq`), and the user and session that write it.
 #[derive(Debug, Clone, Copy)]
 pub struct Writer {
     pub group: GroupId,
@@ -18,7 +18,8 @@ pub struct Writer {
 /// What the HTTP API needs of the edge of its node to stream messages.
 #[async_trait]
 pub trait StreamPort: Send + Sync {
-    /// Does what `AppendPiece` does for a client.
+    /// Adds `text` to a streamed message at the byte `offset`, like a client's `AppendPiece`
+    /// request.
     ///
     /// # Errors
     /// As that request.
@@ -28,7 +29,8 @@ pub trait StreamPort: Send + Sync {
     /// within a second.
     fn leave_stream(&self, writer: Writer, has_ended: bool);
 
-    /// Does what `StopStream` does for a client. `by` is `None` for the application.
+    /// Ends a streamed message with its text so far, like a client's `StopStream` request. `by` is
+    /// `None` for the application.
     ///
     /// # Errors
     /// As that request.

@@ -1,4 +1,4 @@
-//! Whether the creator of a link could make it now.
+//! Checks that whoever issued an owner link or a password link still has the right to issue it.
 
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::{OWNER, role_of_creator, role_record};
@@ -10,6 +10,7 @@ const OPERATOR: &str = "operator";
 /// A link that somebody has issued with the rights of a role.
 #[derive(Debug, Clone, Copy)]
 pub enum IssuedLink {
+    /// A link that gives the rights of an owner to whoever uses it.
     OwnerLink,
     /// A link that sets the password of this person.
     PasswordLink(UserId),

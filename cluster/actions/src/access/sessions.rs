@@ -11,7 +11,8 @@ use folkmoot_wire::{UserId, limits, providers};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SessionClaim {
     pub id: u64,
-    /// The value of `change` in a version of the row of sessions that contained this session.
+    /// The change counter (`SessionsValue::change`) of a version of the account's session list that
+    /// is known to have contained this session.
     pub seen: u64,
 }
 

@@ -119,7 +119,7 @@ pub async fn settle(
 }
 
 /// Tries once to copy the files that a record awaits. Skips files whose reports are so new that
-/// they may still be copying them.
+/// they may still be copying them, and gives up on those awaited for `CASE_KEEP_MS` or longer.
 ///
 /// # Errors
 /// When the record does not answer.

@@ -1,4 +1,5 @@
-//! Finds what a reported message shows without containing it: a note, a sticker, emoji.
+//! Finds what a reported message shows without containing it: a shared note (a document that
+//! members edit together), stickers and custom emoji.
 
 use folkmoot_crdt::note::Note;
 use folkmoot_ports::ReadPort;
@@ -57,6 +58,7 @@ pub(super) async fn shown_by(
     Ok(items)
 }
 
+/// Whether a message uses this sticker: by its `:name:` if it is an emoji, or as an attachment.
 fn shows(content: &Content, sticker: &Sticker) -> bool {
     (sticker.emoji && content.text.contains(&format!(":{}:", sticker.name)))
         || (content.attachments.iter()).any(|file| file.object == sticker.object)

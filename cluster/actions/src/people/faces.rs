@@ -11,7 +11,7 @@ use tokio::time::timeout;
 
 use crate::access::person_of;
 
-/// Whether [`would_change`] has to read anything for this command.
+/// Whether this type of command can change a face. If not, [`would_change`] reads nothing.
 #[must_use]
 pub fn may_change(op: &Op) -> bool {
     match op {
@@ -43,6 +43,7 @@ pub async fn would_change(port: &dyn ReadPort, user: UserId, ops: &[Op]) -> bool
     ops.iter().any(|op| changes(op, &held))
 }
 
+/// Whether the command changes the face in `held`, the user's stored row.
 fn changes(op: &Op, held: &PersonValue) -> bool {
     match op {
         _ if held.erased_ms > 0 => false,
@@ -76,6 +77,8 @@ pub async fn read_change(port: &dyn ReadPort, user: UserId) -> Option<FaceChange
     })
 }
 
+/// Appends the ids of the user's current groups to `groups`. Stops after the page that reaches
+/// `CHANGE_GROUPS`.
 async fn add_groups(
     port: &dyn ReadPort,
     user: UserId,

@@ -17,12 +17,14 @@ pub struct Home {
     people: BTreeMap<UserId, Person>,
     /// The time of the next expiry for each user, at most one per user.
     wakes: BTreeSet<(Duration, UserId)>,
-    /// The time of the first report.
+    /// When this leader first got a report or a question. Until some time after that, it has not
+    /// heard from all edges.
     began: Option<Duration>,
     /// Users whose change must still be sent to each edge.
     unsent: BTreeMap<NodeId, BTreeSet<UserId>>,
     /// Changes of users' own state that must still be sent to each edge.
     nudges: BTreeMap<NodeId, Vec<Nudge>>,
+    /// The number of pairs of an edge and a user whom it watches.
     watches: usize,
     online: usize,
 }
@@ -38,11 +40,13 @@ struct Lease {
 struct Person {
     /// The edges with sessions of the user.
     edges: BTreeMap<NodeId, Lease>,
+    /// The group in which the user is typing, and when that expires.
     typing: Option<(GroupId, Duration)>,
     /// The edges that watch the user, and the end of each watch.
     watchers: BTreeMap<NodeId, Duration>,
     /// The presence that was sent last.
     sent: Presence,
+    /// The time of this user's entry in `Home::wakes`.
     wake: Option<Duration>,
 }
 
@@ -249,6 +253,7 @@ impl Home {
         self.people.is_empty() && self.watches == 0
     }
 
+    /// Returns the stamp (term and sequence number) for the next message to an edge.
     fn next(&mut self) -> Stamp {
         self.stamp.number += 1;
         self.stamp

@@ -78,11 +78,15 @@ struct Watched {
 /// `watch`, the report takes the current values from the [`Table`].
 #[derive(Debug, Default)]
 struct Unreported {
+    /// Whether the user has come, gone, or started or stopped using their sessions.
     here: bool,
     /// Whether the last session was away when it ended.
     left_away: bool,
+    /// Whether this edge has started or stopped watching the user, or must renew its watch.
     watch: bool,
+    /// The group in which the user now types. `Some(None)`: they have stopped. `None`: no change.
     typing: Option<Option<GroupId>>,
+    /// The changes that [`Table::nudge`] has queued, by group.
     nudges: BTreeMap<GroupId, Option<u64>>,
 }
 
@@ -297,8 +301,8 @@ impl Table {
         before != self.shows_online(session, group, user)
     }
 
-    /// Makes the online state of a user visible in a group. Returns the changes
-    /// for sessions.
+    /// Lets all sessions that watch a user in a group see whether the user is online. Returns the
+    /// changes to send to these sessions.
     pub fn shows(&mut self, group: GroupId, user: UserId) -> Vec<PresenceChange> {
         let Some(watched) = self.watched.get_mut(&user) else {
             return Vec::new();
@@ -494,6 +498,8 @@ impl Table {
             .collect()
     }
 
+    /// Stores a user's presence as their home has reported it, and returns the changes for the
+    /// watching sessions. A report with an outdated `stamp` updates only `several`.
     fn set(&mut self, user: UserId, stamp: Stamp, presence: Presence) -> Vec<PresenceChange> {
         match presence.several && self.here.contains_key(&user) {
             true => self.several.insert(user),
@@ -538,8 +544,8 @@ impl Table {
     }
 }
 
-/// The presence of a user as a session sees it in a group. A user who is typing in the group
-/// appears online there, even if `shows` is false.
+/// The presence of a user as a session sees it in a group. `shows` is whether the session may see
+/// that the user is online. A user who is typing in the group appears online there regardless.
 fn seen(
     (session, group): (Session, GroupId),
     user: UserId,
@@ -556,7 +562,7 @@ fn seen(
     }
 }
 
-/// The change that the session sees, if there is one.
+/// The user's presence as the session `at` sees it `now`. `None`: it looks the same as `before`.
 fn visible_change(
     at: (Session, GroupId),
     user: UserId,

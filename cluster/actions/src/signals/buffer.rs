@@ -60,6 +60,8 @@ impl Buffer {
     }
 }
 
+/// The signals of one group: counts are summed, a value replaces the previous one, and pieces of
+/// text are joined.
 #[derive(Default)]
 struct Merged {
     counts: BTreeMap<String, u64>,

@@ -1,5 +1,6 @@
-//! Routes signals through one node, which has three roles: the edge of senders, a hub, and the edge
-//! of viewers.
+//! Routes signals (events that are never stored) through one node. Each group has a *hub*: the node
+//! that collects its signals and passes them on to the nodes with viewers. A node has three roles:
+//! it serves senders, it is the hub of some groups, and it serves viewers.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -20,9 +21,11 @@ pub struct Exchange {
     me: NodeId,
     /// Signals from the senders at this node, waiting to be sent to their hubs.
     to_hubs: Buffer,
+    /// Signals that this node has collected as a hub, waiting to be sent to the nodes with viewers.
     at_hub: Buffer,
     /// Signals that wait to be delivered to the sessions of this node.
     arrived: Buffer,
+    /// New viewer totals from the hubs, waiting to be delivered to the sessions of this node.
     sums: BTreeMap<GroupId, u64>,
     texts: Texts,
     reporter: Reporter,
@@ -219,8 +222,8 @@ impl Exchange {
         Ok(reply)
     }
 
-    /// Handles the response to one of [`Due::requests`]. `reply` is `None` if the request has
-    /// failed.
+    /// Handles the response to one of [`Due::requests`]. `is_report` is whether the request was a
+    /// report of viewers. `reply` is `None` if the request has failed.
     pub fn answered(&mut self, hub: NodeId, is_report: bool, reply: Option<&SignalReply>) {
         if is_report {
             let sums = reply.map(|reply| reply.viewers.as_slice());

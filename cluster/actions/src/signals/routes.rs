@@ -1,4 +1,5 @@
-//! Chooses the hub of a group, and the nodes through which its signals travel.
+//! Chooses the *hub* of a group (the node that collects and distributes its signals), and the nodes
+//! through which the signals travel from there.
 
 use std::collections::BTreeMap;
 

@@ -36,16 +36,18 @@ fn end_of(piece: &StreamPiece) -> usize {
 
 struct Text {
     joined: StreamPiece,
+    /// When the latest piece arrived.
     written: Duration,
 }
 
-/// The texts by group and seq. A hub keeps them for late viewers, and the edge of a writer for a hub
-/// that has missed a piece.
+/// The texts by group and seq. The group's hub (the node that distributes the pieces) keeps them
+/// for late viewers. The writer's node keeps them too, in case the hub misses a piece.
 #[derive(Default)]
 pub(super) struct Texts(BTreeMap<(GroupId, u64), Text>);
 
 impl Texts {
     /// Adds a piece to the text of its message. Returns false if text before this piece is missing.
+    /// Ignores a piece that ends beyond `STREAM_TEXT_MAX`, and returns true for it.
     pub(super) fn add(&mut self, group: GroupId, piece: &StreamPiece, now: Duration) -> bool {
         if end_of(piece) > STREAM_TEXT_MAX {
             return true;

@@ -1,4 +1,5 @@
-//! Counts the viewers of groups.
+//! Counts the viewers of groups. Each edge (a node that serves clients) reports its own viewers of
+//! a group to the group's *hub*, the node that adds them up.
 //!
 //! An edge reports only changes to each hub. In each round (a periodic tick), one report renews
 //! everything that the edge has reported before. The response has the totals that have changed. A
@@ -61,7 +62,8 @@ impl Link {
 }
 
 impl Reporter {
-    /// Sets the viewers at this edge. The hub answers with the sum, also if nothing has changed.
+    /// Sets the viewers of a group at this edge, and schedules a report to `hub`. Unless there are
+    /// none, the hub answers with the group's total, even if nothing has changed.
     pub(super) fn set(&mut self, group: GroupId, viewers: Viewers, hub: NodeId) {
         for link in self.links.values_mut() {
             if link.viewers.remove(&group).is_some() {
@@ -90,11 +92,13 @@ impl Reporter {
         }
     }
 
+    /// Whether a change can be reported to some hub now, without waiting for the next round.
     pub(super) fn has_news(&self) -> bool {
         self.links.values().any(Link::has_news)
     }
 
-    /// The reports to send. Each needs a call of [`Reporter::answered`].
+    /// Returns the reports to send, each with its hub. With `is_round`, hubs without changes get
+    /// one too, as a renewal. Call [`Reporter::answered`] with the result of each.
     pub(super) fn due(&mut self, is_round: bool) -> Vec<(NodeId, ViewerReport)> {
         self.links.retain(|_, link| {
             !link.viewers.is_empty() || link.has_news() || link.state == State::AwaitsAnswer
@@ -235,6 +239,7 @@ impl Audiences {
         }
     }
 
+    /// Schedules the group's new total for the next response to each edge with viewers of it.
     fn sum_changed(&mut self, group: GroupId) {
         for (node, _) in self.edges_of(group) {
             if let Some(edge) = self.edges.get_mut(&node) {

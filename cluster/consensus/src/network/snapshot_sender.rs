@@ -38,7 +38,9 @@ fn pause(why: &str) -> Failed {
 struct Sending {
     step: Step,
     view: Arc<dyn Read>,
+    /// All chunks that the manifest has listed so far.
     all: Amount,
+    /// The chunks that the receiver lacked, and that were read for sending.
     went: Amount,
 }
 
@@ -89,6 +91,8 @@ impl PeerClient {
         sent
     }
 
+    /// Runs the whole transfer: sends each part of the manifest and the chunks of it that the
+    /// receiver lacks, and then asks the receiver to install the snapshot.
     async fn offer(
         &self,
         sending: &mut Sending,
@@ -126,6 +130,7 @@ impl PeerClient {
         Ok(answer)
     }
 
+    /// Sends one part of the manifest, and returns which of its chunks the receiver lacks.
     async fn name(&self, part: &ManifestPart) -> Result<Missing, Failed> {
         let bytes = encode(part).map_err(failed)?;
         add(&self.network.counters.bytes_sent, bytes.len() as u64);
@@ -176,6 +181,8 @@ impl PeerClient {
         pages::read(&**view, &chunk.range).map_err(failed)
     }
 
+    /// Sends one message with these chunks, each with its number in the manifest part, and advances
+    /// `step`.
     async fn send_some(&self, step: &mut Step, chunks: &[(u32, Bytes)]) -> Result<(), Failed> {
         let message = encode_chunks(step, chunks);
         let len = message.as_ref().map_or(0, Bytes::len);
@@ -187,6 +194,7 @@ impl PeerClient {
     }
 }
 
+/// Takes the chunks for the next part of the manifest. Empty after the last chunk.
 async fn cut(chunker: &mut Chunker) -> io::Result<Vec<Chunk>> {
     let mut chunks = Vec::new();
     while chunks.len() < PART_CHUNKS

@@ -52,6 +52,8 @@ impl ChunkSizes {
         bytes.saturating_add(len) > self.max || (bytes >= self.min && self.is_point(key, len))
     }
 
+    /// Whether the hash of the key selects this pair as the start of a chunk. The probability is
+    /// `len / target`.
     fn is_point(&self, key: &[u8], len: usize) -> bool {
         let hash = blake3::hash(key);
         let mut first = [0; 8];
@@ -61,7 +63,7 @@ impl ChunkSizes {
     }
 }
 
-/// The digest of a range.
+/// The size and the hash of the key-value pairs in a range, in their encoded form (the *page*).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Digest {
     pub(crate) pairs: u64,
@@ -141,6 +143,7 @@ impl<'a> RangeReader<'a> {
     }
 }
 
+/// Reads the first `SCAN` pairs of `[from, to)`.
 fn page(read: &dyn Read, table: Table, from: &[u8], to: &[u8]) -> io::Result<Vec<Pair>> {
     read.scan(table, from, to, SCAN, Direction::Forward)
         .map_err(io::Error::other)
@@ -232,6 +235,7 @@ impl Chunker {
         }
     }
 
+    /// Refills `ahead` from the store, if it is empty and the range has more pairs.
     fn read_on(&mut self, table: Table, to: &Bytes) -> io::Result<()> {
         let Some(from) = self.next.as_ref().filter(|_| self.ahead.is_empty()) else {
             return Ok(());

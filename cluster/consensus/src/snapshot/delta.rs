@@ -48,12 +48,15 @@ pub(crate) struct Delta {
     cover: Cover,
     /// Chunks of the last part of the manifest that have not arrived yet.
     lacking: BTreeMap<u32, Chunk>,
+    /// The ranges of the received chunks, with their numbers on disk.
     pub(crate) fetched: Arc<Fetched>,
     /// Ranges that match the snapshot; adjacent ones are joined.
     kept: Vec<Range>,
     /// Number of chunks on disk.
     pub(crate) staged: u64,
+    /// All chunks that the manifest has listed so far.
     pub(crate) all: Amount,
+    /// The chunks that have been received.
     pub(crate) came: Amount,
 }
 
@@ -78,7 +81,8 @@ impl Delta {
         })
     }
 
-    /// Compares the chunks of one part of the manifest with the view.
+    /// Compares the chunks of one part of the manifest with the view, and returns those that
+    /// differ, which the sender must send.
     pub(crate) async fn part(&mut self, chunks: Vec<WireChunk>) -> io::Result<Missing> {
         if !self.lacking.is_empty() {
             return Err(damaged(

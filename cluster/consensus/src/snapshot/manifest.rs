@@ -125,6 +125,8 @@ impl Cover {
         self.rest.is_none()
     }
 
+    /// Converts the next chunk of the manifest, and marks its range as covered. Fails if the chunk
+    /// does not end within the current range.
     pub(crate) fn chunk(&mut self, wire: WireChunk) -> io::Result<Chunk> {
         let Some((table, from, end)) = &mut self.rest else {
             return Err(damaged("a chunk lies outside the ranges of the snapshot"));

@@ -50,6 +50,7 @@ impl Fetched {
     }
 }
 
+/// The key range `[from, to)` of a received chunk, and the chunk's number on disk.
 struct Part {
     from: Bytes,
     to: Bytes,

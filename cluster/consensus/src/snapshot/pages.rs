@@ -94,6 +94,8 @@ pub(crate) fn put(mut page: Bytes, store: &dyn Read, batch: &mut Batch) -> io::R
     Ok(())
 }
 
+/// Removes the header of a stored page, and returns the range that the page replaces. `None`: the
+/// page has no such header.
 fn take_clear(page: &mut Bytes) -> io::Result<Option<Range>> {
     let Some(code) = page.first().filter(|first| **first & CLEAR != 0) else {
         return Ok(None);

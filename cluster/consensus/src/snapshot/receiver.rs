@@ -27,6 +27,7 @@ struct Transfer {
     /// Number of the transfer, counted by this node.
     begun: u64,
     from: NodeId,
+    /// Number of the transfer, counted by the sender.
     transfer: u64,
     term: u64,
     /// Number of the next message.
@@ -46,7 +47,8 @@ pub(crate) struct SnapshotReceiver {
     receiving: Mutex<Option<Transfer>>,
     /// Number of transfers that have begun.
     begun: AtomicU64,
-    /// Whether the data on disk belongs to a [`ReceivedSnapshot`].
+    /// Whether a [`ReceivedSnapshot`] still needs the chunks on disk, so that no transfer may
+    /// begin.
     taken: AtomicBool,
 }
 
@@ -217,6 +219,8 @@ impl SnapshotReceiver {
         Ok(())
     }
 
+    /// Ends the transfer, and turns it into a snapshot that is ready to install. `None`: no
+    /// transfer is in progress.
     fn staged(self: &Arc<Self>, receiving: &mut Option<Transfer>) -> Option<ReceivedSnapshot> {
         let delta = receiving.take()?.delta;
         self.taken.store(true, Ordering::Release);
@@ -248,6 +252,8 @@ async fn forget_idle(stage: Weak<SnapshotReceiver>, begun: u64, patience: Durati
     }
 }
 
+/// Checks that `step` is the message that the current transfer expects next. Returns the transfer's
+/// message counter, for the caller to increment, and its delta.
 fn due<'a>(
     receiving: &'a mut Option<Transfer>,
     from: NodeId,

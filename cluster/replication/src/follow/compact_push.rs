@@ -13,7 +13,7 @@ const CHAIN_MARK: usize = 16;
 /// head whenever they connect.
 const STATE_MARK: usize = 8;
 
-/// The mark of a head.
+/// Computes the mark (a short fingerprint) of a head, which a compact push carries in its place.
 #[must_use]
 pub(super) fn mark(head: &Head) -> HeadMark {
     HeadMark {
@@ -35,6 +35,7 @@ pub(super) fn same_state(mark: &HeadMark, head: &Head) -> bool {
     mark.state == state(head)
 }
 
+/// Hashes the fields of a head that all replicas share, except the chain.
 fn state(head: &Head) -> Bytes {
     let rest = Head {
         chain: Bytes::new(),

@@ -105,6 +105,7 @@ pub struct Feed {
     subscribers: BTreeMap<SubscriberId, Subscriber>,
     /// Number of pushes that were lost because a subscriber's queue was full.
     lost: u64,
+    /// The groups that subscribers want in full.
     wanted: Wanted,
     /// The groups that subscribers have named. Its `changed` also includes the changes of
     /// `own_names`.
@@ -206,7 +207,7 @@ impl Feed {
         self.subscribers.len()
     }
 
-    /// This node has everything up to this shard version.
+    /// The shard version up to which this node has every change.
     #[must_use]
     pub fn watermark(&self) -> u64 {
         self.watermark
@@ -238,6 +239,7 @@ impl Feed {
         out
     }
 
+    /// Restricts the feed to these slots, and tells the subscribers.
     fn keep(&mut self, slots: Slots, out: &mut Vec<Send>) {
         self.heads.set_slots(slots);
         let ids: Vec<_> = self.subscribers.keys().copied().collect();
@@ -287,6 +289,8 @@ impl Feed {
         }
     }
 
+    /// Passes new changes on to the subscribers, and advances the watermark. Changes of heads alone
+    /// wait for the next tick, unless they mention a user.
     fn published(&mut self, pushes: &[GroupPush], watermark: Option<u64>, out: &mut Vec<Send>) {
         let news: Vec<_> = pushes
             .iter()
@@ -337,7 +341,9 @@ impl Feed {
         }
     }
 
-    /// Updates the feed from a push.
+    /// Stores the new head or the move that a push reports, and prepares the push for the
+    /// subscribers. `None`: the push is malformed, or it reports no move and there are no
+    /// subscribers.
     fn update_head(&mut self, push: &GroupPush) -> Option<News> {
         let group = GroupId::from_slice(&push.group).ok()?;
         if let Some(moved) = push.moved {

@@ -16,6 +16,7 @@ const STEP: usize = 1_000;
 
 #[derive(Default)]
 pub(super) struct Backlog {
+    /// The groups whose heads are yet to be sent.
     pub(super) groups: BTreeSet<GroupId>,
     walk: Option<Walk>,
     /// Number of pushes that the transport has to accept before the next step.

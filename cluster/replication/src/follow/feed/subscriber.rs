@@ -10,7 +10,9 @@ use super::backlog::Backlog;
 
 #[derive(Default)]
 pub(super) struct Subscriber {
+    /// Whether the subscriber wants every group in full.
     pub(super) all: bool,
+    /// The groups that the subscriber wants in full: with entries and rows, not only their heads.
     pub(super) wanted: BTreeSet<GroupId>,
     /// Whether the subscriber names the groups whose heads it needs.
     pub(super) is_naming: bool,
@@ -24,6 +26,7 @@ pub(super) struct Subscriber {
     /// Groups not wanted in full whose head changed. The next tick sends the
     /// heads.
     pub(super) heads_due: BTreeSet<GroupId>,
+    /// Whether a push was dropped because the queue was full, and the subscriber has not been told.
     pub(super) lossy: bool,
     /// The last watermark that was sent.
     pub(super) sent_watermark: u64,
@@ -35,6 +38,8 @@ pub(super) struct Subscriber {
 #[derive(Default)]
 pub(super) struct Wanted {
     pub(super) counts: BTreeMap<GroupId, usize>,
+    /// The changes that the feed has yet to pass upstream: true for a group that is now wanted,
+    /// false for one that no longer is.
     pub(super) changed: BTreeMap<GroupId, bool>,
 }
 
