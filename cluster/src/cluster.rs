@@ -68,9 +68,11 @@ pub struct Cluster {
     pub ledger: Arc<dyn Ledger>,
     /// The consumers that receive the events of the shards that this node leads.
     pub consumers: Arc<Consumers>,
-    /// Answers the requests that other nodes send for their commands and their console.
+    /// Handles infrequent requests between nodes by topic, such as those for admin commands and the
+    /// console.
     pub questions: Arc<Questions>,
     pub purges: Arc<Purges>,
+    /// Forwards push notifications for offline users.
     pub absent: Arc<AbsentUsers>,
     pub signals: Arc<SignalRouter>,
     pub store: Arc<dyn Store>,
@@ -204,6 +206,7 @@ impl Cluster {
         Ok(server)
     }
 
+    /// Spawns most of the background tasks, which run until the node stops.
     fn run(&self, edge_port: &Weak<dyn EdgePort>) {
         let vote_eligibility = Arc::clone(&self.reconciler.vote_eligibility);
         let progress = Arc::clone(&vote_eligibility.progress);

@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 
 /// The clocks of a machine.
 pub trait Clock: Send + Sync + 'static {
-    /// Milliseconds since 1970.
+    /// The node's time, in milliseconds since 1970.
     fn wall_ms(&self) -> u64;
 
     /// The best known real time. It differs from [`Clock::wall_ms`] while the node does not
@@ -171,9 +171,11 @@ pub struct Stamps {
     store: Arc<dyn Store>,
     commit: Arc<dyn Commit>,
     given: Arc<Mutex<Given>>,
+    /// Cancelled by [`Stamps::begin`], to signal that stamps may be issued.
     begun: CancellationToken,
 }
 
+/// The state from which stamps are issued.
 struct Given {
     hlc: HlcClock,
     /// Whether a background write of the next bound is in progress.

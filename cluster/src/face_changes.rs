@@ -37,6 +37,7 @@ pub(crate) struct FaceChanges {
 }
 
 impl FaceChanges {
+    /// Queues a user whose name or picture has changed. Drops the change if the queue is full.
     pub(crate) fn note(&self, user: UserId) {
         let mut waiting = self.waiting.lock();
         if waiting.len() < WAITING_CHANGES {

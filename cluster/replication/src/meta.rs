@@ -71,8 +71,10 @@ const SETTINGS_MAX: usize = 200;
 /// them from unknown ones.
 const TOKEN_KEEP_MS: u64 = 24 * 3600 * 1000;
 
-/// Applies one command. If it changes anything, `index` becomes the version of
-/// the state.
+/// Applies one command. If it succeeds, `index` becomes the version of the state.
+///
+/// Each handler returns a number for [`MetaOutcome::node`]. It is usually the id of the node, shard
+/// or hook concerned, or 0.
 pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOutcome {
     let now = command.now_ms;
     let op = command
@@ -155,6 +157,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
     }
 }
 
+/// Creates the cluster with its first node and region, and returns the id of that node.
 fn init(state: &mut MetaState, now: u64, init: InitCluster) -> Result<u32, Fault> {
     if !state.cluster.is_empty() {
         return Err(Fault::new(
@@ -207,6 +210,8 @@ fn init(state: &mut MetaState, now: u64, init: InitCluster) -> Result<u32, Fault
     Ok(FOUNDER.0)
 }
 
+/// Adds a node in exchange for a join token, and returns its id. A node whose public key is already
+/// registered gets its existing id.
 fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u32, Fault> {
     let survive = (register.goal(), register.voters);
     let Some(mut node) = register.node else {
@@ -278,6 +283,8 @@ fn known_by_key(state: &MetaState, key: &[u8]) -> Option<u32> {
     state.nodes.iter().find(known).map(|node| node.id)
 }
 
+/// Makes sure that the region `name` exists and is not removed. The other parameters apply only if
+/// it has to be created.
 fn region_for(
     state: &mut MetaState,
     name: &str,
@@ -452,6 +459,8 @@ fn add_token(state: &mut MetaState, now: u64, token: Option<JoinToken>) -> Resul
     Ok(0)
 }
 
+/// Like [`set_setting`], but refuses if the state has changed since the proposer read it. Also
+/// records the creators of the moderation check and the backup, if the command names them.
 fn replace_setting(
     state: &mut MetaState,
     replace: folkmoot_wire::proto::ReplaceSetting,

@@ -36,9 +36,11 @@ pub struct Shard {
     pub own: Slots,
     /// The voters of the shard.
     pub voters: Vec<NodeId>,
-    /// The placement generation.
+    /// A part of the epochs of the shard's entries. It rises when Raft terms start again, as after
+    /// a split or a loss, so that epochs keep rising.
     pub generation: u32,
-    /// Counts the changes of the voters.
+    /// Counts the changes of the shard's record, such as its voters or slots. A command that names
+    /// another count is outdated.
     pub change: u64,
     /// The voters after the current change; empty if no change is in progress.
     pub next: Vec<NodeId>,
@@ -225,7 +227,7 @@ impl Placement {
     }
 
     /// The current home of a group for which another node reported the shard `said`. The two can
-    /// differ, because the group's slot may have been split off from `said` in the meantime.
+    /// differ, because `said` may have been split or given up in the meantime.
     #[must_use]
     pub fn shard_since(&self, said: ShardId, group: &GroupId) -> Option<&Shard> {
         let Some(said) = self.shard(said) else {
@@ -238,7 +240,7 @@ impl Placement {
         }
     }
 
-    /// Whether a shard was lost with its region.
+    /// Whether a shard was lost with its region, and replaced by an empty one.
     #[must_use]
     pub fn is_given_up(&self, shard: ShardId) -> bool {
         self.state.given_up.iter().any(|lost| lost.id == shard.0)
@@ -269,8 +271,8 @@ impl Placement {
         Some(RegionId(region.id as u16))
     }
 
-    /// The region that holds the shards of the region `id`: that region itself, or its heir if it
-    /// was removed.
+    /// The region that holds the shards of the region `id`: that region itself or, if it was
+    /// removed, the region that took them over (its heir).
     #[must_use]
     pub fn keeper(&self, id: RegionId) -> Option<&RegionRecord> {
         let with_id = |id: u32| self.state.regions.iter().find(|region| region.id == id);

@@ -1,7 +1,9 @@
-//! Moves a group from one shard to another. The leader of the source shard runs
-//! this core, which decides what to propose next and where. The shards' own
-//! records contain all decisions (see [`folkmoot_chat`]). This state only saves
-//! work, so a new leader can continue without it.
+//! Moves a group from one shard to another. The leader of the source shard runs this core, which
+//! decides what to propose next and where. The shards' own records contain all decisions (see
+//! [`folkmoot_chat`]). This state only saves work, so a new leader can continue without it.
+//!
+//! Most data is copied while the group is in use. Then the group is "fenced": the source refuses
+//! all changes, the rest is copied, and the target activates the group.
 
 mod dedup;
 mod rows;
@@ -69,6 +71,7 @@ pub struct Rehoming {
     /// The highest outbox number at the moment when all rows had been sent: for the pass before the
     /// fence, and for the one after it.
     outbox: [Option<u64>; 2],
+    /// How often the target has refused to activate the group.
     refused: u32,
     give_up: bool,
 }
@@ -246,6 +249,8 @@ impl Rehoming {
         Next::Propose(at, Box::new(of_group(&self.group, op)))
     }
 
+    /// Proposes to the target that it import `content`, completed with the fields that every import
+    /// carries.
     fn import(&self, head: &Head, content: ImportGroup) -> Next {
         let import = ImportGroup {
             epoch: self.epoch,
@@ -257,6 +262,7 @@ impl Rehoming {
         self.propose(At::Target, command::Op::ImportGroup(import))
     }
 
+    /// One page of the entries after the seq `after`, each with the hash from its dedup record.
     fn entries(&self, read: &dyn Read, after: u64) -> Result<Vec<ImportEntry>, StoreError> {
         let limit = limits::PAGE_ENTRIES as usize;
         let page = log::read_entries(read, &self.group, after, 0, limit, limits::PAGE_BYTES)?;
@@ -274,7 +280,7 @@ impl Rehoming {
         page.into_iter().map(with_record).collect()
     }
 
-    /// The hash in the dedup record of an entry, if the record still exists.
+    /// The content hash in the dedup record of an entry. Empty if there is no such record.
     fn content_hash(&self, read: &dyn Read, header: &EntryHeader) -> Result<Bytes, StoreError> {
         let (Ok(id), Ok(user)) = (
             ClientMsgId::from_slice(&header.client_msg_id),

@@ -7,8 +7,8 @@ use folkmoot_wire::proto::DirectoryRange;
 
 use crate::placement::Shard;
 
-/// The key ranges that hold the state of a shard that owns these slots. They are
-/// the same for replicas and followers.
+/// The key ranges, as `(table, from, to)`, that hold the state of a shard with these slots and
+/// these parts of the user directory. They are the same on voters and followers.
 #[must_use]
 pub fn state_ranges(
     shard: &Shard,

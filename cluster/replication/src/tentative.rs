@@ -109,7 +109,8 @@ impl Tentatives {
         }
     }
 
-    /// Adds a message, to keep it or only to show it.
+    /// Adds a message, or updates a known one. With `keep`, this node keeps the message until the
+    /// home has answered it; otherwise it only shows it.
     ///
     /// # Errors
     /// When there is no space left.
@@ -145,6 +146,8 @@ impl Tentatives {
         Ok(Told::New)
     }
 
+    /// Handles a repetition `said` of the message that is known as `id`. The message may get the
+    /// lower id, or change from shown to kept.
     fn update_known(&mut self, said: &Tentative, id: MessageId, keep: bool, now: Duration) -> Told {
         let messages = self.groups.get_mut(&said.group);
         let Some((messages, mut tracked)) = messages.and_then(|messages| {
@@ -221,7 +224,7 @@ impl Tentatives {
         all.filter(|t| t.speaks()).map(|t| t.id.hlc).last()
     }
 
-    /// Removes a message that the home has answered.
+    /// Removes and returns a message that the home has answered. `None` if it is unknown.
     pub fn settle(&mut self, group: GroupId, attempt: Attempt) -> Option<Tentative> {
         let id = self.attempts.remove(&(group, attempt))?;
         let messages = self.groups.get_mut(&group)?;

@@ -22,7 +22,8 @@ impl Cluster {
         Outage::of(&self.view.placement(), |node| self.reaches(node))
     }
 
-    /// Names the shards that refuse new messages because their voters are short of disk space.
+    /// A warning that names the shards that refuse new messages because their voters are short of
+    /// disk space. `None` if there are none.
     #[must_use]
     pub fn shards_without_space(&self) -> Option<String> {
         let (placement, short) = (self.view.placement(), self.view.short_of_disk());

@@ -13,12 +13,13 @@ use crate::replica::change_feed::FeedHandle;
 use crate::replica::local_replica::LocalReplica;
 use crate::replica::slot_ownership::OwnedSlots;
 
-/// Figures of this node, for metrics and reports.
+/// Current counts of this node, for metrics and reports.
 #[derive(Debug)]
 pub struct Figures {
     /// Shards whose lease had expired at the last check.
     pub expired_leases: usize,
-    /// Number of tentative messages that this node stores or shows.
+    /// Number of tentative messages that this node stores or shows. Such messages wait for the
+    /// unreachable home of their group.
     pub tentative: usize,
     /// Named counters of what has happened to tentative messages since the node started.
     pub tentative_counts: [(&'static str, u64); 3],
@@ -99,7 +100,7 @@ impl Cluster {
         self.shared.followers.get(shard)
     }
 
-    /// Whether this node may still serve its replica of a shard.
+    /// Whether this node's lease for a shard is valid, so that it may still serve its replica.
     #[must_use]
     pub fn has_lease(&self, shard: ShardId) -> bool {
         self.shared.leases.check(shard).is_ok()

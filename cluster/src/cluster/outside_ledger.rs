@@ -20,6 +20,7 @@ pub(super) fn while_live(ledger: Arc<dyn Ledger>, view: &Arc<ClusterView>) -> Ar
     Arc::new(OutsideLedger { ledger, view })
 }
 
+/// An external ledger, wrapped by [`while_live`].
 struct OutsideLedger {
     ledger: Arc<dyn Ledger>,
     view: Arc<ClusterView>,

@@ -58,7 +58,7 @@ impl Cluster {
         }
     }
 
-    /// Proposes commands to a shard as a whole. Returns their outcomes, in order.
+    /// Proposes commands to the leader of `shard`. Returns their outcomes, in order.
     ///
     /// # Errors
     /// `unavailable` when no leader answers, or the error with which the leader refused.

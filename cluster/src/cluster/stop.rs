@@ -27,7 +27,8 @@ impl Cluster {
         }
     }
 
-    /// Whether this node's disk has tentative messages that are not yet handed over to their home.
+    /// Whether this node's disk has messages that it accepted while the home of their group was
+    /// unreachable, and has not handed over yet.
     #[must_use]
     pub fn has_accepted_messages(&self) -> bool {
         self.cluster_port.store_and_forward.stores_any()

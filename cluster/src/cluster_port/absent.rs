@@ -42,7 +42,8 @@ impl AbsentUsers {
         self.service.get()?.upgrade()
     }
 
-    /// Answers another node.
+    /// Handles notifications that another node has forwarded. The reply says that they are done,
+    /// that the sender must repeat them, or that this node is not the leader.
     ///
     /// # Errors
     /// `unavailable` when this node sends no notifications.
@@ -55,6 +56,8 @@ impl AbsentUsers {
         }
     }
 
+    /// Passes `news` to this node's push service, if this node leads the shard. Returns false if
+    /// the sender must repeat it: see [`PushService::absent`].
     fn take(&self, news: AbsentNews) -> Result<bool, NotDone> {
         leading_term(&self.shared.local_replicas, ShardId(news.shard))?;
         let service = self.service();
@@ -62,6 +65,7 @@ impl AbsentUsers {
         Ok(service.absent(news))
     }
 
+    /// Runs [`Self::take`] on `node`, which may be this one, and returns its result.
     async fn tell(&self, node: NodeId, news: &AbsentNews) -> Result<bool, NotDone> {
         if node == self.shared.peers.me() {
             return self.take(news.clone());

@@ -41,6 +41,7 @@ pub(super) fn append_of(op: &mut Op) -> Option<&mut Append> {
     }
 }
 
+/// Gives a command the encoded headers of its [`targets`], as far as they are in `found`.
 fn attach(op: &mut Op, found: &BTreeMap<u64, Bytes>) {
     let seqs = BTreeSet::from(targets(op));
     let headers = seqs.iter().filter_map(|seq| found.get(seq).cloned());

@@ -13,8 +13,8 @@ use super::reads::is_unreachable;
 /// replicas first.
 const CHANGES: usize = 1_024;
 
-/// The last replies in threads, edits and recalls that were committed through this node. They change
-/// the answer to a read that does not name their seqs.
+/// The group and seq of the last thread replies, edits and recalls that were committed through this
+/// node. A read must wait for them, because they change its answer although it does not name them.
 #[derive(Default)]
 pub(super) struct RecentChanges(Mutex<VecDeque<(GroupId, u64)>>);
 

@@ -34,7 +34,8 @@ fn may_have_period(
 }
 
 impl NodePort {
-    /// The position of the first command that has to wait for the clock, and the reason.
+    /// The position of the first command whose message would expire, and the error that makes it
+    /// wait for the clock. `None` if there is no such command.
     pub(super) async fn first_that_expires(
         &self,
         group: GroupId,

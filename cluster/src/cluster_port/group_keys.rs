@@ -12,6 +12,7 @@ use crate::cluster_port::NodePort;
 use crate::write::outcome::judged;
 
 impl NodePort {
+    /// The group with this key. `None` if the key is unclaimed, or its group is not ready yet.
     pub(super) async fn look_up_group(&self, key: &str) -> Result<Option<GroupId>, Fault> {
         let (read_router, shard) = (&self.read_router, self.shard_of_key(key)?);
         let cached = (shard.generation, key.to_owned());

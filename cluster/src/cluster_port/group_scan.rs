@@ -17,6 +17,7 @@ const SCANS_PER_NAME: usize = 2_000;
 const NAMESAKES: usize = 10;
 
 impl NodePort {
+    /// Searches all shards for people with this name, and returns at most [`NAMESAKES`].
     pub(crate) async fn accounts_named(&self, name: &str) -> Result<Vec<UserId>, Fault> {
         let placement = self.view.placement();
         let (mut users, mut next) = (Vec::new(), Bytes::new());
@@ -48,6 +49,8 @@ impl NodePort {
         Err(Fault::new(Code::TooLarge, detail))
     }
 
+    /// Reads one page of groups or users across the shards. `next` in the result is the key at
+    /// which to continue, or empty at the end.
     pub(crate) async fn scan_shards(&self, wanted: &GroupsWanted) -> Result<ScannedGroups, Fault> {
         let placement = self.view.placement();
         let (mut groups, mut next) = (Vec::new(), wanted.from.clone());

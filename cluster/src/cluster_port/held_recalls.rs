@@ -61,6 +61,7 @@ fn checked(op: &Op, check: &HoldCheck) -> Op {
     op
 }
 
+/// Whether the home has refused a recall because the held message must be copied first.
 fn lacks_copy(result: &Result<Outcome, Fault>) -> bool {
     is_busy_with(result, NOT_COPIED)
 }
@@ -104,6 +105,7 @@ impl NodePort {
         results
     }
 
+    /// Adds the headers of the recalled messages to `check`, and proposes the recall again.
     async fn recall_archived(
         &self,
         group: GroupId,
@@ -125,6 +127,7 @@ impl NodePort {
         self.propose(group, checked(op, check)).await
     }
 
+    /// Copies the held messages and proposes the recall again, up to [`COPIES`] times.
     async fn copy_and_recall(
         &self,
         group: GroupId,
@@ -178,7 +181,7 @@ impl NodePort {
         Ok(messages.into_iter().collect())
     }
 
-    /// The headers of those entries that exist.
+    /// Reads the headers of the entries `seqs`. Skips seqs that are deleted or beyond `head`.
     pub(super) async fn headers(
         &self,
         group: GroupId,

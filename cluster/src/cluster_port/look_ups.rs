@@ -25,6 +25,8 @@ struct Reply {
 }
 
 impl NodePort {
+    /// Counts one look-up by `user`. `Err` has the time to wait if the limit is reached. `None`: no
+    /// node of the user's home has answered.
     pub(super) async fn count_at_home(&self, user: UserId) -> Option<Result<(), Duration>> {
         let home = self.view.home_of(&user.self_group())?;
         // Count at the first live voter. At the leader, each election would reset the daily count.

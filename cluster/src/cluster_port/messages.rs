@@ -1,4 +1,5 @@
-//! Reads messages and threads, which needs a replica with all entries.
+//! Reads messages and threads, from the local replica if it has all entries of the group, and
+//! otherwise from the group's home shard.
 
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::Place;

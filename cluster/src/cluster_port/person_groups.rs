@@ -62,8 +62,8 @@ struct Reply {
 
 impl NodePort {
     /// Fills [`RetentionHold::left_groups`] with the groups that the hold's people have left, which
-    /// may have deleted their member rows. Call it after the fence of the hold: from then on, a
-    /// group keeps the row of a held person who leaves it.
+    /// may have deleted their member rows. Call it after the shards have confirmed the hold
+    /// (`FenceRecalls`): from then on, a group keeps the row of a held person who leaves it.
     ///
     /// # Errors
     /// When a shard does not answer. The hold then has the groups that were found so far.
@@ -80,6 +80,7 @@ impl NodePort {
         answers.into_iter().try_for_each(|answer| answer.map(drop))
     }
 
+    /// The present and former groups of `people`. Fails if any shard's leader does not answer.
     pub(super) async fn groups_at_leaders(
         &self,
         people: &[UserId],
@@ -138,6 +139,7 @@ impl NodePort {
         self.groups_at(&home, request, wanted).await
     }
 
+    /// Sends `request` to the confirmed leader of `shard`, and returns the group ids in its reply.
     async fn groups_at(
         &self,
         shard: &Shard,

@@ -22,7 +22,8 @@ pub(super) struct Proposal {
     awaited: Vec<usize>,
     /// The positions of the commands that [`RecentChanges`] must record.
     changes: Vec<usize>,
-    /// How many of the first commands may be tentative.
+    /// The number of leading commands that may be accepted as tentative while the home is
+    /// unreachable.
     acceptable: usize,
 }
 

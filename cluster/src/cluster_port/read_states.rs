@@ -17,6 +17,7 @@ const AT_ONCE: usize = 32;
 #[derive(Clone, Copy)]
 pub(crate) struct Asker {
     pub(crate) user: UserId,
+    /// Whether each state also includes the user's inbox of threads.
     pub(crate) with_inbox: bool,
 }
 
@@ -32,6 +33,7 @@ pub(crate) fn at_once(with_inbox: bool) -> usize {
 }
 
 impl NodePort {
+    /// The read states of `groups`, in the same order. `None` for a group that could not be read.
     pub(crate) async fn read_states_of<H: HeadCounters>(
         &self,
         asker: Asker,

@@ -71,6 +71,8 @@ impl NodePort {
         }
     }
 
+    /// Reads a page of a group's rows. Also returns the key after which the next page starts, which
+    /// is empty after the last page.
     pub(crate) async fn rows_of(
         &self,
         shard: &Shard,
@@ -139,6 +141,8 @@ impl NodePort {
         }
     }
 
+    /// Reads a page of a group's log, locally or from other nodes. With `expiry`, hides the entries
+    /// that have expired.
     pub(crate) async fn log_of(
         &self,
         shard: &Shard,
@@ -257,6 +261,7 @@ impl NodePort {
 }
 
 impl NodePort {
+    /// Counts the members who have read each of the entries `seqs`.
     pub(crate) async fn readers_of(
         &self,
         shard: &Shard,

@@ -10,6 +10,7 @@ use prost::Message;
 use super::NodePort;
 use super::archived_targets::append_of;
 
+/// Whether an append changes the retention period of its group.
 fn sets_period(append: &Append) -> bool {
     append.kind & !APPEND_MARKS == APPEND_SETTINGS
         && ProfileBody::decode(append.body.clone())

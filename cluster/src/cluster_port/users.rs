@@ -25,6 +25,8 @@ const LOOK_UP_WAIT: Duration = Duration::from_secs(1);
 const PROOF_LEN: usize = 16;
 
 impl NodePort {
+    /// The user of `(realm, subject)`, who is created if there is none. `token_ms` is the time at
+    /// which the client's token was issued: a token from before an erasure cannot create a user.
     pub(super) async fn find_or_create_user(
         &self,
         realm: &str,
@@ -88,6 +90,8 @@ impl NodePort {
         self.ask_directory(realm, subject, token_ms).await
     }
 
+    /// Looks a user up in the directory, without the cache. Fails with `token_expired` if
+    /// `token_ms` is before an erasure that the directory records.
     pub(super) async fn ask_directory(
         &self,
         realm: &str,
@@ -183,6 +187,8 @@ impl NodePort {
         Some(format!("{user}.{proof}"))
     }
 
+    /// Verifies a claim from [`Self::claim_for`], and caches and returns its user. `None` if the
+    /// claim is invalid.
     pub(super) async fn check_claim(
         &self,
         realm: &str,

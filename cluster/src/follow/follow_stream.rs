@@ -28,8 +28,10 @@ const REQUESTS: usize = 1_024;
 /// and with it the other shards of this upstream.
 const PUSHES: usize = 256;
 
+/// The queue for the pushes of each subscription, by its id.
 type Routes = Arc<Mutex<BTreeMap<u64, mpsc::Sender<FollowPush>>>>;
 
+/// A handle on the stream to one upstream.
 #[derive(Clone)]
 struct FollowStream {
     requests: mpsc::Sender<FollowRequest>,
@@ -40,6 +42,7 @@ struct FollowStream {
 pub struct FollowStreams {
     peers: Arc<RpcClient>,
     links: Mutex<BTreeMap<NodeId, Arc<AsyncMutex<Option<FollowStream>>>>>,
+    /// The id of the next subscription.
     next: AtomicU64,
 }
 
@@ -103,6 +106,7 @@ impl Subscription {
         self.ask(follow_request::What::Update(update))
     }
 
+    /// Queues a request to the upstream. Fails if the queue is full or the stream has ended.
     fn ask(&self, what: follow_request::What) -> Result<(), Fault> {
         let request = FollowRequest { what: Some(what) };
         self.link

@@ -124,6 +124,7 @@ struct FollowTask {
     /// The followed slots that the upstream still has.
     has: Arc<SlotOwnership>,
     status: watch::Sender<FollowStatus>,
+    /// Carries the results of fetches back to this task.
     answers: mpsc::Sender<Event>,
     upstream: Option<NodeId>,
     /// Whether the subscription asks only for the heads of the groups that it names, instead of all
@@ -213,6 +214,7 @@ impl FollowTask {
         }
     }
 
+    /// The best upstream at present. `None` if no suitable node is alive, or none is needed.
     fn choose(&self, now: Unannounced) -> Option<NodeId> {
         let me = self.parts.peers.me();
         let view = &self.parts.view;
@@ -248,6 +250,8 @@ impl FollowTask {
         subscription
     }
 
+    /// Handles pushes, fetch results and requests until the subscription breaks or must be
+    /// replaced.
     async fn stream(
         &mut self,
         mut upstream: Subscription,
@@ -322,6 +326,8 @@ impl FollowTask {
         self.has.set((first, last.min(upto)));
     }
 
+    /// Passes an event to the core and acts on its output: writes the batch, publishes the pushes,
+    /// updates the status and starts the fetches.
     async fn handle(&mut self, event: Event) -> Result<(), ApplyError> {
         let out = self.parts.follower.handle(event)?;
         let Output {
@@ -483,6 +489,7 @@ async fn confirm_leader(peers: &RpcClient, node: NodeId, shard: ShardId) -> Resu
     }
 }
 
+/// Sends a fetch to `node`, and returns its answer as an event. `None` if the request fails.
 async fn ask(peers: &RpcClient, node: NodeId, shard: ShardId, fetch: &Fetch) -> Option<Event> {
     let request = match fetch {
         Fetch::Log { group, entries } => {
@@ -529,6 +536,8 @@ fn page_of(group: GroupId, shard: ShardId, entries: Entries) -> FetchLog {
 }
 
 impl FollowTask {
+    /// Applies a request of this node about a group. Returns the update for the upstream, which may
+    /// be empty.
     pub(crate) async fn wish(&mut self, wish: FollowChange) -> Result<FollowUpdate, ApplyError> {
         let mut update = FollowUpdate::default();
         match wish {
@@ -547,8 +556,8 @@ impl FollowTask {
         Ok(update)
     }
 
-    /// Updates the set of groups that the followers of this node want. A relay must follow these
-    /// groups in full itself to pass them on.
+    /// Sets the groups that the followers of this node want to `now`. This node must follow them in
+    /// full itself to pass them on. Returns the update for the upstream, which may be empty.
     pub(crate) async fn relay(
         &mut self,
         now: BTreeSet<GroupId>,

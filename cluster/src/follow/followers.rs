@@ -18,8 +18,10 @@ use crate::replica::slot_ownership::SlotOwnership;
 
 /// What this node asks of a follower about a group.
 pub(crate) enum FollowChange {
+    /// Follow the group in full: its entries and rows, and not only its head.
     Want(GroupId),
     Unwant(GroupId),
+    /// Compare the replica with this head from the leader.
     Check(GroupId, Box<Head>),
 }
 
@@ -140,9 +142,9 @@ impl FollowHandle {
         }
     }
 
-    /// Raises to `version` the minimum at which the replica of a group may answer reads. Does
-    /// nothing and returns false if the group is not wanted, or if a replica at the version `held`
-    /// could already answer.
+    /// Raises to `version` the minimum at which the replica of a group may answer reads, and
+    /// returns true. Does nothing and returns false if the group is not wanted, or if the replica's
+    /// version `held` has reached the one given to [`Self::answer_from`].
     pub fn answer_later(&self, group: &GroupId, held: u64, version: u64) -> bool {
         let mut wanted = self.wanted.lock();
         let answers = wanted.get_mut(group);

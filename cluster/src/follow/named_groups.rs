@@ -27,14 +27,15 @@ const MOVE_PAUSE: Duration = Duration::from_millis(200);
 /// their heads.
 const AT_ONCE: usize = 256;
 
-/// The groups that are on the group lists of this node's sessions. Their number is bounded by the
-/// number of sessions.
+/// The groups whose heads this node needs, because they are among the groups of a connected user.
+/// Their number is bounded by the number of sessions.
 #[derive(Default)]
 pub struct NamedGroups {
     pending: Mutex<Pending>,
     work: Notify,
 }
 
+/// The requests that [`NamedGroups::run`] has not handled yet.
 #[derive(Default)]
 struct Pending {
     /// For each group, whether the edge needs its head from now on (`true`) or no longer (`false`).
@@ -98,6 +99,7 @@ struct Names {
 #[derive(Default)]
 struct Round {
     changes: BTreeMap<ShardId, Vec<(GroupId, bool)>>,
+    /// Whether the home of any named group has changed.
     has_moves: bool,
 }
 
@@ -109,6 +111,8 @@ impl Round {
 }
 
 impl Names {
+    /// Applies `pending`, and finds the named groups whose home has changed. Returns the groups to
+    /// name or no longer name at each feed.
     fn update(
         &mut self,
         pending: Pending,

@@ -162,7 +162,7 @@ impl ClockSync {
         agree >= self.enough_peers() && agree >= differ
     }
 
-    /// Whether any peer's clock differs much from this one. Either may be wrong.
+    /// Whether any peer's time differs much from this node's. Either may be wrong.
     fn is_contradicted(&self) -> bool {
         let ours = self.wall_ms().wrapping_sub(self.mono_ms()) as i64;
         let state = self.state.lock();
@@ -372,6 +372,8 @@ impl State {
         }
     }
 
+    /// Milliseconds by which a clock that shows `clock_ms` at the monotonic time `mono_ms` is ahead
+    /// of the peers' median. `None`: there are fewer than two recent samples.
     fn off(&mut self, clock_ms: u64, mono_ms: u64) -> Option<i64> {
         self.forget_old_samples(mono_ms);
         let ours = clock_ms.wrapping_sub(mono_ms) as i64;
@@ -381,6 +383,7 @@ impl State {
     }
 }
 
+/// Whether a difference between two clocks, in milliseconds, is more than the cluster tolerates.
 const fn is_far(off: i64) -> bool {
     off.unsigned_abs() > limits::CLOCK_OFF_MS
 }
@@ -469,6 +472,7 @@ impl ClockWatcher {
         }
     }
 
+    /// Counts the other nodes of the cluster, and also reports that number to [`ClockSync`].
     fn others(&self) -> usize {
         let others = self
             .shared
@@ -522,6 +526,8 @@ impl ClockWatcher {
         }
     }
 
+    /// Corrects the node's time and logs a change of its problem, which `before` remembers. While
+    /// the time is wrong, sends clients away and hands over leadership.
     async fn check(&self, before: &mut Option<ClockProblem>) {
         if let Some(by_ms) = self.clocks.settle() {
             tracing::warn!(by_ms, "corrected this node's time to agree with its peers");

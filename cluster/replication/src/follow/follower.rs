@@ -1,8 +1,12 @@
-//! Keeps a replica of a shard up to date, at a relay or at an edge.
+//! Keeps a replica of a shard up to date on a node that does not vote on the shard.
 //!
-//! The follower stores logs and rows, verifies every chain, and fetches what the pushes left out.
-//! It advances its watermark only when no fetch is open. It publishes its changes as pushes of its
-//! own, for local sessions and, at a relay, for its own feed.
+//! The follower receives pushes from another node, its upstream. It stores logs and rows, verifies
+//! every hash chain, and fetches what the pushes left out. Its watermark, the shard version up to
+//! which it has everything, advances only when no fetch is open. It publishes its changes as pushes
+//! of its own, for local sessions and for the nodes that follow this one.
+//!
+//! The head of a group summarizes the group's state: its last entry, its version and the digest of
+//! its rows. A node subscribes to a head by "naming" the group.
 
 mod copy;
 mod derived;
@@ -175,16 +179,18 @@ pub struct Follower {
     sums: Arc<RowSums>,
     copies: Copies,
     fetches: Fetches,
+    /// The groups that [`Event::Want`] has asked to follow in full.
     wanted: BTreeSet<GroupId>,
     /// Heads of groups that are not followed in full. When such a group becomes wanted, fetching
     /// can begin without waiting for the upstream's head.
     known: RecentHeads,
     source: HeadSource,
-    /// The next push is the first of a subscription.
+    /// Whether the next push is the first of a subscription.
     is_opening: bool,
     /// Groups that moved to another shard.
     moved: BTreeMap<GroupId, GroupMoved>,
-    /// The start of the upstream's replica, for groups whose earlier entries are missing here.
+    /// For groups whose upstream lacks entries that are missing here: the seq after which the
+    /// upstream's replica starts.
     upstream_starts: BTreeMap<GroupId, u64>,
     watermark: u64,
     /// A watermark that takes effect when all open fetches are done.
@@ -368,8 +374,9 @@ impl Follower {
         Ok(())
     }
 
-    /// Checks a replica at its first use after a restart. Its head must match its log. If every
-    /// group is followed, the replica must also start with the first entry.
+    /// Checks a replica when its head is loaded from the store, and discards its log if the head
+    /// does not match it. If every group is followed, also discards a log that lacks its oldest
+    /// entries.
     fn check(&mut self, group: GroupId, out: &mut Output) -> Result<(), ApplyError> {
         if !self.copies.head_matches_log(&group)? {
             self.copies.discard(group, out)?;
@@ -411,11 +418,12 @@ impl Follower {
         Ok(())
     }
 
-    /// The newest version of the group that is known but not complete here.
+    /// The version that the group's open fetch must reach, or 0 if no fetch is open.
     fn newest(&self, group: &GroupId) -> u64 {
         self.fetches.target(group).map_or(0, |head| head.version)
     }
 
+    /// Discards a log that differs from the upstream's, reports that, and fetches it again.
     fn diverged(
         &mut self,
         group: GroupId,
@@ -449,10 +457,12 @@ impl Follower {
     }
 }
 
+/// Whether `head` is a placeholder: it has entries, but no chain hash.
 fn lacks_chain(head: &Head) -> bool {
     head.seq > 0 && head.chain.is_empty()
 }
 
+/// The head with the higher version. `answer` wins a tie.
 fn newer(target: Head, answer: Option<Head>) -> Head {
     match answer {
         Some(head) if head.version >= target.version => head,

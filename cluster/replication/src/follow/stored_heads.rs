@@ -44,7 +44,7 @@ impl StoredHeads {
         self.shard
     }
 
-    /// The head of a group that is at home in this shard.
+    /// The head of a group. `None` if there is none, or the group's home is another shard.
     pub(super) fn head(&self, group: &GroupId) -> Result<Option<Head>, StoreError> {
         match log::read_head(&self.keyspace, group)? {
             Some(head) if !self.is_away(group)? => Ok(Some(head.for_others())),
@@ -52,6 +52,7 @@ impl StoredHeads {
         }
     }
 
+    /// The groups that have moved to another shard, each with its new home.
     pub(super) fn moved(&self) -> Result<BTreeMap<GroupId, GroupMoved>, StoreError> {
         moved_groups(&self.keyspace, self.shard)
     }

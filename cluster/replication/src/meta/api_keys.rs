@@ -15,7 +15,8 @@ const GROUPS_MAX: usize = 50;
 /// An expired key is kept this long, so that its holder learns why it no longer works.
 const EXPIRED_KEEP_MS: u64 = 7 * 24 * 3600 * 1000;
 
-/// Adds an API key that has a role, an expiry time or a list of groups.
+/// Adds an API key that has a role, an expiry time or a list of groups. Also drops the keys that
+/// expired more than [`EXPIRED_KEEP_MS`] ago.
 pub(super) fn add_limited(state: &mut MetaState, now: u64, key: ApiKey) -> Result<u32, Fault> {
     if key.groups.len() > GROUPS_MAX {
         let detail = format!("a key can name at most {GROUPS_MAX} groups");

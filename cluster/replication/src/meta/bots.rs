@@ -4,8 +4,8 @@ use folkmoot_wire::proto::{Bot, BotCommand, BotRecord, MetaState};
 use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, limits};
 
-/// Whether the command `set_bot` would refuse the texts of this bot, which `set_long_bot` may
-/// accept. The meta shard has no apply version, so a changed rule needs a new command.
+/// Whether this bot fails the checks when lengths count in bytes, as in the command `set_bot`. It
+/// then needs the newer command `set_long_bot`, which counts characters.
 #[must_use]
 pub fn is_long_bot(record: &BotRecord) -> bool {
     let bot = record.bot.as_ref();
@@ -52,6 +52,7 @@ fn is_named(held: &BotRecord, name: &str) -> bool {
     held.bot.as_ref().is_some_and(|bot| bot.name == name)
 }
 
+/// Validates the name and the commands of a bot, and measures their lengths in `unit`.
 fn check(bot: &Bot, unit: Unit) -> Result<(), Fault> {
     let invalid = |detail: String| Err(Fault::new(Code::Invalid, detail));
     // Log entries contain the bot's name in place of a nick, so it has the same limit.

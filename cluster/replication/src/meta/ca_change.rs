@@ -6,7 +6,7 @@ use folkmoot_wire::{Code, Fault, limits, version};
 
 use super::checks::{invalid, supports};
 
-/// The change that is under way.
+/// The rotation of the CA that is under way, if any.
 #[must_use]
 pub fn unfinished(state: &MetaState) -> Option<&CaChange> {
     let change = state.ca_change.as_ref();
@@ -28,6 +28,7 @@ fn is_member(state: &MetaState, id: u32) -> bool {
     state.nodes.iter().any(|node| node.id == id && !node.left)
 }
 
+/// A new rotation at its first step, numbered after the rotation `last`.
 fn first_step_after(last: u32) -> CaChange {
     CaChange {
         number: last.saturating_add(1),
@@ -35,6 +36,8 @@ fn first_step_after(last: u32) -> CaChange {
     }
 }
 
+/// Begins a rotation. Does nothing if one is under way, or if `last` is not the number of the
+/// latest rotation, as in a repeated command.
 pub(super) fn begin(state: &mut MetaState, last: u32) -> Result<u32, Fault> {
     if !supports(state, version::APPLY_17) {
         let detail = "the CA can change only after all nodes are upgraded";

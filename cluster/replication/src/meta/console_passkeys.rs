@@ -24,8 +24,8 @@ fn check_supported(state: &MetaState) -> Result<(), Fault> {
     }
 }
 
-/// Sets whether the console requires a passkey. Turning this on revokes the API keys that act for
-/// people (those of their laptops), because a password alone may have confirmed them.
+/// Sets whether the console requires a passkey. Turning this on revokes the API keys with which
+/// people are signed in on their laptops, because a password alone may have confirmed them.
 pub(super) fn require(state: &mut MetaState, is_on: bool) -> Result<u32, Fault> {
     check_supported(state)?;
     if is_on && !state.role_passkey {

@@ -36,9 +36,9 @@ pub(super) fn as_all_voters_read(state: &MetaState, mut op: Op) -> Op {
     op
 }
 
-/// Whether this script's key has a role and names no person as its creator, so that any owner may
-/// have made it. Only from apply version 17 on does a missing creator prove that the key was made
-/// on the machine of a node.
+/// Whether this API key has a role, acts for no person, and names no person as its creator, so that
+/// any owner may have made it. Only from apply version 17 on does a missing creator prove that the
+/// key was made on the machine of a node.
 pub(super) fn has_unknown_creator(state: &MetaState, key: &ApiKey) -> bool {
     let is_unknown = match &key.by {
         Some(by) => by.user.is_empty() && supports(state, version::APPLY_17),
@@ -47,8 +47,9 @@ pub(super) fn has_unknown_creator(state: &MetaState, key: &ApiKey) -> bool {
     key.user.is_empty() && !key.role.is_empty() && is_unknown
 }
 
-/// Whether this script's key was, or may have been, made by a person who is no longer an owner.
-/// Such a key can have a known creator only if it was left by an apply version before 17.
+/// Whether this API key has a role, acts for no person, and was or may have been made by somebody
+/// who is no longer an owner. Its creator is known only if it remains from an apply version before
+/// 17.
 pub(super) fn outlasts_creator(state: &MetaState, key: &ApiKey) -> bool {
     if has_unknown_creator(state, key) {
         return times::get(state, times::OWNER_LEFT).is_some_and(|left| key.created_ms <= left);

@@ -203,7 +203,8 @@ impl<'a> Credential<'a> {
     }
 }
 
-/// Whether this creator marks a credential as [`Pause::Removed`].
+/// Whether this is the placeholder creator of a removed credential that a restore has brought back:
+/// see [`Pause::Removed`].
 #[must_use]
 pub fn is_removed(creator: Option<&Creator>) -> bool {
     creator.is_some_and(|by| by.user[..] == *setting_creators::REMOVED)
@@ -216,7 +217,7 @@ pub(super) fn has_owner_left_since(state: &MetaState, time_ms: u64) -> bool {
         || (state.roles.iter()).any(|held| held.role == OWNER && held.disabled)
 }
 
-/// Whether the provider or the shared key with this setting name is paused.
+/// Whether the setting `name`, a provider or a key of the shared configuration, is paused.
 #[must_use]
 pub fn is_setting_paused(state: &MetaState, name: &str) -> bool {
     let mut all = state.setting_creators.iter();
@@ -254,7 +255,8 @@ pub fn is_backup_in_doubt(state: &MetaState, now_ms: u64) -> bool {
         && key.is_some_and(|key| key.pause(state, now_ms).is_some())
 }
 
-/// Whether a client token of an earlier release may have created something as this user.
+/// Whether something that `user` created at `created_ms` may really be the work of an owner or an
+/// API key, with a client token from before apply version 18: see [`OLD_TOKEN_USERS`].
 fn may_be_of_old_token(state: &MetaState, user: UserId, created_ms: u64) -> bool {
     let is_old = times::get(state, times::UPGRADED_TO_18).is_some_and(|time| created_ms <= time);
     let users = (state.settings.iter()).find(|held| held.key == OLD_TOKEN_USERS);

@@ -1,11 +1,11 @@
-//! Records whether the self group of each user lists all groups that hold data of that user. Before
-//! apply version 16, self groups forgot some of the groups that the user had left.
+//! Records whether each user's private "self group" lists all groups that hold data of that user.
+//! Before apply version 16, these lists dropped some of the groups that the user had left.
 
 use folkmoot_wire::proto::{MetaState, Setting};
 
 const COMPLETE: &str = "group_lists_complete";
 
-/// The setting of a cluster whose lists are complete.
+/// The setting which records that the group lists of all users are complete.
 #[must_use]
 pub fn completion() -> Setting {
     Setting {

@@ -7,7 +7,7 @@ use folkmoot_wire::{Code, Fault, GroupId, limits, version};
 use super::checks::supports;
 use super::creators::{Credential, named_groups};
 
-/// Adds a hook, and returns its id.
+/// Adds a hook, and returns its id. If a hook with the same secret exists, only returns its id.
 pub(super) fn add(state: &mut MetaState, now: u64, hook: Hook) -> Result<u32, Fault> {
     let hooks = state.hooks.get_or_insert_default();
     let known = hooks.hooks.iter().find(|held| held.secret == hook.secret);
@@ -43,7 +43,7 @@ pub(super) fn add(state: &mut MetaState, now: u64, hook: Hook) -> Result<u32, Fa
     Ok(hooks.last)
 }
 
-/// Removes a hook, or switches it off.
+/// Removes a hook if `change.off` is empty, and otherwise switches it off. Returns its id.
 pub(super) fn change(state: &mut MetaState, change: ChangeHook) -> Result<u32, Fault> {
     let hooks = state.hooks.get_or_insert_default();
     let Some(at) = hooks.hooks.iter().position(|hook| hook.id == change.id) else {

@@ -1,6 +1,9 @@
 //! Tracks the users whose home shard was lost and given up. Only that home knew who was disabled,
 //! so all these users are refused until an owner admits them. People whose entries may have been in
 //! a lost part of the directory are refused too.
+//!
+//! Each loss has a number, its "mark". The ids of users who are created later contain the mark,
+//! which tells them apart from the lost users.
 
 use folkmoot_wire::proto::{LostUsers, MetaState, ShardRecord};
 use folkmoot_wire::{Fault, RegionId, ShardId, Slot, UserId, version};
@@ -48,6 +51,7 @@ pub(super) fn admit(state: &mut MetaState, region: u32) -> Result<u32, Fault> {
     Ok(0)
 }
 
+/// The latest loss that includes this slot of the region.
 fn latest(state: &MetaState, region: RegionId, slot: Slot) -> Option<&LostUsers> {
     state.lost_users.iter().rfind(|held| {
         held.region == u32::from(region.0)

@@ -8,7 +8,7 @@ use super::creator_roles::is_still_owner;
 /// Length of the hash of the secret, in bytes.
 const HASH_LEN: usize = 32;
 
-/// Replaces the link.
+/// Replaces the owner's link. A cluster has at most one.
 pub(super) fn set(state: &mut MetaState, link: OwnerLink) -> Result<u32, Fault> {
     if link.hash.len() != HASH_LEN || !link.user.is_empty() {
         let detail = "a new link needs the hash of its secret, and no user";
@@ -21,7 +21,8 @@ pub(super) fn set(state: &mut MetaState, link: OwnerLink) -> Result<u32, Fault> 
     Ok(0)
 }
 
-/// Gives the link to the first user who names its secret.
+/// Records that `used.user` has used the link. Fails if the secret is wrong, the link has expired,
+/// another user has used it, or its creator is no longer an owner.
 pub(super) fn take(state: &mut MetaState, now: u64, used: OwnerLink) -> Result<u32, Fault> {
     if UserId::from_slice(&used.user).is_err() {
         return Err(Fault::new(Code::Invalid, "the user is missing"));

@@ -1,5 +1,5 @@
-//! The roles that come from the groups of a provider. A record keeps the groups, so a change of the
-//! provider's settings changes the roles at once.
+//! The roles that people get from their groups at an identity provider. A person's role record
+//! keeps these groups, so a change of the provider's settings changes the roles at once.
 
 use folkmoot_wire::proto::{ClaimRole, ClaimedRole, MetaState, RoleRecord};
 use folkmoot_wire::{Code, Fault, providers, version};
@@ -15,7 +15,7 @@ const RANKS: [&str; 4] = ["owner", "operator", "moderator", "auditor"];
 /// can still give some more.
 const CLAIMED_MAX: usize = 400;
 
-/// Notes in which groups of a provider a person is.
+/// Records a person's groups at a provider, and recomputes the roles.
 pub(super) fn claim(state: &mut MetaState, now: u64, claim: ClaimRole) -> Result<u32, Fault> {
     if !supports(state, version::APPLY_16) {
         return Err(Code::UnknownRequest.into());

@@ -15,7 +15,8 @@ use crate::placement::plan::takes_votes;
 /// The state remembers this many lost shards, and then forgets the oldest.
 const GIVEN_UP_MAX: usize = 4 * limits::SHARDS_PER_REGION_MAX as usize;
 
-/// Gives the shards of a region to its heir, and drains its nodes. A repetition changes nothing.
+/// Gives the shards of a region to its heir, drains its nodes, and replaces the lost shards in
+/// `remove.give_up` with empty ones. A repetition changes nothing.
 pub(super) fn remove(state: &mut MetaState, now: u64, remove: &RemoveRegion) -> Result<u32, Fault> {
     if !supports(state, version::APPLY_17) {
         return Err(Code::UnknownRequest.into());
@@ -75,6 +76,7 @@ fn check_loss(state: &MetaState, kept: &[u32], lost: &[u32]) -> Result<(), Fault
     Ok(())
 }
 
+/// Replaces a lost shard with an empty one on the node `voter`, and records its users as lost.
 fn give_up(state: &mut MetaState, now: u64, shard: u32, voter: u32) {
     let Some(at) = state.shards.iter().position(|record| record.id == shard) else {
         return;

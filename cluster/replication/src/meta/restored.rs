@@ -12,7 +12,8 @@ use super::creators::is_removed;
 use super::setting_creators::{self, REMOVED};
 use super::shared_config;
 
-/// The creator that pauses a credential which was removed or replaced after the restored time.
+/// The placeholder to record as the creator of a credential that was removed or replaced after the
+/// restored time. It keeps the credential paused until an owner adopts it.
 #[must_use]
 pub fn removed_creator() -> Creator {
     setting_creators::person(Bytes::from_static(REMOVED))
@@ -46,7 +47,8 @@ pub fn end_credentials_as_in(state: &mut MetaState, later: &MetaState, now: u64)
     state.passkey_holders = holders;
 }
 
-/// Pauses the providers, the keys for client tokens and the addresses that receive users' data.
+/// Pauses those providers, keys for client tokens and addresses for users' data that the `later`
+/// state has removed or replaced.
 fn pause_settings(state: &mut MetaState, later: &MetaState, now: u64) {
     let stays = |name: &str| {
         let mut all = later.setting_creators.iter();

@@ -12,10 +12,12 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, expiry, version};
 
 use super::checks::supports;
 
-/// The key of a setting that is set from a restore until `folkmoot restore --go-live`.
+/// The key of the setting that marks a restored cluster as paused, until
+/// `folkmoot restore --go-live`.
 pub const PAUSED: &str = "restored";
 
-/// Applies a change. Repeating it changes nothing.
+/// Applies a change of the retention limits, the holds or the archive setting. Repeating it changes
+/// nothing.
 pub(super) fn change(
     state: &mut MetaState,
     now: u64,
@@ -73,8 +75,9 @@ fn former_limits(state: &MetaState, limits: &RetentionLimits, now: u64) -> Optio
     }
 }
 
-/// Returns the archive setting after a change to `new`. The first marker is never replaced, because
-/// its bucket may hold parts.
+/// Returns the archive setting after a change to `new`. An `after_ms` of 0 turns archiving off. The
+/// `marker`, which identifies the bucket, never changes, because that bucket may hold archived
+/// messages.
 fn archive_after(
     old: Option<ArchiveSetting>,
     new: ArchiveSetting,
@@ -101,6 +104,7 @@ fn check(limits: &RetentionLimits) -> Result<(), Fault> {
     Ok(())
 }
 
+/// Validates and adds a hold. If the same hold exists, only extends its `left_groups`.
 fn add_hold(retention: &mut Retention, now: u64, hold: RetentionHold) -> Result<(), Fault> {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_".contains(c);
     if !(1..=HOLD_NAME_MAX).contains(&hold.name.len()) || !hold.name.chars().all(is_plain) {
@@ -148,6 +152,7 @@ fn add_hold(retention: &mut Retention, now: u64, hold: RetentionHold) -> Result<
     }
 }
 
+/// Checks the limits on the number of held people, and on the groups that they have left.
 fn check_people(holds: &[RetentionHold]) -> Result<(), Fault> {
     let people = || holds.iter().map(|hold| hold.users.len());
     if people().any(|count| count > HOLD_USERS) || people().sum::<usize>() > HELD_USERS {

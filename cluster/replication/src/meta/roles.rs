@@ -1,5 +1,5 @@
-//! The roles of the people who run and moderate the cluster, and the marks on those who are disabled
-//! or signed out.
+//! The roles of the people who run and moderate the cluster. A role's record also notes ("marks")
+//! that its person is disabled or signed out.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{Creator, MarkPerson, MarkSessions, MetaState, RoleRecord, SetRole};
@@ -74,9 +74,10 @@ fn keep_for_good(state: &mut MetaState, now: u64, set: &SetRole) -> Result<u32, 
     Ok(0)
 }
 
-/// Takes from a restored state the roles and keys that a `later` one lacks. Nobody gains a right: only
-/// an owner gets their later role, because each other role has rights that the rest lack. Even the last
-/// owner goes: the machine can make a new one.
+/// Takes from a restored state the roles and API keys that a `later` state lacks. A demoted owner
+/// gets their later role. Any other role that has changed, except to owner, is removed, because the
+/// later role would add rights. Even the last owner is removed: a new one can be made on the
+/// machine of a node.
 pub fn end_access_as_in(state: &mut MetaState, later: &MetaState, now: u64) {
     for held in state.roles.clone() {
         let newer = role_record(later, &held.user);
@@ -227,7 +228,7 @@ fn counts_as_owner(record: &RoleRecord) -> bool {
     record.role == OWNER && !record.disabled
 }
 
-/// The role of the person with this id, and its marks.
+/// The role record of the person with this id. `None` if they have no role.
 #[must_use]
 pub fn role_record<'a>(state: &'a MetaState, user: &[u8]) -> Option<&'a RoleRecord> {
     state.roles.iter().find(|record| record.user[..] == *user)

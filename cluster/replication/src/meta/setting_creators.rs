@@ -73,7 +73,7 @@ pub(super) fn record(state: &mut MetaState, name: String, user: Option<Bytes>) {
     }
 }
 
-/// As [`record`], for a shared key. Most keys give no access, and are left out.
+/// As [`record`], for a key of the shared configuration. Ignores keys that cannot be paused.
 pub(super) fn record_key(state: &mut MetaState, key: String, user: Option<Bytes>) {
     if can_pause(&key) {
         record(state, key, user);
@@ -104,8 +104,9 @@ pub(super) fn provider_depends_on(state: &MetaState, provider: &str, user: &Byte
     all.any(|held| held.name == name && held.by.as_ref().is_none_or(|by| by.user == *user))
 }
 
-/// A provider that has itself ended the role of an owner is not under their control, and must not
-/// lock everybody else out. It counts as of an unknown creator: it works, and is reported until adopted.
+/// Resets the creator of a provider to unknown, so that it keeps working and is reported until an
+/// owner adopts it. Used when the provider itself has ended an owner's role: that owner evidently
+/// does not control it, and pausing it would lock everybody else out.
 pub(super) fn release_provider(state: &mut MetaState, provider: &str) {
     let name = of_provider(provider);
     if let Some(held) = (state.setting_creators.iter_mut()).find(|held| held.name == name) {

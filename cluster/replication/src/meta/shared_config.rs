@@ -10,7 +10,7 @@ use super::setting_creators;
 
 const PREFIX: &str = "config.";
 
-/// Values by their keys.
+/// The shared configuration: values by their keys, without the prefix `config.`.
 pub type Values = BTreeMap<String, String>;
 
 /// All values of the shared configuration, including the secret ones.

@@ -18,7 +18,7 @@ pub(super) fn is_under_way(state: &MetaState, shard: u32) -> bool {
     unborn.any(|record| record.id == shard || record.parent == shard)
 }
 
-/// Gives the slots from `at` on to a new shard, and returns its id.
+/// Begins a split that gives the slots from `split.at` on to a new shard. Returns that shard's id.
 pub(super) fn start(state: &mut MetaState, split: &SplitShard) -> Result<u32, Fault> {
     if split.shard == ShardId::META.0 {
         return Err(invalid("the meta shard has no slots"));

@@ -6,9 +6,9 @@ use folkmoot_wire::{Code, Fault, GroupId, limits, text, version};
 
 use super::checks::{invalid, supports};
 
-/// The kind that may do everything, unless the settings say otherwise.
+/// The kind of user that has all rights, unless the settings say otherwise.
 pub const MEMBER: &str = "member";
-/// A kind that may do nothing beyond taking part in its groups.
+/// The kind of user that may do nothing beyond taking part in their groups.
 pub const GUEST: &str = "guest";
 /// Like [`GUEST`], but for an account whose request to join no admin has accepted yet.
 pub const APPLICANT: &str = "applicant";

@@ -41,7 +41,7 @@ pub fn must_wait(state: &MetaState, op: Option<&Op>) -> bool {
     }
 }
 
-/// Whether a record differs from the stored one in a field that an old voter may lack.
+/// Whether a node's record differs from the stored one in a field that an old voter may lack.
 fn changes_newer_fields(state: &MetaState, node: &NodeRecord) -> bool {
     let held = state.nodes.iter().find(|held| held.id == node.id);
     held.is_some_and(|held| {

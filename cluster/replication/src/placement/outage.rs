@@ -130,6 +130,8 @@ impl Outage {
             .collect()
     }
 
+    /// A warning that names the shards that one more lost voter would stop. `None` if there are
+    /// none.
     fn next_loss(&self) -> Option<String> {
         (!self.endangered.is_empty()).then(|| {
             let shards = shard_list(&self.endangered);
@@ -157,6 +159,8 @@ fn region_lost(region: &str) -> String {
     format!("region {region} is unreachable")
 }
 
+/// Describes the effects of these shards having no majority: one line for the shards with groups,
+/// and one for the meta shard.
 fn majority_lost(shards: &BTreeSet<ShardId>) -> Vec<String> {
     let mut lines = Vec::new();
     let mut of_groups = shards.clone();
@@ -187,6 +191,7 @@ pub fn shard_list(shards: &BTreeSet<ShardId>) -> String {
     }
 }
 
+/// Formats items after their noun, such as "node 1" or "nodes 1, 2".
 fn list(noun: &str, items: &[impl Display]) -> String {
     let shown: Vec<String> = items.iter().take(LISTED).map(ToString::to_string).collect();
     let shown = shown.join(", ");

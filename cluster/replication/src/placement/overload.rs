@@ -17,7 +17,7 @@ use folkmoot_wire::{GroupId, NodeId, Slot, version};
 use super::plan::takes_votes;
 use super::{Placement, Shard};
 
-/// Counts the checks in a row at which a shard was busy.
+/// Detects overload: counts the consecutive checks at which a shard was busy applying commands.
 #[derive(Debug, Default)]
 pub struct BusyChecks {
     /// The total apply time at the last check.
@@ -151,6 +151,8 @@ fn shards_of_region<'a>(placement: &'a Placement, shard: &Shard) -> Vec<&'a Shar
     placement.shards().filter(is_home).collect()
 }
 
+/// Checks that all nodes with votes have answered, may lead, have been up long enough, and run the
+/// same build, whose apply version the cluster has reached.
 fn check_nodes(placement: &Placement, statuses: &[NodeStatus]) -> Result<(), Obstacle> {
     let is_steady = |status: &NodeStatus| {
         !status.must_not_lead && Duration::from_millis(status.uptime_ms) >= UPTIME_MIN
@@ -168,8 +170,9 @@ fn check_nodes(placement: &Placement, statuses: &[NodeStatus]) -> Result<(), Obs
     }
 }
 
-/// Every voter applies all commands, so each voter of a busy shard needs a core, and not only the
-/// leader. A node with several cores keeps one for its clients, the network and the disk.
+/// Checks that the shard's home region has enough cores for one more shard. Every voter applies all
+/// commands, so each needs a core, and not only the leader. A node with several cores keeps one for
+/// its clients, the network and the disk.
 fn check_cores(placement: &Placement, shard: &Shard, cores: usize) -> Result<(), Obstacle> {
     let home = placement.region_name(shard.region);
     let shards = shards_of_region(placement, shard);
@@ -184,8 +187,8 @@ fn check_cores(placement: &Placement, shard: &Shard, cores: usize) -> Result<(),
     }
 }
 
-/// Of the slots that leave enough entries on both sides, the one nearest to the middle: future
-/// groups spread evenly over the slots.
+/// The slot at which to split: of those that leave enough of the load on both sides, the one
+/// nearest to the middle, because future groups spread evenly. `None` if there is no such slot.
 fn dividing_slot((first, last): Slots, rates: &Rates) -> Option<Slot> {
     let width = usize::from(last.0 - first.0) + 1;
     let rest = (rates.total - rates.groups.values().sum::<f64>()).max(0.0);

@@ -189,7 +189,8 @@ pub fn plan(view: &View<'_>) -> Vec<Action> {
     actions
 }
 
-/// The new voters of a shard. `None` if nothing should change, or nothing can.
+/// The new voters of a shard. With `even`, a voter may also be replaced just to balance the load.
+/// `None` if nothing should change, or nothing can.
 fn next_of(
     view: &View<'_>,
     candidates: &BTreeMap<&str, BTreeSet<NodeId>>,
@@ -220,6 +221,8 @@ fn next_of(
     (next != before && safe).then_some(next)
 }
 
+/// How many voters the shard should have in each region. `None` if the live nodes allow nothing
+/// better than the current voters.
 fn shape<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
     if shard.id == ShardId::META {
         return goals::of_meta(view, shard);
@@ -232,7 +235,8 @@ fn shape<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
     }
 }
 
-/// Moves leadership to the home region, and balances it there.
+/// Adds the actions that move leadership to the home region, balance it there, and take it from
+/// nodes that must leave. Skips the shards in `moved`, whose voters are about to change.
 fn lead(view: &View<'_>, moved: &BTreeSet<ShardId>, actions: &mut Vec<Action>) {
     let mut led: BTreeMap<NodeId, usize> = BTreeMap::new();
     // Leading the meta shard costs almost nothing, so it neither counts nor is balanced.

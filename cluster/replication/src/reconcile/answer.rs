@@ -30,7 +30,8 @@ impl Room {
     }
 }
 
-/// Answers with the differences. The caller must read `head` before the rows.
+/// Compares the ranges and fingerprints in `asked` with the local rows, and returns as many
+/// differences as fit into one answer. The caller must read the group's `head` before this call.
 ///
 /// # Errors
 /// When the store fails or contains invalid data.
@@ -81,8 +82,9 @@ pub fn answer(
     Ok(diff)
 }
 
-/// The rows that the asking node lacks, and the positions of listed rows that
-/// are missing here.
+/// Answers a list of the asking node's row fingerprints: returns the rows that it lacks, and the
+/// positions of the fingerprints whose rows are missing here. Sets `upto` if `room` runs out before
+/// the end of the range.
 fn listed(
     sums: &mut Sums,
     list: &RowList,

@@ -33,7 +33,7 @@ pub struct Shape {
     pub first: usize,
     /// Number of parts into which a range that differs is split.
     pub parts: usize,
-    /// A range with at most this many rows is listed instead of split.
+    /// A range with at most this many rows is not split: the fingerprint of each row is sent.
     pub leaf: usize,
 }
 

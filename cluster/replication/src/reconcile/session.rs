@@ -31,6 +31,7 @@ struct Listed {
     keys: Vec<Bytes>,
 }
 
+/// The ranges of the last message, until its answer arrives.
 #[derive(Debug, Clone, Default)]
 struct Asked {
     ranges: Vec<Due>,
@@ -54,6 +55,7 @@ pub struct Found {
 pub struct Session {
     shape: Shape,
     word: u32,
+    /// The ranges that are still to be asked about.
     due: VecDeque<Due>,
     asked: Asked,
     begun: bool,
@@ -173,6 +175,8 @@ impl Session {
         Ok(())
     }
 
+    /// Adds the digests of up to `parts` parts of a range to `message`. Falls back to
+    /// [`Self::list`] if the range cannot be split. Returns the number of row fingerprints added.
     fn split(
         &mut self,
         due: Due,
@@ -204,6 +208,7 @@ impl Session {
         Ok(0)
     }
 
+    /// Adds the fingerprints of the rows in a range to `message`, and returns their number.
     fn list(
         &mut self,
         due: Due,
@@ -287,6 +292,7 @@ impl Session {
         Ok(found)
     }
 
+    /// Queues a range for a later message, or drops it if the queue is full.
     fn later(&mut self, due: Due) {
         if self.due.len() < limits::RECONCILE_PENDING {
             self.due.push_back(due);
@@ -295,6 +301,8 @@ impl Session {
         }
     }
 
+    /// Adds the differences in the answer to a list of fingerprints to `found`. Queues the part of
+    /// the range that the answer did not reach.
     fn listed(&mut self, list: Listed, answer: ListedRows, found: &mut Found) {
         let Listed { mut range, keys } = list;
         if !answer.upto.is_empty() && answer.upto > range.from && range.holds(&answer.upto) {

@@ -9,7 +9,7 @@ use super::Range;
 /// The maximum length of a range's end key, in bytes. No row key is longer.
 const END_MAX: usize = 64;
 
-/// Adjacent ranges with their digests.
+/// Builds a [`RowSpan`]: adjacent key ranges, each with 32 bits of its digest.
 #[derive(Debug, Default)]
 pub(super) struct Span {
     from: Bytes,
@@ -27,6 +27,7 @@ impl Span {
         }
     }
 
+    /// Appends the range from the previous end up to `end`. `sum` is its shortened digest.
     pub(super) fn push(&mut self, end: &Bytes, sum: u32) {
         let shared = common(&self.last, end).min(usize::from(u8::MAX));
         // Row keys are shorter than 256 bytes.
@@ -51,7 +52,7 @@ pub(super) fn common(a: &[u8], b: &[u8]) -> usize {
     a.iter().zip(b).take_while(|(a, b)| a == b).count()
 }
 
-/// The ranges of a span, up to the first invalid one.
+/// Decodes the ranges of a span, each with its shortened digest. Stops at the first invalid one.
 pub(super) fn ranges(span: &RowSpan) -> impl Iterator<Item = (Range, u32)> {
     let mut from = Some(span.from.clone());
     let mut ends = &span.ends[..];
@@ -73,8 +74,8 @@ pub(super) fn ranges(span: &RowSpan) -> impl Iterator<Item = (Range, u32)> {
     })
 }
 
-/// The ranges of ascending spans that do not overlap, up to the first invalid
-/// one.
+/// Decodes the ranges of several spans, as [`ranges`] does. Stops at the first range that starts
+/// before the end of the previous one.
 pub(super) fn rising(spans: &[RowSpan]) -> impl Iterator<Item = (Range, u32)> {
     let mut last: Option<Bytes> = Some(Bytes::new());
     spans

@@ -31,13 +31,13 @@ struct Block {
     stale: bool,
 }
 
-/// A part of a range.
+/// One part of a split range: the key before which it ends, and the digest of its rows.
 pub(super) struct Part {
     pub(super) end: Bytes,
     pub(super) digest: RowSetDigest,
 }
 
-/// The summary of one group's rows.
+/// The summary of one group's rows: a digest for each block of consecutive rows.
 pub struct Sums {
     pub(super) store: Arc<dyn Read>,
     pub(super) digest_key: [u8; 32],
@@ -109,6 +109,7 @@ impl Sums {
         after.saturating_sub(1)
     }
 
+    /// The key before which the block at this position ends. Empty for the last block.
     fn end(&self, at: usize) -> Bytes {
         let next = self.blocks.get(at + 1);
         next.map_or_else(Bytes::new, |next| next.start.clone())
@@ -133,6 +134,8 @@ impl Sums {
         Ok(true)
     }
 
+    /// Recalculates the digest of the block at this position. Splits the block if it is too large,
+    /// and removes it if it is empty and not the first.
     fn read_block(&mut self, at: usize) -> Result<(), ApplyError> {
         let range = Range {
             from: self.blocks[at].start.clone(),

@@ -8,6 +8,7 @@ use folkmoot_wire::limits;
 
 use super::Sums;
 
+/// A summary in the cache.
 struct Kept {
     sums: Arc<Mutex<Sums>>,
     /// The value of `Groups::uses` when this summary was last used.
@@ -27,6 +28,7 @@ pub struct RowSums {
     store: Arc<dyn Read>,
     digest_key: [u8; 32],
     groups: Mutex<Groups>,
+    /// The maximum number of blocks in all summaries together.
     most: usize,
 }
 
@@ -63,6 +65,7 @@ impl RowSums {
         done
     }
 
+    /// The cached summary of a group, which is created if necessary and counts as just used.
     fn kept(&self, place: &Place) -> Arc<Mutex<Sums>> {
         let mut groups = lock(&self.groups);
         groups.uses += 1;

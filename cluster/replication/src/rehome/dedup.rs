@@ -1,9 +1,9 @@
 //! Transfers the dedup records that do not travel with an entry: those of deleted and archived
 //! entries, and those of commands that created no entry, such as refused messages.
 //!
-//! One pass reads all records before the fence. No entry leaves the store during a move, but the
-//! group can still refuse commands, which adds records. A second, short pass after the fence finds
-//! these.
+//! One pass reads all records before the fence, at which the group stops accepting changes. No
+//! entry leaves the store during a move, but the group can still refuse commands, which adds
+//! records. A second, short pass after the fence finds these.
 
 use bytes::Bytes;
 use folkmoot_storage::{Direction, Read, StoreError, Table, keys, value};

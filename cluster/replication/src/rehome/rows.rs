@@ -1,6 +1,6 @@
-//! Transfers the rows of a group. The first pass sends all rows while they can
-//! still change. The second pass runs after the fence and sends the rows that
-//! have changed since.
+//! Transfers the rows of a moving group to its new shard. The first pass sends all rows while they
+//! can still change. The second pass runs once the group is fenced, and so refuses all changes. It
+//! sends the rows that have changed since the first.
 
 use bytes::Bytes;
 use folkmoot_storage::{Read, StoreError, log};
@@ -45,11 +45,12 @@ pub(super) struct Rows {
     sent: Vec<Page>,
     /// Whether the first pass is complete.
     first_pass_done: bool,
-    /// The page and the last key that were sent and not yet confirmed.
+    /// The rows that were sent and not yet confirmed: their page, which only the first pass
+    /// records, and their last key.
     in_flight: Option<(Option<Page>, Bytes)>,
-    /// The index in `sent` of the page that the second pass is at. `after` is the key after which
-    /// the transfer continues.
+    /// The index in `sent` of the page that the second pass is at.
     at: usize,
+    /// The key after which the current pass continues.
     after: Bytes,
 }
 

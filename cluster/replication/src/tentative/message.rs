@@ -19,7 +19,8 @@ pub struct Attempt {
 }
 
 impl Attempt {
-    /// The attempt of an append. `None` if the append cannot be retried.
+    /// The identity of an append across retries. `None` if it lacks a valid sender or client
+    /// message id.
     #[must_use]
     pub fn of(append: &Append) -> Option<Self> {
         Some(Self {

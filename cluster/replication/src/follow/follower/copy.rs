@@ -15,10 +15,13 @@ use crate::follow::compact_push;
 use folkmoot_chat::ApplyError;
 use folkmoot_chat::rows::{digest_of, fingerprint};
 
+/// This node's replicas of the groups of one shard. Reads come from the store or from the caches
+/// here. Writes go into the batch of an [`Output`].
 pub(super) struct Copies {
     pub(super) store: Arc<dyn Read>,
     cluster: [u8; 16],
     pub(super) digest_key: [u8; 32],
+    /// A cache of the local heads, including changes that are not in the store yet.
     heads: BTreeMap<GroupId, Head>,
     /// Rows written by the current event, which are not in the store yet.
     /// `None`: deleted.
@@ -49,7 +52,7 @@ impl Copies {
         Ok(head)
     }
 
-    /// Whether the head was loaded before.
+    /// Whether the head of the group is in the cache.
     pub(super) fn is_loaded(&self, group: &GroupId) -> bool {
         self.heads.contains_key(group)
     }
@@ -66,6 +69,7 @@ impl Copies {
         self.fresh.insert((group, key), None);
     }
 
+    /// The head of a replica without entries or rows.
     pub(super) fn empty(&self, group: &GroupId) -> Head {
         Head {
             chain: Bytes::copy_from_slice(&entry::genesis(&self.cluster, group)),
@@ -137,9 +141,9 @@ impl Copies {
         Ok(())
     }
 
-    /// Appends entries that came without their chains, if the log then ends as
-    /// the mark says. Returns the highest seq among the entries, whether they
-    /// match or not.
+    /// Appends the entries of a compact push, which come without their chain hashes, if the
+    /// resulting chain matches `mark`, the short form of the upstream's head. Returns the highest
+    /// seq among the entries, whether they match or not.
     pub(super) fn take_marked(
         &mut self,
         group: GroupId,
@@ -193,6 +197,8 @@ impl Copies {
         Ok(())
     }
 
+    /// Merges rows into this replica, updates its digest, and returns the rows that have changed.
+    /// Skips invalid rows.
     fn merge_rows(
         &mut self,
         group: GroupId,
@@ -244,7 +250,8 @@ impl Copies {
         )
     }
 
-    /// Marks the replica as equal to the upstream's replica at `head`.
+    /// Records that the replica equals the upstream's at `head`: adopts the version, deletes the
+    /// entries that the upstream has deleted or archived, and pushes the new head.
     pub(super) fn complete(
         &mut self,
         group: GroupId,
@@ -321,8 +328,9 @@ impl Copies {
     }
 }
 
-/// Adopts the upstream's floor and end of the archive. Returns whether either has risen. They are
-/// never lowered, because another upstream may be behind.
+/// Adopts the upstream's last deleted entry (the floor) and its last archived entry, if `local` has
+/// reached them. Returns whether either has risen. They are never lowered, because another upstream
+/// may be behind.
 pub(super) fn raise_marks(local: &mut Head, upstream: &Head) -> bool {
     let archived = |head: &Head| head.archived.as_ref().map_or(0, |last| last.seq);
     let rises = |from: u64, to: u64| from < to && to <= local.seq;
@@ -359,6 +367,7 @@ fn put_head(batch: &mut Batch, group: &GroupId, head: &Head) {
     );
 }
 
+/// The chain hash after `sealed`, or `None` if the entry is not a valid successor of `head`.
 fn follows(sealed: &SealedEntry, head: &Head) -> Option<Chain> {
     without!(ChainCheck => { return entry::chain_from(&sealed.chain).ok(); });
     let previous = entry::chain_from(&head.chain).ok()?;

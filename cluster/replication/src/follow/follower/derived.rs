@@ -9,7 +9,7 @@ use super::copy::Copies;
 use folkmoot_chat::{ApplyError, departure, implied_cursor};
 
 impl Copies {
-    /// The rows that follow from these entries.
+    /// The rows that these entries imply: read cursors, and the rows of members who have departed.
     pub(super) fn derived(
         &self,
         group: &GroupId,

@@ -12,6 +12,7 @@ use crate::reconcile::{SHAPE, Session};
 /// Maximum number of concurrent fetches for one shard. The others wait, ordered by group.
 const AT_ONCE: usize = 16;
 
+/// What a fetch asks for.
 #[derive(Debug, Clone)]
 pub(super) enum Need {
     /// Entries.
@@ -41,7 +42,7 @@ pub(super) struct RowComparison {
     pub(super) moved: bool,
     /// The cost and the result so far.
     pub(super) cost: Reconciled,
-    /// The part of the digests that is compared.
+    /// Selects which 32 bits of the digests are compared.
     word: u32,
 }
 
@@ -67,6 +68,7 @@ impl RowComparison {
     }
 }
 
+/// A fetch that is not finished.
 #[derive(Debug)]
 pub(super) struct Open {
     pub(super) need: Need,
@@ -74,6 +76,8 @@ pub(super) struct Open {
     pub(super) target: Head,
 }
 
+/// The unfinished fetches of a shard. Each is in `open`, and either waits for its turn, is running,
+/// or is paused until the next tick.
 #[derive(Debug, Default)]
 pub(super) struct Fetches {
     open: BTreeMap<GroupId, Open>,
@@ -141,7 +145,8 @@ impl Fetches {
         self.open.remove(group).map(|open| open.target)
     }
 
-    /// Delays the next comparison of this group's rows until a tick.
+    /// If the group's rows must be compared again, prepares the successor of the finished
+    /// comparison `after`, and delays it until a tick. For `mirror`, see [`RowComparison::mirror`].
     pub(super) fn compare_rows_later(
         &mut self,
         group: &GroupId,
@@ -163,8 +168,8 @@ impl Fetches {
         }
     }
 
-    /// Closes the fetch that an answer belongs to and returns it. `None` if no
-    /// such fetch was running.
+    /// Closes the fetch that an answer belongs to and returns it. `rows` tells whether the answer
+    /// has rows or entries. `None` if no fetch of that kind was running.
     pub(super) fn answered(&mut self, group: &GroupId, rows: bool) -> Option<Open> {
         let asked = self.open.get(group)?;
         if matches!(asked.need, Need::Rows(_)) != rows || !self.running.remove(group) {
@@ -173,6 +178,7 @@ impl Fetches {
         self.open.remove(group)
     }
 
+    /// Pauses a running fetch that has failed, until the next tick.
     pub(super) fn failed(&mut self, group: GroupId) {
         if !self.running.remove(&group) {
             return;
@@ -197,6 +203,7 @@ impl Fetches {
         }
     }
 
+    /// Lets all paused fetches start again.
     pub(super) fn retry(&mut self) {
         self.waiting.append(&mut self.paused);
     }

@@ -12,8 +12,7 @@ use folkmoot_chat::ApplyError;
 use folkmoot_chat::rows::{digest_of, fingerprint};
 
 impl Copies {
-    /// Deletes the rows that a push names as deleted, and pushes the deletions
-    /// on.
+    /// Deletes the rows that a push names as deleted, and passes the deletions on in a push.
     pub(super) fn take_gone(
         &mut self,
         group: GroupId,
@@ -46,6 +45,7 @@ impl Copies {
         self.delete(group, held, out)
     }
 
+    /// The local row with this encoded key. `None` if there is none, or the key is invalid.
     fn held(&self, group: &GroupId, key: &[u8]) -> Result<Option<Row>, ApplyError> {
         match RowKey::from_slice(key) {
             Ok(key) => self.row(group, &key),
@@ -53,6 +53,7 @@ impl Copies {
         }
     }
 
+    /// Deletes stored rows, updates the group's digest, and pushes the deletions.
     fn delete(
         &mut self,
         group: GroupId,

@@ -55,7 +55,8 @@ impl Follower {
         Ok(())
     }
 
-    /// The entries to fetch for a replica that ends at `held`.
+    /// The entries to fetch for a replica that ends at the seq `held`, when the upstream's log ends
+    /// at the seq `head`.
     pub(super) fn missing_entries(&self, group: &GroupId, held: u64, head: u64) -> Entries {
         let most = self.config.catch_up;
         if !self.config.all_groups && head.saturating_sub(held) > most {
@@ -107,8 +108,8 @@ impl Follower {
     }
 }
 
-/// The position before the entries of an answer, if the entries continue from
-/// it.
+/// The state of the log at the seq `before`, which precedes the entries of `slice`. `None` if the
+/// first entry is missing or does not continue from there.
 fn start_of(slice: &LogSlice, before: u64) -> Option<Floor> {
     let chain = entry::chain_from(&slice.chain_before).ok()?;
     let first = slice.entries.first()?;

@@ -44,8 +44,8 @@ impl Follower {
         Ok(())
     }
 
-    /// Whether the group moved away after `version`. If the head is newer than
-    /// the move, the group has come back.
+    /// Whether the group moved away at `version` or later. A higher `version` than that of the move
+    /// shows that the group has come back, so this then deletes the record of the move.
     pub(super) fn moved_after(&mut self, group: &GroupId, version: u64, out: &mut Output) -> bool {
         match self.moved.get(group) {
             None => false,

@@ -10,6 +10,8 @@ use crate::follow::compact_push;
 use folkmoot_chat::ApplyError;
 
 impl Follower {
+    /// Handles the push of one group. Of a group that is not followed in full, it only remembers
+    /// the head, and passes on the head and the mentions.
     pub(super) fn take(&mut self, push: GroupPush, out: &mut Output) -> Result<(), ApplyError> {
         let Ok(group) = GroupId::from_slice(&push.group) else {
             return Ok(());
@@ -63,8 +65,8 @@ impl Follower {
         self.compare(group, &head, out)
     }
 
-    /// Handles a compact push. If the derived head does not match the mark, the
-    /// follower asks for the upstream's head.
+    /// Handles a compact push, which has only `mark`, a version and short hashes, in place of the
+    /// head. If the derived head does not match it, the follower asks for the upstream's head.
     fn take_compact(
         &mut self,
         group: GroupId,
@@ -73,7 +75,7 @@ impl Follower {
         out: &mut Output,
     ) -> Result<(), ApplyError> {
         if !self.follows(&group) || self.moved_after(&group, mark.version, out) {
-            return Ok(()); // the upstream will send the head once it knows
+            return Ok(()); // the upstream sends full heads once the group is unwanted there
         }
         self.check(group, out)?;
         let lags = self.copies.head(&group)?.version > mark.version;

@@ -15,8 +15,8 @@ use folkmoot_chat::ApplyError;
 use folkmoot_chat::rows::fingerprint;
 
 impl Copies {
-    /// Whether the head matches the stored log. This is checked only when the
-    /// head is loaded, because both are always written together.
+    /// Whether the head matches the stored log. True without a check if the head is already cached,
+    /// because head and log are always written together.
     pub(super) fn head_matches_log(&mut self, group: &GroupId) -> Result<bool, ApplyError> {
         if self.is_loaded(group) {
             return Ok(true);
@@ -72,8 +72,8 @@ impl Copies {
         }
     }
 
-    /// Replaces the local rows: stores `theirs` and deletes `ours`. The digest
-    /// is wrong until [`Copies::recalculate_digest`] runs.
+    /// Stores the leader's rows `theirs` without merging, and deletes the other rows with keys in
+    /// `ours`. The digest is wrong until [`Copies::recalculate_digest`] runs.
     pub(super) fn replace_rows(
         &mut self,
         group: GroupId,

@@ -31,6 +31,7 @@ impl Loads {
         }
     }
 
+    /// Counts the nodes `next` in place of the shard's voters.
     pub(super) fn replace(&mut self, shard: &Shard, next: &BTreeSet<NodeId>) {
         for node in Self::counted(shard) {
             if let Some(load) = self.0.get_mut(node) {
@@ -124,7 +125,8 @@ fn spread_over_sites(placement: &Placement, mut nodes: Vec<NodeId>, count: usize
 }
 
 /// Balances the load: replaces one voter with a node of the same region that votes on at least two
-/// shards fewer, unless more voters would then share a site.
+/// shards fewer, unless more voters would then share a site. Returns the new voters, or `None` if
+/// there is no such replacement.
 pub(super) fn even(
     placement: &Placement,
     candidates: &BTreeMap<&str, BTreeSet<NodeId>>,

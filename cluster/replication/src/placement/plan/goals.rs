@@ -37,6 +37,7 @@ pub(super) struct Strength {
     pub regions: usize,
 }
 
+/// Decides where a region's shards get their voters, from its goal and the available nodes.
 pub(super) fn voter_regions(region: &RegionRecord, strength: Strength) -> VoterRegions {
     let home = strength.home;
     let across = match region.goal() {

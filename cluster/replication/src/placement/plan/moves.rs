@@ -42,6 +42,8 @@ impl<'a> Moves<'a> {
         }
     }
 
+    /// The regions in which a change to the voters `next` counts: those of the new voters, and the
+    /// shard's home.
     fn regions(&self, shard: &Shard, next: &BTreeSet<NodeId>) -> Vec<&'a str> {
         let placement = self.placement;
         let new = next.iter().filter(|node| !shard.voters.contains(node));

@@ -103,6 +103,8 @@ pub fn lost_without(view: &View<'_>, node: NodeId) -> Vec<String> {
     lost
 }
 
+/// Describes what the shards of `region` would lose if `node` left. `None` if they would lose
+/// nothing.
 fn lost_in(view: &View<'_>, region: &RegionRecord, node: NodeId) -> Option<String> {
     let name = &region.name;
     let mut candidates = view.candidates();
