@@ -1,4 +1,5 @@
-//! Reads the rows that describe the archive of a group. `read` is the store as its shard sees it.
+//! Reads the rows that describe the archive of a group. The archive consists of *parts*: ranges of
+//! old entries, each stored as one object. `read` is the store as the group's shard sees it.
 
 use std::ops::RangeInclusive;
 
@@ -73,8 +74,8 @@ pub fn position(
     })
 }
 
-/// The links to the messages `targets` from archived entries (replies, edits and recalls), grouped
-/// by message, with the newest part first.
+/// The links to the messages `targets` from archived entries (replies, edits and recalls). Each
+/// item has the seq of a message and its links from one part. Later messages and parts come first.
 pub(crate) fn links(
     read: &dyn Read,
     group: &GroupId,

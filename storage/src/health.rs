@@ -19,6 +19,7 @@ impl Health {
         }
     }
 
+    /// Stops the store, logs `error` and returns it. Only the first failure is remembered.
     pub(crate) fn fail(&self, error: StoreError) -> StoreError {
         // Records the failure before logging it, because the log may be on the failed disk.
         self.0.get_or_init(|| error.to_string());

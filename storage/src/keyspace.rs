@@ -25,6 +25,7 @@ impl<R> Keyspace<R> {
         Self { store, region }
     }
 
+    /// Converts a key of the shard to the key in the store.
     fn key<'a>(&self, table: Table, key: &'a [u8]) -> Cow<'a, [u8]> {
         if slots::TABLES.contains(&table) {
             migrated::stored_key(self.region, key)
@@ -33,10 +34,12 @@ impl<R> Keyspace<R> {
         }
     }
 
+    /// Whether the store has this key as it is, without the prefix of a migrated group.
     fn is_same(&self, table: Table, key: &[u8]) -> bool {
         matches!(self.key(table, key), Cow::Borrowed(_))
     }
 
+    /// Like `key`, for an owned key, which is reused if it needs no prefix.
     fn owned(&self, table: Table, key: Bytes) -> Bytes {
         match self.key(table, &key) {
             Cow::Borrowed(_) => key,

@@ -8,7 +8,7 @@ use folkmoot_wire::{GroupId, RegionId};
 use crate::keys::{heads, migrated, rows};
 use crate::{Keyspace, Read, StoreError};
 
-/// A group in the shards of one region.
+/// Identifies one stored replica of a group: the group, and the region of the shard that has it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Place {
     /// The region of the shard.

@@ -83,7 +83,7 @@ pub(crate) struct Greeting {
 }
 
 impl Greeting {
-    /// Removes the features that the transport does not support.
+    /// Removes the negotiated features that `carrier` cannot support: WebSocket has no streams.
     pub(crate) fn over(mut self, carrier: Carrier) -> Self {
         if carrier == Carrier::WebSocket {
             self.features.retain(|feature| feature != version::STREAMS);
@@ -117,18 +117,21 @@ pub(crate) struct Session {
     pub(crate) meeting: parking_lot::Mutex<Option<(String, Place)>>,
     /// Whether the client accepts compressed answers.
     can_inflate: bool,
-    /// Whether the client wants to be told how long its read marks are delayed.
+    /// Whether the client wants to be told how long the edge delays its `MarkRead` updates.
     pub(crate) pauses_marks: bool,
     pub(crate) open: OpenRequests,
+    /// One permit for each running request handler, up to [`CONCURRENT`].
     pub(crate) concurrent: Semaphore,
+    /// One permit for each running handler with a large reply, up to [`CONCURRENT_LARGE`].
     pub(crate) concurrent_large: Semaphore,
     pub(crate) pages: SessionPages,
-    /// Limits the number of pages whose senders' names and pictures are still to be pushed.
+    /// Limits the pages of messages whose senders' names and pictures ("faces") are still to be
+    /// pushed.
     pub(crate) late_faces: Semaphore,
     pub(crate) sends: SendQueues,
     pub(crate) quota: Arc<SessionQuota>,
     pub(crate) activations: ActivationQueue,
-    /// Keeps the node following the user's list of groups.
+    /// The subscription that keeps this node replicating the list of the user's groups.
     pub(crate) own_list: OnceLock<GroupSubscription>,
     /// Ensures that only one task is started to recheck whose presence the user may watch.
     pub(crate) watch_checks: Once,
@@ -203,7 +206,8 @@ impl Session {
         }
     }
 
-    /// Compresses the answer to request `id`, if the client and the load of the edge allow it.
+    /// Compresses the answer to request `id`. Returns `frame` unchanged if the client does not
+    /// accept compression, or the load of the edge does not allow it.
     pub(crate) fn deflate(&self, id: u64, frame: Bytes) -> Bytes {
         if self.can_inflate {
             self.core.compression.deflate(id, frame)

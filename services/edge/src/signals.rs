@@ -1,4 +1,5 @@
-//! Accepts signals from senders, and runs this node's [`Exchange`] of signals and viewers.
+//! Accepts signals from senders, and runs this node's [`Exchange`] of signals and viewers. Each
+//! group has a *hub*: the node that collects its signals, passes them on, and sums up its viewers.
 //! [`folkmoot_actions::signals`] describes how signals travel.
 
 use std::collections::BTreeSet;
@@ -162,7 +163,8 @@ pub(crate) fn answer(
     change(core, |exchange, now| exchange.answer(from, request, now))
 }
 
-/// Runs `work` on the locked exchange, and requests a tick if the exchange then has work to do.
+/// Runs `work` with the locked exchange and the time since the edge started. Requests a tick if the
+/// exchange then has work to do.
 fn change<T>(core: &Core, work: impl FnOnce(&mut Exchange, Duration) -> T) -> T {
     let mut exchange = core.exchange.lock();
     let result = work(&mut exchange, core.started.elapsed());
@@ -222,6 +224,8 @@ pub(crate) async fn run(core: &Core) {
     }
 }
 
+/// Waits until `round`, or, if the exchange gets work before that, until the next beat of
+/// [`SIGNAL_INTERVAL`].
 async fn wait_for_tick(core: &Core, round: Instant) {
     let has_work = timeout_at(round, core.fanout.signals_due.notified());
     if has_work.await.is_ok() {
@@ -249,14 +253,15 @@ async fn deliver(core: &Core, deliveries: Vec<SignalDelivery>) {
 /// State that is carried from one tick to the next.
 #[derive(Default)]
 struct Ticks {
+    /// The port's `routes_version` at the last round. A change means that hubs may have moved.
     routes_version: u64,
     /// The groups in which sessions wait for the next round to learn the number of viewers.
     untold: BTreeSet<GroupId>,
 }
 
 impl Ticks {
-    /// Runs one tick, and pushes signals to the sessions of this node. Returns what remains to be
-    /// sent to other nodes.
+    /// Runs one tick, and pushes signals to the sessions of this node. With `is_round`, the tick
+    /// also counts viewers. Returns what remains to be sent to other nodes.
     fn tick(&mut self, core: &Core, is_round: bool) -> Due {
         let port = core.options.signals.as_ref();
         let version = port.map_or(0, |port| port.routes_version());

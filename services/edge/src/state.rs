@@ -41,12 +41,13 @@ use crate::timings::Timings;
 /// Number of look-ups that run at the same time.
 const LOOKUPS_AT_ONCE: usize = 32;
 
+/// The services, limits and state that all sessions of an edge share.
 pub(crate) struct Core {
     pub(crate) cluster_port: Arc<dyn ClusterPort>,
     /// Holds the money for red packets.
     pub(crate) ledger: Arc<dyn Ledger>,
     pub(crate) auth: watch::Sender<Arc<Auth>>,
-    /// The names of the providers whose sessions wait for an adoption.
+    /// The names of the paused identity providers, whose sign-ins and sessions do not work.
     pub(crate) paused_providers: watch::Sender<Vec<String>>,
     pub(crate) options: EdgeOptions,
     pub(crate) fanout: Arc<Fanout>,
@@ -85,18 +86,20 @@ pub(crate) struct Core {
     pub(crate) draining: CancellationToken,
     /// True while the clock of this node is wrong. The edge then behaves as if it were `draining`.
     pub(crate) away: watch::Sender<bool>,
-    /// When the edge's lease ends, in milliseconds since 1970. From then on, the requests of
-    /// clients wait.
+    /// When the edge's lease (its permission to serve) ends, in milliseconds since 1970. From then
+    /// on, the requests of clients wait for the next lease.
     pub(crate) lease_ms: watch::Sender<u64>,
     /// Cancelled when the edge has stopped.
     pub(crate) stopped: CancellationToken,
-    /// The heads and cursors that must be looked up before bumps can be sent.
+    /// The heads and cursors that must be read before bumps can be sent. A bump tells a client that
+    /// a group that it does not have active has new entries.
     lookups: Mutex<Lookups>,
     lookup_requested: Notify,
     read_marks: Mutex<read_marks::ReadMarks>,
     watcher_reads: watcher_reads::WatcherReads,
     recipients: Mutex<BTreeMap<SessionId, Arc<Recipient>>>,
     next_session: AtomicU64,
+    /// The number of existing [`SessionPermit`]s.
     sessions: Arc<AtomicUsize>,
 }
 
@@ -105,7 +108,7 @@ enum Lookup {
     Cursors(UserId, BTreeSet<GroupId>),
 }
 
-/// One of the sessions that [`EdgeOptions::sessions`] limits.
+/// Counts one session against the limit [`EdgeOptions::sessions`] until it is dropped.
 pub(crate) struct SessionPermit(Arc<AtomicUsize>);
 
 impl Drop for SessionPermit {
@@ -223,7 +226,8 @@ impl Core {
         }
     }
 
-    /// Waits until a session has to leave because this node stops.
+    /// Waits until a session has to leave because this node stops: at a random time within
+    /// `leave_ms` after `leaving` is cancelled, or at once when the edge drains.
     pub(crate) async fn turn_to_leave(&self) {
         self.leaving.cancelled().await;
         if !self.draining.is_cancelled() {
@@ -258,6 +262,8 @@ impl Core {
         self.next_session.fetch_add(1, Ordering::Relaxed)
     }
 
+    /// Registers a new session. A user's session also joins the fan-out and, unless it is a short
+    /// background visit, presence.
     pub(crate) fn add(&self, recipient: &Arc<Recipient>, hello: &Hello) {
         let mut recipients = self.recipients.lock();
         recipients.insert(recipient.id, Arc::clone(recipient));
@@ -275,6 +281,7 @@ impl Core {
         self.recipients.lock().get(&session).cloned()
     }
 
+    /// Unregisters a session that has ended, and adds its gaps to the edge's counter.
     pub(crate) fn remove(&self, recipient: &Recipient) {
         self.fanout.remove(recipient);
         if self.recipients.lock().remove(&recipient.id).is_some() {
@@ -284,8 +291,9 @@ impl Core {
         }
     }
 
-    /// Notifies clients about new entries in passive groups. Another task looks up missing
-    /// data, so that a slow home does not delay the notifications about other groups.
+    /// Notifies clients about new entries in the groups that they do not have active. Another task
+    /// looks up missing data, so that a slow home does not delay the notifications about other
+    /// groups.
     pub(crate) fn notify_unread(&self, now: Instant) {
         let lookups = self.fanout.notify(now);
         self.lookups.lock().merge(lookups);

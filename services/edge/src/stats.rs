@@ -103,6 +103,7 @@ impl Counters {
         counter.fetch_add(1, Ordering::Relaxed);
     }
 
+    /// Returns the counters as statistics. The fields without a counter are left at zero.
     pub(crate) fn read(&self) -> EdgeStats {
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
         EdgeStats {

@@ -39,7 +39,8 @@ pub(crate) struct Piece<'a> {
     pub(crate) quota: Option<&'a UserQuota>,
 }
 
-/// Adds a piece to a streamed message. A piece without text only queries the state.
+/// Adds a piece to a streamed message, and returns the message's state and the offset at which the
+/// writer must continue. A piece without text only queries the state.
 pub(crate) async fn append(
     core: &Arc<Core>,
     writer: Writer,
@@ -181,6 +182,8 @@ async fn watch_rights(core: &Arc<Core>, writer: Writer, shared: &SharedStream) {
     }
 }
 
+/// Reads the writer's message from the log, and fails if somebody else sent it. `from` is the first
+/// seq that the writer may see.
 async fn read_own(core: &Core, writer: Writer, from: u64) -> Result<StreamedMessage, Fault> {
     let stored = StreamedMessage::read(&*core.cluster_port, writer.group, writer.seq, from).await?;
     if sender_of(&stored) != writer.user {
@@ -194,6 +197,8 @@ fn sender_of(stored: &StreamedMessage) -> Option<UserId> {
     UserId::from_slice(&stored.header.sender).ok()
 }
 
+/// Registers a stream without text, and starts its tasks that save it and check the writer's
+/// rights.
 fn open(
     core: &Arc<Core>,
     writer: Writer,
@@ -245,8 +250,8 @@ async fn refresh(core: &Arc<Core>, writer: Writer, shared: &SharedStream) -> Res
     Ok(())
 }
 
-/// Screens a piece, charges the quota, and adds the piece to the text. A refused piece changes
-/// nothing.
+/// Checks a piece against the word lists, charges the quota, and replaces the text from the piece's
+/// offset on. A refused piece changes nothing.
 fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> Result<(), Fault> {
     let Some((before, after)) = stream.text.split_at_checked(piece.offset) else {
         return Err(Fault::new(Code::Invalid, "offset: is inside a character"));
@@ -291,7 +296,7 @@ pub(crate) async fn finish(core: &Arc<Core>, writer: Writer) -> usize {
     shared.map_or(0, |shared| shared.lock().text.len())
 }
 
-/// Handles a writer's leaving: forgets the text if the message has ended, and otherwise schedules
+/// Handles a writer's leaving: forgets the text if the message `has_ended`, and otherwise schedules
 /// its interruption. See [`folkmoot_ports::streamed::StreamPort::leave_stream`].
 pub(crate) fn leave(core: &Core, writer: Writer, has_ended: bool) {
     if has_ended {
@@ -338,7 +343,8 @@ async fn await_latest_edit(core: &Core, group: GroupId, seq: u64) -> Result<(), 
     port.messages(group, wanted, 0).await.map(drop)
 }
 
-/// Ends a message with its text so far. The home checks the right of the member `by`.
+/// Stops a streamed message with the text that viewers have received. `by` is the member who stops
+/// it, whose right the home checks, or `None` for the application.
 pub(crate) async fn stop(
     core: &Arc<Core>,
     group: GroupId,

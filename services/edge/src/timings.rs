@@ -41,6 +41,7 @@ struct Histogram {
 }
 
 impl Histogram {
+    /// Records `times` measurements of the same duration.
     fn add(&self, duration: Duration, times: u64) {
         let us = duration.as_micros() as u64;
         let bucket = Durations::BOUNDS_MS.partition_point(|bound_ms| bound_ms * 1_000 < us);
@@ -90,7 +91,8 @@ impl Timings {
     }
 
     /// Records the delivery time of one push to the clients of a group. Uses the first entry, which
-    /// has waited longest. Its id says when it arrived at the sender's edge.
+    /// has waited longest. Its id says when it arrived at the sender's edge. Imported entries do
+    /// not count.
     pub(crate) fn delivered(&self, entries: &[SealedEntry]) {
         spans::reached(spans::DELIVER, entries);
         let header = entries.first().and_then(|entry| entry.decode_header().ok());

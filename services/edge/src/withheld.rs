@@ -24,6 +24,7 @@ pub(crate) fn is_encrypted(group: &[u8]) -> bool {
     GroupId::from_slice(group).is_ok_and(|group| group.is_encrypted())
 }
 
+/// Whether a row is the entry of an encrypted conversation in a user's list of groups.
 fn hides_row(row: &Row) -> bool {
     matches!(RowKey::from_slice(&row.key), Ok(RowKey::Listed(group)) if group.is_encrypted())
 }
@@ -134,6 +135,7 @@ pub(crate) fn filter(body: &mut Body) {
     }
 }
 
+/// Removes encrypted conversations, and counts in `withheld` those that are in the user's list.
 fn filter_list(list: &mut Groups) {
     list.groups.retain(|summary| {
         let is_withheld = is_encrypted(&summary.group);

@@ -21,8 +21,9 @@ pub fn create(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// The restricted mode for a folder, or `None` to leave it unchanged. Keeps what an operator has
-/// shared on purpose: write permission, and the group's permissions if others have none.
+/// Returns `mode` without the permissions of others, and without those of the group unless it may
+/// write. `None` leaves a mode that an operator has chosen on purpose: others have no permissions,
+/// or may even write.
 fn closed(mode: u32) -> Option<u32> {
     let is_chosen = mode & 0o007 == 0 || mode & 0o002 != 0;
     let taken = if mode & 0o020 == 0 { 0o077 } else { 0o007 };

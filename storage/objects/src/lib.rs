@@ -204,7 +204,7 @@ impl fmt::Debug for Bucket {
     }
 }
 
-/// An object in a list.
+/// The metadata of an object, as [`Objects::list`] returns it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Listed {
     pub name: String,
@@ -296,7 +296,7 @@ impl Objects {
         self.clone().behind(Arc::default())
     }
 
-    /// Whether all nodes see the same objects.
+    /// Whether all nodes see the same objects: true for a bucket, false for a local folder.
     #[must_use]
     pub fn is_shared(&self) -> bool {
         self.folder.is_none()
@@ -344,6 +344,7 @@ impl Objects {
         }
     }
 
+    /// Syncs `file`, which must be inside `folder`, and renames it to the object `name`.
     async fn take_file(&self, folder: &Path, name: &str, file: &Path) -> Result<()> {
         tokio::fs::File::open(file).await?.sync_all().await?;
         // Renames through the object store, which also syncs the folders. For that, the file must
@@ -382,7 +383,8 @@ impl Objects {
         Ok(self.store.head(&Name::from(name)).await?.size)
     }
 
-    /// Whether a small object has a version, as in a bucket that keeps deleted objects.
+    /// Whether an object has a version id, as in a bucket that keeps deleted objects. Use it only
+    /// for small objects, because it requests the content too.
     ///
     /// # Errors
     /// As [`Objects::get`].

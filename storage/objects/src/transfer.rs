@@ -101,6 +101,7 @@ impl Transfers {
         upload.complete().await.map(drop).map_err(failed)
     }
 
+    /// Waits until `bytes` fit into the memory budget of [`PARTS_IN_MEMORY`], and reserves them.
     async fn reserve(&self, bytes: u64) -> Result<OwnedSemaphorePermit> {
         let parts = bytes.div_ceil(PART).clamp(1, PARTS_IN_MEMORY.into());
         let permit = Arc::clone(&self.memory).acquire_many_owned(parts as u32);

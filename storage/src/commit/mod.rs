@@ -84,7 +84,8 @@ impl Queue {
     }
 }
 
-/// Writes the waiting batches as a few large ones; returns the callbacks in order.
+/// Writes the waiting batches as a few large ones, without a sync, and stops at the first error.
+/// Returns the callbacks of all batches in order, and the result.
 fn write_all(
     store: &dyn Store,
     waiting: Vec<Waiting>,

@@ -136,7 +136,8 @@ impl Shared {
         }
     }
 
-    /// Commits all waiting batches once. Returns whether to continue.
+    /// Waits for batches, and commits all of them with one sync. Returns false if the committer has
+    /// stopped or failed.
     fn tick(&self) -> bool {
         let waiting = {
             let mut state = self.state.lock();
@@ -171,6 +172,7 @@ impl Shared {
         }
     }
 
+    /// Stops the committer, announces the error, and fails all waiting batches.
     fn fail(&self, error: StoreError) {
         let mut left = {
             let mut state = self.state.lock();

@@ -1,6 +1,6 @@
-//! Finds accounts by an e-mail address, or by a user name at a provider. A key has only 16 bits of a
-//! checksum, which fit too many names to reveal one, and stays when a range of rows is deleted. So a
-//! reader compares the row.
+//! Finds accounts by an e-mail address, or by a user name at a provider. An index key has only 16
+//! bits of the name's checksum, too few to reveal the name, and stays when a range of rows is
+//! deleted. So a match is only a candidate: the caller must compare the account's row.
 
 use std::collections::BTreeSet;
 
@@ -12,8 +12,8 @@ use folkmoot_wire::words::sign_in_name;
 use super::place_of;
 use crate::{Batch, Direction, Op, Read, StoreError, Table, keys, value};
 
-/// The keys of the places in `[from, to)` whose account may have this address or user name: at most
-/// `limit`, in order.
+/// The key prefixes of the groups in `[from, to)` whose account row may have this address or user
+/// name: at most `limit`, in order.
 ///
 /// # Errors
 /// When the store fails.
@@ -30,7 +30,7 @@ pub fn account_candidates(
     Ok(found.iter().map(|(key, _)| key.slice(prefix..)).collect())
 }
 
-/// Follows a write of an account's row.
+/// If `op` sets or deletes an account's row, adds the changes of its index keys to `out`.
 pub(super) fn note(read: &dyn Read, op: &Op, out: &mut Batch) -> Result<(), StoreError> {
     let (table, key, row) = match op {
         Op::Put { table, key, value } => (*table, key, Some(value)),
@@ -56,7 +56,8 @@ pub(super) fn put(key: &[u8], stored: &Bytes, out: &mut Batch) {
     }
 }
 
-/// Empty for an unreadable row too: reads of the row itself report the error.
+/// The index keys for the addresses and user names in a row. Empty if it is no account's row, or is
+/// unreadable: reads of the row itself report the error.
 fn keys_of(key: &[u8], stored: &Bytes) -> BTreeSet<Bytes> {
     let Some((place, RowKey::Credentials)) = place_of(key) else {
         return BTreeSet::new();

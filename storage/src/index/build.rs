@@ -15,10 +15,11 @@ use crate::{Batch, Direction, Pair, Store, StoreError, Table, keys};
 const PAGE: usize = 1_024;
 /// The version of the indexes. They are rebuilt after a change of this number.
 const VERSION: &[u8] = &[8];
-/// The version that lacks only the names of groups, bans and accounts.
+/// The previous version, which lacks only the indexes of group names, bans and accounts.
 const WITHOUT_NAMES: &[u8] = &[7];
 
-/// Builds the indexes if they are missing. An interrupted build starts again.
+/// Builds the indexes if they are missing or outdated. An interrupted build starts again. Groups
+/// with more than `small` members get read counts.
 pub(super) fn build_missing(store: &dyn Store, small: u64) -> Result<(), StoreError> {
     let marked = store.get(Table::Node, keys::node::INDEXED)?;
     if marked.as_deref() == Some(VERSION) {
@@ -85,6 +86,7 @@ fn pages(
     }
 }
 
+/// Returns a batch with the index keys of the group names, accounts and bans in these rows.
 fn names_and_bans(rows: &[Pair]) -> Batch {
     let mut batch = Batch::new();
     for (key, stored) in rows {
@@ -99,6 +101,7 @@ fn names_and_bans(rows: &[Pair]) -> Batch {
     batch
 }
 
+/// Returns a batch that adds these log entries to the indexes of mentions and related entries.
 fn index_of(store: &dyn Store, entries: &[Pair]) -> Result<Batch, StoreError> {
     let (mut mentions, mut related) = (Mentions::over(store), RelatedEntries::over(store));
     for (key, stored) in entries {
@@ -111,6 +114,7 @@ fn index_of(store: &dyn Store, entries: &[Pair]) -> Result<Batch, StoreError> {
     Ok(batch)
 }
 
+/// Builds the indexes of members, read counts and tombstones from rows that arrive in key order.
 struct Building {
     batch: Batch,
     /// The key prefix of the group whose members are being counted.
@@ -144,6 +148,7 @@ impl Building {
         }
     }
 
+    /// Adds the counts of the current group to the batch, and resets them for the next group.
     fn end_place(&mut self) {
         let (counts, read_counts) = (
             std::mem::take(&mut self.counts),

@@ -81,6 +81,8 @@ pub fn check_index(read: &dyn Read) -> Result<Result<u64, String>, StoreError> {
     Ok(wrong.map_or(Ok(members), Err))
 }
 
+/// Describes how the stored member counts of the group with the key prefix `place` differ from
+/// `counts`. `None` if they match, or if `place` is empty.
 fn wrong_member_counts(
     read: &dyn Read,
     place: &Bytes,

@@ -1,5 +1,5 @@
-//! Notes the ranges of entries that a write deletes. They stay in the files of the store, with
-//! their texts, until somebody rewrites these files.
+//! Records a *note* in table Node for each range of log entries that a write deletes. The entries
+//! stay in the files of the store, with their texts, until these files are rewritten.
 
 use bytes::Bytes;
 

@@ -25,8 +25,8 @@ pub enum Sorted {
     /// word of the text, a word that begins with it. Each of the two lists is sorted by nick.
     /// Ignores case and accents.
     Nick(String),
-    /// The banned users by id, also those whose ban has expired. The position of a page is the key
-    /// of a row.
+    /// The banned users by id, also those whose ban has expired. The page cursor is the row key of
+    /// the last user, not a key of the index.
     Banned,
 }
 
@@ -100,8 +100,8 @@ fn bans(
     Ok((rows, next.unwrap_or_default()))
 }
 
-/// A page of the members in one contiguous range of the index: those with a role, or with a prefix
-/// of the nick.
+/// A page of the users in one contiguous range of the index (a role, a prefix of the nick, or the
+/// bans), and the cursor for the next page.
 fn in_range(
     read: &dyn Read,
     place: &Place,

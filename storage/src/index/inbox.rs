@@ -1,6 +1,6 @@
 //! The inbox of one member of a group: mentions, and the replies in the threads that they follow.
-//! It is not stored. Each request computes it from the indexes, which lack what was recalled or
-//! cut, and from the rows of the archive.
+//! It is not stored. Each request computes it from the indexes, which lack recalled and deleted
+//! entries, and from the rows of the archive.
 
 use folkmoot_wire::UserId;
 use folkmoot_wire::limits::MENTIONS_KEPT;

@@ -27,8 +27,8 @@ use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, value};
 /// Number of records or entries that are read at once.
 const PAGE: usize = 256;
 
-/// For each group and seq in `behind`, the number of entries after that seq that mention a user by
-/// name and are not recalled. At most [`MENTIONS_KEPT`](folkmoot_wire::limits::MENTIONS_KEPT).
+/// For each group and seq in `behind`, the number of entries after that seq that mention or answer
+/// `user` and are not recalled. At most [`MENTIONS_KEPT`](folkmoot_wire::limits::MENTIONS_KEPT).
 pub fn mentions(
     read: &dyn Read,
     user: &UserId,
@@ -62,7 +62,7 @@ fn users<'a>(ids: impl Iterator<Item = &'a Bytes>) -> impl Iterator<Item = UserI
     ids.filter_map(|id| UserId::from_slice(id).ok())
 }
 
-/// Whether an entry changes the mentions, or the runs of recalled messages.
+/// Whether an entry changes the mentions, or the runs (consecutive ranges) of recalled messages.
 pub(super) fn concerns(Outline { header, erased }: &Outline) -> bool {
     *erased
         || header.kind() == Kind::Recall
@@ -120,6 +120,7 @@ impl<'a> Mentions<'a> {
         }
     }
 
+    /// Indexes a log entry that the batch writes. Ignores an unreadable one.
     pub(super) fn put(&mut self, key: &Bytes, stored: &Bytes) -> Result<(), StoreError> {
         let (Some((place, seq)), Some(outline)) = (entry_of(key), Outline::of(stored)) else {
             return Ok(());
@@ -192,6 +193,7 @@ impl<'a> Mentions<'a> {
         Ok(outline.map(|outline| outline.header))
     }
 
+    /// The runs of recalled messages of the group with the key prefix `place`, loaded for changing.
     fn runs(&mut self, place: &[u8]) -> Result<&mut Recalls, StoreError> {
         let key = keys::mentions::recalls(place);
         if !self.runs.contains_key(&key) && !self.is_cleared(&key) {
@@ -201,6 +203,7 @@ impl<'a> Mentions<'a> {
         Ok(self.runs.entry(key).or_default())
     }
 
+    /// The mentions of `user` in the group with the key prefix `place`, loaded for changing.
     fn record(&mut self, place: &[u8], user: &UserId) -> Result<&mut Record, StoreError> {
         let key = keys::mentions::key(place, user);
         if !self.records.contains_key(&key) {
@@ -213,11 +216,13 @@ impl<'a> Mentions<'a> {
         Ok(self.records.entry(key).or_default())
     }
 
+    /// Whether the batch has deleted the whole group of this key, so that its stored value is void.
     fn is_cleared(&self, key: &[u8]) -> bool {
         let within = |(from, to): &(Bytes, Bytes)| &from[..] <= key && key < &to[..];
         self.cleared.iter().any(within)
     }
 
+    /// Updates the index for the deletion of the keys `[from, to)` of table Log.
     fn range(&mut self, from: &Bytes, to: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
         let cut = Cut::of(from, to);
         for (from, to) in &cut.parts {

@@ -1,6 +1,6 @@
-//! Finds groups by their names, apart from case and accents. A key has only 16 bits of a checksum,
-//! which fit too many names to reveal one, and stays when a range of rows is deleted. So a reader
-//! compares the row.
+//! Finds groups by their names, ignoring case and accents. An index key has only 16 bits of the
+//! name's checksum, too few to reveal the name, and stays when a range of rows is deleted. So a
+//! search also compares the name in the group's row.
 
 use std::collections::HashMap;
 
@@ -12,7 +12,7 @@ use folkmoot_wire::words::search_form;
 use super::place_of;
 use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, log, value};
 
-/// As [`log::read_heads`], for the groups with a name.
+/// Like [`log::read_heads`], but returns only the groups that are called `name`.
 ///
 /// # Errors
 /// When the store fails or a head cannot be read.
@@ -43,15 +43,17 @@ pub fn heads_named(
     }
 }
 
-/// Follows the writes of one batch to the groups' own rows.
+/// Updates the index of names for the group rows that one batch writes.
 #[derive(Default)]
 pub(super) struct Names {
-    /// The keys that the batch has changed so far, by the keys of their rows.
+    /// The new index key of each group row whose name the batch has changed so far. `None`: the
+    /// group no longer has a name.
     changed: HashMap<Bytes, Option<Bytes>>,
 }
 
 impl Names {
-    /// Adds nothing to `out` if the name stays, as it does when somebody joins.
+    /// If `op` changes the name of a group, adds the changes of the index to `out`. Other writes of
+    /// the group's row, as for a join, add nothing.
     pub(super) fn index(
         &mut self,
         read: &dyn Read,

@@ -7,6 +7,7 @@ use prost::Message;
 
 use crate::{Place, value};
 
+/// The fields of a `SealedEntry` that are decoded here. Only an erased entry has a `body_hash`.
 #[derive(Clone, PartialEq, prost::Message)]
 struct Sealed {
     #[prost(bytes = "bytes", tag = "1")]

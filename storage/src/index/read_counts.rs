@@ -16,7 +16,9 @@ use crate::{Batch, Direction, Read, StoreError, Table, keys, value};
 
 /// Number of seqs in a span.
 const SPAN: u64 = 1_024;
+/// The level of the counts for single seqs.
 const SEQS: u8 = 0;
+/// The level of the counts for whole spans.
 const SPANS: u8 = 1;
 /// The level of the key that marks a group as having read counts. The other levels are `SEQS` and
 /// `SPANS`.
@@ -30,7 +32,9 @@ const PAGE: usize = 1_024;
 pub(super) struct ReadCounts(BTreeMap<(u8, u64), i64>);
 
 impl ReadCounts {
-    /// Adds (`times` = 1) or subtracts (-1) the cursor of a row.
+    /// Adds (`times` = 1) or subtracts (-1) the effect of a row. A cursor's row counts one at its
+    /// seq. A member's row counts minus one where the join put the cursor, which cancels an unmoved
+    /// cursor.
     pub(super) fn row(&mut self, row: &Row, times: i64) {
         let (seq, cursors) = match &row.value {
             Some(row::Value::Cursor(cursor)) => (cursor.shown_seq(), times),
@@ -89,6 +93,7 @@ impl ReadCounts {
         Ok(counts)
     }
 
+    /// Loads the stored counts with keys in `[from, to)`.
     fn read(&mut self, read: &dyn Read, mut from: Bytes, to: Bytes) -> Result<(), StoreError> {
         loop {
             let page = read.scan(Table::Index, &from, &to, PAGE, Direction::Forward)?;
@@ -150,7 +155,7 @@ impl ReadCounts {
         Ok(())
     }
 
-    /// The number of keys that the stored counts take.
+    /// The number of keys that these counts take when stored, including the `MARK` key.
     pub(super) fn keys(&self) -> u64 {
         1 + self.0.len() as u64
     }

@@ -20,6 +20,7 @@ pub struct ReadersOf {
 }
 
 impl ReadersOf {
+    /// Whether a member whose read cursor is at the seq `cursor` is one of those to find.
     fn has(&self, authority: &MemberAuthority, cursor: u64) -> bool {
         // A cursor that the join put at the head does not count as reading.
         let read = cursor >= self.seq && authority.cursor_base < self.seq;

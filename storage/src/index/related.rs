@@ -28,7 +28,7 @@ use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, archive, keys,
 /// Number of records that are read at once.
 const PAGE: usize = 256;
 
-/// The threads that begin with the entries `from` to `to`.
+/// Summarizes the threads whose first message has a seq in `from..=to`, including archived replies.
 ///
 /// # Errors
 /// If the store fails.
@@ -147,7 +147,9 @@ enum Refers {
     /// The entry is a reply in the thread that begins with the message at this seq.
     ToThread(u64),
     Changes {
+        /// The seq of the message that the entry edits or recalls.
         target: u64,
+        /// True for a recall, false for an edit.
         recalls: bool,
     },
 }
@@ -227,6 +229,7 @@ impl<'a> RelatedEntries<'a> {
         }
     }
 
+    /// Indexes a log entry that the batch writes. Ignores an unreadable one.
     pub(super) fn put(&mut self, key: &Bytes, stored: &Bytes) -> Result<(), StoreError> {
         let (Some((place, seq)), Some(outline)) = (entry_of(key), Outline::of(stored)) else {
             return Ok(());
@@ -263,6 +266,7 @@ impl<'a> RelatedEntries<'a> {
         }
     }
 
+    /// A record of table Related, after the changes of the batch so far.
     fn get(&self, key: &Bytes) -> Result<Option<Bytes>, StoreError> {
         match self.changed.get(key) {
             Some(value) => Ok(value.clone()),
@@ -322,6 +326,7 @@ impl<'a> RelatedEntries<'a> {
         Ok(())
     }
 
+    /// Removes the reply `seq` from the thread of `root`, and from its count of replies.
     fn withdraw(&mut self, place: &[u8], root: u64, seq: u64) -> Result<(), StoreError> {
         without!(RecalledReply => { return Ok(()); });
         let reply = Related::Reply { root, seq }.key(place);
@@ -332,6 +337,7 @@ impl<'a> RelatedEntries<'a> {
         Ok(())
     }
 
+    /// Applies `change` to the number of replies of `root`. At zero, deletes the thread's record.
     fn count(
         &mut self,
         place: &[u8],
@@ -349,11 +355,13 @@ impl<'a> RelatedEntries<'a> {
         Ok(())
     }
 
+    /// Whether the batch has deleted the whole group of this key, so that its stored value is void.
     fn is_cleared(&self, key: &[u8]) -> bool {
         let within = |(from, to): &(Bytes, Bytes)| &from[..] <= key && key < &to[..];
         self.cleared.iter().any(within)
     }
 
+    /// Updates the index for the deletion of the keys `[from, to)` of table Log.
     fn range(&mut self, from: &Bytes, to: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
         let cut = Cut::of(from, to);
         for (from, to) in &cut.parts {
@@ -371,7 +379,7 @@ impl<'a> RelatedEntries<'a> {
     }
 
     /// Updates the index for the deletion of a part of one group's log. An entry refers only to
-    /// earlier ones, so a cut at the beginning of a long log reads few records.
+    /// earlier ones, so deleting the beginning of a long log reads few records.
     fn part(&mut self, from: &Bytes, to: &Bytes) -> Result<(), StoreError> {
         let Ok((_, rest)) = Place::split(from) else {
             return Ok(());
@@ -415,7 +423,8 @@ impl<'a> RelatedEntries<'a> {
         Ok(())
     }
 
-    /// Removes a record if it is about one of the deleted entries.
+    /// Removes the record of a reply or a change whose seq is in `doomed`, the deleted entries. An
+    /// edit that outlives its message is added to `orphans` instead.
     fn remove(
         &mut self,
         place: &[u8],
@@ -443,9 +452,9 @@ impl<'a> RelatedEntries<'a> {
         }
     }
 
-    /// Marks for erasure the edits whose message a cut has deleted, because an edit contains the
-    /// whole text of its message. Only the floor identifies a cut: installing a snapshot also
-    /// deletes the beginning of a log, but then writes it again.
+    /// Marks for erasure the edits whose message was deleted for good (a *cut*), because an edit
+    /// contains the whole text of its message. That holds only for messages up to the head's floor:
+    /// installing a snapshot also deletes the beginning of a log, but then writes it again.
     fn withdraw_orphans(&mut self, after: &After) -> Result<(), StoreError> {
         for (place, edits) in &self.orphans {
             let head = after.get(Table::Heads, place)?;

@@ -10,9 +10,9 @@ use super::place_of;
 use super::walk::each;
 use crate::{Batch, Direction, Op, Read, StoreError, Table, value};
 
-/// The keys of tombstones in table Rows, in `[from, to)` and at most `limit`. A tombstone
-/// says that a member left, a group is no longer listed, or an applicant has an answer. Some of them cannot be
-/// collected yet.
+/// The keys of tombstones in table Rows, in `[from, to)` and at most `limit`. A tombstone says that
+/// a member left, a group is no longer listed, or an applicant has an answer. The result includes
+/// tombstones that cannot be collected yet.
 ///
 /// # Errors
 /// If the store fails.
@@ -83,6 +83,7 @@ impl<'a> Tombstones<'a> {
         }
     }
 
+    /// Updates table Gone for a written row. `is` says whether the row is now a tombstone.
     fn row(&mut self, key: &Bytes, is: bool, out: &mut Batch) -> Result<(), StoreError> {
         match (self.was(key)?, is) {
             (false, true) => out.put(Table::Gone, key.clone(), Bytes::new()),
@@ -93,6 +94,7 @@ impl<'a> Tombstones<'a> {
         Ok(())
     }
 
+    /// Whether the row is a tombstone after the changes of the batch that were processed so far.
     fn was(&self, key: &Bytes) -> Result<bool, StoreError> {
         if let Some(was) = self.known.get(key) {
             return Ok(*was);

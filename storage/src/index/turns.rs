@@ -31,6 +31,7 @@ impl Turns {
     }
 }
 
+/// The locks that a change needs: those of the slots that its keys may belong to.
 fn locks_of(op: &Op) -> Locks {
     let (table, first, last) = match op {
         Op::Put { table, key, .. } | Op::Delete { table, key } => (*table, key, key),

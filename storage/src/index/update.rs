@@ -20,6 +20,7 @@ use crate::{Batch, Direction, Op, Read, StoreError, Table, value};
 /// Number of rows that are read at once when a part of a group is deleted.
 const PAGE: usize = 256;
 
+/// The number of a group's members, indexed by role.
 pub(super) type Counts = [u64; ROLES];
 
 /// The number of a group's members of each role.
@@ -47,6 +48,7 @@ pub(super) fn put_entry(batch: &mut Batch, place: &[u8], user: &UserId, entry: &
     batch.put(Table::Index, nick, Bytes::new());
 }
 
+/// A member's two index keys: by role, and by nick.
 fn keys_of(place: &[u8], user: &UserId, entry: &Entry) -> (Bytes, Bytes) {
     (
         keys::index::by_role(place, entry.role, user),
@@ -91,6 +93,7 @@ pub(super) fn with_index(
     Ok((pass.out, crossed))
 }
 
+/// One pass over a batch, which updates the indexes of members, bans and read counts.
 struct Pass<'a> {
     /// The store before the batch.
     read: &'a dyn Read,
@@ -99,7 +102,7 @@ struct Pass<'a> {
     entries: HashMap<Bytes, Standing>,
     /// The member counts of the groups that the batch has changed so far, by key prefix.
     counts: BTreeMap<Bytes, Counts>,
-    /// The rows with a cursor that the batch has changed so far, by key.
+    /// The member and cursor rows that the batch has changed so far, by key. `None`: deleted.
     rows: BTreeMap<Bytes, Option<Bytes>>,
     /// Ranges of complete groups that the batch deletes.
     cleared: Vec<(Bytes, Bytes)>,
@@ -126,7 +129,7 @@ impl Pass<'_> {
         }
     }
 
-    /// Processes the new value of a row.
+    /// Updates the indexes for the new value of a row. `None`: the row is deleted.
     fn row(&mut self, key: &Bytes, value: Option<&Bytes>) -> Result<(), StoreError> {
         if read_counts::counts(key) {
             self.rows.insert(key.clone(), value.cloned());
@@ -166,6 +169,7 @@ impl Pass<'_> {
         Ok(())
     }
 
+    /// What the index has about a member's row, after the changes of the batch so far.
     fn before(&self, key: &Bytes) -> Result<Standing, StoreError> {
         if let Some(standing) = self.entries.get(key) {
             return Ok(standing.clone());
@@ -185,7 +189,8 @@ impl Pass<'_> {
         }
     }
 
-    /// Updates the read counts. Returns whether a group became large or small.
+    /// Updates the read counts. Returns whether the cache `sizes` is outdated, because a group has
+    /// crossed the limit of `small` members, or whole groups were deleted.
     fn update_read_counts(&mut self, sizes: &Sizes, small: u64) -> Result<bool, StoreError> {
         let mut places: BTreeSet<Bytes> = self.counts.keys().cloned().collect();
         let of_rows = self.rows.keys().filter_map(|key| place_of(key));
@@ -220,6 +225,7 @@ impl Pass<'_> {
         self.rows.range(from..to)
     }
 
+    /// The difference that the batch makes to the read counts of a group.
     fn changes(&self, place: &Bytes) -> Result<ReadCounts, StoreError> {
         let mut counts = ReadCounts::default();
         for (key, now) in self.rows_of(place) {
@@ -235,6 +241,7 @@ impl Pass<'_> {
         Ok(counts)
     }
 
+    /// The complete read counts of a group after the batch, computed from all its rows.
     fn whole(&self, place: &Bytes) -> Result<ReadCounts, StoreError> {
         let mut counts = self.changes(place)?;
         if !self.is_cleared(place) {
@@ -243,6 +250,7 @@ impl Pass<'_> {
         Ok(counts)
     }
 
+    /// Whether the batch has deleted the whole group of this key, so that its stored value is void.
     fn is_cleared(&self, key: &[u8]) -> bool {
         let within = |(from, to): &(Bytes, Bytes)| &from[..] <= key && key < &to[..];
         self.cleared.iter().any(within)

@@ -18,6 +18,8 @@ impl Words {
     }
 }
 
+/// The byte offsets at which words begin. Each character that is no letter or digit, or is of a
+/// script without spaces, counts as a word of its own.
 fn word_starts(text: &str) -> impl Iterator<Item = usize> {
     let mut is_in_word = false;
     text.char_indices().filter_map(move |(at, c)| {

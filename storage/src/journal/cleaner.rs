@@ -89,6 +89,8 @@ impl Shared {
         self.copy(table, &values)
     }
 
+    /// Writes again, at the end of the journal, those of `values` that are still current, and
+    /// syncs.
     fn copy(&self, table: Table, values: &[Located]) -> Result<(), StoreError> {
         if values.is_empty() {
             return Ok(());

@@ -41,7 +41,9 @@ impl JournalFile {
         Ok(Self { start, path, file })
     }
 
-    /// Creates a durable file that continues a journal, which must be synced up to `start`.
+    /// Creates a durable file at the position `start`, up to which the journal must be synced.
+    /// `first` is the position of the oldest file that is still needed. Returns the file and its
+    /// salt.
     pub(super) fn create(
         folder: &Path,
         start: u64,

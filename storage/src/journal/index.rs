@@ -178,7 +178,7 @@ impl Index {
     }
 
     /// Scans up to `limit` keys from `from` on. Returns those of their values that are in the
-    /// oldest file, and the key at which to continue.
+    /// oldest file, and the key at which to continue (`None`: the scan is complete).
     pub(super) fn in_oldest_file(
         &self,
         table: Table,

@@ -24,7 +24,7 @@ use file::JournalFile;
 use index::{Index, Located};
 use record::{HEADER, Header, Salt};
 
-/// The size from which the journal begins a new file.
+/// The size of the newest file at which the journal begins another one.
 pub(crate) const FILE_BYTES: u64 = 32 * 1024 * 1024;
 /// The largest buffer that stays allocated between writes.
 const BUFFER_BYTES: usize = 4 * 1024 * 1024;
@@ -56,7 +56,8 @@ struct Writer {
 }
 
 impl Writer {
-    /// Writes zeros behind the last record, unless some are left, and not beyond `file_bytes`.
+    /// Writes zeros after the last record, unless some are left from the last time. They never
+    /// extend the file beyond `file_bytes`.
     fn write_zeros(&mut self, file_bytes: u64) -> Result<(), StoreError> {
         if self.end < self.zeros_end {
             return Ok(());
@@ -261,6 +262,7 @@ impl Shared {
         self.sync_file(&file, end)
     }
 
+    /// Syncs `file`, unless the journal is already durable up to the position `end`.
     fn sync_file(&self, file: &JournalFile, end: u64) -> Result<(), StoreError> {
         let _syncing = self.syncing.lock();
         self.health.check()?;

@@ -44,7 +44,8 @@ impl Recovered {
     }
 }
 
-/// Reads a journal that is known to be synced up to `synced`. Changes no file.
+/// Reads a journal that is known to be synced up to `synced`. Changes no file, but with
+/// `is_writable`, opens them for later writes.
 pub(super) fn recover(
     folder: &Path,
     synced: u64,

@@ -1,6 +1,6 @@
-//! Table Index: the group's prefix ([`Place::key`](crate::Place::key)), the kind of record
-//! (1), and what the records are sorted by. The table is derived from the rows of members
-//! alone ([`Indexed`](crate::Indexed)), so it is not part of a shard's snapshots.
+//! Table Index: the group's prefix ([`Place::key`](crate::Place::key)), the kind of record (1), and
+//! what the records are sorted by. The table is derived from the rows of members and their cursors
+//! ([`Indexed`](crate::Indexed)), so it is not part of a shard's snapshots.
 //!
 //! | kind | rest of the key | value |
 //! |---|---|---|
@@ -97,7 +97,8 @@ pub fn whole_nick<'a>(place: &[u8], key: &'a [u8]) -> Option<&'a str> {
         .flatten()
 }
 
-/// The key of the number of cursors in a span of seqs.
+/// The key of the number of read cursors in a span of seqs. `level` selects the size of the spans,
+/// and `span` is the number of one.
 #[must_use]
 pub fn read_count(place: &[u8], level: u8, span: u64) -> Bytes {
     key(place, &[&[TALLY, level], &span.to_be_bytes()])

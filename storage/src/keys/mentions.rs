@@ -39,7 +39,7 @@ pub fn recalled(place: &[u8], seq: u64) -> Bytes {
     Bytes::from([place, &[RECALLED], &seq.to_be_bytes()[..]].concat())
 }
 
-/// The key of the runs of recalled messages.
+/// The key of a group's `Recalls`: the ranges of recalled messages, which unread counts leave out.
 #[must_use]
 pub fn recalls(place: &[u8]) -> Bytes {
     Bytes::from([place, &[RECALLS]].concat())

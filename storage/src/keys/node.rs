@@ -33,7 +33,8 @@ pub const OLDER: &[u8] = b"older";
 pub const IDENTITY: &[u8] = b"identity";
 /// The format version of the values, in case it changes while the format of the store does not.
 pub const FORMAT: &[u8] = b"format";
-/// The version of the tables Index and Mentions. The key exists only if they are complete.
+/// The version of all indexes that [`Indexed`](crate::Indexed) maintains. The key exists only if
+/// they are complete.
 pub const INDEXED: &[u8] = b"indexed";
 /// The position at which the scrub (the check of all logs for damage) continues: the seq as u64,
 /// then the key of a head.
@@ -76,8 +77,8 @@ pub fn replica(shard: ShardId) -> Bytes {
     Bytes::from(key)
 }
 
-/// The time when the home of a shard last answered this node, in milliseconds since 1970:
-/// u64.
+/// The key of the time when the home of a shard last answered this node, in milliseconds since
+/// 1970: u64.
 #[must_use]
 pub fn lease(shard: ShardId) -> Bytes {
     let mut key = LEASE.to_vec();
@@ -85,14 +86,15 @@ pub fn lease(shard: ShardId) -> Bytes {
     Bytes::from(key)
 }
 
-/// The key that exists if the group at `place` has a name with this checksum. With an empty
-/// `place`, the prefix of all such keys.
+/// The key that exists if the group with the key prefix `place` has a name with this checksum. With
+/// an empty `place`, the prefix of all such keys.
 #[must_use]
 pub fn named(checksum: [u8; 2], place: &[u8]) -> Bytes {
     Bytes::from([NAMED, &checksum[..], place].concat())
 }
 
-/// Exists if the account at a place has an address or a user name with this checksum.
+/// The key that exists if the account in the group with the key prefix `place` has an e-mail
+/// address or a user name with this checksum.
 #[must_use]
 pub fn account(checksum: [u8; 2], place: &[u8]) -> Bytes {
     Bytes::from([ACCOUNT, &checksum[..], place].concat())
@@ -195,7 +197,7 @@ pub fn horizon(older: u64) -> Bytes {
     Bytes::from([HORIZON, &older.to_be_bytes()].concat())
 }
 
-/// The keys of this node's copies of all groups in slots `first..=last` of `region`.
+/// The range of the [`copy`] keys of all groups in slots `first..=last` of `region`.
 #[must_use]
 pub fn copies_of(region: RegionId, first: Slot, last: Slot) -> (Bytes, Bytes) {
     let (from, to) = super::slots::range(region, first, last);
@@ -211,8 +213,8 @@ pub fn copy(group: &GroupId) -> Bytes {
     Bytes::from(key)
 }
 
-/// A tentative message, which this node keeps until the home of its group has answered: a
-/// `Command` with an append.
+/// The key of a tentative message, which this node keeps until the home of its group has answered:
+/// a `Command` with an append.
 #[must_use]
 pub fn tentative(group: &GroupId, id: &MessageId) -> Bytes {
     let mut key = TENTATIVE.to_vec();
@@ -227,8 +229,8 @@ pub fn tentatives() -> (Bytes, Bytes) {
     super::prefix_range(TENTATIVE)
 }
 
-/// Exists while files of the store may contain the former text of an erased entry. `entry`: its
-/// key in table Log.
+/// The key that exists while files of the store may contain the former text of an erased entry.
+/// `entry` is the entry's key in table Log.
 #[must_use]
 pub fn erased(entry: &[u8]) -> Bytes {
     Bytes::from([ERASED, entry].concat())
@@ -260,8 +262,8 @@ pub fn purge(shard: ShardId) -> Bytes {
     Bytes::from([PURGE, &shard.0.to_be_bytes()].concat())
 }
 
-/// Exists until this node has purged its files after an erasure. `erasure` is also the value: the
-/// user (16), and the end of the sweep as u64.
+/// The key that exists until this node has purged its files after the erasure of a user. `erasure`
+/// is also the value: the user (16), and when the erasure's sweep ended, in milliseconds as u64.
 #[must_use]
 pub fn waiting_erasure(erasure: &[u8]) -> Bytes {
     Bytes::from([WAITING_ERASURE, erasure].concat())

@@ -28,13 +28,14 @@ pub fn range(shard: ShardId, from: u64, to: u64) -> (Bytes, Bytes) {
     (key(shard, from), key(shard, to))
 }
 
-/// The keys of all deliveries of a shard.
+/// The keys of all records of a shard: its deliveries, tasks and positions of consumers.
 #[must_use]
 pub fn shard_range(shard: ShardId) -> (Bytes, Bytes) {
     super::prefix_range(&shard.0.to_be_bytes())
 }
 
-/// The key of a task of the ledger, which is due at `ms`, in milliseconds since 1970.
+/// The key of a task of the ledger, which is due at `ms`, in milliseconds since 1970. `payment` is
+/// the task's id.
 #[must_use]
 pub fn due(shard: ShardId, ms: u64, payment: &[u8]) -> Bytes {
     Bytes::from([&key(shard, u64::MAX), &ms.to_be_bytes()[..], payment].concat())

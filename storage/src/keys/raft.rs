@@ -17,7 +17,7 @@ pub enum Kind {
     Committed = 2,
     /// The last log id purged from the log; one record.
     Purged = 3,
-    /// The metadata of the current snapshot; one record.
+    /// The applied position, in the form of a snapshot's metadata; one record.
     Snapshot = 4,
     /// The snapshot whose installation has begun and must be finished; one record.
     Installing = 5,
@@ -53,7 +53,7 @@ pub struct RaftKey {
     pub shard: ShardId,
     /// Kind of record.
     pub kind: Kind,
-    /// The entry's index; 0 for the other kinds.
+    /// The index of a log entry, or the number of a snapshot's part; 0 for the other kinds.
     pub index: u64,
 }
 
@@ -91,7 +91,7 @@ pub fn retired(shard: ShardId) -> Bytes {
     key(shard, Kind::Retired, 0)
 }
 
-/// The key of the snapshot's metadata.
+/// The key of the applied position, which is stored as a snapshot's metadata.
 #[must_use]
 pub fn snapshot(shard: ShardId) -> Bytes {
     key(shard, Kind::Snapshot, 0)

@@ -21,7 +21,7 @@ pub enum Related {
     Thread(u64),
     /// A reply in the thread that begins with `root`.
     Reply { root: u64, seq: u64 },
-    /// An edit or a recall.
+    /// The entry `seq` edits the message `target`, or with `recalls`, recalls it.
     Change {
         target: u64,
         recalls: bool,

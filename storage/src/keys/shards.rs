@@ -12,7 +12,7 @@ pub fn key(shard: ShardId) -> Bytes {
     Bytes::copy_from_slice(&shard.0.to_be_bytes())
 }
 
-/// The key of `shard` as a range.
+/// All keys of a shard in this table: its own key, and those of its [`homes`](super::homes).
 #[must_use]
 pub fn range(shard: ShardId) -> (Bytes, Bytes) {
     super::prefix_range(&shard.0.to_be_bytes())

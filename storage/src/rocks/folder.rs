@@ -100,7 +100,6 @@ impl Folder {
         })
     }
 
-    /// The folder.
     pub(super) fn path(&self) -> &Path {
         &self.path
     }
@@ -117,6 +116,7 @@ impl Folder {
     }
 }
 
+/// Converts the result of an attempt to lock the folder `path`.
 fn locked(path: &Path, result: Result<(), TryLockError>) -> Result<(), StoreError> {
     match result {
         Ok(()) => Ok(()),
@@ -130,6 +130,7 @@ fn locked(path: &Path, result: Result<(), TryLockError>) -> Result<(), StoreErro
     }
 }
 
+/// The content of the file `FORMAT`, or `None` if it does not exist.
 fn read_format(path: &Path) -> Result<Option<String>, StoreError> {
     match fs::read(path.join(FORMAT)) {
         Ok(bytes) => Ok(Some(String::from_utf8_lossy(&bytes).into_owned())),

@@ -38,8 +38,8 @@ const NEIGHBOURS: &str = "memtable_batch_lookup_optimization=true";
 const SHORT_MANIFEST: &str =
     "max_manifest_file_size=1;max_manifest_space_amp_pct=0;manifest_preallocation_size=0";
 
-/// Keys with the same prefix are often written in ascending order. With this option, a memtable
-/// remembers for each prefix where it has inserted the last key, and begins there.
+/// The option that makes a memtable remember, for each key prefix of `prefix` bytes, where it last
+/// inserted a key, and search from there. Such keys are often written in ascending order.
 fn in_order(prefix: usize) -> String {
     format!("memtable_insert_with_hint_prefix_extractor=capped:{prefix}")
 }

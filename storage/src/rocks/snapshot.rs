@@ -22,16 +22,19 @@ self_cell!(
     }
 );
 
-/// `LOOKS` is the maximum number of times that a rewrite checks whether the snapshots have ended;
-/// `LOOK_AGAIN` is the interval. While a voter is down, its leader nearly always holds a snapshot,
-/// because each attempt to reach the voter takes seconds.
+/// How often a rewrite checks at most whether the snapshots have ended. It is high because a leader
+/// nearly always holds a snapshot while a voter is down: each attempt to reach the voter takes
+/// seconds.
 const LOOKS: u32 = 6_000;
+/// The interval between two of these checks.
 const LOOK_AGAIN: Duration = Duration::from_millis(10);
 
+/// Holds one snapshot. `None` once it has ended.
 type Slot = Arc<RwLock<Option<OwnedSnapshot>>>;
 
 #[derive(Default)]
 struct Alive {
+    /// The id of the next snapshot.
     next: u64,
     slots: BTreeMap<u64, Slot>,
 }

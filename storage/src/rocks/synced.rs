@@ -40,14 +40,16 @@ pub(super) struct Syncs {
     /// The prefix of each mark. It is random and secret, so that no stored message can look like a
     /// mark.
     identity: Vec<u8>,
+    /// The highest sequence number for which a mark was written.
     marked: AtomicU64,
-    /// The position up to which the journal is synced. `journal_stored` is the last such position
-    /// that was stored.
+    /// The position up to which the journal is synced. Empty until the journal is opened.
     journal: OnceLock<Arc<AtomicU64>>,
+    /// The last position that was stored under [`JOURNAL_SYNCED`].
     journal_stored: AtomicU64,
 }
 
 impl Syncs {
+    /// Prepares the syncs of `db`, and durably stores [`HAS_MARKS`] in it if that is missing.
     pub(super) fn of(db: &Db) -> Result<Self, Error> {
         if db.get(HAS_MARKS)?.is_none() {
             db.put(HAS_MARKS, b"")?;

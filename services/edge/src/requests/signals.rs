@@ -53,7 +53,8 @@ pub(super) async fn send(
     let Some(signal) = request.signal else {
         return Err(invalid("a signal needs a count or a value"));
     };
-    // The fan-out ensures that the user of a live session is a member or a watcher.
+    // A session is live in a group while the fan-out sends it the group's entries, which it does
+    // only for a member or a watcher.
     if !core.fanout.is_live(&session.recipient, &group) {
         let detail = "the edge is checking your access to the group: try again";
         return Err(match core.fanout.is_active(&session.recipient, &group) {

@@ -49,6 +49,7 @@ pub(super) async fn remove(
     set(session, group_id(&request.group)?, sticker, true).await
 }
 
+/// Stores a sticker in the group, or with `removed`, deletes the one with its name.
 async fn set(
     session: &Session,
     group: GroupId,

@@ -15,8 +15,8 @@ use super::arguments::{group_id, invalid, too_many};
 use crate::session::Session;
 use crate::streamed::{self, Piece};
 
-/// Checks an entry that may begin or finish a streamed message. For a finishing edit, charges the
-/// user's quota for the bytes that the pieces have not covered.
+/// Checks an entry that may begin or finish a streamed message. For a finishing edit, drops this
+/// edge's text of the message, and charges the quota for the bytes not yet charged as pieces.
 pub(super) async fn admit(session: &Session, group: GroupId, send: &Send) -> Result<(), Fault> {
     match (send.kind(), Streaming::try_from(send.streaming)) {
         (_, Ok(Streaming::None)) | (Kind::Message, Ok(Streaming::Writing)) => Ok(()),

@@ -29,6 +29,7 @@ const ALL: Option<UserRight> = None;
 /// The handler checks the rights itself, because the required right, or whether the user may reach
 /// another user, depends on the request's content.
 const BY_CONTENT: Option<UserRight> = None;
+/// The user's kind must have this right. The same holds for `INVITE` and `DIRECTORY`.
 const CREATE: Option<UserRight> = Some(UserRight::Create);
 const INVITE: Option<UserRight> = Some(UserRight::Invite);
 const DIRECTORY: Option<UserRight> = Some(UserRight::Directory);
@@ -192,7 +193,8 @@ requests! {
 #[derive(Default)]
 pub(crate) struct Needs {
     pub(crate) cost: Cost,
-    /// The memory that the lists of the request take in addition to its frame, in bytes.
+    /// The memory that the request's repeated fields take once decoded, in addition to its frame,
+    /// in bytes.
     pub(crate) list_bytes: usize,
 }
 

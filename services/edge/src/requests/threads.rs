@@ -11,6 +11,7 @@ use super::groups::newest;
 use super::private::hidden_in_groups;
 use crate::session::Session;
 
+/// Sets how far the user has read a thread, and whether they follow it.
 pub(super) async fn mark(
     session: &Session,
     request: &MarkThread,

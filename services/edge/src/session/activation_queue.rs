@@ -22,6 +22,7 @@ pub(crate) struct ActivationQueue(Mutex<Queue>);
 #[derive(Default)]
 struct Queue {
     waiting: VecDeque<ActivationRequest>,
+    /// Whether the task that handles the requests has been started.
     running: bool,
     /// Whether any request since the task started asks to watch a group.
     watches: bool,

@@ -18,15 +18,17 @@ pub(crate) enum FileUse {
     Recalls(u64),
 }
 
-/// Files that a command has named or recalled, for the media service.
+/// The files that a command attaches to an entry or detaches by a recall, for the media service.
 pub(crate) enum FileChanges {
     Named(Vec<ObjectId>),
+    /// The seqs of the versions of the recalled message that have files, and these files.
     Recalled(Vec<u64>, Vec<ObjectId>),
 }
 
 impl Session {
     /// Checks the files of a message before it is proposed. For a recall, finds the files of the
-    /// message, because nobody can read them afterwards.
+    /// message, because nobody can read them afterwards. Returns what to pass to
+    /// [`Session::report_files`] after the commit, or `None` if there is nothing to report.
     pub(crate) async fn prepare_files(
         &self,
         group: GroupId,

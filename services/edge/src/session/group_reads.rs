@@ -53,7 +53,7 @@ impl Session {
         }
     }
 
-    /// Waits until the head is at least at `seq`.
+    /// Waits until the nearest replica has the entry `seq`, and returns the group's head.
     ///
     /// # Errors
     /// `not_here` at the deadline.
@@ -79,7 +79,8 @@ impl Session {
         }
     }
 
-    /// The user's cursor, or `None` if the user has not read anything yet.
+    /// The user's read cursor, including an update that this edge has not yet sent to the group's
+    /// home. `None` if the user has not read anything yet.
     pub(crate) async fn own_cursor(&self, group: GroupId) -> Result<Option<CursorValue>, Fault> {
         let key = RowKey::Cursor(self.user);
         let row = self.core.cluster_port.row(group, key).await?;

@@ -52,7 +52,8 @@ impl Session {
         Ok(outcome)
     }
 
-    /// Whether the limits for new users apply. They also apply while the user's age is unknown.
+    /// Whether the user was created so recently that the limits for new users apply. If there are
+    /// such limits, they also apply while the user's age is unknown.
     pub(crate) async fn is_new(&self) -> bool {
         let new_ms = self.moderation().map_or(0, |service| service.new_user_ms());
         if new_ms == 0 {

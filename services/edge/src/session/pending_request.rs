@@ -45,7 +45,8 @@ impl OpenRequests {
         }
     }
 
-    /// Waits for the memory that a request of `len` bytes needs.
+    /// Waits until `len` bytes of the session's memory budget are free, and reserves them. Never
+    /// `None` in practice, because the semaphore is never closed.
     pub(crate) async fn room(&self, len: usize) -> Option<OwnedSemaphorePermit> {
         let permits = len.clamp(1, self.max_bytes) as u32;
         Arc::clone(&self.bytes)
@@ -54,6 +55,7 @@ impl OpenRequests {
             .ok()
     }
 
+    /// Registers an open request. The permit counts it against `max_count` until it is dropped.
     fn add(&self, id: u64) -> Result<OwnedSemaphorePermit, NotAccepted> {
         let mut ids = self.ids.lock();
         if ids.contains(&id) {
@@ -66,6 +68,7 @@ impl OpenRequests {
         Ok(permit)
     }
 
+    /// Whether every request has had its reply encoded, or was dropped.
     fn is_empty(&self) -> bool {
         self.ids.lock().is_empty()
     }
@@ -81,6 +84,7 @@ impl OpenRequests {
 pub(crate) struct PendingRequest {
     pub(crate) session: Arc<Session>,
     id: u64,
+    /// Whether `id` has been released, so that the client may use it again.
     answered: AtomicBool,
     _count: OwnedSemaphorePermit,
     _bytes: Option<OwnedSemaphorePermit>,

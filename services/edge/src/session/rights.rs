@@ -1,5 +1,5 @@
-//! Checks what the kind of a session's user allows. Each check reads the user's row, and the
-//! request fails if that read fails.
+//! Checks the rights that come with the kind (the account type) of a session's user. Each check
+//! reads the user's row, and the request fails if that read fails.
 
 use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_actions::{Entrance, entrance, invite_holds, invites_of, team};
@@ -37,6 +37,7 @@ impl Session {
         }
     }
 
+    /// Whether the user's kind has this right.
     pub(crate) async fn may(&self, right: UserRight) -> Result<bool, Fault> {
         let person = self.own_person().await?;
         let placement = self.core.cluster_port.placement();

@@ -63,6 +63,8 @@ impl Session {
     }
 
     /// Checks that the session may watch the group. Returns `None` if the user is a member.
+    /// `watched_from` is `Some` if the session already has the group active as a watcher: the first
+    /// seq that it sees, or 0 until the activation has finished.
     async fn watcher(
         &self,
         group: GroupId,
@@ -136,8 +138,8 @@ impl Session {
         Ok((!is_member).then_some(followed))
     }
 
-    /// Whether the nearest replica or the home knows the user as a member. If not, the user becomes
-    /// a watcher, so no leader has to confirm the answer.
+    /// Whether the nearest replica or the home knows the user as a member. A false "no" only makes
+    /// the user a watcher, so no leader has to confirm the answer.
     async fn has_joined(&self, group: GroupId) -> bool {
         let (port, key) = (&self.core.cluster_port, RowKey::Member(self.user));
         let is_member = |row| member_of(row).is_ok();

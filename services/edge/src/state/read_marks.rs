@@ -1,5 +1,5 @@
-//! Rate-limits the read marks of large groups, because each mark travels to every node that has the
-//! group.
+//! Rate-limits the read marks (a client's reports of how far its user has read) of large groups,
+//! because each mark travels to every node that has the group.
 //!
 //! A reader's first mark goes to the home at once. After that, only the furthest mark is sent after
 //! each pause. Marks are held back only while the user's only session is in use and has the group
@@ -17,7 +17,7 @@ use tokio::time::Instant;
 use super::Core;
 use crate::outbound::recipient::{Recipient, SessionId};
 
-/// Time after the cluster accepts a mark by which the home and its followers have it, unless they
+/// How long an accepted mark takes at most to reach the group's home and its followers, unless they
 /// fail.
 const SETTLE: Duration = limits::CURSOR_FLUSH.saturating_mul(3);
 
@@ -29,6 +29,7 @@ pub(crate) struct Mark {
     pub(crate) is_hidden: bool,
 }
 
+/// The rate-limiting state of one user in one group.
 struct Reader {
     session: SessionId,
     /// The furthest mark.
@@ -40,6 +41,7 @@ struct Reader {
 }
 
 impl Reader {
+    /// Whether the furthest mark was sent, and has had time to reach the home and its followers.
     fn is_settled(&self, now: Instant) -> bool {
         !self.is_held && now >= self.sent + SETTLE
     }
@@ -178,6 +180,7 @@ impl Core {
         }
     }
 
+    /// Queues a mark for the group's home. Returns false if the cluster's queue is full.
     fn send_mark(&self, user: UserId, group: GroupId, mark: Mark) -> bool {
         let progress = Progress {
             read: mark.cursor.seq,

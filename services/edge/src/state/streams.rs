@@ -12,7 +12,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
-/// The writer of a message, its group and its seq.
+/// The writer of a message (`None`: the application), its group and its seq.
 pub(crate) type StreamKey = (Option<UserId>, GroupId, u64);
 
 pub(crate) fn key_of(writer: Writer) -> StreamKey {
@@ -21,6 +21,7 @@ pub(crate) fn key_of(writer: Writer) -> StreamKey {
 
 /// One message that is being written.
 pub(crate) struct Stream {
+    /// The message as it was last read from the log or saved to it.
     pub(crate) stored: StreamedMessage,
     /// The writer's session, to whose pieces the offsets in `text` refer.
     pub(crate) session: u64,
@@ -31,7 +32,8 @@ pub(crate) struct Stream {
     pub(crate) passed: usize,
     /// Number of bytes of `text` that have been sent to viewers.
     pub(crate) published: usize,
-    /// The `revision` for each [`StreamPiece`] of this text.
+    /// The `revision` for each [`StreamPiece`] of this text. It rises when the writer replaces text
+    /// that has already passed the word lists.
     pub(crate) revision: u64,
     /// Whether the moderation webhook must see a text first. If so, viewers get only saved texts,
     /// and no pieces.
@@ -44,6 +46,7 @@ pub(crate) struct Stream {
     pub(crate) save_at: Option<Instant>,
     /// When the writer's rights and the state of the message are read again.
     pub(crate) check_at: Instant,
+    /// When the message is marked as interrupted, unless another piece arrives first.
     pub(crate) interrupt_at: Instant,
 }
 
@@ -122,7 +125,7 @@ impl Streams {
         self.0.lock().remove(&key)
     }
 
-    /// Whether this stream has not ended.
+    /// Whether `stream` is still the one under `key`: it was neither removed nor replaced.
     pub(crate) fn has(&self, key: StreamKey, stream: &SharedStream) -> bool {
         self.get(key).is_some_and(|held| Arc::ptr_eq(&held, stream))
     }

@@ -1,5 +1,5 @@
-//! Reads whose results watchers share. Watchers arrive in crowds, and the group's home would
-//! otherwise get a request from each.
+//! Reads whose results are shared among watchers: people who read a group without being members.
+//! Watchers arrive in crowds, and the group's home would otherwise get a request from each.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,7 +26,9 @@ pub(super) struct WatcherReads {
     keys: SharedReads<String, Option<GroupId>>,
     /// Reads of a group's row, keyed by the group and by whether the read goes to its home.
     values: SharedReads<(GroupId, bool), GroupValue>,
+    /// Reads of whether a group admits watchers, for [`Core::confirm_watchable`].
     admissions: SharedReads<GroupId, bool>,
+    /// The waits for a replica on this node, for [`Core::follow_for_watchers`].
     copies: SharedReads<GroupId, Arc<GroupSubscription>>,
     /// Reads of threads, keyed by the group and the range of seqs.
     threads: SharedReads<(GroupId, u64, u64), Threads>,
@@ -71,7 +73,9 @@ impl Core {
         self.watcher_reads.admissions.get(group, read).await
     }
 
-    /// Makes this node follow a watchable group, and waits until its own replica admits watchers.
+    /// Makes this node follow a watchable group, and waits up to [`COPY_WAIT`] until its own
+    /// replica admits watchers. The node follows the group as long as the returned subscription
+    /// exists.
     pub(crate) async fn follow_for_watchers(
         &self,
         group: GroupId,

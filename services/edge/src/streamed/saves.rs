@@ -28,8 +28,8 @@ pub(super) struct Edit<'a> {
 }
 
 impl Edit<'_> {
-    /// Proposes the edit, and returns its seq, or 0 if it changed nothing. A new text is moderated
-    /// like that of any edit.
+    /// Proposes the edit, and returns its seq, or 0 if it changed nothing. A new `text` is
+    /// moderated like that of any edit; `None` keeps the stored text.
     async fn propose(&self, core: &Core, text: Option<&str>) -> Result<u64, Fault> {
         let port = &*core.cluster_port;
         let op = self.stored.edit(port, self.state, text, self.stopped_by)?;
@@ -58,7 +58,7 @@ impl Edit<'_> {
     }
 }
 
-/// An edit that is due, with all that it needs of its stream.
+/// A save or an interruption that is due, with the data that it needs copied out of the stream.
 struct Step {
     stored: StreamedMessage,
     state: Streaming,
@@ -66,7 +66,7 @@ struct Step {
     text: String,
 }
 
-/// Starts the task of a stream. It outlives the session of the writer.
+/// Starts the task that saves and interrupts a stream. The task outlives the writer's session.
 pub(super) fn start(core: Arc<Core>, key: StreamKey, shared: SharedStream) {
     tokio::spawn(async move {
         let work = run(&core, key, &shared);
@@ -105,6 +105,7 @@ async fn run(core: &Core, key: StreamKey, shared: &SharedStream) {
     }
 }
 
+/// Returns the interruption or the save that is due, if any. A save clears the stream's `save_at`.
 fn due_step(stream: &mut Stream, now: Instant) -> Option<Step> {
     let (state, text) = if now >= stream.interrupt_at {
         (Streaming::Interrupted, stream.text.clone())

@@ -1,5 +1,5 @@
 //! The mentions and recalls among archived entries. The index forgets an entry that leaves the
-//! store, so these come from the rows of the parts.
+//! store, so these come from the rows that describe the parts of the archive.
 
 use folkmoot_wire::UserId;
 use folkmoot_wire::archive::Part;

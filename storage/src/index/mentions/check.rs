@@ -50,6 +50,7 @@ pub(in crate::index) fn check(read: &dyn Read) -> Result<Option<String>, StoreEr
 struct Expected(BTreeMap<UserId, BTreeMap<u64, bool>>);
 
 impl Expected {
+    /// Applies the next entry of the group's log to the expected mentions.
     fn entry(&mut self, seq: u64, stored: &Bytes) {
         let Some(Outline { header, erased }) = Outline::of(stored) else {
             return;
@@ -72,6 +73,8 @@ impl Expected {
         }
     }
 
+    /// Describes the first user whose stored mentions are not the expected ones. `None` if all
+    /// match.
     fn differs(&self, read: &dyn Read, place: &[u8]) -> Result<Option<String>, StoreError> {
         for (user, seqs) in &self.0 {
             let last = seqs.iter().rev().take(limits::MENTIONS_KEPT);

@@ -21,6 +21,7 @@ impl Record {
         stored.map_or(Ok(Self::default()), |stored| Self::stored(&stored))
     }
 
+    /// Decodes a stored record.
     pub(super) fn stored(bytes: &Bytes) -> Result<Self, StoreError> {
         let stored: StoredMentions = value::decode_value(bytes.clone())?;
         let mut seqs: BTreeMap<u64, bool> = stored.seqs.into_iter().map(|s| (s, false)).collect();
@@ -45,6 +46,8 @@ impl Record {
         out.put(Table::Mentions, key, value::encode_value(&stored));
     }
 
+    /// Adds a mention, and drops the oldest one beyond the limit. A withdrawn mention stays
+    /// withdrawn.
     pub(super) fn add(&mut self, seq: u64, withdrawn: bool) {
         *self.0.entry(seq).or_default() |= withdrawn;
         if self.0.len() > limits::MENTIONS_KEPT {
@@ -58,20 +61,20 @@ impl Record {
         }
     }
 
-    /// Removes entries. Returns whether there were any.
+    /// Removes the mentions in the entries `seqs`. Returns whether there were any.
     pub(super) fn remove(&mut self, seqs: &Range<u64>) -> bool {
         let before = self.0.len();
         self.0.retain(|seq, _| !seqs.contains(seq));
         before != self.0.len()
     }
 
-    /// The entries that are not recalled, ascending.
+    /// The seqs of the mentions that are not withdrawn, ascending.
     pub(super) fn present(&self) -> impl Iterator<Item = u64> {
         let kept = self.0.iter().filter(|(_, withdrawn)| !**withdrawn);
         kept.map(|(seq, _)| *seq)
     }
 
-    /// The number of entries after `seq` that are not recalled.
+    /// The number of mentions after `seq` that are not withdrawn.
     pub(super) fn count_after(&self, seq: u64) -> u64 {
         let behind = self.0.range(seq.saturating_add(1)..);
         behind.filter(|(_, withdrawn)| !**withdrawn).count() as u64

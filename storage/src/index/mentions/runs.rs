@@ -50,6 +50,8 @@ pub(super) fn add_mention_of_all(recalls: &mut Recalls, message: &MentionHeader)
     }
 }
 
+/// Adds the entry `seq`, whose running count is `count`, and merges it with adjacent runs. Drops
+/// the oldest run beyond the limit.
 fn add(runs: &mut Vec<CountRun>, count: u64, seq: u64) {
     let Some(before) = count.checked_sub(1) else {
         return;
@@ -74,8 +76,8 @@ fn add(runs: &mut Vec<CountRun>, count: u64, seq: u64) {
     }
 }
 
-/// Removes the runs that lie entirely within these seqs. A run that a cut divides stays whole,
-/// because counts begin at the floor.
+/// Removes the runs that lie entirely within these seqs. A run that is only partly deleted stays
+/// whole, which is harmless because unread counts begin after the deleted entries.
 pub(super) fn remove(recalls: &mut Recalls, seqs: &Range<u64>) {
     for runs in [&mut recalls.messages, &mut recalls.at_all] {
         runs.retain(|run| !(seqs.contains(&run.first_seq) && seqs.contains(&run.last_seq)));

@@ -83,6 +83,7 @@ impl Expected {
         }
     }
 
+    /// The replies that are not recalled, each as its seq and that of its thread's first message.
     fn replies(&self) -> impl Iterator<Item = (u64, u64)> {
         let kept = |(seq, _): &(&u64, &u64)| !self.recalled.contains(seq);
         let replies = self.replies.iter().filter(kept);
@@ -93,10 +94,13 @@ impl Expected {
         self.replies().map(|(_, root)| root).collect()
     }
 
+    /// The number of records that table Related must have for this group.
     fn records(&self) -> usize {
         self.replies().count() + self.threads().len() + self.changes.len()
     }
 
+    /// Describes the first recalled text that the log still has, or else the first wrong record of
+    /// the group with the key prefix `place`. `None` if all is right.
     fn differs(&self, read: &dyn Read, place: &[u8]) -> Result<Option<String>, StoreError> {
         let is_recalled = |(message, _): &&(u64, u64)| self.recalled.contains(message);
         if let Some((message, seq)) = self.texts.iter().find(is_recalled) {

@@ -119,7 +119,7 @@ fn all_replies(
     let mut earlier = earlier.filter(|seq| before == 0 || **seq < before);
     if !seqs.is_empty() {
         // Archived replies wait for the next page, so that the newest ones do not depend on the
-        // bucket being reachable.
+        // archive being reachable.
         return Ok((seqs, earlier.next().is_some()));
     }
     seqs.extend(earlier.by_ref().take(limit));
@@ -142,7 +142,8 @@ fn current_change(
     Ok(recalls.chain(edits).find(|change| *change > 0))
 }
 
-/// The first visible entry at or after a time, or else the newest one. HLCs rise with the seq.
+/// The seq of the first visible entry at or after a time, or else of the newest one; 0 if no entry
+/// is visible. A binary search finds it, because timestamps rise with the seq.
 fn seq_at_time(
     read: &dyn Read,
     (place, head): (&Place, &Head),

@@ -18,9 +18,9 @@ use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, value};
 /// Length of the hash in a deduplication record.
 const HASH_LEN: usize = 16;
 
-/// Erases an entry, and notes that the files of the store may still have its former text. The note
-/// is made even for an entry that arrives without text, because a version from before the recall
-/// may have been stored here.
+/// Erases the text of the entry with this key, and stores a note in table Node that the files of
+/// the store may still have that text. The note is made even for an entry that arrives without
+/// text, because a version from before the recall may have been stored here.
 pub(super) fn erase(after: &mut After, key: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
     let Some(stored) = after.get(Table::Log, key)? else {
         return Ok(());
@@ -152,8 +152,8 @@ pub fn without_recalled(
     })
 }
 
-/// The keys, in the tables Log and Dedup, of entries whose former text may still be in the files
-/// of the store: at most `limit`, in order.
+/// The erased entries whose former text may still be in the files of the store: at most `limit`, in
+/// order.
 ///
 /// # Errors
 /// If the store fails.
