@@ -43,12 +43,10 @@ pub struct PresenceChange {
 #[derive(Debug)]
 pub struct Table {
     bounds: Bounds,
-    /// The number of sessions of each user.
+    /// The sessions of each user of this edge.
     here: BTreeMap<UserId, SessionCounts>,
     /// The sessions that are away: connected, but not in use.
     away: BTreeSet<Session>,
-    /// The users of this edge who also have sessions at other edges.
-    several: BTreeSet<UserId>,
     /// The users whom each session watches, by group.
     sessions: BTreeMap<Session, BTreeMap<GroupId, BTreeSet<UserId>>>,
     watched: BTreeMap<UserId, Watched>,
@@ -62,6 +60,10 @@ pub struct Table {
 struct SessionCounts {
     all: usize,
     in_use: usize,
+    /// Whether the user also has sessions at other edges.
+    several: bool,
+    /// The stamp of the report that has set `several`.
+    stamp: Stamp,
 }
 
 #[derive(Debug, Default)]
@@ -112,7 +114,6 @@ impl Table {
             bounds,
             here: BTreeMap::new(),
             away: BTreeSet::new(),
-            several: BTreeSet::new(),
             sessions: BTreeMap::new(),
             watched: BTreeMap::new(),
             unreported: BTreeMap::new(),
@@ -173,7 +174,6 @@ impl Table {
         sessions.get_mut().all -= 1;
         if sessions.get().all == 0 {
             sessions.remove();
-            self.several.remove(&user);
             let unreported = self.unreported.entry(user).or_default();
             (unreported.here, unreported.left_away) = (true, was_away);
         }
@@ -187,17 +187,16 @@ impl Table {
     /// Whether this session is in use, and the user has no other one at any edge.
     #[must_use]
     pub fn uses_only(&self, user: &UserId, session: Session) -> bool {
-        let is_one = |counts: &SessionCounts| counts.all == 1 && counts.in_use == 1;
-        self.sessions.contains_key(&session)
-            && self.here.get(user).is_some_and(is_one)
-            && !self.several.contains(user)
+        let is_one =
+            |counts: &SessionCounts| counts.all == 1 && counts.in_use == 1 && !counts.several;
+        self.sessions.contains_key(&session) && self.here.get(user).is_some_and(is_one)
     }
 
     /// Whether a user may have sessions at other edges. Always true for a user without a session in
     /// this table, because the home reports it only for users who have one.
     #[must_use]
     pub fn has_other_edges(&self, user: &UserId) -> bool {
-        self.several.contains(user) || !self.here.contains_key(user)
+        self.here.get(user).is_none_or(|sessions| sessions.several)
     }
 
     /// Queues a notification for a user's other edges that the user's own state in a group has
@@ -499,12 +498,13 @@ impl Table {
     }
 
     /// Stores a user's presence as their home has reported it, and returns the changes for the
-    /// watching sessions. A report with an outdated `stamp` updates only `several`.
+    /// watching sessions. Ignores a report with an outdated `stamp`.
     fn set(&mut self, user: UserId, stamp: Stamp, presence: Presence) -> Vec<PresenceChange> {
-        match presence.several && self.here.contains_key(&user) {
-            true => self.several.insert(user),
-            false => self.several.remove(&user),
-        };
+        if let Some(sessions) = self.here.get_mut(&user)
+            && !stamp.is_before(&sessions.stamp)
+        {
+            (sessions.several, sessions.stamp) = (presence.several, stamp);
+        }
         let Some(watched) = self.watched.get_mut(&user) else {
             return Vec::new();
         };

@@ -5,7 +5,7 @@ mod model;
 
 use std::collections::BTreeMap;
 
-use folkmoot_ports::presence::{Nudge, Presence, PresenceUpdate, Stamp};
+use folkmoot_ports::presence::{Nudge, Presence, PresenceUpdate, Stamp, States};
 use folkmoot_wire::{GroupId, RegionId, ShardId, Slot, UserId};
 
 use super::*;
@@ -276,6 +276,37 @@ fn a_user_who_was_only_added_is_visible_after_typing_or_posting() {
     assert_eq!(again, [(group(1), true, false)], "as it is by now");
     let told = seen(table.heard(&is(4, false, None), home));
     assert_eq!(told, [(group(1), false, false), (group(2), false, false)]);
+}
+
+#[test]
+fn an_outdated_report_does_not_change_whether_a_user_has_other_edges() {
+    let mut edge = table();
+    edge.came(1, user(2));
+    for (number, several, expected) in [
+        (2, true, true),
+        (1, false, true),
+        (4, false, false),
+        (3, true, false),
+    ] {
+        let stamp = Stamp {
+            shard: ShardId(1),
+            term: 1,
+            number,
+        };
+        let presence = Presence {
+            online: true,
+            typing: None,
+            several,
+        };
+        let states = States {
+            stamp,
+            users: vec![(user(2), presence)],
+            nudges: Vec::new(),
+        };
+        edge.heard(&states, home);
+        assert_eq!(edge.has_other_edges(&user(2)), expected, "report {number}");
+        assert_eq!(edge.uses_only(&user(2), 1), !expected, "report {number}");
+    }
 }
 
 #[test]
