@@ -105,13 +105,17 @@ impl Streams {
     /// Adds a stream. This replaces and ends an existing stream with the same key.
     ///
     /// # Errors
-    /// When the user or the edge has too many.
+    /// When the user or the edge has too many other streams.
     pub(crate) fn add(&self, key: StreamKey, stream: &SharedStream) -> Result<(), Fault> {
         let mut all = self.0.lock();
-        let of_user = all.keys().filter(|other| other.0 == key.0).count();
+        let others = all.len() - usize::from(all.contains_key(&key));
+        let of_user = all
+            .keys()
+            .filter(|other| other.0 == key.0 && **other != key)
+            .count();
         let (code, who, most) = if key.0.is_some() && of_user >= streamed::OF_USER {
             (Code::TooManyRequests, "a user", streamed::OF_USER)
-        } else if all.len() >= streamed::OF_EDGE {
+        } else if others >= streamed::OF_EDGE {
             (Code::Busy, "a node", streamed::OF_EDGE)
         } else {
             all.insert(key, Arc::clone(stream));
@@ -128,5 +132,35 @@ impl Streams {
     /// Whether `stream` is still the one under `key`: it was neither removed nor replaced.
     pub(crate) fn has(&self, key: StreamKey, stream: &SharedStream) -> bool {
         self.get(key).is_some_and(|held| Arc::ptr_eq(&held, stream))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+
+    #[test]
+    fn a_replaced_stream_does_not_count_against_the_limits() {
+        let user = UserId::new(RegionId(1), Slot(1), [1; 11]);
+        let group = GroupId::new(RegionId(1), Slot(1), [2; 11]);
+        let stream = Stream::new(StreamedMessage::default(), 1, "bot");
+        let stream = Arc::new(Mutex::new(stream));
+        for (writer, most, code) in [
+            (Some(user), streamed::OF_USER, Code::TooManyRequests),
+            (None, streamed::OF_EDGE, Code::Busy),
+        ] {
+            let streams = Streams::default();
+            let add = |seq: usize| {
+                let added = streams.add((writer, group, seq as u64), &stream);
+                added.map_err(|fault| fault.code)
+            };
+            for seq in 0..most {
+                assert_eq!(add(seq), Ok(()));
+            }
+            assert_eq!(add(0), Ok(()));
+            assert_eq!(add(most), Err(code));
+        }
     }
 }
