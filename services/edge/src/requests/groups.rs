@@ -129,8 +129,9 @@ async fn whole_list(session: &Session) -> Result<(Vec<(GroupId, ListedValue)>, b
     }
 }
 
-/// Adds to each group its head, the user's cursor and the number of deleted unread entries, as far
-/// as they are available. With `with_threads`, also reads the state of the user's threads.
+/// Adds to each group its head and the user's stored cursor, as far as they are available. With
+/// `with_threads`, also reads the state of the user's threads. Call [`correct_counts`] before a
+/// client gets the result.
 async fn with_standings(
     session: &Session,
     groups: Vec<(GroupId, ListedValue)>,
@@ -146,11 +147,7 @@ async fn with_standings(
     let mut standings = standings.await.into_iter();
     let with_standing = |(group, listed): (GroupId, ListedValue)| {
         let standing = match listed.listed {
-            true => newest(
-                session,
-                &group,
-                standings.next().flatten().unwrap_or_default(),
-            ),
+            true => standings.next().flatten().unwrap_or_default(),
             false => ReadState::default(),
         };
         ListedGroup {
@@ -160,7 +157,15 @@ async fn with_standings(
             deleted: 0,
         }
     };
-    let mut groups: Vec<ListedGroup> = groups.into_iter().map(with_standing).collect();
+    groups.into_iter().map(with_standing).collect()
+}
+
+/// Corrects the stored counts for the newest cursors that this edge knows, for mentions by blocked
+/// users, and for entries that the user has deleted.
+async fn correct_counts(session: &Session, groups: &mut [ListedGroup]) {
+    for one in groups.iter_mut().filter(|one| one.listed.listed) {
+        one.standing = newest(session, &one.group, std::mem::take(&mut one.standing));
+    }
     let states = groups
         .iter_mut()
         .map(|one| (one.group, &mut one.standing))
@@ -177,13 +182,12 @@ async fn with_standings(
         .filter(|one| one.standing.unread() > 0 || has_edits(&one.standing));
     let unread: Vec<GroupId> = unread.map(|one| one.group).collect();
     let hidden = hidden_in_groups(session, &unread).await;
-    for one in &mut groups {
+    for one in groups {
         one.deleted = deleted(&hidden, &one.group, &one.standing);
         if let (Some(inbox), Some(hidden)) = (&mut one.standing.inbox, hidden.get(&one.group)) {
             (inbox.unread_edits).retain(|seq| !hiding::is_hidden(hidden, *seq));
         }
     }
-    groups
 }
 
 /// Advances the cursor in `state` to the newest position that this edge knows. Another device may
@@ -294,6 +298,7 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         .count() as u32;
     let mut groups = with_standings(session, groups, false).await;
     let shards = read_versions(session, &mut groups).await;
+    correct_counts(session, &mut groups).await;
     for one in groups.iter().filter(|one| one.listed.listed) {
         let cursor = one.standing.cursor.as_ref();
         let read = cursor.map_or(0, |cursor| cursor.count);
@@ -562,7 +567,8 @@ pub(super) async fn list_groups(
         .into_iter()
         .filter(|(_, value)| value.listed)
         .collect();
-    let groups = with_standings(session, listed, request.threads).await;
+    let mut groups = with_standings(session, listed, request.threads).await;
+    correct_counts(session, &mut groups).await;
     let mut groups: Vec<GroupSummary> = groups.into_iter().map(ListedGroup::summary).collect();
     if request.last_messages {
         add_last_messages(session, &mut groups).await;

@@ -365,3 +365,23 @@ async fn a_block_hides_mentions_from_one_user_and_status_and_presence_from_the_o
             .await;
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_welcome_hides_the_mentions_of_a_blocked_user_in_every_group() {
+    let (world, mut ann, mut bob) = ann_and_bob().await;
+    // The group that changes first has the lower version, so its head is read twice.
+    for name in ["tea", "coffee"] {
+        let group = ann.create(name, |new| new.open = true).await;
+        bob.join(group, "bob").await;
+        let mut mention = bob.entry(group, Kind::Message, text("@ann"));
+        mention.mentions.push(ann.user());
+        bob.send(mention).await;
+    }
+    for (is_blocked, expected) in [(false, 2), (true, 0)] {
+        update(&mut ann, blocked(bob.user(), is_blocked)).await;
+        let (_, welcome) = Client::hello(&world, hello("ann")).await;
+        let groups = welcome.changed.unwrap().groups;
+        let mentions: u64 = groups.iter().map(|group| group.mentions).sum();
+        assert_eq!(mentions, expected);
+    }
+}
