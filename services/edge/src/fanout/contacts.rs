@@ -17,7 +17,7 @@ const AT_ONCE: usize = 200;
 
 impl Fanout {
     /// Pushes the changed contacts to the user's sessions, and stops showing them the presence of
-    /// contacts who are not friends.
+    /// former friends.
     pub(super) fn update_contacts(&self, user: UserId, changes: &GroupPush) {
         let own = user.self_group();
         let mut changed = Vec::new();
@@ -27,7 +27,7 @@ impl Fanout {
             else {
                 continue;
             };
-            if !is_friend(value) {
+            if is_withdrawn(value) {
                 self.presence.left(own, other);
             }
             changed.push(contact(other, value));
@@ -50,6 +50,14 @@ impl Fanout {
             }
         }
     }
+}
+
+/// Whether the other user has decided about a friendship, and one of the two no longer wants it.
+/// This holds after the end of every friendship. Other contacts have lost no right to a presence:
+/// the user may still see them as colleagues.
+fn is_withdrawn(value: &ContactValue) -> bool {
+    let mut halves = value.mine.iter().chain(&value.theirs);
+    value.theirs.is_some() && halves.any(|half| !half.wants)
 }
 
 /// Converts an invitation for clients. `None` if it has ended.

@@ -9,8 +9,8 @@ use folkmoot_actions::kinds;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Hello, Kind, MuteBody, OpenDirect, Ping, Presences, SetAway, Typing, UserPresence,
-    WatchPresence,
+    Hello, Kind, MuteBody, OpenDirect, Ping, Presences, SetAway, Typing, UpdateContact,
+    UserPresence, WatchPresence,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId, limits};
@@ -380,4 +380,51 @@ async fn a_member_is_hidden_while_a_check_finds_no_row() {
     assert_eq!(after_a_check(&mut ann, &mut bob).await, [false]);
     world.only_at_home.lock().clear();
     assert_eq!(after_a_check(&mut ann, &mut bob).await, [true]);
+}
+
+async fn change_contact(client: &mut Client, update: UpdateContact) {
+    let answer = client.call(Request::UpdateContact(update)).await;
+    assert_matches!(answer, Body::Contacts(_));
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_colleague_stays_online_after_a_remark_and_a_request_but_not_after_a_block() {
+    let world = World::new();
+    let (_, mut ann, mut bob) = written_to(&world).await;
+    name(&world, "ann").await;
+    name(&world, "bob").await;
+    turn_on(&world, &[]);
+    let own = ann.user.unwrap().self_group();
+    watch(&mut ann, own, &[bob.user()]).await;
+    assert!(next_change(&mut ann).await.online);
+    let about = |other: &Client| UpdateContact {
+        user: other.user(),
+        ..UpdateContact::default()
+    };
+
+    let remark = UpdateContact {
+        remark: Some("Bo".into()),
+        ..about(&bob)
+    };
+    change_contact(&mut ann, remark).await;
+    no_change_follows(&mut ann, SOON).await;
+    let request = UpdateContact {
+        friend: Some(true),
+        ..about(&ann)
+    };
+    change_contact(&mut bob, request).await;
+    no_change_follows(&mut ann, SOON).await;
+    let consent = UpdateContact {
+        friend: Some(true),
+        ..about(&bob)
+    };
+    change_contact(&mut ann, consent).await;
+
+    let block = UpdateContact {
+        blocked: Some(true),
+        ..about(&ann)
+    };
+    change_contact(&mut bob, block).await;
+    let last = timeout(SOON, next_change(&mut ann)).await.expect("a push");
+    assert!(!last.online);
 }
