@@ -89,7 +89,8 @@ fn changed(mut value: BotsValue, change: Change, unit: Unit) -> Result<BotsValue
         Change::RevokeWebhook(hash) => value.webhooks.retain(|held| held.hash != hash),
         Change::AddBot(name) => {
             if !(1..=limits::NICK_MAX).contains(&unit.length(&name)) {
-                return Err(Fault::new(Code::Invalid, "the bot has no name"));
+                let detail = format!("a bot needs a name of up to {} {unit}", limits::NICK_MAX);
+                return Err(Fault::new(Code::Invalid, detail));
             }
             if !value.bots.contains(&name) {
                 value.bots.push(name);

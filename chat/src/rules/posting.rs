@@ -155,11 +155,29 @@ pub(super) fn check_deadline(
     let posted_ms = MessageId::from_slice(&message.id).map_or(0, |id| id.hlc.millis());
     let age_ms = request.sent_ms().saturating_sub(posted_ms);
     if age_ms > within_ms.saturating_add(limits::CHANGE_GRACE_MS) {
-        let minutes = within_ms / 60_000;
-        let detail = format!("members can {what} their messages for {minutes} minutes");
+        let time = in_words(within_ms);
+        let detail = format!("members can {what} their messages for {time}");
         return refuse(Code::Forbidden, detail);
     }
     Ok(())
+}
+
+/// Formats a time in the largest unit that states it exactly, such as "90 seconds" or "1 hour".
+fn in_words(ms: u64) -> String {
+    let units = [
+        (86_400_000, "day"),
+        (3_600_000, "hour"),
+        (60_000, "minute"),
+        (1_000, "second"),
+    ];
+    let exact = units
+        .into_iter()
+        .find(|(length, _)| ms.is_multiple_of(*length));
+    let (length, unit) = exact.unwrap_or((1, "millisecond"));
+    match ms / length {
+        1 => format!("1 {unit}"),
+        count => format!("{count} {unit}s"),
+    }
 }
 
 fn rules(group: &GroupValue) -> GroupRules {

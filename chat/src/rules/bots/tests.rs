@@ -8,6 +8,7 @@ use folkmoot_wire::proto::{
     Append, BotsValue, ChangeBots, IncomingWebhook, Kind, Role, RoleBody, Tell, command, row,
 };
 use folkmoot_wire::row::RowKey;
+use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, UserId, limits, version};
 use prost::Message;
 
@@ -147,4 +148,17 @@ fn a_bot_sends_notices_to_members_only() {
     assert_eq!(tell(1, most), Got::Done);
     assert_eq!(tell(1, most + 1), Got::No(Code::TooLarge));
     assert_eq!(tell(2, 1), Got::No(Code::TargetNotFound));
+}
+
+#[test]
+fn the_refusal_of_a_bots_name_states_the_limit() {
+    let most = limits::NICK_MAX;
+    for length in [0, most + 1] {
+        let add = Change::AddBot("x".repeat(length));
+        let refusal = super::changed(BotsValue::default(), add, Unit::Bytes).unwrap_err();
+        assert_eq!(
+            refusal.detail,
+            format!("a bot needs a name of up to {most} bytes")
+        );
+    }
 }

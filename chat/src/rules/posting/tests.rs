@@ -69,6 +69,20 @@ fn members_edit_and_recall_for_a_time_and_admins_recall_at_any_time() {
 }
 
 #[test]
+fn a_deadline_is_stated_exactly() {
+    for (ms, text) in [
+        (1_500, "1500 milliseconds"),
+        (30_000, "30 seconds"),
+        (60_000, "1 minute"),
+        (90_000, "90 seconds"),
+        (HOUR_MS, "1 hour"),
+        (48 * HOUR_MS, "2 days"),
+    ] {
+        assert_eq!(super::in_words(ms), text);
+    }
+}
+
+#[test]
 fn members_add_others_if_the_rules_say_so() {
     let join = |home: &mut Home| {
         let body = folkmoot_wire::proto::JoinBody::default();
