@@ -43,6 +43,8 @@ struct Members {
 /// The cluster as this node sees it.
 pub struct ClusterView {
     placement: ArcSwap<Placement>,
+    /// Held while `placement` is compared and replaced. Readers do not need it.
+    replacing: Mutex<()>,
     members: RwLock<Members>,
     leaders: RwLock<BTreeMap<ShardId, NodeId>>,
     /// The resolved QUIC addresses of nodes that advertise a host name.
@@ -73,6 +75,7 @@ impl ClusterView {
         let paused_addresses = RwLock::new(paused.collect());
         Self {
             placement: ArcSwap::from_pointee(Placement::new(Arc::new(meta))),
+            replacing: Mutex::default(),
             members: RwLock::default(),
             leaders: RwLock::default(),
             resolved: RwLock::default(),
@@ -112,6 +115,7 @@ impl ClusterView {
     /// Replaces the state of the meta shard by a newer one. Returns false, and changes nothing,
     /// unless `meta` is newer.
     pub fn set_meta(&self, meta: MetaState) -> bool {
+        let _replacing = self.replacing.lock();
         if meta.version <= self.placement.load().state().version {
             return false;
         }

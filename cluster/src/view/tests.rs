@@ -81,6 +81,26 @@ async fn who_is_dead_stays_so_once_gossip_has_forgotten_it() {
 }
 
 #[test]
+fn concurrent_writers_never_lower_the_version_of_the_meta_state() {
+    let view = ClusterView::new(MetaState::default());
+    let next = AtomicU64::new(1);
+    std::thread::scope(|scope| {
+        for _ in 0..4 {
+            scope.spawn(|| {
+                for _ in 0..5_000 {
+                    let version = next.fetch_add(1, Ordering::Relaxed);
+                    view.set_meta(MetaState {
+                        version,
+                        ..MetaState::default()
+                    });
+                    assert!(view.placement().state().version >= version);
+                }
+            });
+        }
+    });
+}
+
+#[test]
 fn a_region_is_found_in_other_capitals() {
     let region = |name: &str| folkmoot_wire::proto::RegionRecord {
         name: name.into(),
