@@ -437,12 +437,21 @@ impl ClusterView {
 
     /// Records that the shard `asked` is not the home of a group. Returns the error `moved`, on
     /// which the caller tries the new home, or `not_found` if the new home was lost with its
-    /// region.
-    pub fn moved(&self, group: &GroupId, asked: ShardId, moved: Moved) -> Fault {
+    /// region. Only the shard in which the group was created can confirm such a loss: the redirect
+    /// of any other former home is out of date once the group moves again.
+    pub fn moved(&self, group: &GroupId, asked: ShardId, mut moved: Moved) -> Fault {
         tracing::debug!(%group, asked = asked.0, shard = moved.shard, epoch = moved.epoch, "the group has another home");
         let placement = self.placement();
         if placement.is_given_up(ShardId(moved.shard)) {
-            return Fault::new(Code::NotFound, "the group was lost with its region");
+            // Compare regions, because a split changes the id of the shard.
+            let is_birth_shard =
+                |shard: Option<&Shard>| shard.is_some_and(|shard| shard.region == group.region());
+            let known_home = self.homes.shard(group, &placement);
+            if is_birth_shard(placement.shard(asked)) && is_birth_shard(known_home) {
+                return Fault::new(Code::NotFound, "the group was lost with its region");
+            }
+            // Forget the home, unless a later move is known.
+            moved.shard = 0;
         }
         self.homes.learn(*group, asked, moved, &placement);
         self.moves.fetch_add(1, Ordering::Release);

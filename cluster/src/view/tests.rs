@@ -242,6 +242,24 @@ fn a_shard_that_is_not_placed_is_not_believed_in() {
 }
 
 #[test]
+fn only_the_birth_shard_confirms_that_a_group_was_lost() {
+    let view = view();
+    let mut state = MetaState::clone(view.placement().state());
+    state.version += 1;
+    state.given_up.push(ShardRecord {
+        id: 9,
+        ..ShardRecord::default()
+    });
+    view.set_meta(state);
+    told(&view, 1, 2, 1);
+    assert_eq!(told(&view, 2, 9, 2), BIRTH.0, "the group may have moved on");
+    let fault = view.moved(&group(), BIRTH, Moved { shard: 9, epoch: 2 });
+    assert_eq!(fault.code, Code::NotFound);
+    told(&view, 1, 3, 3);
+    assert_eq!(told(&view, 1, 9, 2), 3, "a later move is known");
+}
+
+#[test]
 fn a_slot_that_was_split_off_is_looked_for_where_it_is() {
     let view = view();
     told(&view, 1, 2, 1);

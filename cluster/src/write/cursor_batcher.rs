@@ -22,7 +22,7 @@ use tokio::time::{sleep, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
 use crate::view::ClusterView;
-use crate::write::outcome::{Unsettled, unsettled};
+use crate::write::outcome::final_result;
 use crate::write::router::Router;
 
 /// A group, a user, and the user's read and delivery positions in the group.
@@ -134,8 +134,7 @@ impl CursorBatcher {
         homes.into_values().collect()
     }
 
-    /// Sends changes to one shard, and returns its id. Changes that it does not acknowledge stay
-    /// queued.
+    /// Sends changes to one shard, and returns its id. Changes without a final result stay queued.
     async fn send(
         &self,
         router: &Router,
@@ -149,14 +148,9 @@ impl CursorBatcher {
             let Ok(outcomes) = router.propose(&shard, commands).await else {
                 break;
             };
-            for (changes, outcome) in groups.into_iter().zip(&outcomes) {
-                match unsettled(outcome) {
-                    None => self.acknowledge(changes),
-                    // The next attempt goes to the new home.
-                    Some(Unsettled::Moved(moved)) => {
-                        view.moved(&changes[0].0, shard.id, moved);
-                    }
-                    Some(Unsettled::Fenced) => {}
+            for (changes, outcome) in groups.into_iter().zip(outcomes) {
+                if final_result(view, &changes[0].0, shard.id, outcome).is_some() {
+                    self.acknowledge(changes);
                 }
             }
         }

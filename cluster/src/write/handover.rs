@@ -17,7 +17,7 @@ use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::peers::rpc_client::Class;
-use crate::write::outcome::{Unsettled, judged, unsettled};
+use crate::write::outcome::final_result;
 use crate::write::store_and_forward::{PAGE, StoreAndForward, command_of};
 
 /// Pause between two rounds while messages wait.
@@ -230,13 +230,11 @@ impl StoreAndForward {
         let mut settled: Vec<(GroupId, Settled)> = Vec::with_capacity(kept.len());
         for (tentative, outcome) in kept.iter().zip(outcomes) {
             let group = tentative.group;
-            let Some(why) = unsettled(&outcome) else {
-                settled.push((group, settled_by(tentative, judged(outcome))));
-                continue;
-            };
-            on_their_way.insert(group);
-            if let Unsettled::Moved(moved) = why {
-                drop(self.parts.read_router.view.moved(&group, shard, moved));
+            if let Some(result) = final_result(&self.parts.read_router.view, &group, shard, outcome)
+            {
+                settled.push((group, settled_by(tentative, result)));
+            } else {
+                on_their_way.insert(group);
             }
         }
         let news = TentativeNews {

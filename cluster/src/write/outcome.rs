@@ -2,7 +2,9 @@
 
 use folkmoot_replication::tentative;
 use folkmoot_wire::proto::{Append, Kind, Moved, Outcome, command, outcome};
-use folkmoot_wire::{Code, Fault};
+use folkmoot_wire::{Code, Fault, GroupId, ShardId};
+
+use crate::view::ClusterView;
 
 /// Whether the sender expects to see the command's effect at once, as with changes of members.
 /// False for messages, edits and recalls, which arrive in the log anyway, for anything with an
@@ -45,6 +47,25 @@ pub(crate) fn unsettled(outcome: &Outcome) -> Option<Unsettled> {
             Some(Unsettled::Fenced)
         }
         _ => None,
+    }
+}
+
+/// The final result of a command that the shard `asked` has answered, or `None` if it must be
+/// proposed again. Records a new home in `view`. If that home was lost with its region, the result
+/// is `not_found`.
+pub(crate) fn final_result(
+    view: &ClusterView,
+    group: &GroupId,
+    asked: ShardId,
+    outcome: Outcome,
+) -> Option<Result<Outcome, Fault>> {
+    match unsettled(&outcome) {
+        None => Some(judged(outcome)),
+        Some(Unsettled::Fenced) => None,
+        Some(Unsettled::Moved(moved)) => {
+            let fault = view.moved(group, asked, moved);
+            (fault.code == Code::NotFound).then_some(Err(fault))
+        }
     }
 }
 

@@ -6,8 +6,8 @@ use folkmoot_gossip::{Member, MemberState};
 use folkmoot_transport::sim::{SimHost, SimNet, SimOptions};
 use folkmoot_transport::{FramedStream, Listener};
 use folkmoot_wire::proto::{
-    MetaState, NodeRecord, NodeReply, NodeRequest, Outcomes, Rejected, ShardRecord, StreamOpen,
-    outcome, stream_open,
+    MetaState, Moved, NodeRecord, NodeReply, NodeRequest, Outcomes, Rejected, ShardRecord,
+    StreamOpen, outcome, stream_open,
 };
 use folkmoot_wire::{RegionId, Slot};
 use prost::Message;
@@ -20,6 +20,8 @@ pub(crate) const SHARD: ShardId = ShardId(1);
 pub(crate) const ME: u32 = 1;
 pub(crate) const SILENT: u32 = 2;
 pub(crate) const LEADER: u32 = 3;
+/// A shard that was lost with its region.
+const LOST_SHARD: u32 = 9;
 
 pub(crate) struct Same;
 
@@ -52,6 +54,11 @@ pub(crate) fn state() -> MetaState {
             generation: 1,
             ..ShardRecord::default()
         }],
+        given_up: vec![ShardRecord {
+            id: LOST_SHARD,
+            region: 2,
+            ..ShardRecord::default()
+        }],
         ..MetaState::default()
     }
 }
@@ -69,11 +76,25 @@ pub(crate) fn member(node: u32, state: MemberState) -> Member {
 }
 
 /// A group that is moving to another home.
-fn fenced() -> GroupId {
+pub(crate) fn fenced() -> GroupId {
     GroupId::new(RegionId(1), Slot(5), [9; 11])
 }
 
+/// A group that has moved to [`LOST_SHARD`].
+pub(crate) fn lost() -> GroupId {
+    GroupId::new(RegionId(1), Slot(5), [8; 11])
+}
+
 fn outcome_of(command: &Command) -> Outcome {
+    if command.group == lost().to_bytes() {
+        let moved = Moved {
+            shard: LOST_SHARD,
+            epoch: 1,
+        };
+        return Outcome {
+            result: Some(outcome::Result::Moved(moved)),
+        };
+    }
     let is_fenced = command.group == fenced().to_bytes();
     let refused = || {
         outcome::Result::Rejected(Rejected {
