@@ -258,6 +258,14 @@ impl ClusterView {
         nodes.find(|node| self.alive(*node))
     }
 
+    /// The voters of a shard, beginning with the last known leader if it is still one of them.
+    pub(crate) fn voters_leader_first(&self, shard: &Shard) -> Vec<NodeId> {
+        let leader = self.leader(shard.id);
+        let mut voters = shard.voters.clone();
+        voters.sort_by_key(|node| Some(*node) != leader);
+        voters
+    }
+
     /// Sets or clears the last known leader of a shard.
     pub fn set_leader(&self, shard: ShardId, leader: Option<NodeId>) {
         // Every answered proposal comes here, and nearly always names the known leader.

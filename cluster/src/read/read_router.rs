@@ -502,12 +502,7 @@ impl ReadRouter {
         request: node_request::Request,
         enough: impl Fn(&node_reply::Reply) -> bool,
     ) -> Result<node_reply::Reply, Fault> {
-        // The last known leader may no longer be a voter.
-        let leader = self.view.leader(shard.id);
-        let leader = leader.filter(|leader| shard.voters.contains(leader));
-        let mut nodes: Vec<NodeId> = leader.into_iter().collect();
-        nodes.extend(shard.voters.iter().copied());
-        nodes.dedup();
+        let mut nodes = self.view.voters_leader_first(shard);
         // Connecting to a dead node takes seconds, and a local replica may be good enough.
         nodes.retain(|node| *node != self.peers.me() && self.view.alive(*node));
         let mut last = Fault::from(Code::Unavailable);

@@ -194,6 +194,17 @@ fn told(view: &ClusterView, asked: u32, shard: u32, epoch: u64) -> u32 {
 }
 
 #[test]
+fn each_voter_is_listed_once_and_the_leader_first() {
+    let view = view();
+    let mut shard = view.home_of(&group()).unwrap();
+    shard.voters = [1, 2, 3].map(NodeId).to_vec();
+    for (leader, expected) in [(3, [3, 1, 2]), (1, [1, 2, 3]), (4, [1, 2, 3])] {
+        view.set_leader(shard.id, Some(NodeId(leader)));
+        assert_eq!(view.voters_leader_first(&shard), expected.map(NodeId));
+    }
+}
+
+#[test]
 fn a_group_is_at_home_where_it_was_born_unless_it_was_heard_to_move() {
     let view = view();
     assert_eq!(home(&view), BIRTH.0);
