@@ -5,6 +5,9 @@
 //! hold covers it does this node copy the message and propose the recall again. The header of an
 //! archived message is added with the same kind of retry.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -13,12 +16,13 @@ use folkmoot_ports::{EdgePort, LogRange, MediaService, PlacementPort, ReadPort, 
 use folkmoot_wire::archive::NEEDS_HEADERS;
 use folkmoot_wire::holds::NOT_COPIED;
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::proto::{Append, EntryHeader, ForApplication, Head, HoldCheck, Kind, Outcome};
+use folkmoot_wire::proto::{Append, EntryHeader, Head, HoldCheck, Kind, Outcome};
 use folkmoot_wire::{Code, Fault, GroupId, expiry, limits};
 use futures_util::future::try_join_all;
 use prost::Message;
 
 use super::NodePort;
+use super::archived_targets::append_of;
 
 /// Maximum number of attempts to copy a message that keeps being edited. After that, the proposer
 /// must retry.
@@ -49,14 +53,13 @@ fn checked(op: &Op, check: &HoldCheck) -> Op {
         Op::RemoveNote(remove) => remove.hold_check = Some(check.clone()),
         Op::SetSticker(set) if set.removed => set.hold_check = Some(check.clone()),
         Op::ForgetUser(forget) => forget.hold_check = Some(check.clone()),
-        Op::Append(append)
-        | Op::ForApplication(ForApplication {
-            append: Some(append),
-            ..
-        }) if append.kind == Kind::Recall as i32 => {
-            append.hold_check = Some(Box::new(check.clone()));
+        other => {
+            if let Some(append) = append_of(other)
+                && append.kind == Kind::Recall as i32
+            {
+                append.hold_check = Some(Box::new(check.clone()));
+            }
         }
-        _ => {}
     }
     op
 }
