@@ -85,7 +85,7 @@ impl TunnelServer {
         let (_place, onward) = match self.onward(from, to).await {
             Ok(onward) => onward,
             Err(fault) => {
-                tracing::debug!(from = from.0, to = to.0, %fault, "refused a stream that another node forwarded");
+                tracing::debug!(from = from.0, to = to.0, %fault, "could not forward a stream for another node");
                 self.answer(&mut stream, Some(fault)).await;
                 return;
             }
