@@ -26,8 +26,9 @@ pub struct FilesAtRisk {
 }
 
 impl Media {
-    /// About how many bytes the files of these slots of a shard take in this node's folder, and the
-    /// size of the folder's disk. `None` with a bucket. Waits for the disk.
+    /// Returns about how many bytes the files of these slots of a shard take in this node's folder,
+    /// and the size of the folder's disk. `None` if files are in a bucket, or the disk's size
+    /// cannot be read. Blocks while it reads the disk.
     #[must_use]
     pub fn disk_use(&self, shard: ShardId, slots: RangeInclusive<Slot>) -> Option<(u64, u64)> {
         if self.records.objects.is_shared() {

@@ -67,7 +67,8 @@ pub(crate) fn part(range: Option<&str>, size: u64) -> Part {
     }
 }
 
-/// `Content-Disposition`, with the name for old and for new browsers (RFC 6266).
+/// Builds `Content-Disposition`, with the name for old and for new browsers (RFC 6266). With
+/// `is_shown` the browser displays the file, and otherwise it saves it.
 fn disposition(is_shown: bool, name: &str) -> String {
     let plain = |c: char| {
         if c.is_ascii_graphic() && !"\"\\%".contains(c) || c == ' ' {
@@ -88,7 +89,7 @@ fn disposition(is_shown: bool, name: &str) -> String {
     format!("{how}; filename=\"{old}\"; filename*=UTF-8''{new}")
 }
 
-/// The content type of a file that browsers may show.
+/// The file's content type if browsers may display it; `None` if they may only save it.
 fn shown_type(about: &Attachment) -> Option<&str> {
     // A picture without a width is damaged or too large to show.
     let is_picture = about.r#type.starts_with("image/");
@@ -118,6 +119,7 @@ fn headers_of(file: ObjectId, about: &Attachment) -> HeaderMap {
     headers
 }
 
+/// The query parameters of a download.
 #[derive(Deserialize)]
 pub(crate) struct Pass {
     /// The secret of an invitation link, as text. It lets users see the group's picture before they
@@ -288,8 +290,9 @@ impl Media {
         Ok((headers, Body::from_stream(bytes)).into_response())
     }
 
-    /// Checks that the user is a member of the group, or may watch it. Only the others cost its
-    /// home a request. Returns the first seq whose files they may read.
+    /// Checks that the user is a member of the group, or may watch it. Returns the first seq whose
+    /// files they may read. Asks the group's home only if the nearest replica shows the user as
+    /// neither, or as still waiting to be let in.
     async fn check_viewer(&self, group: GroupId, user: UserId) -> Result<u64, Fault> {
         let cluster_port = &*self.cluster_port;
         let own = cluster_port.row(group, RowKey::Member(user)).await?;

@@ -70,10 +70,10 @@ impl Media {
         Ok(ended)
     }
 
-    /// Takes the entries that a restore has undone out of these records, and returns them by file.
-    /// Their seqs are free, or belong to other entries now. If the local replica of the log lags,
-    /// this may also remove valid seqs. No file is lost then, because the log is searched before a
-    /// file is refused or deleted.
+    /// Removes from the records in `files` the seqs of entries that a restored backup has undone,
+    /// and returns those seqs by file. They are unused now, or belong to other entries. If the
+    /// local replica of the log lags, this may also remove valid seqs. No file is lost then,
+    /// because the log is searched before a file is refused or deleted.
     pub(crate) async fn drop_undone_entries(
         &self,
         group: GroupId,

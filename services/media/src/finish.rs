@@ -136,6 +136,8 @@ impl Media {
         Ok(record)
     }
 
+    /// Removes the metadata of a complete upload, and stores its content, its preview and its
+    /// record. Returns the existing record if the file is stored already.
     async fn store_upload(&self, file: ObjectId, open: &Open) -> Result<StoredObject, Fault> {
         // After a crash, an upload can still exist although it was finished. A message may name the
         // file by now.

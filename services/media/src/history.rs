@@ -12,11 +12,12 @@ use crate::Media;
 use crate::ended_entries::Expired;
 use crate::objects::{FRESH, RECORDS, STALE};
 
-/// What the log has said about files, so that not each reader asks it.
+/// Caches which members' histories contain a file, so that not every download reads the log.
 pub(crate) struct Histories {
-    /// A history that begins at this seq, or earlier, has the file.
+    /// For each file, a seq: every member whose history begins there or earlier may read the file.
     shown: Cache<ObjectId, u64>,
-    /// By file and beginning of a history: up to this seq, that history lacks the file.
+    /// For a file and the first seq of a member's history: the seq up to which the log was searched
+    /// without finding the file in that history.
     searched: Cache<(ObjectId, u64), u64>,
 }
 
@@ -30,8 +31,8 @@ impl Histories {
         }
     }
 
-    /// Notes entries that name the file. Returns the seq of the newest message among them that has
-    /// its body. An edit is as old as its message.
+    /// Takes entries that name the file, and caches and returns the seq of the newest message among
+    /// them. An edit counts with the seq of its message. `None` if no entry still has its body.
     pub(crate) async fn note(&self, file: ObjectId, entries: &[SealedEntry]) -> Option<u64> {
         let message_of = |entry: &SealedEntry| {
             let seq = entry.decode_header().ok()?.seq;
@@ -71,6 +72,7 @@ impl Media {
         Box::pin(self.search_history(group, file, record, from)).await
     }
 
+    /// Whether a message from the seq `from` on, a tentative message or a row refers to the file.
     async fn search_history(
         &self,
         group: GroupId,

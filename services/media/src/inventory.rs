@@ -38,6 +38,7 @@ pub(crate) fn origin_of(record: &StoredObject) -> Option<Origin> {
     group.zip(UserId::from_slice(&record.user).ok())
 }
 
+/// What the inventory knows about one file.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Entry {
     /// `None` until this node has seen the file's record.

@@ -85,6 +85,7 @@ impl Media {
         self.files_in(group, RowKey::Stickers).await
     }
 
+    /// The files to which the row `key` refers at the group's home.
     async fn files_in(&self, group: GroupId, key: RowKey) -> Result<Vec<ObjectId>, Fault> {
         let row = self.cluster_port.row_at_home(group, key).await?;
         Ok(row.map(files_of_row).unwrap_or_default())

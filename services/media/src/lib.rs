@@ -124,6 +124,7 @@ pub struct Media {
     inventory: Arc<Inventory>,
     /// Set once the inventory has all files of `folder`.
     scanned: OnceLock<()>,
+    /// Caches on which other node each file was found.
     locations: Locations,
     /// The files that are arriving, or moving into the bucket.
     transfers: Cache<ObjectId, ()>,

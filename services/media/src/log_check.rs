@@ -90,8 +90,8 @@ impl Media {
         self.log_answers.get_with(file, answer).await
     }
 
-    /// Whether there are entries, and readers see none of them. An entry that a lagging replica of
-    /// the log still lacks does not count as hidden.
+    /// Whether `seqs` is not empty, and all of these entries are expired, cut or erased. An entry
+    /// that a lagging replica of the log still lacks does not count as hidden.
     async fn are_entries_hidden(
         &self,
         group: GroupId,
@@ -203,8 +203,8 @@ impl Media {
         is_readable.ok_or_else(missing)
     }
 
-    /// Returns whether the file is no longer in use. If its newest message still exists, this reads
-    /// only that message and the head.
+    /// Returns true if the file is no longer in use, and then tells its replicas to withdraw it. If
+    /// its newest message still exists, this reads only that message and the head.
     async fn ask_log(
         &self,
         group: GroupId,
@@ -239,7 +239,8 @@ impl Media {
         Ok(true)
     }
 
-    /// Whether a tentative message or a row of the nearest copy has the file.
+    /// Whether a tentative message, or a row in the nearest replica of the group, refers to the
+    /// file.
     pub(crate) async fn has_nearby_use(
         &self,
         group: GroupId,
@@ -251,8 +252,8 @@ impl Media {
             || self.is_in_nearest_rows(group, file, record).await?)
     }
 
-    /// Whether the group's home has a row that refers to the file, or such an entry that the file's
-    /// record lacks.
+    /// Whether the group's home refers to the file in a row, or in an entry that the file's record
+    /// lacks. Tells the file's replicas about such an entry.
     async fn has_other_use(
         &self,
         group: GroupId,

@@ -155,6 +155,7 @@ impl Media {
         Err(fault)
     }
 
+    /// Asks `node` for its record of the file.
     pub(crate) async fn describe_at(
         &self,
         node: NodeId,

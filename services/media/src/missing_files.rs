@@ -53,6 +53,7 @@ impl Media {
         }
     }
 
+    /// Records as deleted those of the `files` to which no row, entry or report refers.
     async fn end_unnamed(&self, group: GroupId, files: Files) -> Result<(), Fault> {
         let files = self.without_files_of_rows(group, files, None).await?;
         let wanted: BTreeSet<ObjectId> = files.into_iter().map(|(file, _)| file).collect();

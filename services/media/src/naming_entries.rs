@@ -25,6 +25,7 @@ const CATCH_UP_TRIES: usize = 20;
 /// The result of a search.
 #[derive(Debug, Default)]
 pub(crate) struct NamingEntries {
+    /// For each wanted file that was found, the seqs of the entries that name it.
     pub(crate) seqs: BTreeMap<ObjectId, Vec<u64>>,
     /// The seq of the last entry that the search has read.
     pub(crate) searched: u64,

@@ -66,8 +66,10 @@ pub(crate) enum Replica {
     Missing,
 }
 
+/// The files of one folder or bucket, each with its record (its metadata).
 pub(crate) struct Records {
     pub(crate) objects: Objects,
+    /// Caches records, each with the time at which it was cached.
     known: Cache<ObjectId, (Arc<StoredObject>, Instant)>,
     /// A second store for the records of withdrawn files, used if `objects` has refused the write
     /// or another cluster may need the file. A record stays here until its next change.
@@ -202,6 +204,8 @@ impl Records {
         Ok(record)
     }
 
+    /// Reads the file's encoded record from `withdrawals`; `None` if it has none there. Empty bytes
+    /// mean that the file is withdrawn, but the disk had no room for the record.
     async fn withdrawal(&self, file: &ObjectId) -> Result<Option<Bytes>, Fault> {
         match self.withdrawals.get(&file.to_string()).await {
             Err(ObjectError::NotFound) => Ok(None),
@@ -365,6 +369,7 @@ impl Records {
         self.keep_withdrawal(file, record).await.and(written)
     }
 
+    /// Saves the record of a withdrawn file in `withdrawals` instead of `objects`.
     async fn keep_withdrawal(&self, file: &ObjectId, record: StoredObject) -> Result<(), Fault> {
         let bytes = record.encode_to_vec();
         self.remember(*file, Arc::new(record)).await;
@@ -397,8 +402,8 @@ impl Records {
         Ok(())
     }
 
-    /// Deletes the records in `withdrawals` whose files another node has deleted, because they name
-    /// the uploader.
+    /// Deletes the records in `withdrawals` whose files another node has deleted. They must not
+    /// stay, because they contain the id of the uploader.
     pub(crate) async fn drop_orphaned_withdrawals(&self) -> Result<(), Fault> {
         let mut withdrawals = self.withdrawals.list("");
         while let Some(listed) = withdrawals.next().await {

@@ -11,6 +11,7 @@ use moka::future::Cache;
 
 use crate::uploads::has_room;
 
+/// A file, and the number of one of its parts.
 type Part = (ObjectId, u64);
 
 /// A part on disk. Its file is deleted when the cache drops the part and nobody reads it.

@@ -34,8 +34,9 @@ impl Media {
         nodes
     }
 
-    /// The other nodes that probably have a file, and all the rest, each nearest first. Any node can
-    /// have it for a while after a move, a change of voters or an outage.
+    /// Returns two lists of other nodes, each nearest first: those that probably have the file, and
+    /// all the rest. Any node can have it for a while after a move, a change of voters or an
+    /// outage.
     pub(crate) fn possible_holders(
         &self,
         file: &ObjectId,

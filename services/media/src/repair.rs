@@ -58,6 +58,7 @@ struct Round {
     failed_nodes: Mutex<BTreeSet<NodeId>>,
 }
 
+/// Runs a step, and then pauses for as long as it took, up to [`REST_MAX`].
 async fn paced(step: impl Future<Output = ()>) {
     let began = Instant::now();
     step.await;
@@ -150,6 +151,7 @@ impl Media {
         }
     }
 
+    /// Reads the head of each group that has files here, so that this node learns of new homes.
     pub(crate) async fn find_moved_groups(&self) {
         let round = Round::default();
         for group in BTreeSet::from_iter(self.inventory.select(|_, entry| entry.group)) {
@@ -255,6 +257,9 @@ impl Media {
         nodes
     }
 
+    /// Whether this node's replica may be deleted: it is not a storage node of the file, all
+    /// storage nodes are alive and have the file, and all nodes run a version that replicates
+    /// files.
     fn is_surplus(&self, entry: &Entry, storage_nodes: &[NodeId]) -> bool {
         // This node is never among the holders.
         let has_it =
@@ -370,7 +375,7 @@ impl Media {
     }
 
     /// Asks the log about a file that another node has withdrawn or deleted, and does the same here
-    /// if the log agrees. Returns whether the log has answered.
+    /// if the log agrees. Returns false if that check failed and must be repeated.
     async fn follow_end(&self, file: ObjectId, group: GroupId, round: &Round) -> bool {
         let record = match self.records.read(&file).await {
             Ok(record) if record.withdrawn_ms == 0 => record,

@@ -172,7 +172,8 @@ impl Media {
         Ok((scratch, checksums))
     }
 
-    /// Asks a node which of up to [`COMPARED_MAX`] files it has.
+    /// Asks a node for the state of its replicas of up to [`COMPARED_MAX`] files, in their order.
+    /// With `verify`, that node reads and checks each whole file first.
     pub(crate) async fn states_at(
         &self,
         node: NodeId,
@@ -272,7 +273,8 @@ impl Media {
         self.found_elsewhere(files, true).await
     }
 
-    /// Ends the report of those of these files that count as lost, although a node has them again.
+    /// Looks again for those of the `files` that count as lost. One that any node has counts as
+    /// broken instead, so that the next repair recovers it.
     pub(crate) async fn look_for_lost(&self, files: &[ObjectId]) {
         let mut lost = files.to_vec();
         lost.retain(|file| (self.inventory.get(file)).is_some_and(|entry| entry.is_lost()));
@@ -289,7 +291,9 @@ impl Media {
         }
     }
 
-    /// Asks all other nodes. With `counts_silence`, one that does not answer has all these files.
+    /// Returns those of the `files` that another node has stored or deleted, or that still wait in
+    /// this node's folder for their move into the bucket. With `counts_silence` and no bucket, a
+    /// node that does not answer is assumed to have all of them.
     async fn found_elsewhere(
         &self,
         files: &[ObjectId],

@@ -179,6 +179,7 @@ fn check_poster(member: &MemberValue) -> Result<(), Fault> {
     }
 }
 
+/// Begins an upload into a group, and answers with its URL in `Location`.
 async fn create(
     State(media): State<Arc<Media>>,
     Extension(user): Extension<UserId>,
@@ -219,6 +220,7 @@ fn upload_id(file: &str) -> Result<ObjectId, Fault> {
     file.parse().map_err(|_| uploads::missing())
 }
 
+/// Builds a response with the tus headers for an upload's offset, length and expiry.
 fn progress(status: StatusCode, state: &UploadState) -> Response {
     let mut response = status.into_response();
     let headers = response.headers_mut();
@@ -252,6 +254,7 @@ async fn post_to_upload(
     }
 }
 
+/// Handles HEAD on an upload: reports how many bytes have arrived.
 async fn state(
     State(media): State<Arc<Media>>,
     Extension(user): Extension<UserId>,
@@ -362,6 +365,7 @@ impl Media {
     }
 }
 
+/// Handles DELETE on an upload: cancels it, and deletes its data.
 async fn end(
     State(media): State<Arc<Media>>,
     Extension(user): Extension<UserId>,
@@ -426,6 +430,7 @@ fn describe(file: ObjectId, record: StoredObject) -> Value {
     about
 }
 
+/// The body of a request to copy files into a group.
 #[derive(Deserialize)]
 struct Copies {
     /// The group from which the files are copied.

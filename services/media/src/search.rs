@@ -47,6 +47,7 @@ pub(crate) fn adopted_nodes(
     }
 }
 
+/// The time before which a file must have been uploaded to be deleted for lack of a message.
 fn unused_before(now_ms: u64) -> u64 {
     now_ms.saturating_sub(limits::MEDIA_UNUSED.as_millis() as u64)
 }
@@ -122,6 +123,8 @@ impl Media {
         owners
     }
 
+    /// Checks all stored files that were uploaded to the node `owner`, and deletes the unused ones.
+    /// A file that no message has named counts as unused only if it was stored before `before_ms`.
     async fn search_owner(&self, owner: NodeId, before_ms: u64) {
         let objects = self.records.objects.list(&owner.to_string());
         let mut objects = objects.chunks(FILES_AT_ONCE);
@@ -171,6 +174,8 @@ impl Media {
         }
     }
 
+    /// Withdraws or deletes those of a group's `files` that are no longer in use. A file that no
+    /// message has named counts as unused only if it was stored before `before_ms`.
     pub(crate) async fn search_group(
         &self,
         group: GroupId,
@@ -181,8 +186,8 @@ impl Media {
         self.release_unused(group, files, ended, before_ms).await
     }
 
-    /// Like `search_group`, for the periodic search: uses cached notes about archived entries, and
-    /// may leave a file to the next search.
+    /// Like `search_group`, for the periodic search: reuses what earlier searches have found out
+    /// about archived entries, and may leave a file to the next search.
     async fn search_group_by_notes(
         &self,
         group: GroupId,
@@ -202,6 +207,8 @@ impl Media {
         self.release_unused(group, files, ended, before_ms).await
     }
 
+    /// Calls `release` for the files that may be unused: those that are withdrawn, have an entry in
+    /// `recalled`, or have no entry and were stored before `before_ms`.
     async fn release_unused(
         &self,
         group: GroupId,

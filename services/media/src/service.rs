@@ -169,6 +169,7 @@ impl MediaService for Media {
 }
 
 impl Media {
+    /// Checks that the user has uploaded the file, or can see it in their history of the group.
     async fn check_known_to(
         &self,
         user: UserId,
@@ -187,6 +188,8 @@ impl Media {
             .ok_or_else(|| not_uploaded(missing()))
     }
 
+    /// Checks that an attachment describes a file of this group correctly, and that the file and
+    /// its preview may still be sent.
     async fn check_one(&self, group: GroupId, one: &Attachment) -> Result<(), Fault> {
         let file = ObjectId::from_slice(&one.object).map_err(|e| invalid(e.to_string()))?;
         let known = self.record_to_send(group, &file).await?;
@@ -428,6 +431,7 @@ impl Media {
         self.answer_here(file, what).await
     }
 
+    /// Handles a request about one file or upload on this node.
     async fn answer_here(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
         let user = |bytes: &Bytes| UserId::from_slice(bytes).map_err(|e| invalid(e.to_string()));
         match what {

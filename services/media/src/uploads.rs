@@ -125,8 +125,8 @@ impl Uploads {
             .map_err(io_fault)
     }
 
-    /// Locks an upload of this user. Cancels a request that holds the lock and only waits for data:
-    /// the client has a new connection, and the old one may never end by itself.
+    /// Locks an upload of this user. If another request holds the lock and only waits for data,
+    /// cancels it: the client has a new connection, and the old one may never end by itself.
     pub(crate) async fn take(&self, file: &ObjectId, user: UserId) -> Result<Open, Fault> {
         let turn = {
             let mut turns = self.turns.lock();

@@ -85,10 +85,11 @@ impl Media {
         }
     }
 
-    /// Asks a file's owner for its record, and returns it if the file is withdrawn. While its fence
-    /// keeps all files, the owner records withdrawals only locally. For a removed profile picture,
-    /// no check of a log would catch that. So this node always asks about the files of a self
-    /// group: the owner may be the only node that cannot read the backup.
+    /// Asks the node that received the upload (the owner) for a file's record, and returns it if
+    /// the file is withdrawn. An owner that must keep all files for a copied or restored cluster
+    /// records withdrawals only locally. So this node asks if it must keep all files too. It always
+    /// asks about the files of a self group: no log shows that a profile picture was removed, and
+    /// the owner may be the only node that keeps all files.
     pub(crate) async fn withdrawal_at_owner(
         &self,
         file: &ObjectId,
@@ -136,6 +137,7 @@ impl Media {
         (!is_removed && now_ms < since_ms + self.grace_ms).then_some(since_ms)
     }
 
+    /// Records since when no report has needed a withdrawn file. 0 resets its grace period.
     async fn note_unneeded(&self, file: ObjectId, since_ms: u64) -> Result<(), Fault> {
         let note = |record: &mut StoredObject| {
             // A message may have brought it back meanwhile.

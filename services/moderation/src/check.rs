@@ -29,6 +29,7 @@ pub(crate) struct Question<'a> {
     pub(crate) now_ms: u64,
     /// `None` for a test call that an operator has asked for.
     pub(crate) group: Option<GroupId>,
+    /// The application's own id for the sender; empty if there is none.
     pub(crate) sub: &'a str,
     pub(crate) messages: &'a [&'a Append],
 }
@@ -53,6 +54,7 @@ enum CheckAction {
 }
 
 enum Failure {
+    /// The server was not reached, or did not respond in time. This counts towards a pause.
     Silent(String),
     /// The server responded, but not as it should. This does not count towards a pause of the
     /// check, because a message can cause it, and one sender could then turn the check off for all.
@@ -73,6 +75,7 @@ pub(crate) struct Checker {
     pub(crate) calls: CallLog<()>,
     /// Number of messages for which the check gave no valid answer.
     pub(crate) unanswered: AtomicU64,
+    /// Limits the number of concurrent calls.
     places: Semaphore,
     breaker: Mutex<CircuitBreaker>,
 }
@@ -133,6 +136,8 @@ impl Checker {
         verdicts.unwrap_or_else(|_| self.without_answer(check, count))
     }
 
+    /// Counts `count` messages as unanswered, and returns the verdicts that `on_failure` gives
+    /// them.
     pub(crate) fn without_answer(&self, check: &Check, count: usize) -> Vec<Verdict> {
         self.unanswered.fetch_add(count as u64, Ordering::Relaxed);
         match check.on_failure {

@@ -25,8 +25,8 @@ fn is_mark(byte: u8) -> bool {
     matches!(byte, b'*' | b'_' | b'~' | b'`' | b'\\' | b'[')
 }
 
-/// Skips the link target at the start of `rest`, the text after `](`. Returns all of `rest` if
-/// there is no target.
+/// Skips the link target at the start of `rest`, the text after `](`. Returns all of `rest` if the
+/// target has no closing parenthesis, or contains neither `:` nor `&`.
 fn after_address(rest: &str) -> &str {
     let (mut depth, mut closing, mut previous) = (1, None, ' ');
     let end = rest.find(|letter: char| {

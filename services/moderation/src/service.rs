@@ -117,6 +117,7 @@ impl Moderation {
         state.version
     }
 
+    /// Compiles the settings, and makes them this node's rules.
     fn take(&self, settings: Settings) -> Result<(), Fault> {
         let Settings {
             lists,
@@ -351,6 +352,8 @@ impl Rules {
         group.self_user().is_none() && (self.check.is_some() || self.words.cover(group))
     }
 
+    /// Whether the append needs a review: a word list matches it, the check must judge it, or it is
+    /// encrypted although it may not be.
     fn concern(&self, group: GroupId, append: &Append) -> bool {
         if is_exempt(group, append) {
             return false;

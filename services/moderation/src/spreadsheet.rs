@@ -92,6 +92,7 @@ pub fn read(file: &[u8], column: &str, encoding: &str) -> Result<WordFile, Fault
     checked(words, &skipped)
 }
 
+/// Builds the result. Fails if there are no words, or if one seems to contain a comment.
 fn checked(words: Vec<String>, skipped: &[Row]) -> Result<WordFile, Fault> {
     if let Some(word) = words.iter().find(|word| word.contains(" # ")) {
         return Err(invalid(format!(
@@ -269,6 +270,7 @@ fn filled<R: AsRef<[String]>>(row: &R) -> impl Iterator<Item = (usize, &String)>
         .filter(|(_, cell)| !cell.is_empty())
 }
 
+/// Formats a row for people: its non-empty cells, separated by vertical bars.
 fn shown(row: &impl AsRef<[String]>) -> String {
     let cells: Vec<&str> = filled(row).map(|(_, cell)| cell.as_str()).collect();
     cells.join(" | ")

@@ -94,9 +94,9 @@ impl Words {
         matches
     }
 
-    /// Returns how many bytes of an unfinished text can be shown. That excludes its last word,
-    /// which may still become a forbidden one, or an innocent one. Returns 0 while more text may
-    /// still turn a match into an exception.
+    /// Returns how many bytes of an unfinished text can be shown. If a list that refuses applies in
+    /// the group, that excludes the last word, which may still become a forbidden or an innocent
+    /// one. Returns 0 while more text may still turn a match into an exception.
     ///
     /// # Errors
     /// The match of a list that refuses, if no further text can undo it.
@@ -185,6 +185,7 @@ impl CompiledList {
     }
 }
 
+/// Normalizes the text, and masks the exceptions in it so that no entry can match there.
 fn without_exceptions(exceptions: &Matcher<()>, text: &str) -> String {
     let form = accented_form(text);
     let mut is_excepted = vec![false; form.len()];

@@ -297,7 +297,8 @@ fn port_of(url: &Url) -> u16 {
     url.port_or_known_default().unwrap_or_default()
 }
 
-/// Describes an error with its causes.
+/// Converts an error to a text with its causes and without the URL. If the resolver has refused the
+/// address, returns that refusal instead.
 fn http(error: reqwest::Error) -> CallError {
     let error = error.without_url();
     let mut text = error.to_string();

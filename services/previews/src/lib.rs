@@ -85,6 +85,7 @@ impl Previews {
             .ok()
     }
 
+    /// Runs `work` on a blocking thread, one at a time. `None` if it panics.
     async fn decode<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
@@ -98,6 +99,8 @@ impl Previews {
         work.await.ok()
     }
 
+    /// Fetches a link and builds its preview. `None` if that fails, or if the link leads to neither
+    /// a usable picture nor an HTML page with a title.
     async fn read(&self, link: &str) -> Option<LinkPreview> {
         let (url, answer) = self
             .get_in_time(link.parse().ok()?, "text/html, image/*;q=0.8")

@@ -114,6 +114,7 @@ pub(crate) struct OwnChoices {
 }
 
 impl OwnChoices {
+    /// Whether these settings let `message` notify the user.
     pub fn allow(&self, user: &UserId, message: &NewMessage) -> bool {
         let is_named = message.mentions.contains(&user.to_bytes());
         // A reply that is only in its thread reaches only followers, so muting does not stop it.

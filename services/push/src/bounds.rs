@@ -10,6 +10,7 @@ const SESSIONS: (usize, usize) = (100_000, 100_000_000);
 pub(crate) struct Bounds {
     /// Maximum number of groups with queued messages.
     pub groups: usize,
+    /// Maximum number of groups in which the members to notify are looked up concurrently.
     pub groups_at_once: usize,
     /// Maximum number of `AbsentNews` requests that are on their way to the homes of users, or
     /// pending there. Further ones are sent later.

@@ -31,8 +31,9 @@ const LOOK: Duration = Duration::from_secs(2);
 /// Maximum random delay before a search for users with pending notifications. It gives the replicas
 /// of a node that has just started time to catch up.
 const PAUSE: Duration = Duration::from_secs(10);
-/// A replica with an entry of this age or less has all messages of a former leader's stored wait,
-/// because the search for such waits begins at least half of `PAUSE` after the change of leader.
+/// A replica whose last entry is at most this old counts as up to date, in milliseconds. It has all
+/// messages from before the change of leader, because a new leader waits at least half of `PAUSE`
+/// before it searches for pending notifications.
 const RECENT_MS: u64 = 3_000;
 /// Maximum number of concurrent requests for the heads of one user's groups.
 const HEADS_AT_ONCE: usize = 16;
@@ -55,6 +56,8 @@ impl Push {
         }
     }
 
+    /// Finds the pending notifications of a shard that this node has begun to lead. Retries until
+    /// that succeeds.
     async fn take_over(self: Arc<Self>, shard: ShardId) {
         loop {
             sleep(retry::pause(PAUSE, Duration::ZERO, self.random())).await;
@@ -104,8 +107,8 @@ impl Push {
     }
 
     /// Adds the user's unread messages since `since_ms` to `unseen`. A group that fails does not
-    /// stop the others. Finding nothing ends the stored wait, so that result is checked with the
-    /// homes of the groups.
+    /// stop the others. If nothing is found, the caller clears the stored `waiting_since_ms`, so
+    /// this first confirms with the groups' homes that the replicas do not lag.
     async fn catch_up_user(
         &self,
         user: UserId,
@@ -165,6 +168,8 @@ impl Push {
         }
     }
 
+    /// Returns the group's unread messages since `since_ms` that should notify the user; `None` if
+    /// there are none.
     async fn waiting_news(
         &self,
         user: UserId,

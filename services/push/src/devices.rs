@@ -56,7 +56,8 @@ impl Push {
         matches!(timeout(DIRECTORY_WAIT, owner).await, Ok(Ok(Some(owner))) if owner != user)
     }
 
-    /// See [`folkmoot_ports::push::PushService::claim`].
+    /// Makes `user` the owner of the target's push token and VoIP token, and removes the devices of
+    /// other users that have them. See [`folkmoot_ports::push::PushService::claim`].
     pub(crate) async fn take_token(&self, user: UserId, target: &PushTarget) -> Result<(), Fault> {
         // Apple can change one token of a phone, and keep the other.
         if !target.call.is_empty() {
@@ -138,6 +139,7 @@ impl Push {
     }
 }
 
+/// Builds the change that unregisters a device's current target.
 fn end_of(device: &PushDevice) -> ChangePush {
     ChangePush {
         device: device.device,

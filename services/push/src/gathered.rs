@@ -34,7 +34,8 @@ pub(crate) struct Message {
     pub in_thread: bool,
     /// Whether this stands for an edit that added `mentions`. It notifies only those users.
     pub is_edited: bool,
-    /// A guard: as long as it exists, a new leader of the group would get this message again.
+    /// While a clone of this guard exists, the stored position in the log does not advance past the
+    /// message, so a new leader of the group would get it again.
     pub hold: Option<Arc<()>>,
 }
 

@@ -1,4 +1,4 @@
-//! The home of users, as the home of a group knew it when it addressed news to them.
+//! The home shard of some users, as it was when notifications were addressed to them.
 
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::{RegionId, ShardId, Slot, UserId};

@@ -82,7 +82,8 @@ const LOOK: Duration = Duration::from_millis(250);
 const CHECKS_AT_ONCE: usize = 128;
 /// Interval between probes of the homes that were unreachable when news was sent to them.
 const PROBE: Duration = Duration::from_secs(5);
-/// How far back a shard begins if it has no stored position for notifications yet, in milliseconds.
+/// If a shard has no stored position for notifications yet, it begins with the entries of this age,
+/// in milliseconds.
 const FIRST_MS: u64 = 600_000;
 /// The timeout and the polling interval for waiting until a new key has reached this node.
 const KEY_WAIT: (Duration, Duration) = (Duration::from_secs(5), Duration::from_millis(50));
@@ -99,10 +100,13 @@ pub struct Push {
     gathered: Mutex<Gathered>,
     /// Buffers recalled messages, as `gathered` does new ones. Only their seqs are known.
     recalled: Mutex<Gathered>,
+    /// Which devices show the text of which message, so that a recall can remove it.
     texts: Mutex<Texts>,
     inbox: Mutex<Inbox>,
     /// The users whom a task has taken out of `inbox`, and is currently notifying.
     looked_after: Mutex<BTreeSet<UserId>>,
+    /// Which notifications and badges phones show, so that they are cleared once the user has read
+    /// the messages.
     shown: Mutex<Shown>,
     rings: Rings,
     /// Limits the concurrent `AbsentNews` requests to the homes of users.
@@ -202,6 +206,7 @@ impl Push {
         }))
     }
 
+    /// Sends news of each group's buffered messages when they are due. Never returns.
     async fn look_after_groups(self: &Arc<Self>) {
         let mut running = JoinSet::new();
         loop {
@@ -238,6 +243,8 @@ impl Push {
         }
     }
 
+    /// Starts a task that sends news of these messages to the members' homes, and queues them again
+    /// after a temporary failure. With `only_for`, only the users of that home get the news.
     async fn start_telling(
         self: &Arc<Self>,
         running: &mut JoinSet<()>,
@@ -260,6 +267,7 @@ impl Push {
         });
     }
 
+    /// Notifies the users in `inbox` when they are due. Never returns.
     async fn look_after_users(self: &Arc<Self>) {
         let mut running = JoinSet::new();
         loop {
@@ -273,6 +281,7 @@ impl Push {
         }
     }
 
+    /// Clears from phones the notifications that their users have read elsewhere. Never returns.
     async fn look_after_phones(self: &Arc<Self>) {
         let mut running = JoinSet::new();
         loop {
@@ -287,6 +296,8 @@ impl Push {
         }
     }
 
+    /// Tells the homes of users about recalled messages, and removes the texts of such messages
+    /// from the devices of this node's users. Never returns.
     async fn look_after_recalls(self: &Arc<Self>) {
         let (mut groups, mut users) = (JoinSet::new(), JoinSet::new());
         let next_group = || self.recalled.lock().take(Instant::now());

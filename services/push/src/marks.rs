@@ -23,6 +23,7 @@ pub(crate) fn plain(text: &str) -> String {
     lines.join("\n")
 }
 
+/// The text of a Markdown heading; `None` for other lines, and if the text begins with a digit.
 fn heading(line: &str) -> Option<&str> {
     let words = line.strip_prefix('#')?.trim_start_matches('#');
     let words = words.strip_prefix(' ')?;

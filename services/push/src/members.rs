@@ -49,6 +49,7 @@ struct News {
     /// The ids of the recipients, grouped by their home and by the indexes of the messages that
     /// they should see.
     users: BTreeMap<(Home, Vec<usize>), Vec<Bytes>>,
+    /// Number of recipients in `users`.
     count: usize,
     /// If set, only the users of this home get the news, because the others have it already.
     only_for: Option<Home>,
@@ -109,6 +110,8 @@ impl Push {
         self.tell(group, value, messages, Vec::new(), None).await
     }
 
+    /// Finds the recipients of these messages, and sends the news to their homes. Empty `contents`
+    /// mean that the messages were recalled.
     async fn tell(
         self: &Arc<Self>,
         group: GroupId,
@@ -270,6 +273,7 @@ impl Push {
         Ok(())
     }
 
+    /// Adds a member to the recipients of `news`, if any of its messages concerns them.
     fn add(&self, news: &mut News, user: UserId, member: (&MemberValue, Option<&FollowedValue>)) {
         let is_recall = news.contents.is_empty();
         let choose = if is_recall { possibly_shown } else { wanted };

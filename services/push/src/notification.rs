@@ -41,6 +41,7 @@ pub(crate) struct Notification {
 pub(crate) struct Ringing {
     pub seq: u64,
     pub camera: bool,
+    /// How much longer the call rings, in milliseconds.
     pub left_ms: u32,
 }
 
@@ -87,7 +88,9 @@ impl Notification {
 struct Words {
     message: &'static str,
     messages: fn(&str) -> String,
+    /// The title for a number of messages in a number of conversations.
     of_many: fn(&str, usize) -> String,
+    /// The separator between the names of conversations.
     between: &'static str,
     test_title: &'static str,
     test: &'static str,
@@ -181,7 +184,8 @@ pub(crate) fn placeholder(language: &str) -> &'static str {
     words(language).message
 }
 
-/// Describes a conversation by its newest message. `None` if it has none.
+/// Describes a conversation by its newest message; with `hides`, without that message's text.
+/// `None` if the conversation has no message.
 pub(crate) fn describe_newest(
     group: GroupId,
     conversation: &Conversation,

@@ -33,9 +33,9 @@ const CATCH_UP_AGAIN: Duration = Duration::from_mins(1);
 /// A message that arrived within this time needs no check of the read cursor: the group's home has
 /// just found that the user has not read it.
 const FRESH: Duration = Duration::from_secs(3);
-/// `PAUSE` is the first and the maximum delay before a retry after a push service has failed. After
-/// `GIVE_UP`, a device gets no further attempt.
+/// The first and the maximum delay before a retry after a push service has failed.
 const PAUSE: (Duration, Duration) = (Duration::from_secs(5), Duration::from_hours(1));
+/// A device gets no further attempt this long after its first failure.
 const GIVE_UP: Duration = Duration::from_hours(24);
 
 impl Push {
@@ -71,7 +71,7 @@ impl Push {
 
     /// Like [`Push::notify`], but also recovers the pending notifications of a former leader, and
     /// stores when notifications begin or cease to be pending. A notification that is sent at once
-    /// costs no write.
+    /// costs no write. `is_alone` is false if another task is processing the same user.
     async fn notify_or_store(
         &self,
         user: UserId,
@@ -110,8 +110,9 @@ impl Push {
         Ok(again)
     }
 
-    /// Notifies the user's devices of the `unseen` messages. Returns when to process the user
-    /// again, or `None` if there is nothing to notify about.
+    /// Notifies the user's devices of the `unseen` messages. `is_connected` says whether the user
+    /// may be using a session. Returns when to process the user again, or `None` if there is
+    /// nothing to notify about.
     async fn notify(
         &self,
         user: UserId,

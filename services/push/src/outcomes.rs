@@ -38,6 +38,7 @@ pub struct PushStats {
 }
 
 impl Push {
+    /// Records the outcome of one attempt in the call logs and the counters.
     pub(crate) fn note(&self, user: UserId, device: &PushDevice, sent: &Sent) {
         let now_ms = self.cluster_port.wall_ms();
         let error = sent.error();
@@ -54,6 +55,7 @@ impl Push {
         }
     }
 
+    /// Counts users whose home could not be told about new or recalled messages.
     pub(crate) fn note_untold(&self, users: usize) {
         self.untold.fetch_add(users as u64, Ordering::Relaxed);
     }

@@ -75,6 +75,8 @@ impl Texts {
         }
     }
 
+    /// Queues a recall. After [`SETTLE`], the texts of these messages on the user's devices become
+    /// due for removal.
     pub fn recalled(&mut self, user: UserId, group: GroupId, seqs: &[u64], now: Instant) {
         if self.recalls.len() < TEXTS {
             (self.recalls).push_back((now + SETTLE, user, group, seqs.to_vec()));

@@ -82,6 +82,7 @@ impl Rings {
         }
     }
 
+    /// Queues the ringing of a user's devices for the call in `news`.
     pub fn ring(&self, user: UserId, group: GroupId, news: &AbsentNews) {
         let news = AbsentNews {
             name: news.name.clone(),
@@ -129,6 +130,8 @@ impl Push {
         }
     }
 
+    /// Asks the homes of `users` to ring their devices, unless the call of the message `seq` is
+    /// over.
     async fn tell_rung(
         &self,
         group: GroupId,
@@ -171,6 +174,8 @@ impl Push {
         answers.into_iter().try_for_each(|answer| answer.map(drop))
     }
 
+    /// Rings the user's devices, and waits until the ringing ends. If the user has missed the call,
+    /// queues the ordinary notification about it.
     async fn ring(&self, user: UserId, group: GroupId, news: AbsentNews) -> Result<(), Fault> {
         let mut devices = self.devices(user).await?;
         let readers = self.readers(user, group.is_encrypted()).await?;
@@ -228,6 +233,8 @@ impl Push {
         Ok(())
     }
 
+    /// Returns the group's running call and its ring for the user, if the message `seq` started
+    /// that ring and it has not ended.
     async fn running_ring(
         &self,
         user: UserId,

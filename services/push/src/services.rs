@@ -213,6 +213,8 @@ impl Services {
         self.name_of(target).to_owned()
     }
 
+    /// Validates a target that a device wants to register, and checks that this node supports its
+    /// push service.
     pub fn check(&self, target: &PushTarget) -> Result<(), Fault> {
         let invalid = |why: String| Err(Fault::new(Code::Invalid, format!("target: {why}")));
         if ![0, limits::PUSH_KEY_BYTES].contains(&target.key.len()) {

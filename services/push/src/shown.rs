@@ -37,6 +37,7 @@ struct Phones {
     is_checking: bool,
     /// No check begins before this time.
     next_check: Instant,
+    /// When a check is due even if the user has used no session. See [`FIRST_RARE_CHECK`].
     rare_check: Instant,
     /// The interval until the next check. It doubles while the checks during a session find
     /// nothing.
@@ -46,7 +47,9 @@ struct Phones {
 /// The content of a silent push.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Clearing {
+    /// The conversations whose notifications the phones should remove.
     pub read: Vec<GroupId>,
+    /// Whether `read` covers all notifications, so that a summary is removed too.
     pub is_all_read: bool,
     pub badge: u64,
 }

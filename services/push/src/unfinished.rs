@@ -21,6 +21,8 @@ const ABANDONED: Duration = Duration::from_mins(5);
 pub(crate) struct Holds(VecDeque<(Instant, Weak<()>)>);
 
 impl Holds {
+    /// Returns a hold for events that arrive now. They count as unfinished until all of its clones
+    /// are dropped.
     pub fn hold(&mut self, now: Instant) -> Arc<()> {
         let recent = self.0.back().filter(|(at, _)| now < *at + SHARED);
         if let Some(hold) = recent.and_then(|(_, hold)| hold.upgrade()) {

@@ -20,9 +20,9 @@ pub(crate) const KEEP: Duration = Duration::from_hours(24);
 /// The limit on users with unseen messages on the smallest node. `Bounds` scales it up for larger
 /// nodes.
 pub(crate) const PEOPLE: usize = 200_000;
-/// Maximum number of messages kept per conversation (`MESSAGES`), and of conversations per user
-/// (`CONVERSATIONS`). Further ones replace the oldest.
+/// Maximum number of messages kept per conversation. Further ones replace the oldest.
 pub(crate) const MESSAGES: usize = 99;
+/// Maximum number of conversations kept per user. Further ones replace the oldest.
 pub(crate) const CONVERSATIONS: usize = 50;
 
 /// The unseen messages of a conversation.
@@ -111,8 +111,10 @@ fn adds_mentions(message: &NewMessage, known: &NewMessage) -> bool {
 /// The retry state of a device whose notification has failed.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Failure {
+    /// The time of the first failed attempt.
     pub first: Instant,
     pub count: u32,
+    /// The earliest time for the next attempt.
     pub again: Instant,
     /// A phone still lacks the notifications of the conversations whose newest message arrived at
     /// this time or later.

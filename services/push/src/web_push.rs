@@ -18,8 +18,9 @@ use serde_json::json;
 
 use crate::token::signed;
 
-/// Length of a public key, in bytes. `SECRET` is the length of a browser's authentication secret.
+/// Length of a browser's public key, in bytes.
 pub(crate) const PUBLIC_KEY: usize = 65;
+/// Length of a browser's authentication secret, in bytes.
 pub(crate) const SECRET: usize = 16;
 /// The record size of the content encoding, in bytes. A notification is a single record.
 const RECORD: u32 = 4_096;
@@ -34,8 +35,9 @@ pub(crate) struct Agreed<'a> {
     pub shared: &'a [u8],
     /// The secret of the subscription.
     pub secret: &'a [u8],
-    /// The public key of the browser. `sender` is the public key of the sender.
+    /// The public key of the browser.
     pub browser: &'a [u8],
+    /// The public key of the sender.
     pub sender: &'a [u8],
 }
 

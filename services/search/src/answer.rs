@@ -41,6 +41,7 @@ pub struct LocalSearch {
     cluster_port: Arc<dyn ClusterPort>,
     nodes: Arc<dyn Nodes>,
     store: Arc<dyn Store>,
+    /// Limits the number of concurrent searches of the index.
     turns: Arc<Semaphore>,
 }
 
@@ -48,7 +49,9 @@ pub struct LocalSearch {
 struct Wanted {
     query: Query,
     user: Option<UserId>,
+    /// Whether to find the messages that match only through similar words, instead of exactly.
     is_similar: bool,
+    /// The page cursor: only hits with a lower position are wanted.
     below: Option<Position>,
     limit: usize,
 }
@@ -106,6 +109,7 @@ impl LocalSearch {
         Ok(answer.encode_to_vec().into())
     }
 
+    /// Makes the indexer check its files after a failed read, and returns the error for the search.
     fn damaged(&self, error: &dyn std::fmt::Display) -> Fault {
         tracing::warn!(%error, "a search cannot read the index: checking its files");
         self.indexer.suspect_damage();
@@ -287,6 +291,7 @@ fn failed(error: StoreError) -> Fault {
     Fault::new(Code::Unavailable, error.to_string())
 }
 
+/// Returns the hit for a candidate, or `None` if the message in the log no longer matches.
 fn hit_of(wanted: &Wanted, position: &Position, found: &Messages) -> Option<SearchHit> {
     let (entry, change) = find_in(found, position.seq)?;
     let document = Document::of(entry, change)?;

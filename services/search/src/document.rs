@@ -57,6 +57,7 @@ impl Document {
     }
 }
 
+/// Decodes an entry. `None` if it is erased, encrypted or malformed.
 fn read(entry: &SealedEntry) -> Option<(EntryHeader, Content)> {
     let header = entry.decode_header().ok()?;
     if entry.is_erased() || header.cipher != Cipher::None as i32 {

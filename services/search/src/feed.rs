@@ -224,6 +224,8 @@ impl Feed {
         true
     }
 
+    /// Indexes the next batch of a group's entries, and records whether the group is still behind
+    /// or has stalled. Fails only if the index does.
     fn step(&mut self, group: GroupId) -> tantivy::Result<()> {
         self.behind.remove(&group);
         let was_stalled = self.stalled.remove(&group);
@@ -356,6 +358,7 @@ impl Feed {
     }
 }
 
+/// The first eight bytes of a chain hash as a number; 0 if it is shorter.
 fn chain_start(chain: &[u8]) -> u64 {
     chain
         .first_chunk()

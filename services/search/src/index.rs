@@ -218,6 +218,7 @@ impl Index {
         sizes.map(|metadata| metadata.len()).sum()
     }
 
+    /// Number of messages in the last commit.
     pub(crate) fn messages(&self) -> tantivy::Result<u64> {
         let searcher = self.reader.searcher();
         let groups = term_query(Term::from_field_text(self.fields.tags, PROGRESS_TAG));

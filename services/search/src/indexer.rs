@@ -139,9 +139,9 @@ impl Indexer {
         }
     }
 
-    /// Lets readers see the messages that were added to the index, and returns what it then covers.
-    /// Only a regular pass leaves something uncommitted, so any number of searches causes about one
-    /// commit in `index_every`.
+    /// Commits the messages that were added to the index, if there are any, and returns what it
+    /// then covers. `None` if no index is available. Only the periodic indexing leaves messages
+    /// uncommitted, so any number of searches causes about one commit per `index_every`.
     pub(crate) async fn committed_coverage(&self) -> Option<Arc<Coverage>> {
         let coverage = self.coverage()?;
         if !coverage.needs_commit() {

@@ -77,6 +77,7 @@ impl Part {
 /// The conditions of a search. All of them must hold.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Query {
+    /// The parts that must occur in the text of a message.
     pub(crate) parts: Vec<Part>,
     /// The parts that must occur in the name under which the sender wrote.
     pub(crate) name: Vec<Part>,

@@ -262,6 +262,8 @@ fn or_nothing<T: Default>(read: Result<T, Fault>) -> Result<T, Fault> {
 }
 
 impl Run<'_> {
+    /// Asks the indexing nodes for the hits from `start` on, and merges them. Retries a group on
+    /// another node, and adds it to `incomplete` if none has searched all of it.
     async fn gather(&mut self, start: PageStart) -> Gathered {
         // The groups that still need an answer, each with the nodes that could search it only in
         // part.
@@ -342,6 +344,7 @@ impl Run<'_> {
         questions
     }
 
+    /// Asks one node for the hits in these groups. `None` if it gives no valid answer in time.
     async fn ask(
         &self,
         node: NodeId,

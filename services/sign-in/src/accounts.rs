@@ -46,6 +46,7 @@ pub enum Proof {
 pub struct NewAccount {
     /// The name that others see.
     pub(crate) nick: String,
+    /// The name with which the person signs in.
     pub(crate) name: String,
     pub(crate) password: String,
     email: String,
@@ -172,6 +173,8 @@ impl SignIn {
         checked
     }
 
+    /// Checks the password, and that the user may sign in. Returns the user and the stored hash. An
+    /// unknown user gives the same error as a wrong password.
     async fn verify(
         &self,
         user: impl Future<Output = Result<Option<UserId>, Fault>>,
@@ -218,6 +221,8 @@ impl SignIn {
         Ok(Proof::Password(hash))
     }
 
+    /// Sets the name that others see, unless the person has chosen one or `nick` is empty. `held`
+    /// is the person's current value.
     pub(crate) async fn name_person(
         &self,
         user: UserId,

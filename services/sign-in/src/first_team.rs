@@ -33,8 +33,8 @@ impl SignIn {
         Ok(Some(Team { name, groups, off }))
     }
 
-    /// If `only` is a self group, whether the cluster has another user. Otherwise, whether it has
-    /// another group.
+    /// If `only` is a user's self group, whether the cluster has any other user. Otherwise, whether
+    /// it has any group besides `only`.
     async fn has_others(&self, only: GroupId) -> Result<bool, Fault> {
         let mut wanted = GroupsWanted {
             users: only.self_user().is_some(),

@@ -134,6 +134,7 @@ impl SignIn {
         entered
     }
 
+    /// Does the work of `use_invitation`, without its rate limit.
     async fn enter<F: Future<Output = Result<(), Fault>>>(
         &self,
         link: &str,

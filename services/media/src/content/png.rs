@@ -12,7 +12,8 @@ const KEPT: [&[u8; 4]; 18] = [
 const SIGNATURE_BYTES: u64 = 8;
 const CHECKSUM_BYTES: u64 = 4;
 
-/// Copies a PNG without metadata. Like browsers, it accepts wrong checksums and a missing end.
+/// Copies a PNG without its metadata, except the orientation. Like browsers, it accepts wrong
+/// checksums and a missing end.
 pub(super) fn copy(input: &mut impl Read, output: &mut impl Write) -> io::Result<()> {
     output.write_all(&read_up_to(input, SIGNATURE_BYTES)?)?;
     while let (Some(length_bytes), Some(name)) = (read_array(input)?, read_array::<4>(input)?) {

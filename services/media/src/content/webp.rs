@@ -16,7 +16,7 @@ const FLAGS_AT: u64 = 20;
 const HAS_XMP: u8 = 0b0100;
 const HAS_EXIF: u8 = 0b1000;
 
-/// Copies a WebP picture without metadata.
+/// Copies a WebP picture without its metadata, except the orientation.
 pub(super) fn copy(input: &mut impl Read, output: &mut (impl Write + Seek)) -> io::Result<()> {
     output.write_all(&read_up_to(input, HEADER_BYTES)?)?;
     let (mut flags, mut exif_flag, mut is_first) = (None, 0, true);

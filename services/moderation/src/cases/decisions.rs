@@ -66,7 +66,8 @@ fn in_force(case: &Case) -> Vec<&CaseVerdict> {
     since_lift.filter(lasts).collect()
 }
 
-/// What a moderator can decide about this case.
+/// The decisions that a moderator can make in this case. Without `may_act_on_author`, it leaves out
+/// those that act on the author, such as a mute or a ban.
 pub fn allowed(case: &Case, current: &Current, may_act_on_author: bool) -> Vec<Decision> {
     let Subject { group, seq } = case.subject;
     let (is_message, in_group) = (seq > 0, group.is_group());
@@ -209,8 +210,8 @@ pub async fn decide(
     Ok((decision, open))
 }
 
-/// Closes the cases about the messages that a sweep removes, for a sweep that was started outside a
-/// case.
+/// Closes the cases about the messages of `author` since `since_ms`. For a sweep (the removal of
+/// all those messages) that was not decided in a case.
 pub async fn close_swept_cases(
     cluster: &Cluster,
     media: Option<&dyn MediaService>,
@@ -293,8 +294,8 @@ impl Swept {
     }
 }
 
-/// Records the decision in each region that has the case. Returns whether the case stays open
-/// because it has changed meanwhile.
+/// Records the decision in each region that has the case, and with `tells_author` notifies the
+/// author. Returns whether the case stays open because it has changed meanwhile.
 async fn note(
     lookup: &GroupLookup<'_>,
     case: &Case,
@@ -329,6 +330,7 @@ async fn note(
     Ok(is_open)
 }
 
+/// Carries out a moderator's decisions in one case.
 struct Measures<'a> {
     media: Option<&'a dyn MediaService>,
     lookup: &'a GroupLookup<'a>,
@@ -473,6 +475,7 @@ impl Measures<'_> {
         Ok(())
     }
 
+    /// Appends an operator's entry about the author, such as a mute or a ban, to the case's group.
     async fn on_member(&self, kind: Kind, body: impl Message) -> Result<(), Fault> {
         let append = Append {
             kind: kind as i32,

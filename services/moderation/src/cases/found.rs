@@ -32,6 +32,7 @@ impl Subject {
         Some(Self { group, seq: id.seq })
     }
 
+    /// Reads this case's row from one region's record of reports; `None` if that region has none.
     pub(super) async fn read(
         self,
         lookup: &GroupLookup<'_>,
@@ -48,6 +49,7 @@ impl fmt::Display for Subject {
     }
 }
 
+/// The reports and decisions about one subject, merged from all regions.
 pub struct Case {
     pub subject: Subject,
     /// The case's row in each region that has it, with the id of that region's record of reports.
@@ -115,6 +117,7 @@ impl Case {
         }
     }
 
+    /// Whether the moderator may see this case.
     pub fn is_for(&self, moderator: &Moderator) -> bool {
         moderator.may_see(self.newest())
     }

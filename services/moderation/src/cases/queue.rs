@@ -37,9 +37,11 @@ pub struct Page {
     /// Each region's record of reports, with its number of open cases; `None` if the region does
     /// not answer.
     pub records: Vec<(GroupId, Option<u32>)>,
+    /// The cursor for the next page; `None` on the last one.
     pub next: Option<Places>,
 }
 
+/// Reads the page after the cursor `places`, without the cases that the moderator may not see.
 pub async fn read(
     lookup: &GroupLookup<'_>,
     moderator: &Moderator,

@@ -62,6 +62,7 @@ struct Login {
     next_attempt: Instant,
 }
 
+/// The client for the push service of one phone maker.
 pub(super) struct Maker {
     brand: Brand,
     keys: Keys,

@@ -25,7 +25,8 @@ use crate::words::pairs;
 const TERMS_MAX: usize = 32;
 /// Maximum number of matches that a search buffers in order to visit them in reverse.
 const MATCHES_AT_ONCE: usize = 65_536;
-/// Finding the group of a match costs about as much as finding the messages of this many groups.
+/// Looking up the group of one match costs about as much as adding this many groups to the query.
+/// It decides whether a search filters by group inside the index, or match by match.
 const GROUPS_PER_MATCH: usize = 8;
 
 type Condition = Box<dyn IndexQuery>;
@@ -41,9 +42,9 @@ pub(crate) struct Searched {
 pub(crate) type SearchedGroups = BTreeMap<GroupId, Searched>;
 
 impl Index {
-    /// Returns the `count` highest matching positions below `below`, highest first. `may_read` is
-    /// called for each seq before it enters the result, so that messages that the reader cannot
-    /// read take up no place there.
+    /// Returns the `count` highest matching positions below `below`, highest first. With
+    /// `is_similar`, finds only messages that match through similar words and not exactly.
+    /// `may_read` filters the messages before they count towards `count`.
     pub(crate) fn find(
         &self,
         (query, is_similar): (&Query, bool),

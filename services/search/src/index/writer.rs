@@ -87,6 +87,7 @@ impl Writer {
         }
     }
 
+    /// Returns tantivy's writer, and notes that there is something to commit.
     fn change(&mut self) -> tantivy::Result<&mut IndexWriter> {
         self.has_changes = true;
         self.open()

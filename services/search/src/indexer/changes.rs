@@ -35,6 +35,7 @@ pub(super) struct Work {
     /// thread takes the work.
     pub(super) areas: Option<Vec<Area>>,
     pub(super) is_paused: bool,
+    /// Whether any work has arrived since the thread last took it.
     is_waiting: bool,
 }
 
@@ -81,6 +82,7 @@ impl Changes {
         }
     }
 
+    /// Applies `change` to the waiting work, and wakes the thread.
     pub(super) fn request(&self, change: impl FnOnce(&mut Work)) {
         let mut work = self.work.lock();
         change(&mut work);

@@ -132,6 +132,8 @@ impl Worker {
         }
     }
 
+    /// Does one round of `work`: opens, updates, commits, rebuilds and purges the index as needed.
+    /// Works on the backlog only until `end`.
     fn pass(&mut self, work: &Work, areas: &[Area], end: Instant) -> tantivy::Result<()> {
         let purges = Instant::now() >= self.purge_at;
         if purges {
@@ -204,7 +206,8 @@ impl Worker {
     }
 
     /// Opens the oldest index, or replaces it with an empty one if it is damaged. Deletes newer
-    /// indexes, which are left over from unfinished rebuilds.
+    /// indexes, which are left over from unfinished rebuilds. With `is_suspected`, verifies the
+    /// checksums even of a large index.
     fn open(&mut self, is_suspected: bool) -> tantivy::Result<Index> {
         let folders = match fs::read_dir(&self.options.folder) {
             Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),

@@ -24,6 +24,7 @@ impl Keys {
     }
 }
 
+/// The names of the settings that the operator must give for this maker.
 fn needed(brand: Brand) -> &'static [&'static str] {
     match brand {
         Brand::Huawei => &["app_id", "app_secret"],
