@@ -27,7 +27,7 @@ const RETRIES: usize = 10;
 pub struct Settings {
     pub location: Location,
     pub public_key: String,
-    /// `None`: an operator has turned the backups off.
+    /// The series to which new backups are written. `None` if an operator has turned backups off.
     pub series: Option<Series>,
 }
 
@@ -97,6 +97,7 @@ async fn change(cluster: &Cluster, op: Op) -> Result<(), Fault> {
     Ok(())
 }
 
+/// Waits until this node's replica of the meta state has `version`, or until a timeout.
 async fn wait_for_copy(cluster: &Cluster, version: u64) {
     let arrived = cluster.view.wait_for_version(version);
     let _ = tokio::time::timeout(questions::WAIT, arrived).await;

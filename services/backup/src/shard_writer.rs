@@ -349,6 +349,8 @@ impl ShardWriter {
         self.raft.keep_log_after(Some(saved));
     }
 
+    /// Records that the saved log has a gap up to the index `after`. A state saved before that
+    /// index can no longer be continued.
     fn note_gap(&self, after: u64) {
         let mut progress = self.progress.lock();
         progress.gapless_after = after;

@@ -16,7 +16,7 @@ pub struct Options {
     pub threads: usize,
 }
 
-/// What a seat may do.
+/// What a seat, which is one device in a call, may do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rights {
     /// Whether the seat may send audio and video. Otherwise it only listens.

@@ -15,7 +15,8 @@ pub struct Wish {
 }
 
 impl Wish {
-    /// The next arriving layer above `layer`, with its cost.
+    /// Returns the next layer above `layer` that arrives and is at most `top`, with its cost. If
+    /// `layer` is `None`, the search begins at the smallest layer.
     fn above(&self, layer: Option<usize>) -> Option<(usize, u64)> {
         (layer.map_or(0, |layer| layer + 1)..=self.top)
             .find_map(|next| Some((next, self.cost(next)?)))

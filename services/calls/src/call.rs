@@ -1,4 +1,4 @@
-//! One call: its seats, their control messages, and the routing of each packet.
+//! One call: its seats (the devices in it), their control messages, and the routing of each packet.
 
 mod nodes;
 mod plan;
@@ -47,9 +47,12 @@ pub struct Call {
     users: Users,
     speakers: Speakers,
     list: views::List,
+    /// The users whom an admin has removed. They cannot join this call again.
     removed: HashSet<UserId>,
     is_ended_by_admin: bool,
+    /// When the last plan was made.
     planned: Instant,
+    /// Whether something has changed since the last plan, which makes the next one due sooner.
     has_changed: bool,
     /// When [`Self::run`] has something to do.
     pub wake: Option<Instant>,
@@ -110,8 +113,8 @@ impl Call {
         (self.has_changed, self.wake) = (true, Some(now));
     }
 
-    /// Connects a device, and returns the number of its seat. Even without room, the node lets a
-    /// device reconnect to a seat that it already has here.
+    /// Connects a device, and returns the number of its seat. `has_room` says whether this node
+    /// accepts new seats. Even if it does not, a device may reconnect to its seat here.
     pub fn join(
         &mut self,
         joining: Joining,
@@ -212,6 +215,7 @@ impl Call {
         }
     }
 
+    /// Rebuilds `receivers` from the current sources of all seats' outgoing streams.
     fn list_receivers(&mut self) {
         self.receivers.clear();
         for (index, seat) in self.seats.iter().enumerate() {
@@ -408,6 +412,7 @@ impl Call {
         self.note_change(now);
     }
 
+    /// Carries out an action of the seat at `index`. Ignores it if the seat lacks the right.
     fn act(&mut self, index: usize, action: CallAction, now: Instant) {
         let Seat { number, rights, .. } = self.seats[index];
         let lower = self

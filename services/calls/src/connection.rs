@@ -46,6 +46,7 @@ pub struct Connection {
     streams: Streams,
     media: Allowance,
     control: Allowance,
+    /// Whether the peer was modified since it last ran, and so may have something to send.
     has_news: bool,
     /// When the peer next has to run, unless `has_news` makes it due at once.
     wake: Option<Instant>,
@@ -93,10 +94,12 @@ impl Connection {
         &mut self.peer
     }
 
+    /// Whether the data channel is open and has room for another message.
     pub fn is_listening(&mut self) -> bool {
         self.peer.is_listening()
     }
 
+    /// Whether `endpoint` is the one through which this connection gets its packets.
     pub fn is_behind(&self, endpoint: &Arc<ConnectionEndpoint>) -> bool {
         Arc::ptr_eq(&self.endpoint, endpoint)
     }
@@ -160,6 +163,8 @@ impl Connection {
         !reports.is_from_sender
     }
 
+    /// Whether to accept a packet. All but STUN must come from a proven address, and all must keep
+    /// to the limits on rates and streams. Closes a connection that has used too many streams.
     fn admits(&mut self, arrival: &Arrival, now: Instant) -> bool {
         if !arrival.is_stun() && !self.routes.has(arrival.from) {
             return false;
@@ -240,6 +245,7 @@ impl Drop for Connection {
 #[derive(Debug)]
 pub struct Farewell {
     pub connection: Connection,
+    /// Why the seat has ended. `None` once the data channel has taken that message.
     unsaid: Option<SeatEnd>,
     until: Instant,
     /// The deadline that replaces `until` while the client has not acknowledged the reason.

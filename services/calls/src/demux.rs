@@ -50,8 +50,10 @@ pub struct ConnectionEndpoint {
     name: String,
     ice_key: hmac::Key,
     pub relay_key: hmac::Key,
+    /// Has one permit for each further TURN connection that the client may open.
     pub relays: Arc<Semaphore>,
     pub is_closed: watch::Sender<bool>,
+    /// The number of this connection's packets that are queued for its thread.
     waiting: AtomicUsize,
 }
 
@@ -176,6 +178,7 @@ impl Demux {
         endpoint.is_closed.send_replace(true);
     }
 
+    /// Finds the open endpoint with this ICE username fragment, which is also its TURN username.
     pub fn named(&self, name: &str) -> Option<Arc<ConnectionEndpoint>> {
         self.by_name.read().get(name).cloned()
     }

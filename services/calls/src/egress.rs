@@ -140,7 +140,7 @@ pub struct Egress {
     pictures: VecDeque<Queued>,
     /// Until this time, `pictures` are held back to wait for the rest of their frame.
     gathered_at: Instant,
-    /// Outlets whose sender report is due.
+    /// The indexes of the outlets whose RTCP sender report is due.
     reports: Vec<usize>,
     clients_estimate: Option<u64>,
     voice_bits: u64,
@@ -193,8 +193,8 @@ impl Egress {
         self.transport.srtp = None;
     }
 
-    /// The estimated bandwidth to the client, in bits a second. `None` if the client reports
-    /// nothing.
+    /// The estimated bandwidth to the client, in bits a second. `None` if the client neither
+    /// reports arrivals nor has sent an estimate of its own.
     pub fn estimate(&self) -> Option<u64> {
         let ours = self.transport.estimator.as_ref().map(Estimator::estimate);
         ours.or(self.clients_estimate)

@@ -224,7 +224,7 @@ impl Forwarder {
         }
     }
 
-    /// Frees a seat, if it is that user's.
+    /// Removes the device with the number `seat` from the call, if that seat belongs to `user`.
     pub fn leave(&self, call: CallId, user: UserId, seat: u64) {
         self.command(call, Command::Leave(user, seat));
     }

@@ -41,6 +41,7 @@ pub struct Work {
     /// that cause the other commands.
     pub commands: Vec<(CallId, Command)>,
     pub packets: Vec<Arrival>,
+    /// Whether the thread has to stop after this work.
     pub is_last: bool,
     /// When the sleeping thread wakes by itself.
     alarm: Option<Instant>,

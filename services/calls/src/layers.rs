@@ -112,6 +112,7 @@ impl Layers {
         is_new
     }
 
+    /// Whether the layer has had a packet and has not stopped since.
     fn has(&self, layer: usize, now: Instant) -> bool {
         self.layers[layer]
             .last_packet

@@ -27,7 +27,8 @@ pub struct Link {
     /// change all the time.
     sent_state: Option<(Instant, NodeInCall)>,
     next_batch: Instant,
-    /// The pending batch with voices and everything else except pictures.
+    /// The pending batch with everything but video packets: audio, the state, requests for key
+    /// frames, and the actions of admins.
     pub voices: CallTraffic,
     pictures: CallTraffic,
 }
@@ -46,6 +47,7 @@ impl Link {
         }
     }
 
+    /// Whether the other node has sent its state recently.
     pub fn is_up(&self, now: Instant) -> bool {
         self.heard.is_some_and(|heard| now - heard < RECONNECTING)
     }
@@ -60,6 +62,8 @@ impl Link {
         self.wanted = wanted.filter_map(layer_from_wire).collect();
     }
 
+    /// Queues this node's state, unless the same state, apart from the rates of its layers, was
+    /// sent within [`STATE_EVERY`].
     pub fn send_state(&mut self, state: NodeInCall, now: Instant) {
         let mut outline = state.clone();
         let seats = outline.seats.iter_mut();

@@ -9,11 +9,11 @@ pub const LEAST_BYTES: usize = 200;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Load {
     Light,
-    /// From 70 %: new pictures are small, and none grows.
+    /// From 70 %: new video streams get their smallest layer, and no stream gets a larger one.
     High,
-    /// From 85 %: no new pictures.
+    /// From 85 %: no new video streams are sent, but the present ones continue.
     VoicesOnly,
-    /// From 95 %: no new seats, and pictures shrink.
+    /// From 95 %: no new devices can join, and video streams drop to smaller layers.
     Full,
 }
 
@@ -89,6 +89,7 @@ impl Allowance {
             .saturating_duration_since(now + Duration::from_secs(1))
     }
 
+    /// Counts `bytes` and returns true if they are within the limit. Otherwise it counts nothing.
     pub fn take(&mut self, bytes: usize, now: Instant) -> bool {
         let paid_at = self.paid_with(bytes, now);
         let passes = paid_at - now <= Duration::from_secs(1);

@@ -11,7 +11,7 @@ pub const RIDS: [&str; LAYERS] = ["l", "m", "h"];
 /// The bytes that IP, UDP, RTP and the authentication tag of SRTP add to a payload.
 pub const HEADER_BYTES: usize = 70;
 
-/// One of the four things that a seat can send.
+/// One of the four kinds of media that a seat (a device in a call) can send.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Track {
     /// The voice.
@@ -46,7 +46,7 @@ impl Track {
     }
 }
 
-/// A track of a seat.
+/// Identifies one track of one seat: the origin of a forwarded stream.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Source {
     pub seat: u64,

@@ -50,7 +50,9 @@ pub enum Event {
 struct Tracks {
     /// `None` if the client lacks our codec.
     payload_type: Option<Pt>,
+    /// The tracks that the client sends: first the microphone or camera, then the shared screen.
     sources: Vec<Mid>,
+    /// The formats of the outgoing streams, on which the client receives.
     places: Vec<Format>,
 }
 

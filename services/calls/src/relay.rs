@@ -236,6 +236,7 @@ fn refusal(request: Message, code: u16, reason: &str) -> Draft {
 }
 
 /// Waits for an Allocate request that is signed with the password of a [`ConnectionEndpoint`].
+/// Returns that endpoint, a permit for one of its TURN connections, and the unanswered request.
 async fn log_in<S: AsyncRead + AsyncWrite + Unpin>(
     frames: &mut Frames<S>,
     demux: &Demux,
@@ -314,6 +315,7 @@ impl Allocation<'_> {
         Ok(Vec::new())
     }
 
+    /// The peer address that a TURN message names. `None` unless it is one of our own addresses.
     fn peer_of(&self, message: Message) -> Option<SocketAddr> {
         message
             .addresses(stun::PEER_ADDRESS)

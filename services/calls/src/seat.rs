@@ -76,6 +76,7 @@ pub struct SeatConnection {
 pub struct ToldView {
     /// The version of the list of people that all seats share.
     pub version: u64,
+    /// The seat's own flags, as [`Seat::state`] returns them.
     pub own: [bool; 5],
     pub may_send: bool,
     pub is_admin: bool,
@@ -124,7 +125,9 @@ pub struct Seat {
     /// When the seat last joined or sent a packet or, if it is at another node, when that node last
     /// reported it.
     pub seen: Instant,
+    /// What the client says it has turned on, such as its microphone. `None` until it has said so.
     pub signals: Option<OwnSignals>,
+    /// The video streams that the client has asked for. `None` until it has asked.
     pub wanted: Option<Vec<WantedPicture>>,
     /// Whether the seat is among the limited number of seats whose media is forwarded.
     pub is_sender: bool,

@@ -36,6 +36,7 @@ pub struct Shared {
     socket: UdpSocket,
     sender: UdpSocketState,
     is_ipv6: bool,
+    /// Maximum bytes a second that all calls together may send.
     most_bytes: u64,
     sent: Mutex<Meter>,
     packets_out: AtomicU64,

@@ -91,7 +91,7 @@ impl Speakers {
         self.voices.iter().map(|voice| voice.source).collect()
     }
 
-    /// Those who speak, in the order of the last ranking.
+    /// The voices that are speaking now, in the order of the last ranking.
     pub fn speaking(&self, now: Instant) -> impl Iterator<Item = Source> {
         self.voices
             .iter()

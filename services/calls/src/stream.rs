@@ -109,6 +109,7 @@ impl Stream {
         Some(numbers)
     }
 
+    /// Whether `gap` more skipped seqs stay within [`MOST_SKIPPED`] a second. If so, counts them.
     fn allows_gap(&mut self, gap: u64, at: Instant) -> bool {
         self.skipped
             .take_if(|(since, _)| at - *since >= Duration::from_secs(1));

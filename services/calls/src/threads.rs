@@ -1,4 +1,4 @@
-//! The threads that forward. Each has its own calls, and sleeps while it has no seat.
+//! The threads that forward media. Each has its own calls, and sleeps while they need nothing.
 
 use std::collections::HashMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};

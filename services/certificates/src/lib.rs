@@ -90,6 +90,7 @@ pub fn current(
     kept(folder)
 }
 
+/// Reads the self-signed certificate from the data folder.
 fn kept(folder: &Folder) -> anyhow::Result<EdgeCertificate> {
     let key = Zeroizing::new(folder.read("edge.key")?);
     Ok(EdgeCertificate::from_pem(&folder.read("edge.crt")?, &key)?)
@@ -163,7 +164,7 @@ pub fn check_host(certificate: &EdgeCertificate, host: &str) {
     }
 }
 
-/// A certificate for development.
+/// Creates a self-signed certificate for loopback and `hosts`. Returns it and its key, in PEM.
 fn self_signed(hosts: &[&str], now: Duration) -> anyhow::Result<(String, Zeroizing<String>)> {
     let key = rcgen::KeyPair::generate()?;
     let mut names = ["localhost", "127.0.0.1", "::1"]

@@ -111,6 +111,7 @@ async fn open_challenges(order: &mut Order) -> anyhow::Result<Vec<(String, Bytes
     Ok(open)
 }
 
+/// Publishes the answers to the `open` challenges, and waits until the authority has checked them.
 async fn pass_checks(
     cluster: &Cluster,
     order: &mut Order,
@@ -136,6 +137,8 @@ async fn pass_checks(
     Err(failed_check(order).await.map_or(error, Into::into))
 }
 
+/// Publishes the answer for `name` on all nodes. Retries for up to [`TURN_WAIT`] while another node
+/// has a challenge for that name, or the failure is temporary.
 async fn publish_in_turn(cluster: &Cluster, name: &str, digest: &Bytes) -> anyhow::Result<()> {
     let deadline = Instant::now() + TURN_WAIT;
     loop {

@@ -1,4 +1,5 @@
-//! Answers one query: a pure function of the packet and the known edges.
+//! Answers one DNS query: a pure function of the packet and the known edges, which are the nodes
+//! that accept clients.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;

@@ -1,5 +1,6 @@
-//! Completes the erasure of a person: notes it in the backup, purges the files of every node, and
-//! writes the certificate.
+//! Completes the erasure of a person after its sweep, which deletes their data from the store.
+//! Records the erasure in the backup, so that a restore repeats it, purges the files of every node,
+//! and writes a certificate to the audit log.
 
 mod host;
 mod local;
@@ -127,6 +128,7 @@ impl Erasures {
         status
     }
 
+    /// Returns the state of the sweep that erases `user`. Fails with `not_found` if there is none.
     async fn sweep_of(&self, user: UserId) -> Result<SweepValue, Fault> {
         let sweep = progress(&*self.node.cluster.cluster_port, user).await?;
         Ok(sweep.filter(|sweep| sweep.erases).ok_or(Code::NotFound)?)

@@ -70,14 +70,15 @@ impl LocalPurges {
         }
     }
 
+    /// Says whether this node has purged its files for this erasure. If not, schedules a purge.
     pub(super) fn answer(&self, question: &Question) -> Result<Purged, Fault> {
         let user: UserId = question.user.parse().map_err(|_| Code::Invalid)?;
         let erasure = erasure_id(user, question.ended_ms);
         self.look_up(erasure).map_err(|error| store_fault(&error))
     }
 
-    /// Durably records erasures that need a purge, because possibly no node will ask about them.
-    /// One purge serves them all.
+    /// Durably schedules one purge for these erasures, about which possibly no node will ask. Each
+    /// is given as the person and the time at which the deletion of their data (the sweep) ended.
     pub(super) fn note_all(&self, sweeps: &[(UserId, u64)]) -> Result<(), StoreError> {
         let (store, mut batch) = (&self.node.cluster.store, Batch::new());
         for (user, ended_ms) in sweeps {

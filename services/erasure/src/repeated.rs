@@ -1,6 +1,6 @@
-//! A restore can bring back people who were erased, disabled or signed out after its time, and
-//! credentials that have ended. It lists these changes in files, and the node repeats them before it
-//! serves anybody.
+//! A restore can bring back people who were erased, disabled or signed out after the restored time,
+//! and credentials that have ended since. The restore lists these removals in files, and the node
+//! repeats them before it serves anybody.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -38,8 +38,8 @@ const LOG_EVERY: Duration = Duration::from_secs(10);
 /// to the disk.
 const GROUPS_AT_ONCE: usize = 256;
 
-/// The erasures, and the ends of access, that a node must repeat. As a listener, it turns clients away
-/// until then.
+/// The erasures and revocations of access that a node must repeat after a restore. It wraps the
+/// node's listener, and refuses clients and joining nodes until all are repeated.
 pub struct RepeatedRemovals {
     file: PathBuf,
     people: Vec<UserId>,
@@ -99,8 +99,8 @@ impl RepeatedRemovals {
         }))
     }
 
-    /// Repeats the erasures, and returns when the node may serve. After an interruption, the next
-    /// start continues.
+    /// Repeats the revocations of access and the erasures, and returns when the node may serve.
+    /// After an interruption, the next start continues.
     pub async fn run(&self, cluster: &Cluster, erasures: &Erasures) -> anyhow::Result<()> {
         if !self.changes.is_empty() || !self.commands.is_empty() {
             tokio::select! {
@@ -200,8 +200,9 @@ async fn end_credentials(port: Arc<dyn ClusterPort>, group: GroupId, ops: Vec<co
     }
 }
 
-/// Begins the erasure if necessary. Fails until the sweep has done what it can do now. Returns the time
-/// of its end, if it has ended.
+/// Begins the erasure if necessary. Fails until the sweep has done what it can do now. Returns the
+/// time of its end, or `None` if the person does not exist, or if the sweep waits for a legal hold
+/// or for red packets.
 async fn check_erased(port: &dyn ClusterPort, user: UserId) -> Result<Option<u64>, Fault> {
     // The person, or even their region, may have been created after the restored time.
     let home = user.self_group();

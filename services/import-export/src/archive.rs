@@ -168,7 +168,7 @@ impl Archive {
         Some(name)
     }
 
-    /// Marks a file as used by the pack or the report. Reading a file marks it too.
+    /// Marks a file as used, so that [`Self::rest`] omits it. Reading a file marks it too.
     pub(crate) fn take(&self, path: &str) {
         if let Some(item) = self.items.get(&normalized(path)) {
             item.is_taken.store(true, Ordering::Relaxed);

@@ -1,5 +1,5 @@
-//! Turns the archives of other chats into packs. This reads the whole archive before a node gets any
-//! of it, so a damaged one changes nothing.
+//! Converts the archives of other chats into packs, the ZIP format that nodes import. It reads the
+//! whole archive before a node gets any of it, so a damaged one changes nothing.
 
 mod draft;
 mod fields;

@@ -1,4 +1,5 @@
-//! Writes a group or a hold as a pack, and the data of a person for that person.
+//! Exports a group or a legal hold as a pack (the ZIP format that imports read), and the data of a
+//! person for that person.
 
 mod group;
 mod hold;

@@ -1,5 +1,5 @@
-//! Imports a pack. Every step first looks at what the cluster has, so a second run, also after an
-//! interruption, adds only the rest.
+//! Imports a pack, a ZIP archive with people, groups and messages. Every step first looks at what
+//! the cluster has, so a second run, also after an interruption, adds only the rest.
 
 mod access;
 mod content;
@@ -38,7 +38,9 @@ struct Import<'a> {
     people: People,
     /// The time of the newest message in the pack; 0: unknown.
     latest_ms: u64,
+    /// Whether to take away the rights that an earlier import gave and this pack no longer gives.
     revokes: bool,
+    /// Whether direct chats get back the messages that a retention period has deleted.
     bring_back: bool,
     report: Mutex<Report>,
     progress: &'a Mutex<Progress>,
@@ -64,6 +66,7 @@ pub(crate) fn kept_since_ms(services: &Services, keep_ms: u64) -> u64 {
     })
 }
 
+/// Imports `pack`. With `is_trial`, it changes nothing and only reports what it would do.
 pub(crate) fn run(
     services: &Services,
     pack: File,

@@ -19,6 +19,7 @@ fn too_large() -> String {
     format!("a record has more than {} MiB", RECORD_BYTES >> 20)
 }
 
+/// Skips a UTF-8 byte order mark. Fails if the file begins with that of UTF-16.
 fn without_mark(file: &mut dyn Read) -> anyhow::Result<BufReader<WholePairs<'_>>> {
     let mut file = BufReader::new(WholePairs::new(file));
     let start = file.fill_buf()?;

@@ -31,8 +31,8 @@ type LostPart = Box<dyn Fn(GroupId, u64) -> BoxFuture<'static, Option<Part>> + S
 pub struct Services {
     pub cluster_port: Arc<dyn ClusterPort>,
     pub media: Option<Arc<dyn MediaService>>,
-    /// Returns the first archived part of a group after a seq, if its object is missing from the
-    /// bucket.
+    /// Takes a group and a seq, and finds the first archived part of the log that ends after that
+    /// seq. Returns the part only if its object in the bucket is missing or damaged.
     pub lost_part: LostPart,
     pub sign_in: Arc<SignIn>,
     /// Downloads the files that an archive names.

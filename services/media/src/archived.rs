@@ -16,8 +16,10 @@ use crate::kept_by_rows::{Files, seqs_of};
 type Notes = BTreeMap<u64, ArchivedEntry>;
 
 impl Media {
-    /// Like `ended_entries`, for all entries that name these files, but uses the notes cached in
-    /// their records. Removes a file from `files` if one of its archived entries cannot be read.
+    /// Returns the head of the group's log, and the seqs of those entries that name one of `files`
+    /// and were recalled, erased or deleted. For archived entries, it uses and updates the notes in
+    /// the files' records. Removes a file from `files` if one of its archived entries cannot be
+    /// read.
     pub(crate) async fn ended_entries_by_notes(
         &self,
         group: GroupId,

@@ -103,6 +103,8 @@ impl Cdn {
         }
     }
 
+    /// Verifies the signature of a path. Returns its group, its file and its expiry in seconds
+    /// since 1970, without checking that expiry.
     fn proven(&self, path: &str, now_ms: u64) -> Option<(GroupId, ObjectId, u64)> {
         let (signed, proof) = path.rsplit_once('/')?;
         let proof = URL_SAFE_NO_PAD.decode(proof).ok()?;

@@ -1,4 +1,5 @@
-//! Creates the data folder of a founder from that of a node whose cluster has lost its majority.
+//! Creates the data folder of a new cluster's first node (the founder) from the folder of a node
+//! whose cluster has lost its majority.
 
 use std::fs;
 use std::path::Path;
@@ -30,8 +31,8 @@ pub struct LastNode {
     folder: Folder,
     identity: Identity,
     survivor: Survivor,
-    /// The kit, built from the node's folder. Its configuration has only the shared keys that a
-    /// restore needs.
+    /// The recovery kit (identity, keys and configuration), built from the node's folder. Its
+    /// configuration has only the shared keys that a restore needs.
     pub kit: Kit,
 }
 
@@ -88,7 +89,7 @@ impl LastNode {
         &self.identity.cluster
     }
 
-    /// The newest state of the meta shard that it has.
+    /// The newest state of the meta shard that the node has.
     pub fn meta(&self) -> &MetaState {
         &self.survivor.meta
     }
@@ -100,7 +101,8 @@ impl LastNode {
         ids.filter(|id| *id != self.identity.node).collect()
     }
 
-    /// Fills a folder that has [begun](super::begin) at `now_ms`.
+    /// Restores this node's data into `folder`, which [`begin`](super::begin) has prepared, and
+    /// records the restore in the audit log with the time `now_ms`.
     pub async fn restore(
         &self,
         folder: &Folder,

@@ -25,6 +25,7 @@ const NO_RIGHTS: Rights = Rights {
 };
 
 impl Call {
+    /// Starts sharing the call with `node`, unless the call already has [`NODES`] links.
     pub fn link(&mut self, node: NodeId, now: Instant) {
         if self.links.len() < NODES && !self.links.contains_key(&node) {
             self.links.insert(node, Link::new(now));
@@ -140,6 +141,8 @@ impl Call {
         self.free(is_former, None, now);
     }
 
+    /// Queues this node's state for each linked node: the seats here, and the video layers that
+    /// they want from that node.
     pub(super) fn tell_nodes(&mut self, load: Load, now: Instant) {
         if self.links.is_empty() {
             return;

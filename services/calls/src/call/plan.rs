@@ -27,6 +27,7 @@ const MOST_BITS: u64 = 8_000_000;
 const SCREEN_BITS: u64 = 1_500_000;
 
 impl Call {
+    /// Chooses the seats that may send, and the voices and video layers that each seat here gets.
     pub(super) fn plan(&mut self, load: Load, now: Instant) {
         self.choose_senders(now);
         let senders = || self.seats.iter().filter(|seat| seat.is_sender);
@@ -131,7 +132,9 @@ impl Call {
     }
 }
 
-/// Returns the pictures to send to a seat, each with its wanted height, the most important first.
+/// Returns at most `places` pictures (video streams) to send to a seat, each with its wanted height
+/// in pixels, the most important first. If the seat has not said what it wants (`wanted` is
+/// `None`), it gets the first of the `offered` ones.
 fn wanted_pictures<'a>(
     offered: impl Iterator<Item = &'a (Source, Choice)> + Clone,
     wanted: Option<&[WantedPicture]>,

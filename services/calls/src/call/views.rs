@@ -24,6 +24,7 @@ const SPEAKING: usize = 8;
 #[derive(Debug, Default)]
 pub(super) struct List {
     people: Vec<CallPerson>,
+    /// The number of all seats in the call, including those that `people` has no room for.
     seats: usize,
     version: u64,
     changed: Option<Instant>,
@@ -66,6 +67,7 @@ impl Call {
         }
     }
 
+    /// Sends each connected seat its view of the call and its places, if they have changed.
     pub(super) fn tell_seats(&mut self, now: Instant) {
         self.update_list(now);
         let has_free_turn = self.senders() < SENDERS;

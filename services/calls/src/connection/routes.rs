@@ -49,6 +49,7 @@ struct Challenge {
 pub enum Verdict {
     /// The route is proven, so this check of the client can be processed.
     Passes(Vec<u8>),
+    /// The client's check is held back until the client has answered a check of ours.
     Waits,
     Dropped,
 }
@@ -83,10 +84,12 @@ impl Routes {
         self.proven.is_empty()
     }
 
+    /// Whether any proven route leads to this address of the client.
     pub fn has(&self, theirs: SocketAddr) -> bool {
         self.proven.iter().any(|route| route.theirs == theirs)
     }
 
+    /// Whether the route between the client's address `theirs` and our address `ours` is proven.
     pub fn joins(&self, theirs: SocketAddr, ours: SocketAddr) -> bool {
         self.proven.iter().any(|route| route.joins(theirs, ours))
     }

@@ -45,6 +45,7 @@ impl Streams {
         }
     }
 
+    /// Whether the connection has reached its limit of replaced streams.
     pub fn is_used_up(&self) -> bool {
         self.replaced >= REPLACEMENTS
     }

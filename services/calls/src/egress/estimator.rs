@@ -39,6 +39,7 @@ const UNREPORTED_PACKETS: usize = 8_192;
 const SAMPLE_EVERY: Duration = Duration::from_millis(200);
 /// For this long after a loss, a delay or a late report, all packets ask for a report.
 const VIGILANCE: Duration = Duration::from_secs(3);
+/// A report is late if it is still missing this many microseconds after its packet was sent.
 const LATE_REPORT: i64 = 500_000;
 /// `usual_loss` is a moving average over about this many packets.
 const LOSS_PACKETS: f64 = 200.0;
@@ -134,7 +135,8 @@ impl Estimator {
         self.vigilant_until = now + VIGILANCE;
     }
 
-    /// Whether a packet that leaves now shall get a transport seq.
+    /// Whether a packet that leaves now gets a transport-wide sequence number (seq), which makes
+    /// the client report its arrival. `is_picture` is true for a video packet.
     pub fn wants_report(&mut self, is_picture: bool, now: Instant) -> bool {
         if is_picture
             && self
@@ -234,6 +236,7 @@ impl Estimator {
         }
     }
 
+    /// Updates the estimate and the next probing step with the result of a finished probe.
     fn judge(&mut self, probe: &Probe, now: Instant) {
         let delivered = probe.delivered();
         let usable = delivered.map_or(self.estimate, |rate| rate * USABLE / 100);

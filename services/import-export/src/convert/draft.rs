@@ -1,4 +1,5 @@
-//! Collects people, groups and messages in any order, and writes them as a pack.
+//! Collects people, groups and messages in any order, and writes them as a pack, the ZIP format
+//! that nodes import.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufWriter, Write};
@@ -74,7 +75,8 @@ pub struct Draft {
     pub unread: BTreeSet<String>,
     /// Whether direct chats get back the messages that a retention period has deleted.
     pub bring_back: bool,
-    /// Whether to take away the rights that the archive no longer gives. `None`: stop if there are any.
+    /// Whether to take away the rights that an earlier import gave and the archive no longer gives.
+    /// With `None`, the import fails if there are such rights.
     pub revoke: Option<bool>,
     limits: Limits,
     totals: Totals,
@@ -115,7 +117,8 @@ pub(super) fn emoji(name: &str) -> String {
     folkmoot_api::slack_emoji(name).unwrap_or_else(|| format!(":{name}:"))
 }
 
-/// Closes a public channel that some people could not enter.
+/// Makes an open group closed, and marks it as `partly_open`: in the source it was public, but not
+/// for everybody.
 pub(super) fn close(group: &mut Group) {
     group.partly_open |= std::mem::take(&mut group.open);
 }
@@ -178,6 +181,8 @@ impl Draft {
         }
     }
 
+    /// Closes all groups and makes guests at most plain members. In a group with a guest, members
+    /// may no longer add others.
     fn confine_guests(&mut self) {
         for (group, members) in &mut self.groups {
             close(group);

@@ -28,7 +28,8 @@ fn cells(line: &str) -> Vec<String> {
     cells.filter(|cell| !cell.is_empty()).collect()
 }
 
-/// Parses the file. Returns the targets by the people's names, which are in lower case.
+/// Parses the file. Returns a map from each person of the archive (the first column, in lower case)
+/// to their user in this cluster, such as `account:NAME`.
 pub(super) fn parse(bytes: &[u8]) -> anyhow::Result<BTreeMap<String, String>> {
     // A byte order mark overrules the encoding.
     let (text, used, _) = UTF_8.decode(bytes);

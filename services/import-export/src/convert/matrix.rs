@@ -66,7 +66,7 @@ pub(super) fn read(archive: &Archive, draft: &mut Draft) -> anyhow::Result<()> {
 struct Room {
     id: String,
     creator: String,
-    /// The creators who need no power level.
+    /// The room's creators, if its version ranks them above all power levels.
     above_levels: BTreeSet<String>,
     is_direct: bool,
     is_public: Option<bool>,
@@ -99,6 +99,7 @@ fn decrypted(event: &Value) -> &Value {
 }
 
 impl Room {
+    /// Updates the room's state with an event. Call it for each event, in the room's order.
     fn note(&mut self, event: &Value) -> anyhow::Result<()> {
         let (sender, content) = (text(&event["sender"]), &event["content"]);
         if self.people.len().max(self.reactions.len()) >= PACK_RECORDS {
@@ -173,13 +174,14 @@ impl Room {
         }
     }
 
-    /// The power level that messages need.
+    /// The power level that a member needs to send a message.
     fn level_to_post(&self) -> i64 {
         let levels = &self.power_levels;
         let level = levels["events"]["m.room.message"].as_i64();
         level.or(levels["events_default"].as_i64()).unwrap_or(0)
     }
 
+    /// The ids of the people who have left the room, or were only invited or have only knocked.
     fn left(&self) -> Vec<String> {
         let people = self.people.iter();
         let left = people.filter(|(_, presence)| presence.is_outside());
@@ -394,6 +396,7 @@ fn message(paths: &BTreeMap<String, String>, event: &Value) -> Message {
     }
 }
 
+/// Identifies the file of an event: its URL, or else the id of the event.
 fn address(event: &Value) -> &str {
     let content = latest_content(event);
     first_text(&[&content["url"], &content["file"]["url"], &event["event_id"]])

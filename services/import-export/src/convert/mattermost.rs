@@ -101,6 +101,7 @@ fn channel_id(team: &Value, channel: &Value) -> String {
 }
 
 impl Reader<'_> {
+    /// The first pass over the file: reads a line if it describes a team, a channel or a person.
     fn read_structure(&mut self, line: &Value) -> anyhow::Result<()> {
         let kind = text(&line["type"]);
         let record = &line[kind];
@@ -198,6 +199,7 @@ impl Reader<'_> {
         })
     }
 
+    /// The second pass over the file: adds a post with its replies, or reports a skipped record.
     fn read_content(&mut self, line: &Value) -> anyhow::Result<()> {
         let kind = text(&line["type"]);
         let post = &line[kind];

@@ -28,6 +28,7 @@ use teams::Affiliation;
 const ORGANIZATION: &str = "org_users.json";
 const CHANNELS: &str = "channels.json";
 const DIRECT: &str = "dms.json";
+/// The file that lists the direct chats with more than two people.
 const SEVERAL: &str = "mpims.json";
 const LISTS: [&str; 4] = [CHANNELS, "groups.json", SEVERAL, DIRECT];
 /// Suffixes of the message subtypes that report a change, and contain nothing that somebody wrote.
@@ -239,7 +240,8 @@ fn millis(time: &Value) -> u64 {
     format!("{seconds}{fraction}").parse().unwrap_or(0)
 }
 
-/// A conversation. Without messages, its folder does not exist.
+/// A channel or direct chat, with the position of its group in the draft. Its folder in the archive
+/// exists only if it has messages.
 struct Conversation {
     group: usize,
     folder: String,

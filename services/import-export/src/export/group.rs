@@ -29,8 +29,8 @@ pub(crate) fn write(services: &Services, zip: &mut ZipOutput, id: GroupId) -> an
     pack.finish()
 }
 
-/// A callback for each entry. For a recalled entry, the third argument has the record with the
-/// hold's copy, and the copy's evidence.
+/// A callback for each entry. If the entry comes from a copy that a legal hold has kept, the third
+/// argument has the id of the log that stores the copy, and the copy's evidence.
 pub(super) type Visit<'a> =
     dyn FnMut(&EntryHeader, &SealedEntry, Option<(GroupId, &Evidence)>) -> anyhow::Result<()> + 'a;
 
@@ -188,12 +188,14 @@ fn describe(id: GroupId, value: GroupValue, profile: &Profile) -> Group {
 #[derive(Default)]
 struct Log {
     first_ms: u64,
-    /// The exported messages by their seq, each with its key and the latest time so far.
+    /// The exported messages by their seq. Each has the key from which its id in the pack is made,
+    /// and the latest time of all messages up to it, in milliseconds since 1970.
     messages: BTreeMap<u64, (u64, u64)>,
     people: BTreeSet<String>,
 }
 
 impl Log {
+    /// The id in the pack of the message `seq`. Empty if that message was not exported.
     fn id(&self, seq: u64) -> String {
         let message = self.messages.get(&seq);
         message

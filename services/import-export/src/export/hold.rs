@@ -1,5 +1,6 @@
-//! Writes what a hold covers as a pack: its groups with their expired messages, and each recalled
-//! message at its place.
+//! Exports what a legal hold covers: its groups with their expired messages, and each recalled
+//! message at its position in the log. Recalled messages come from the copies that holds keep in
+//! separate logs, called records.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -123,6 +124,7 @@ impl Held<'_> {
         copies.pop().context("a copy was erased during the export")
     }
 
+    /// Whether `entry` is an erased message or edit for which `copies` has no copy.
     fn lacks_copy(&self, group: GroupId, entry: &SealedEntry) -> bool {
         entry.is_erased()
             && entry.decode_header().is_ok_and(|header| {

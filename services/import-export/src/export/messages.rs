@@ -138,7 +138,8 @@ impl<'a, 'z> Exporter<'a, 'z> {
         self.message(group, header, &entry)
     }
 
-    /// As [`Self::message`] for a recalled message, whose files are copies in `record`.
+    /// As [`Self::message`], for a recalled message that a legal hold has kept. Its files are read
+    /// from their copies in `record`, the log that stores what holds keep.
     pub(super) fn recalled_message(
         &mut self,
         (record, evidence): (GroupId, &Evidence),

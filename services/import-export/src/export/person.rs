@@ -386,8 +386,9 @@ impl Writer<'_, '_> {
         Ok(page::group(&mut self.page, &about)?)
     }
 
-    /// Writes the person's messages, and those of others from the entry `others_from` on. Returns
-    /// when the person last joined, if the log says so.
+    /// Writes the person's messages, and those of others from the seq `others_from` on. Lost
+    /// entries are reported only if the group `is_known` to be one of the person's. Returns when
+    /// the person last joined, if the log says so.
     fn messages(
         &mut self,
         id: GroupId,

@@ -1,5 +1,6 @@
-//! Who is in an imported group, and which rights a later archive no longer gives. No archive proves
-//! that it is the newest and complete, so only the operator decides to take them away.
+//! Adds the members of an imported group, and revokes the rights that a later archive no longer
+//! gives. No archive proves that it is the newest and complete, so only the operator decides to
+//! revoke them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -287,8 +288,9 @@ pub(super) fn note_differences(
     }
 }
 
-/// Adds the members. `others` are people who took part without being members: they get only the
-/// trace that their personal export needs to find the group.
+/// Adds the members, except those who have left the group in this cluster. `others` are people who
+/// wrote or reacted: those who are not members get only the row that their personal export needs to
+/// find the group.
 pub(super) fn add_members(
     log: &Log,
     members: &Members,

@@ -81,6 +81,8 @@ impl ContentFingerprint {
         }
     }
 
+    /// Whether the content is known and has fewer files than `message`. Files beyond the limit for
+    /// one entry do not count.
     pub(super) fn has_fewer_files_than(self, message: &Message) -> bool {
         let wanted = message.files.len().min(limits::ATTACHMENTS_MAX);
         self.files.is_some_and(|files| usize::from(files) < wanted)

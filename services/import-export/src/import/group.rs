@@ -28,7 +28,7 @@ pub(super) const TAKEN: &str = "group whose id another group has";
 const ENCRYPTED: &str = "encrypted conversation";
 const NO_PAIR: &str = "direct chat without its two people";
 
-/// Why an import would leave the group out. Changes nothing.
+/// Returns why an import would leave the group out, or `None` if it would not. Changes nothing.
 pub(super) fn obstacle(
     import: &Import,
     position: usize,
@@ -176,7 +176,8 @@ fn members_of<'a>(
     members
 }
 
-/// What an import that revokes rights would do to the group. Changes nothing.
+/// Returns the steps by which an import that revokes rights would close the group, or remove, ban
+/// or demote its members. Changes nothing.
 pub(super) fn lost_rights(
     import: &Import,
     position: usize,

@@ -29,6 +29,7 @@ const ATTEMPTS: usize = 100;
 #[derive(Default)]
 pub(super) struct NewEntry {
     pub(super) key: u64,
+    /// When the entry was written in the source, in milliseconds since 1970.
     pub(super) said_ms: u64,
     pub(super) append: Append,
     pub(super) thread: Option<u64>,
@@ -37,6 +38,7 @@ pub(super) struct NewEntry {
     pub(super) is_poll_closed: bool,
 }
 
+/// What the import remembers about an entry that is in the log.
 #[derive(Clone, Copy)]
 struct Known {
     seq: u64,
@@ -47,12 +49,15 @@ struct Known {
     fingerprint: ContentFingerprint,
 }
 
+/// The last 8 bytes as a number, or 0 if there are fewer.
 fn short(sender: &[u8]) -> u64 {
     sender
         .last_chunk()
         .map_or(0, |end| u64::from_be_bytes(*end))
 }
 
+/// An index of a group's log. It finds each entry by its key, a hash of the entry's id in the
+/// source, so that no entry is imported twice.
 pub(super) struct Log<'a> {
     services: &'a Services,
     pub(super) group: GroupId,
@@ -202,6 +207,7 @@ impl<'a> Log<'a> {
         Ok(self.cut_ms > 0 && self.services.row(user.self_group(), departure)?.is_some())
     }
 
+    /// The seq of the entry that [`Self::change`] has made under `name`, if the log has it.
     pub(super) fn seq_of_change(&self, name: &str) -> Option<u64> {
         self.seq(key_of_change(name))
     }
@@ -314,6 +320,8 @@ impl<'a> Log<'a> {
         bail!("members write into the group without a pause")
     }
 
+    /// Prepares `entries` to follow `self.last`: gives them ids, and turns the keys by which they
+    /// refer to other entries into seqs.
     fn placed(&self, entries: &[&NewEntry]) -> Result<Vec<PastEntry>, Fault> {
         let port = &self.services.cluster_port;
         let keys = entries.iter().map(|entry| entry.key);

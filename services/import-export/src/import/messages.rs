@@ -63,6 +63,7 @@ impl<'a, 'l> Messages<'a, 'l> {
         }
     }
 
+    /// Whether the entry with this key is in the log or waits for the next batch.
     fn has(&self, key: u64) -> bool {
         self.log.seq(key).is_some() || self.waiting.iter().any(|entry| entry.key == key)
     }
@@ -195,6 +196,8 @@ impl<'a, 'l> Messages<'a, 'l> {
     }
 
     /// Edits a message that an earlier import left without some files, if more of them arrive now.
+    /// `message` is the key of the original message. `version`, whose key is `key`, is that message
+    /// or one of its edits.
     fn add_missing_files(
         &mut self,
         version: &Message,

@@ -49,7 +49,7 @@ enum Identity {
     Former,
 }
 
-/// For whom the existing account with a person's name was created.
+/// Whose account it is, if an account with a person's sign-in name exists.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Holder {
     /// There is no such account.
@@ -69,6 +69,7 @@ struct Accounts {
     unclaimed: BTreeMap<String, String>,
 }
 
+/// The user who will represent one person of the pack, and how that user signs in.
 pub(super) struct Plan {
     person: Person,
     /// `SOURCE:ID`, which identifies the person across all imports.
@@ -428,6 +429,8 @@ impl Plan {
         }
     }
 
+    /// Looks up the existing user for `identity`, and sets `user`, `needs_password` and, for an
+    /// account, `holder`.
     async fn find(&mut self, services: &Services) -> Result<(), Fault> {
         let (port, sign_in, mark) = (&services.cluster_port, &services.sign_in, &self.mark);
         self.needs_password = false;

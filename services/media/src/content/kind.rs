@@ -65,8 +65,8 @@ pub(crate) fn is_shown(kind: &str) -> bool {
     SHOWN.contains(&kind)
 }
 
-/// Whether `claimed` uses the same container as the detected type `found`. Audio and video share
-/// their containers, and only the sender knows which of the two a file is.
+/// Whether `claimed` is another audio or video type for the container that was detected as `found`.
+/// Only the sender knows whether such a container has audio or video.
 fn is_sound_of(claimed: &str, found: &str) -> bool {
     let same = |video: &str, sound: &str| found == video && claimed == sound;
     same("video/webm", "audio/webm")

@@ -86,8 +86,9 @@ pub(crate) fn read(path: &Path, kind: &str) -> io::Result<Option<Picture>> {
     Ok(decode(&bytes, format, is_whole))
 }
 
-/// Measures a picture, and makes its placeholder and preview. If it is too large to decode, reads
-/// only its header.
+/// Measures a picture, and makes its placeholder and preview. Reads only the header if the picture
+/// is too large to decode, or if `bytes` is not the whole file (`is_whole` is false). Returns
+/// `None` if the picture is damaged or has too many pixels to be shown.
 fn decode(bytes: &[u8], format: ImageFormat, is_whole: bool) -> Option<Picture> {
     let reader = ImageReader::with_format(Cursor::new(bytes), format);
     let mut decoder = reader.into_decoder().ok()?;

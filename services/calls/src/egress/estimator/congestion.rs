@@ -6,6 +6,7 @@
 
 use super::{Fate, rate};
 
+/// The minimum length of one measuring interval, in microseconds.
 const INTERVAL: i64 = 200_000;
 /// The smallest queueing delay that counts as a queue. A shorter one is harmless.
 const QUEUE: i64 = 40_000;

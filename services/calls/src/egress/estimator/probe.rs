@@ -19,6 +19,7 @@ pub struct Probe {
     pub rate: u64,
     pub until: Instant,
     first_seq: u64,
+    /// The sequence number of the probe's last packet. `None` while the probe is still sending.
     last_seq: Option<u64>,
     /// The times of the first and the last arrival. `bits` counts what was delivered after the
     /// first.
@@ -52,7 +53,7 @@ impl Probe {
         self.last_seq.is_none()
     }
 
-    /// Notes a packet that leaves.
+    /// Records a sent packet. The first one at or after `until` is the probe's last packet.
     pub fn register(&mut self, seq: u64, now: Instant) {
         if now >= self.until {
             self.last_seq.get_or_insert(seq);
@@ -92,8 +93,8 @@ impl Probe {
         self.has_queue() || f64::from(self.lost) >= 2.0 * usual + EXTRA_LOSSES
     }
 
-    /// The rate that the probe has delivered, in bits a second. Never more than the sending rate,
-    /// however close together the packets arrived.
+    /// The rate that the probe has delivered, in bits a second, or `None` if too few packets have
+    /// arrived. Never more than the sending rate, however close together the packets arrived.
     pub fn delivered(&self) -> Option<u64> {
         let (first, last) = self.span.filter(|_| self.arrived >= LEAST_PACKETS)?;
         Some(rate(self.bits, last - first).min(self.rate))

@@ -23,8 +23,8 @@ pub(super) struct Wanted {
     pub(super) size: Option<u64>,
 }
 
-/// Parses the end of a file name. Returns the local times, in seconds, that its ambiguous date can
-/// mean, and the number of the copy.
+/// Parses the end of a file name. Returns the local times, in seconds since 1970, that its
+/// ambiguous date can mean, and the number in `(COPY)`, which is 0 if the name has none.
 fn times(end: &str) -> (Vec<i64>, u32) {
     let end = end.rsplit_once('.').map_or(
         end,

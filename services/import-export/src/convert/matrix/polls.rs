@@ -20,12 +20,14 @@ pub(super) fn step(event: &Value) -> Option<&str> {
         .or(kind.strip_prefix("m.poll."))
 }
 
+/// A poll with its votes so far.
 #[derive(Default)]
 struct Asked {
     author: String,
     poll: Poll,
     /// The ids of the options.
     answers: Vec<String>,
+    /// Maximum number of options that one person may choose.
     most: usize,
     /// The last vote of each person.
     votes: BTreeMap<String, Vec<u32>>,
@@ -52,6 +54,7 @@ fn words(part: &Value) -> String {
     .to_owned()
 }
 
+/// Reads a poll from the content of its start event. `None` if the content has no poll.
 fn asked(author: &str, content: &Value) -> Option<Asked> {
     let names = ["org.matrix.msc3381.poll.start", "m.poll.start", "m.poll"];
     let start = names.iter().find_map(|name| content.get(*name))?;
@@ -131,6 +134,7 @@ impl Polls {
         Ok(())
     }
 
+    /// Whether the event starts a known poll that [`Self::fill`] has not yet taken.
     pub(super) fn has(&self, event: &Value) -> bool {
         step(event) == Some("start") && self.by_id.contains_key(text(&event["event_id"]))
     }

@@ -97,6 +97,7 @@ impl Changes {
         Ok(Some(message))
     }
 
+    /// Whether an edit or a deletion is recorded for the message with this `ts`.
     pub(super) fn has(&self, ts: &str) -> bool {
         self.last.contains_key(ts)
     }

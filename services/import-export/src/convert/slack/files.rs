@@ -10,7 +10,7 @@ use crate::archive::Archive;
 use crate::format::File;
 use crate::json::{first_text, list, text};
 
-/// The ids of the files that a conversation has shown.
+/// The ids of the files that the messages of a conversation have had so far.
 #[derive(Default)]
 pub(super) struct Shown(BTreeSet<String>);
 

@@ -41,8 +41,9 @@ impl Affiliation {
     }
 }
 
-/// Guesses the exported workspace or organization from each person's place and rank: returns the
-/// places with the highest rank, and of these the ones with most people.
+/// Guesses which workspace or organization was exported. Each item of `places` has the id of one,
+/// and the rank of a person in it. Returns the ids with the highest rank, and of these the ones
+/// with most people.
 fn leading<'a>(places: impl Iterator<Item = (&'a str, u8)>) -> Vec<&'a str> {
     let mut scores: BTreeMap<&str, (u8, usize)> = BTreeMap::new();
     for (place, rank) in places {
