@@ -27,7 +27,7 @@ impl Fanout {
             else {
                 continue;
             };
-            if is_withdrawn(value) {
+            if may_have_ended(value) {
                 self.presence.left(own, other);
             }
             changed.push(contact(other, value));
@@ -52,12 +52,17 @@ impl Fanout {
     }
 }
 
-/// Whether the other user has decided about a friendship, and one of the two no longer wants it.
-/// This holds after the end of every friendship. Other contacts have lost no right to a presence:
-/// the user may still see them as colleagues.
-fn is_withdrawn(value: &ContactValue) -> bool {
+/// Whether a friendship may have ended: one of the two users has withdrawn, or the erasure of the
+/// other user has cleared the contact. Other contacts have lost no right to a presence, and the
+/// user may still see them as colleagues.
+fn may_have_ended(value: &ContactValue) -> bool {
     let mut halves = value.mine.iter().chain(&value.theirs);
-    value.theirs.is_some() && halves.any(|half| !half.wants)
+    let is_withdrawn = value.theirs.is_some() && halves.any(|half| !half.wants);
+    let cleared = ContactValue {
+        changed: value.changed,
+        ..ContactValue::default()
+    };
+    is_withdrawn || *value == cleared
 }
 
 /// Converts an invitation for clients. `None` if it has ended.
@@ -99,5 +104,39 @@ pub(crate) fn contact(user: UserId, value: &ContactValue) -> Contact {
             true => Vec::new(),
             false => value.invitations.iter().filter_map(invitation).collect(),
         },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_withdrawal_or_an_erasure_ends_a_friendship() {
+        let half = |wants| ContactHalf {
+            wants,
+            ..ContactHalf::default()
+        };
+        for (mine, theirs, expected) in [
+            (None, None, false),
+            (Some(true), None, false),
+            (None, Some(true), false),
+            (Some(true), Some(true), false),
+            (Some(false), Some(true), true),
+            (Some(true), Some(false), true),
+        ] {
+            let value = ContactValue {
+                mine: mine.map(half),
+                theirs: theirs.map(half),
+                remark_hlc: 1,
+                ..ContactValue::default()
+            };
+            assert_eq!(may_have_ended(&value), expected, "{mine:?} {theirs:?}");
+        }
+        let erased = ContactValue {
+            changed: 1,
+            ..ContactValue::default()
+        };
+        assert!(may_have_ended(&erased));
     }
 }
