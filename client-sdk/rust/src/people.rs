@@ -238,8 +238,8 @@ impl People {
         self.update(Request::UpdateDetails(update)).await
     }
 
-    /// Finds a user by the id that the application uses, the `sub` of its
-    /// tokens. Returns the user's id and name.
+    /// Finds a user by the id that the application uses, the `sub` of its tokens. Returns the
+    /// user's id and name, or `None` if no user is found.
     ///
     /// # Errors
     /// When no edge answered in time, or after too many searches.
@@ -264,12 +264,14 @@ impl People {
         self.update(request).await
     }
 
+    /// Sends a change of this user's details, and drops their cached name and picture.
     async fn update(&self, request: Request) -> Result<()> {
         self.client.request::<()>(request).await?;
         self.client.faces().forget(self.client.user());
         Ok(())
     }
 
+    /// Sends a request that the edge answers with users, and returns their ids and names.
     async fn request(&self, request: Request) -> Result<Vec<(UserId, String)>> {
         let found: proto::People = self.client.request(request).await?;
         Ok(found

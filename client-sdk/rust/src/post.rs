@@ -108,6 +108,8 @@ impl Post {
         self
     }
 
+    /// Converts the post into the options for sending it. A post without a text gets a fallback
+    /// text that describes its poll or its files.
     pub(crate) fn request(self) -> SendOptions {
         let mut content = self.content;
         if content.text.is_empty() {
@@ -173,6 +175,8 @@ impl Group {
         self.send_edit(seq, post, 0).await
     }
 
+    /// Sends an edit of the message `seq`. Unless it is 0, `based_on` is the seq of the version
+    /// that was edited, and the edit fails with `conflict` if there is a newer one.
     async fn send_edit(&self, seq: u64, post: Post, based_on: u64) -> Result<Sent> {
         let removed = post.removed_mentions.iter().map(UserId::to_bytes).collect();
         let removes_all = post.removes_mention_of_all;
@@ -226,6 +230,8 @@ impl Group {
         }
     }
 
+    /// Looks for the message `seq`, with its edits and its recall, among the newest entries in the
+    /// local store.
     async fn stored_target(&self, seq: u64) -> Option<Found> {
         let archive = self.client.archive()?;
         let mut changes = archive.page(self.id, None, STORED_ENTRIES).await;

@@ -27,8 +27,8 @@ pub struct Sent {
     pub duplicate: bool,
 }
 
-/// The result of a message, as it is passed to the message's `Receipt`. It notices if nobody reads
-/// it, whether the application drops the receipt before or after the result arrives.
+/// The result of sending a message, on its way to the message's `Receipt`. If it is dropped unread,
+/// because the application has dropped the receipt, it calls `if_unread`.
 pub(crate) struct Outcome {
     result: Result<Sent>,
     if_unread: Option<Box<dyn FnOnce() + Send>>,

@@ -38,6 +38,7 @@ pub(crate) struct Found {
     pub(crate) entries: Vec<Entry>,
     /// The latest edit or the recall of each message in `entries`.
     pub(crate) changes: Vec<Entry>,
+    /// Whether the answer leaves out earlier messages that match the request.
     pub(crate) more: bool,
 }
 
@@ -119,8 +120,8 @@ impl Group {
         Ok(self.current(self.look_up(only(seq)).await?).messages.pop())
     }
 
-    /// The first entry at or after a time, in milliseconds since 1970, or else the newest one. `None`
-    /// if this user can see none.
+    /// The seq of the first entry at or after a time, in milliseconds since 1970, or else of the
+    /// newest entry. `None` if this user can see none.
     ///
     /// # Errors
     /// When the group does not exist for this user.
@@ -134,11 +135,13 @@ impl Group {
         Ok(Some(found.seq_at_time).filter(|seq| *seq > 0))
     }
 
+    /// Fetches messages from the edge, and makes one attempt to decrypt them.
     pub(crate) async fn look_up(&self, wanted: GetMessages) -> Result<Found> {
         let found = self.look_up_unopened(wanted).await?;
         self.open_found(found, Patience::OneAttempt).await
     }
 
+    /// Fetches messages from the edge without decrypting them.
     pub(crate) async fn look_up_unopened(&self, wanted: GetMessages) -> Result<Found> {
         let request = Request::GetMessages(GetMessages {
             group: self.id.to_bytes(),
@@ -209,6 +212,7 @@ pub(crate) struct ResponseFeed {
     group: GroupId,
     pushes: broadcast::Receiver<ResponseNews>,
     answers: mpsc::UnboundedReceiver<(Asked, Responses)>,
+    /// The sending end of `answers`, for the tasks that `ask` starts.
     asked: mpsc::UnboundedSender<(Asked, Responses)>,
 }
 
@@ -224,8 +228,9 @@ impl ResponseFeed {
         }
     }
 
-    /// Requests the responses to the messages from `first` to `last` in the background. Offline, no
-    /// result arrives, and the next session asks again.
+    /// Requests the reactions, votes and reply counts of the messages from `first` to `last` in the
+    /// background. `since` is the view's logical clock now, and comes back with the answer.
+    /// Offline, no answer arrives, and the next session asks again.
     pub(crate) fn ask(&self, first: u64, last: u64, since: u64) {
         let from = first
             .max((last + 1).saturating_sub(limits::RESPONSES))

@@ -48,11 +48,13 @@ pub struct Ring {
     pub until: SystemTime,
 }
 
+/// The result of a background task of [`Rings`].
 #[derive(Debug)]
 enum Step {
     /// These groups may have a ringing call.
     Suspected(Vec<GroupId>),
     Began(Ring, RunningCall),
+    /// The call with this seq has stopped ringing.
     Ended(GroupId, u64),
 }
 
@@ -71,9 +73,11 @@ pub struct Rings {
     client: Client,
     list: Vec<Ring>,
     events: Events,
+    /// Announces the active groups that have a call which mentions this user.
     called: broadcast::Receiver<GroupId>,
-    /// The groups to check for a ringing call. If a group has a seq, it is skipped when its unread
-    /// mentions up to that seq address only all members.
+    /// The groups to check for a ringing call. The seq, if any, is the group's newest entry when a
+    /// mention was announced. Such a group is skipped if its unread mentions are all addressed to
+    /// everybody, and none to this user by name.
     waiting: BTreeMap<GroupId, Option<u64>>,
     /// Whether to look for calls that this client may have missed, such as those that began before
     /// this session.
@@ -142,6 +146,7 @@ impl Rings {
         }
     }
 
+    /// Schedules the checks for ringing calls that a mention, a new session or missed events need.
     fn note(&mut self, event: &Event) {
         match event {
             Event::Bump {
@@ -237,8 +242,9 @@ impl Group {
         }
     }
 
-    /// Looks for a call that rings in this group. If that fails, the device does not ring, and the
-    /// user sees a missed call.
+    /// Looks for a call that rings in this group. With the seq `mention`, first checks
+    /// [`Self::mentions_only_all`], and gives up if that holds. If the request fails, the device
+    /// does not ring, and the user sees a missed call.
     async fn find_ring(self, mention: Option<u64>) -> Option<Step> {
         if let Some(seq) = mention
             && self.mentions_only_all(seq).await
@@ -260,8 +266,8 @@ impl Group {
         Some(Step::Began(ring, call))
     }
 
-    /// Whether the unread mentions up to `seq` address only all members. Such a mention in a huge
-    /// group must not make every member ask for a call.
+    /// Whether the unread mentions up to `seq` are all addressed to everybody, and none to this
+    /// user by name. Such a mention in a huge group must not make every member ask for a call.
     async fn mentions_only_all(&self, seq: u64) -> bool {
         let request = Request::ListGroups(ListGroups {
             groups: vec![self.id.to_bytes()],
@@ -287,6 +293,7 @@ struct FollowedRing {
 }
 
 impl FollowedRing {
+    /// Whether the call may still be ringing, given the latest answer about the group's call.
     fn may_ring(&mut self, answer: Result<CallInfo>, now: Instant) -> bool {
         let info = match answer {
             Ok(info) => info,
@@ -321,7 +328,8 @@ fn is_transient(error: &ClientError) -> bool {
     error.is_temporary() || matches!(error, ClientError::TooManyCalls { .. })
 }
 
-/// Asks again after a temporary error, and after an answer that is not final.
+/// Calls `ask`, and retries up to [`RETRIES`] times after a temporary error or an answer that is
+/// not final. Returns the last answer, final or not, or `None` if the last attempt failed.
 async fn ask_with_retries<T, F: Future<Output = Result<T>>>(
     ask: impl Fn() -> F,
     is_final: impl Fn(&T) -> bool,
@@ -393,7 +401,7 @@ mod tests {
         assert!(!ring.may_ring(Ok(ringing(30)), now));
     }
 
-    /// Takes the seq and the start of each call.
+    /// Returns for each call, given as its seq and start time, whether it rings.
     fn which_ring<const N: usize>(calls: [(u64, u64); N]) -> [bool; N] {
         let group = GroupId::new(RegionId(1), Slot(1), [1; 11]);
         let mut rung = BTreeMap::new();

@@ -27,7 +27,9 @@ struct State {
     wanted: BTreeSet<GroupId>,
     /// The active groups in which the user is no member.
     watched: BTreeSet<GroupId>,
+    /// The latest number of sessions that have each group active, as the edge has reported it.
     viewers: BTreeMap<GroupId, u64>,
+    /// The channels that pass each group's signals to their subscribers.
     readers: BTreeMap<GroupId, broadcast::Sender<Arc<Signals>>>,
     /// The current writers of streamed messages, by the group and the seq of their message. Sending
     /// on the channel stops a writer.
@@ -108,6 +110,8 @@ impl Rooms {
         Some(sender.subscribe())
     }
 
+    /// Passes pushed signals to the group's subscribers. Also stores the number of viewers, if this
+    /// client has the group active.
     pub(crate) fn take(&self, group: GroupId, mut push: Signals, is_active: bool) {
         if group.is_encrypted() {
             // Members cannot send signals in an encrypted group, so only a node can have written

@@ -130,6 +130,8 @@ impl Client {
         found
     }
 
+    /// Searches the local store and, if there is a session, the server. Returns the merged exact
+    /// hits, the newest first. Without `group`, searches all groups.
     async fn search_in(&self, text: &str, group: Option<GroupId>, limit: usize) -> Vec<Message> {
         let mut found = self.search_store_in(text, group, limit).await;
         if text.trim().is_empty() || limit == 0 || !self.has_session().await {

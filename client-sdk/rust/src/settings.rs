@@ -140,6 +140,7 @@ pub struct GroupSettings {
     pub callers: Callers,
     /// What the application has turned off in this group.
     pub off: Vec<GroupFeature>,
+    /// The version of the group's profile when it was read, for [`Settings::since`].
     version: Bytes,
 }
 
@@ -187,8 +188,8 @@ impl Settings {
         self
     }
 
-    /// Names the settings whose announcement the user started from when editing it. Changes that
-    /// others have made since then are kept.
+    /// Makes the new announcement an edit of the one in `seen`, the settings that the user had
+    /// read. Changes that others have made to the announcement since then are kept.
     pub fn since(mut self, seen: &GroupSettings) -> Self {
         self.change.announcement_version = seen.version.clone();
         self

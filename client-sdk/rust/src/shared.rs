@@ -24,16 +24,19 @@ pub(crate) struct Shared {
     pub(crate) changed: broadcast::Sender<RowChange>,
     /// Changed reactions in active groups.
     pub(crate) responses: broadcast::Sender<ResponseNews>,
-    /// Changed notes in active groups.
+    /// Changes of the notes (shared documents) in active groups.
     pub(crate) notes: broadcast::Sender<Notes>,
     /// Active groups with a call that mentions this user.
     pub(crate) called: broadcast::Sender<GroupId>,
     /// Changed contacts; empty if some changes were missed.
     pub(crate) contacts: broadcast::Sender<Contacts>,
+    /// The user's private state for all groups, such as drafts and deleted messages.
     pub(crate) own: Arc<Own>,
     pub(crate) expiry: Arc<Expiry>,
     pub(crate) open_groups: Arc<OpenGroups>,
+    /// The cached names and pictures of users.
     pub(crate) faces: Arc<Faces>,
+    /// The state of live features: watched groups, signals and streamed messages.
     pub(crate) rooms: Arc<Rooms>,
     pub(crate) archive: Option<Arc<dyn Archive>>,
     pub(crate) keys: Option<Arc<dyn Keys>>,

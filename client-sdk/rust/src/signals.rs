@@ -55,6 +55,7 @@ impl SignalBatch {
     }
 }
 
+/// Whether a push has anything for a [`SignalBatch`], and not only pieces of streamed messages.
 fn has_more_than_pieces(push: &proto::Signals) -> bool {
     !push.counts.is_empty() || !push.values.is_empty() || push.viewers.is_some()
 }

@@ -83,8 +83,8 @@ pub enum Record {
 }
 
 impl Record {
-    /// Whether this record must be on disk before the client continues. Losing
-    /// another record only causes a harmless repetition.
+    /// Whether this record must be on disk before the client continues. Losing a record for which
+    /// this is false only causes a harmless repetition.
     #[must_use]
     pub fn needs_sync(&self) -> bool {
         !matches!(self, Self::Settled { .. } | Self::Read { .. })

@@ -69,6 +69,8 @@ impl Draft {
         self.sent < self.text.len()
     }
 
+    /// Returns the range and the text for the next request, or `None` unless the phase is
+    /// `Writing`. With `only_asks`, the piece is empty, and only asks for the message's state.
     fn next_piece(&self, only_asks: bool) -> Option<(Piece, String)> {
         let end = if only_asks {
             self.sent
@@ -84,6 +86,7 @@ impl Draft {
             .then(|| (piece, self.text[self.sent..end].to_owned()))
     }
 
+    /// Updates the confirmed length or the phase from the edge's answer to `piece`.
     fn answered(&mut self, piece: &Piece, answer: Result<Appended>) {
         if !self.is_writing() {
             return;
@@ -126,6 +129,8 @@ pub struct StreamWriter {
     /// The content that the final edit must repeat. Its text is the placeholder.
     content: Content,
     draft: watch::Sender<Draft>,
+    /// The receipt of the final edit while it is in flight, so that a repeated `end` waits for the
+    /// same edit.
     last_edit: Mutex<Option<Receipt>>,
     task: JoinHandle<()>,
 }
@@ -209,6 +214,7 @@ impl Group {
         })
     }
 
+    /// Fetches the text and the phase in which an earlier run left the message `seq`.
     async fn written_so_far(&self, seq: u64) -> Result<(String, Phase)> {
         let mut found = self.look_up_unopened(only(seq)).await?;
         let Some(mut message) = found.entries.pop().map(Message::new) else {
@@ -294,6 +300,8 @@ impl StreamWriter {
         self.write(text, true)
     }
 
+    /// Appends `text`, or replaces the whole text if `replaces` is set. Returns false if the
+    /// message takes no more text.
     fn write(&self, text: &str, replaces: bool) -> Result<bool> {
         // The encoding of the text needs a few bytes too.
         let most = STREAM_TEXT_MAX.min(BODY_MAX.saturating_sub(self.content.encoded_len() + 8));
@@ -361,7 +369,8 @@ impl StreamWriter {
         result
     }
 
-    /// Stops sending pieces. If the message has already ended, returns how it ended.
+    /// Enters the phase `Ending`, which stops the pieces, and returns `None`. If the message has
+    /// already ended, returns how it ended instead.
     fn begin_end(&self) -> Option<Streaming> {
         let mut ended = None;
         self.draft.send_modify(|draft| match draft.phase {
@@ -371,6 +380,7 @@ impl StreamWriter {
         ended
     }
 
+    /// Builds the final edit, which stores the whole text and marks the message as finished.
     fn whole_text(&self) -> SendRequest {
         let (mut content, text) = (self.content.clone(), self.text());
         // A message needs a text, so the placeholder stays.

@@ -63,6 +63,7 @@ pub enum SignedWith {
     NonReader,
 }
 
+/// The result of decrypting an entry.
 pub(crate) type Opening = Result<SignedWith, Unreadable>;
 
 /// The number in `header.cipher` that stands for each result of decryption. `Entry` cannot get a

@@ -49,6 +49,7 @@ impl State {
         self.groups.get_mut(&group)?.get_mut(&local)
     }
 
+    /// Removes the group's messages for which `is_done` returns true.
     fn remove(&mut self, group: GroupId, is_done: impl Fn(&Unsent) -> bool) {
         if let Some(unsents) = self.groups.get_mut(&group) {
             unsents.retain(|_, unsent| !is_done(unsent));

@@ -69,6 +69,7 @@ pub struct View {
     /// Whether the view reaches back to the oldest entry that this user can see.
     complete: bool,
     responses: ResponseFeed,
+    /// Receives the text of streamed messages while they are being written.
     growing: Growing,
     /// Signals changes of the user's private data about groups, such as hidden messages and
     /// notices.
@@ -155,6 +156,8 @@ impl Group {
         Ok(view)
     }
 
+    /// Creates an empty list of messages at the log position `end`, with the keys if the
+    /// conversation is encrypted.
     fn no_messages(&self, end: Point) -> Result<Messages> {
         let mut messages = Messages::new(self.id, end, MESSAGES_MAX);
         if let Some(keys) = self.keys()? {
@@ -163,8 +166,8 @@ impl Group {
         Ok(messages)
     }
 
-    /// A view of these messages that continues after `end`. If `wait` is false,
-    /// this returns without a connection.
+    /// Creates a view of these messages that continues after `end`. If `wait` is false, it does not
+    /// wait for a connection.
     async fn view_of(&self, messages: Messages, end: Point, wait: bool) -> Result<View> {
         Ok(View {
             group: self.clone(),
@@ -404,6 +407,8 @@ impl View {
         }
     }
 
+    /// Requests the reactions, votes and reply counts from the view's first entry to the seq
+    /// `last`.
     fn ask_up_to(&self, last: u64) {
         self.responses
             .ask(self.messages.first(), last, self.messages.moment);
@@ -512,6 +517,7 @@ impl View {
         changed
     }
 
+    /// Tells the keys of an encrypted conversation that the application was given these messages.
     fn note_shown<'a>(&'a self, messages: impl IntoIterator<Item = &'a Message>) {
         let messages = messages.into_iter();
         (self.group).note_shown(messages.map(|message| Showing::InView(message, &self.token)));
@@ -554,6 +560,7 @@ impl Source {
     }
 }
 
+/// Counts fetched entries towards the page that `pager` fills.
 fn count(pager: &mut Pager, entries: &[Entry]) {
     count_page(pager, entries.iter().map(|entry| &entry.header));
 }

@@ -182,6 +182,7 @@ pub fn creator_name(creator: Option<&Creator>) -> Option<String> {
     }
 }
 
+/// The error for a caller whose sign-in cannot be checked.
 fn unchecked() -> Fault {
     let detail = "your home region does not answer, so nobody can tell whether you are still signed in. Until it does, you can only operate the cluster: use the commands on the machine of a node for the rest";
     Fault::new(Code::Unavailable, detail)
@@ -209,6 +210,8 @@ pub async fn keep_marks(running: Arc<Running>) {
     );
 }
 
+/// Completes the disablings that people's home shards have missed, whenever this node leads the
+/// meta shard. Never returns.
 async fn tell_homes(running: &Running) {
     let cluster = &running.node.cluster;
     loop {
@@ -228,6 +231,8 @@ async fn tell_homes(running: &Running) {
     }
 }
 
+/// Periodically marks the roles of disabled people as disabled in the meta state, whenever this
+/// node is a voter of the meta shard. Never returns.
 async fn tell_meta_shard(running: &Running) {
     let cluster = &running.node.cluster;
     loop {
@@ -277,7 +282,8 @@ pub async fn set_role(
     Ok(())
 }
 
-/// Changes roles or API keys, and waits until the change is in effect on this node.
+/// Commits a change of the meta state, such as of roles or API keys. Then waits briefly for it to
+/// take effect on this node.
 pub async fn change(running: &Running, op: Op) -> Result<(), Fault> {
     let cluster_port = &running.node.cluster.cluster_port;
     let outcome = cluster_port.change_cluster(op).await?;

@@ -97,6 +97,7 @@ pub fn beside(clients: Router, admin: &Arc<Admin>) -> Router {
     }
 }
 
+/// Returns the routes of the admin API below `prefix`, each behind its gate.
 fn operations(admin: &Arc<Admin>, port: Port, prefix: &str) -> Router<Arc<Admin>> {
     static DOCUMENT: LazyLock<Value> = LazyLock::new(openapi::document);
     let describe = || ready(Json(DOCUMENT.clone()));

@@ -86,7 +86,7 @@ impl App {
     }
 }
 
-/// The files of the app, and how to sign in to it.
+/// Returns the routes that serve the app's files and sign people in.
 pub fn routes(app: &Arc<App>, reach: Reach, pages: Pages) -> Router {
     sign_in::routes(app, reach)
         .merge(account_routes::routes(&app.running))

@@ -31,9 +31,9 @@ pub trait Archive: Send + Sync {
     /// [timers](Entry::disappears_at_ms) end. Returns at once. By default, deletes nothing.
     fn expire(&self, _group: GroupId, _floor: u64, _keep_ms: u64) {}
 
-    /// The seqs of up to `limit` stored messages, the newest first, that lie before a gap and were
-    /// not [checked](Archive::checked) since it arose. An entry in the gap may have recalled them.
-    /// By default, there are none.
+    /// The seqs, newest first, of up to `limit` stored messages that may have been recalled
+    /// unnoticed: they precede a gap in the stored log, and were not [checked](Archive::checked)
+    /// since the gap arose. By default, there are none.
     async fn unchecked(&self, _group: GroupId, _limit: usize) -> Vec<u64> {
         Vec::new()
     }

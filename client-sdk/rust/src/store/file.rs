@@ -30,12 +30,14 @@ pub struct FileStore {
     inner: Option<Inner>,
 }
 
+/// The open and locked file, with the state that its records add up to.
 #[derive(Debug)]
 struct Inner {
     path: PathBuf,
     file: File,
     saved: Saved,
     len: u64,
+    /// The file is rewritten when `len` reaches this many bytes.
     compact_at: u64,
 }
 
@@ -201,6 +203,7 @@ impl Inner {
     }
 }
 
+/// Returns `path` with `ending` appended to its file name.
 pub(super) fn beside(path: &Path, ending: &str) -> PathBuf {
     let mut name = path.as_os_str().to_owned();
     name.push(ending);

@@ -59,6 +59,7 @@ pub struct SqliteStore {
 #[derive(Debug)]
 struct StoreWorker {
     jobs: Sender<Job>,
+    /// The latest failure of the store, which [`Archive::problem`] reports.
     problem: Arc<Mutex<Option<StoreError>>>,
 }
 

@@ -22,6 +22,7 @@ pub(super) enum PieceNews {
     Answered(u64, Option<StreamPiece>),
 }
 
+/// Keeps the texts of a view's streamed messages up to date while they are being written.
 #[derive(Debug)]
 pub(super) struct Growing {
     group: Group,
@@ -100,6 +101,7 @@ impl Growing {
         }
     }
 
+    /// Starts a request for each streamed message whose text so far is missing.
     fn ask(&mut self) {
         for seq in self.texts.begin_requests() {
             let group = self.group.clone();

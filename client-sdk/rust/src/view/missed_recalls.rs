@@ -41,6 +41,7 @@ pub(super) fn check(group: &Group) -> JoinSet<()> {
     task
 }
 
+/// Asks the edge for the messages `seqs`, and returns those that were recalled or erased.
 async fn recalled_among(group: &Group, mut seqs: Vec<u64>) -> Result<Vec<Entry>> {
     let mut recalled = Vec::new();
     while !seqs.is_empty() {

@@ -15,6 +15,8 @@ use crate::unreadable::Unreadable;
 /// The time between two attempts while the nodes do not answer.
 const RETRY: Duration = Duration::from_secs(3);
 
+/// Retries the decryption of a view's unreadable messages: when the keys change, and periodically
+/// while a key is being fetched.
 #[derive(Debug)]
 pub(super) struct Reopening {
     keys: Arc<dyn Keys>,

@@ -37,6 +37,8 @@ pub(super) async fn note_departure(running: &Running) {
     }
 }
 
+/// Whether no search is left to do: the cluster has apply version 18, and either began with it or
+/// has recorded the result.
 fn is_settled(state: &MetaState) -> bool {
     let is_noted = |key: &str| !setting(state, key).is_empty();
     supports(state, version::APPLY_18)

@@ -91,6 +91,7 @@ async fn search_and_mark(running: &Running) -> Result<(), Fault> {
     note(running, MARKED, cluster.wall_ms().to_string()).await
 }
 
+/// Stores a setting in the meta state.
 async fn note(running: &Running, key: &str, value: String) -> Result<(), Fault> {
     let key = key.to_owned();
     let setting = Some(Setting { key, value });

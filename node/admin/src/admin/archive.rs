@@ -21,6 +21,8 @@ fn check_not_replaced(admin: &Admin) -> Result<(), Fault> {
     }
 }
 
+/// Reads every object of the archive. Missing or damaged objects are an error, unless
+/// `accepts_loss` is set, which gives them up.
 async fn run_check(admin: &Admin, accepts_loss: bool) -> Result<ArchiveCheck, Fault> {
     let (cluster, bucket) = (
         &admin.running.node.cluster,

@@ -46,6 +46,7 @@ fn refused(error: anyhow::Error) -> Fault {
     conflict(format!("{error:#}"))
 }
 
+/// Returns the settings of the cluster's backup, even if it is turned off. Fails if there is none.
 fn current(cluster: &Cluster) -> Result<Settings, Fault> {
     let detail = "this cluster has no backup: begin one with `folkmoot backup URL`";
     let settings = Settings::of(cluster.view.placement().state());
@@ -182,6 +183,7 @@ async fn create(
     created
 }
 
+/// Checks that every live node can write and read the backup with these settings.
 async fn try_out_everywhere(cluster: &Cluster, settings: &Settings) -> Result<(), Fault> {
     let placement = cluster.view.placement();
     let mut nodes: Vec<_> = placement.nodes().map(|(id, _)| id).collect();
@@ -242,6 +244,8 @@ pub(super) async fn accept_loss(
     start_round(&admin.running.node.cluster, false, true).await
 }
 
+/// Asks all nodes to start a backup round. With `state`, they save the whole state, and not only
+/// what is new. With `accepts_loss`, they give up the uploaded files that they cannot find.
 async fn start_round(
     cluster: &Cluster,
     state: bool,
@@ -259,6 +263,7 @@ async fn start_round(
     Ok(Json(progress(cluster, Some(request)).await))
 }
 
+/// Collects the status of the backup from all nodes. With a `request`, they also start a round.
 async fn progress(cluster: &Cluster, request: Option<Request>) -> BackupStatus {
     let now_ms = cluster.wall_ms();
     let answers = questions::ask_all::<Progress>(cluster, PROGRESS, &request).await;

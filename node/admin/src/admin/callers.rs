@@ -87,6 +87,8 @@ pub(super) fn bearer(headers: &HeaderMap) -> Option<&str> {
     scheme.eq_ignore_ascii_case("bearer").then(|| secret.trim())
 }
 
+/// Authenticates a request, and returns its caller. On the admin port, a request without an API key
+/// acts as an owner, and needs the machine's key if the port requires one.
 pub(super) async fn identify(
     admin: &Admin,
     port: Port,
@@ -182,6 +184,7 @@ pub(super) async fn of_ticket(running: &Running, ticket: &Ticket) -> Result<Call
     })
 }
 
+/// Returns a caller with the owner's role who is neither a person nor an API key.
 pub(super) fn owner(way: Way, expires_ms: u64) -> Caller {
     Caller {
         role: Role::Owner,

@@ -42,8 +42,9 @@ impl ConsoleHost {
         }
     }
 
-    /// Returns the app's origin `url` if the console shares it. That origin must be accepted
-    /// separately, because requests behind a proxy name another host.
+    /// Returns the app's origin `url` if the console is served there too, and otherwise `None`.
+    /// Behind a proxy, this origin can differ from the `Host` of a request, and must still be
+    /// accepted.
     pub(super) fn other_origin<'a>(&self, url: Option<&'a str>) -> Option<&'a str> {
         url.filter(|_| *self == Self::Any)
     }

@@ -25,6 +25,7 @@ use super::state::{Admin, Refusal};
 use super::ticket::{Ticket, no_role};
 use crate::access::{self, Caller};
 
+/// The purpose for which links are signed, so that no other signed value passes for a link.
 const PURPOSE: &str = "console passkey";
 /// How long a link is valid, in milliseconds.
 const LINK_MS: u64 = 24 * 3_600_000;
@@ -32,8 +33,8 @@ const LINK_MS: u64 = 24 * 3_600_000;
 /// short so that a thief of the cookie cannot get a lasting key.
 const RECENT_MS: u64 = 10 * 60_000;
 
-/// The encrypted content of a link that approves a passkey. The link is useless without a passkey
-/// of the person's account.
+/// The signed content of a link that approves a passkey. The link is useless without a passkey of
+/// the person's account.
 #[derive(Clone, PartialEq, Message)]
 struct Link {
     #[prost(bytes = "bytes", tag = "1")]
@@ -64,7 +65,8 @@ pub(super) fn is_required(running: &Running) -> bool {
     running.node.cluster.view.placement().state().role_passkey
 }
 
-/// Refuses a sign-in that the console does not accept now. `passkey`: the hash of its passkey.
+/// Refuses a sign-in if the console requires a passkey and this one is not approved. `passkey` is
+/// its hash, or empty for a sign-in without one.
 pub(super) fn check(running: &Running, user: UserId, passkey: &[u8]) -> Result<(), Fault> {
     if !is_required(running) || is_allowed(running, user, passkey) {
         return Ok(());
@@ -73,6 +75,8 @@ pub(super) fn check(running: &Running, user: UserId, passkey: &[u8]) -> Result<(
     Err(Fault::new(Code::TokenExpired, detail))
 }
 
+/// Verifies a passkey's response to a challenge, and returns the passkey's owner and the passkey. A
+/// refusal is counted, and logged with the client's `address`.
 async fn prove(
     running: &Running,
     credential: &Value,

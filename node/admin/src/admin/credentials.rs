@@ -77,7 +77,9 @@ impl Effect {
 /// Whether a credential from before a change is paused in the state `after` it.
 fn is_paused_after(one: Credential<'_>, after: &MetaState, now_ms: u64) -> bool {
     match one {
-        // A departure changes the record of a setting whose creator is unknown.
+        // Look the setting up again: if its creator is unknown, an owner's departure changes its
+        // record.
+        // up.
         Credential::Setting(setting) => is_setting_paused(after, &setting.name),
         _ => one.pause(after, now_ms).is_some(),
     }
@@ -155,9 +157,9 @@ pub(super) async fn adopt_as(
     access::change(running, Op::AdoptCredentials(adopt)).await
 }
 
-/// Adopts the provider at which the caller has signed in, if it would pause because `leaver`
-/// leaves: the caller trusts it, and would be locked out. A failure is ignored and lets the
-/// provider pause, because nothing may block a departure.
+/// Adopts the identity provider at which the caller has signed in, if it is among the credentials
+/// that are `pausing` because `leaver` loses their role or access. The caller would otherwise be
+/// locked out. A failure is ignored, because nothing may block that change.
 pub(super) async fn adopt_own_provider(
     running: &Running,
     caller: &Caller,

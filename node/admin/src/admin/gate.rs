@@ -105,6 +105,8 @@ impl Gate {
         Ok(action.await.map_err(|_| Code::Internal)??)
     }
 
+    /// Builds the audit log entry for a request. Its target is the path's variables, and its values
+    /// are the fields of the query or the body, without those that the route hides.
     async fn entry(&self, caller: &Caller, action: &str, parts: &mut Parts, body: &[u8]) -> Entry {
         let mut target = Vec::new();
         if let Ok(variables) = RawPathParams::from_request_parts(parts, &()).await {

@@ -54,7 +54,7 @@ pub(super) async fn show(
     }))
 }
 
-/// The status of a shard on one node.
+/// The status of a shard on the node `id`. `None` if that node does not answer or lacks the shard.
 async fn status_on(node: &Node, id: NodeId, shard: ShardId) -> Option<ShardStatus> {
     if !node.cluster.view.alive(id) {
         return None;

@@ -90,6 +90,7 @@ pub(super) async fn add(
     }))
 }
 
+/// Builds a hold from a request: checks its groups, and looks up its people.
 async fn resolve(admin: &Admin, new: &NewHold) -> Result<RetentionHold, Fault> {
     let cluster_port = &admin.running.node.cluster.cluster_port;
     let mut hold = RetentionHold {

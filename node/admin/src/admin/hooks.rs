@@ -217,6 +217,8 @@ impl Progress {
     }
 }
 
+/// Describes a hook as the caller may see it. `shards` has the delivery status of the hook in each
+/// shard, and `now` is in milliseconds since 1970.
 pub(super) fn view(
     caller: &Caller,
     state: &MetaState,

@@ -54,6 +54,7 @@ fn view(state: &MetaState, key: &ApiKey, now_ms: u64) -> KeyDetails {
     }
 }
 
+/// Returns why the request for a new key is invalid, or `None` if it is valid.
 fn problem_of(new: &NewKey) -> Option<String> {
     let known: Vec<&str> = api_keys::scopes().collect();
     let unknown = new

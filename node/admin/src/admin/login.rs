@@ -16,8 +16,9 @@ pub(super) struct Login {
 }
 
 impl Login {
-    /// Creates the key if the login is on. Call this only while the node has its store open, so that
-    /// a second process cannot replace the key of the first.
+    /// Generates the key, and writes it into the data folder. Returns `None` if the admin port is
+    /// configured to need no key. Call this only while the node has its store open, so that a
+    /// second process cannot replace the key of the first.
     pub(super) fn of(config: &Config, kind: Kind) -> anyhow::Result<Option<Self>> {
         let folder = Folder::new(config.text("data"));
         let file = std::path::absolute(folder.path().join(admin_key::FILE))?;
@@ -32,6 +33,7 @@ impl Login {
         Ok(Some(Self { hash, file }))
     }
 
+    /// Whether `secret` is the key.
     pub(super) fn is(&self, secret: &str) -> bool {
         blake3::hash(secret.as_bytes()) == self.hash
     }

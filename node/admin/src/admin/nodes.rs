@@ -211,6 +211,7 @@ async fn remove_this_node(admin: &Admin, op: Op) -> Result<(), Fault> {
     }
 }
 
+/// Refuses if, without `node`, the cluster would no longer survive a failure that it survives now.
 fn check_survival(admin: &Admin, node: NodeId) -> Result<(), Fault> {
     let lost = admin
         .running
@@ -230,6 +231,7 @@ fn check_survival(admin: &Admin, node: NodeId) -> Result<(), Fault> {
     Err(Fault::new(Code::Invalid, detail))
 }
 
+/// Commits a change of the meta state.
 pub(super) async fn run(admin: &Admin, op: Op) -> Result<(), Fault> {
     admin.running.node.cluster.change_meta(op).await.map(drop)
 }

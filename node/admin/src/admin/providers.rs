@@ -90,6 +90,7 @@ fn describe(admin: &Admin, provider: &Provider) -> ProviderSettings {
     }
 }
 
+/// The stored settings of the provider with this name.
 fn held(admin: &Admin, name: &str) -> Option<Provider> {
     providers::named(admin.running.node.cluster.view.placement().state(), name).cloned()
 }
@@ -152,6 +153,8 @@ pub(super) async fn remove(
     }))
 }
 
+/// Commits a change of the providers. Unless `accept_loss` is set, refuses a change that would
+/// pause credentials.
 async fn propose(admin: &Admin, op: Op, accept_loss: bool) -> Result<(), Fault> {
     let cluster = &admin.running.node.cluster;
     if !accept_loss {
@@ -236,7 +239,8 @@ async fn take_away(running: &Running, user: UserId, provider: &Provider) -> Resu
     running.sign_in.detach(user, provider).await
 }
 
-/// Ends a role that came with the person's identity, through any provider of its realm.
+/// Clears the person's stored groups at all providers that share this provider's realm (its set of
+/// accounts). This ends a role that came from such a group.
 async fn forget_groups(running: &Running, user: UserId, provider: &Provider) -> Result<(), Fault> {
     let placement = running.node.cluster.view.placement();
     for other in &placement.state().providers {

@@ -100,6 +100,7 @@ pub(super) async fn admit(
     Ok(Json(RegionAdmission { admitted: name }))
 }
 
+/// Picks a reachable node that can vote in the region `heir`, which takes over the shards.
 fn heir_node(cluster: &Cluster, placement: &Placement, heir: &str) -> Result<NodeId, Fault> {
     let mut nodes = placement.nodes_in(heir);
     let found = nodes.find(|(id, node)| takes_votes(node) && cluster.reaches(*id));
@@ -108,8 +109,8 @@ fn heir_node(cluster: &Cluster, placement: &Placement, heir: &str) -> Result<Nod
     found.map(|(id, _)| id).ok_or_else(|| invalid(why()))
 }
 
-/// Returns the shards that would be lost with these nodes of a region, and a description of each
-/// loss.
+/// Returns the ids of the shards that would be lost with these nodes of a region, and descriptions
+/// of all that would be lost, including uploaded files.
 async fn losses(
     running: &Running,
     placement: &Placement,
@@ -168,6 +169,7 @@ fn simulate_command(placement: &Placement, op: Op) -> Result<Placement, Fault> {
     }
 }
 
+/// Refuses if a `leaving` node has the CA's key and no reachable node that stays has it.
 fn check_ca_key(cluster: &Cluster, placement: &Placement, leaving: &[NodeId]) -> Result<(), Fault> {
     let holders = placement.ca_holders();
     let stays = |node: &NodeId| !leaving.contains(node) && cluster.reaches(*node);

@@ -23,6 +23,7 @@ use super::nodes::run;
 use super::state::{Admin, Refusal};
 use crate::words::counted;
 
+/// The shards of a region, including those that it has taken over from removed regions.
 fn shards_of<'a>(
     placement: &'a Placement,
     region: &RegionRecord,
@@ -242,6 +243,7 @@ pub(super) async fn set_goal(
     }))))
 }
 
+/// Refuses a `wanted` goal with which the region's shards would survive fewer failures.
 fn check_survival(
     placement: &Placement,
     present: &RegionRecord,

@@ -20,6 +20,8 @@ pub(super) fn routes() -> Router<Arc<Admin>> {
         .route("/metrics/targets", get(targets))
 }
 
+/// Checks that the request has an API key with the scope `metrics`, or with a role that may see the
+/// cluster.
 async fn check(admin: &Admin, headers: &HeaderMap) -> Result<(), Fault> {
     let advice = "create one with `folkmoot key create --name prometheus --scope metrics`";
     let Some(secret) = callers::bearer(headers) else {

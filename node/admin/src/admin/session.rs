@@ -83,7 +83,8 @@ pub(super) async fn sign_in(
     Ok(([(header::SET_COOKIE, cookie)], session))
 }
 
-/// Writes a failed sign-in into the audit log. `name`: the id or the sign-in name that was tried.
+/// Turns a failed sign-in into its response. Also writes it into the audit log, unless an outage
+/// caused it or such entries are too frequent. `name` is the id or the sign-in name that was tried.
 fn refused(running: &Arc<Running>, address: Option<IpAddr>, name: &str, fault: Fault) -> Refusal {
     let takes_entry = running.sign_in.tally.takes_entry(fault.code, address);
     let refusal = Refusal::from(fault);
@@ -107,6 +108,8 @@ fn refused(running: &Arc<Running>, address: Option<IpAddr>, name: &str, fault: F
     refusal
 }
 
+/// Verifies the passkey, password, provider's response or development link in `proof`, and returns
+/// the ticket for the console's cookie.
 async fn prove(
     running: &Running,
     headers: &HeaderMap,
@@ -154,6 +157,8 @@ async fn prove(
     Err(Fault::new(Code::Invalid, detail))
 }
 
+/// Verifies the password of the account `name`. With an empty `name`, uses the account that is
+/// signed in to the app.
 async fn check_password(
     running: &Running,
     headers: &HeaderMap,

@@ -28,6 +28,7 @@ const RETRIES: (usize, Duration) = (10, Duration::from_secs(1));
 
 const ARCHIVE_STAYS: &str = "This cluster has an archive, which stays in the former bucket. Copy the folder archive/ while all nodes are stopped, or nobody can read old messages: see \"The archive\" in the manual";
 
+/// Returns the value of the key `name` for display, with secrets hidden.
 fn shown(name: &str, value: &str) -> String {
     match shared::is_public(name) {
         true if value.contains("://") => without_secrets(value),
@@ -171,6 +172,7 @@ async fn check_issuer(admin: &Admin, changes: &SharedConfigChange) -> Result<(),
     Err(Fault::new(Code::Conflict, detail))
 }
 
+/// Validates the changes, and builds the command for the meta shard. `by` is the person who asks.
 fn command(
     state: &MetaState,
     changes: &SharedConfigChange,

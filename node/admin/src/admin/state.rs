@@ -21,10 +21,12 @@ pub struct Admin {
     /// The node.
     pub running: Opaque<Arc<Running>>,
     pub(super) config: Config,
+    /// Lets only one run of `folkmoot doctor` examine this node at a time.
     pub(super) doctor_turn: tokio::sync::Mutex<()>,
     /// The key that the admin port requires; `None` if it requires none.
     pub(super) login: Option<Login>,
     pub(super) console: ConsoleHost,
+    /// The requests of `folkmoot login` that wait for a person's confirmation.
     pub(super) laptops: Arc<PendingLogins>,
 }
 

@@ -12,6 +12,7 @@ use crate::access::{is_cut_off, role_of};
 
 /// How long a sign-in to the console lasts, in seconds.
 const LIFE_SECONDS: u64 = 12 * 3600;
+/// The purpose for which tickets are signed, so that no other signed value passes for a ticket.
 const PURPOSE: &str = "console";
 
 /// Proves a sign-in to the console.
@@ -84,6 +85,7 @@ impl Ticket {
         self.issued_ms.saturating_add(LIFE_SECONDS * 1_000)
     }
 
+    /// Encodes and signs the ticket. The result is not encrypted.
     pub(super) fn seal(&self, running: &Running) -> Result<String, Fault> {
         let json = serde_json::to_vec(self).map_err(|_| Code::Internal)?;
         running.sign_in.seal(PURPOSE, &json)

@@ -281,6 +281,7 @@ async fn claim_ownership(
     begin(&running, &headers, user, proof, extra).await
 }
 
+/// Turns the team on, with `first` as its first group, unless the cluster is already in use.
 async fn found_team(
     running: &Running,
     name: String,

@@ -19,7 +19,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 const FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
-/// Caches must not keep tokens, or what they say about a person.
+/// The header that forbids caching, for responses with tokens or personal data.
 pub(super) const NO_STORE: (HeaderName, &str) = (header::CACHE_CONTROL, "no-store");
 
 /// A sign-in [`Refusal`] as an HTTP response.
@@ -155,8 +155,8 @@ fn cookies(headers: &HeaderMap) -> String {
 pub(super) struct Leaving {
     sign_in: Arc<SignIn>,
     cookies: String,
-    /// Whether the console has another origin than the app. The page signs its browser out of the
-    /// console itself, but cannot do so on another host.
+    /// Whether the console has another origin than the app. The app's page then cannot sign the
+    /// browser out of the console, so the node must end the console's sessions.
     is_console_apart: bool,
 }
 

@@ -107,11 +107,14 @@ fn is_plain_path(name: &str) -> bool {
         .all(|part| !part.is_empty() && !part.starts_with('.') && part.bytes().all(is_plain))
 }
 
+/// Returns the `ETag` for a file's content.
 fn tag_of(content: &[u8]) -> String {
     let digest = digest::digest(&digest::SHA256, content);
     format!("\"{}\"", hex::encode(&digest.as_ref()[..16]))
 }
 
+/// Responds with a file, compressed if `gzip` is not empty and the browser accepts it. Responds
+/// with status 304 if the browser already has the version with the `ETag` `tag`.
 fn answer(
     name: &str,
     (plain, gzip): (Bytes, &'static [u8]),

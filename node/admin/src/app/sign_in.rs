@@ -74,7 +74,8 @@ impl ByName {
         }
     }
 
-    /// See [`App::link`].
+    /// Returns the URL that opens the app at the address `at`, signed in as the system user who
+    /// started the node. `None` if signing in by name is off.
     pub(super) fn link(&self, at: SocketAddr) -> Option<String> {
         let key = match self {
             Self::Off => return None,
@@ -184,6 +185,7 @@ fn is_allowed(c: char) -> bool {
     !(c.is_control() || turns || matches!(c, '\u{2028}' | '\u{2029}'))
 }
 
+/// Checks that a user may sign in with this name. The error says why not.
 fn check(name: &str) -> Result<(), String> {
     if name.trim() != name || name.is_empty() {
         return Err("name: must not be empty, or begin or end with a space".to_owned());

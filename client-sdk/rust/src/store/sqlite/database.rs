@@ -82,7 +82,8 @@ pub(super) struct Database {
     pub(super) max_age: Duration,
     /// Number of entries stored since `max_bytes` and `max_age` were last enforced.
     pub(super) kept: usize,
-    /// Nothing expires before this time, in milliseconds since 1970.
+    /// Nothing expires before this time, in milliseconds since 1970. `None`: no expiry is
+    /// scheduled.
     pub(super) next_expiry_ms: Cell<Option<u64>>,
     /// Whether the search index is outdated and could not be rebuilt. Searches then scan all
     /// messages.
@@ -278,12 +279,15 @@ impl Database {
         failed(&self.settings.path, what, error)
     }
 
+    /// Reads a value from the table `state`, without decrypting it. `None` if it is missing or the
+    /// query fails.
     pub(super) fn value(&self, name: &str) -> Option<Vec<u8>> {
         let sql = "SELECT value FROM state WHERE name = ?1";
         let value = self.db.query_row(sql, [name], |row| row.get(0));
         value.optional().ok().flatten()
     }
 
+    /// Writes a value into the table `state`, without encrypting it.
     pub(super) fn set(&self, name: &str, value: &[u8]) -> rusqlite::Result<()> {
         let sql = "INSERT OR REPLACE INTO state (name, value) VALUES (?1, ?2)";
         self.db.execute(sql, params![name, value]).map(drop)
@@ -400,6 +404,8 @@ impl Database {
         written.map_err(|error| self.failed("write to it", &error))
     }
 
+    /// Writes `records` in one transaction. If `everything` is given, writes that instead, and
+    /// replaces the stored outbox and read positions. With `sync`, waits for the disk.
     fn write_now(
         &self,
         everything: Option<&[Record]>,
@@ -508,6 +514,7 @@ impl Database {
     }
 }
 
+/// The name under which the table `state` stores a group's reactions and votes.
 pub(super) fn responses_name(group: GroupId) -> String {
     format!("responses {group}")
 }

@@ -28,6 +28,7 @@ impl Database {
         Some(Duration::from_millis(left_ms))
     }
 
+    /// Schedules the next check for expired messages for `at_ms`, unless an earlier one is due.
     fn expect_at(&self, at_ms: u64) {
         let next = self.next_expiry_ms.get().map_or(at_ms, |ms| ms.min(at_ms));
         self.next_expiry_ms.set(Some(next));
@@ -56,6 +57,7 @@ impl Database {
         }
     }
 
+    /// The group's retention period in milliseconds, or `None` if it has none.
     fn period(&self, group: &GroupId) -> rusqlite::Result<Option<u64>> {
         let mut select =
             (self.db).prepare_cached("SELECT keep FROM periods WHERE group_id = ?1")?;
@@ -157,6 +159,8 @@ impl Database {
         Ok(!due.is_empty())
     }
 
+    /// Deletes the entries that are older than their group's retention period, and schedules the
+    /// next expiry. Returns whether any entry was deleted.
     fn end_periods(&self, now: i64) -> rusqlite::Result<bool> {
         let mut select = self.db.prepare("SELECT group_id, keep FROM periods")?;
         let periods = select.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;
@@ -180,6 +184,8 @@ impl Database {
         Ok(has_deleted)
     }
 
+    /// Clears the expired previews of last messages in the stored list of groups, and returns
+    /// whether there were any. An `erase_at_ms` of 0 means never, and 1 means already cleared.
     fn end_last_messages(&self, now_ms: u64) -> bool {
         let (mut groups, mut has_ended) = (self.groups(), false);
         for last in groups

@@ -19,6 +19,7 @@ struct Progress {
     unchecked_to: i64,
 }
 
+/// The name under which a group's [`Progress`] is stored.
 fn name(group: &GroupId) -> String {
     format!("gaps {group}")
 }
@@ -33,7 +34,8 @@ impl Database {
         self.set_sealed(&name(group), None)
     }
 
-    /// See [`Archive::unchecked`](crate::Archive::unchecked).
+    /// Returns the seqs, newest first, of up to `limit` messages that precede a gap and still need
+    /// the check for recalls. See [`Archive::unchecked`](crate::Archive::unchecked).
     pub(super) fn unchecked(&self, group: &GroupId, limit: usize) -> rusqlite::Result<Vec<u64>> {
         let (id, before) = (&group.as_bytes()[..], self.progress(group));
         let mut progress = before.clone();
@@ -63,7 +65,8 @@ impl Database {
         select.query_map(values, |row| row.get(0))?.collect()
     }
 
-    /// See [`Archive::checked`](crate::Archive::checked).
+    /// Deletes the texts of the `recalled` messages, and records that `seqs` have been checked. See
+    /// [`Archive::checked`](crate::Archive::checked).
     pub(super) fn checked(
         &self,
         group: &GroupId,

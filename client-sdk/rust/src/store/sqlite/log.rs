@@ -40,6 +40,7 @@ fn place(group: &GroupId, seq: u64) -> Vec<u8> {
     [&group.as_bytes()[..], &seq.to_be_bytes()].concat()
 }
 
+/// Whether the user has deleted this entry for themselves.
 fn is_deleted(hidden: &HashMap<Bytes, Vec<HiddenRange>>, entry: &Entry) -> bool {
     let hidden = hidden.get(&entry.group.to_bytes());
     hidden.is_some_and(|hidden| is_hidden(hidden, entry.seq()))

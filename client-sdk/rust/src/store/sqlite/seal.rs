@@ -17,8 +17,9 @@ impl Seal {
         self.0.is_some()
     }
 
-    /// Encrypts a value and binds it to `place`, so that it cannot be decrypted for another place.
-    /// Returns `None` if the system has no random numbers.
+    /// Encrypts a value. `place` is the associated data: it names where the value is stored, so
+    /// that the value cannot be decrypted elsewhere. Returns `None` if the system has no random
+    /// numbers.
     pub(super) fn seal(&self, place: &[u8], mut value: Vec<u8>) -> Option<Vec<u8>> {
         let Some(key) = &self.0 else {
             return Some(value);

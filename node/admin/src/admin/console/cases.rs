@@ -37,6 +37,8 @@ fn as_moderator(caller: &Caller) -> Moderator {
     }
 }
 
+/// Whether the caller may take measures against the account of the case's author, such as disabling
+/// it. False if the case has no author, or the caller is the author.
 fn may_act_on_author(admin: &Admin, caller: &Caller, case: &Case) -> bool {
     case.author().is_some_and(|author| {
         caller.user != Some(author)

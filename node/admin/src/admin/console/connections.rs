@@ -181,6 +181,7 @@ pub(in crate::admin) async fn test_check(
     Ok(tested(called.err()))
 }
 
+/// Builds the response to a test call, which has succeeded if `error` is `None`.
 fn tested(error: Option<String>) -> Json<TestResult> {
     let ok = error.is_none();
     Json(TestResult { ok, error })

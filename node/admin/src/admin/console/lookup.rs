@@ -24,6 +24,7 @@ use crate::admin::state::Admin;
 use crate::report::answers::Wanted;
 use crate::survey::Survey;
 
+/// Performs the reads for one response, and remembers which nodes and regions did not answer.
 pub(super) struct Lookup<'a> {
     groups: GroupLookup<'a>,
     running: &'a Running,
@@ -50,6 +51,7 @@ impl<'a> Lookup<'a> {
         }
     }
 
+    /// Records that a node did not answer.
     pub(super) fn missed_node(&self, node: NodeId) {
         self.silent_nodes.lock().insert(node);
     }

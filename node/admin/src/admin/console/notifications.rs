@@ -20,6 +20,7 @@ const CONVERSATIONS_MAX: usize = 20;
 #[derive(Default)]
 pub(super) struct Facts {
     pub is_disabled: bool,
+    /// Whether the person is using the app right now.
     pub is_in_use: bool,
     pub devices: Vec<Device>,
     /// The errors that caused devices to be removed since the nodes started.
@@ -32,14 +33,18 @@ pub(super) struct Facts {
 
 pub(super) struct Device {
     pub service: &'static str,
+    /// Whether the device's push service is configured.
     pub is_set_up: bool,
+    /// The last success and the last error of notifications to this device.
     pub calls: Calls,
 }
 
 pub(super) struct Conversation {
     pub id: GroupId,
     pub group: GroupValue,
+    /// The person's own settings in this conversation.
     pub own: MemberSelf,
+    /// Whether the person has muted the conversation until a time that has not come yet.
     pub is_muted_for_now: bool,
 }
 

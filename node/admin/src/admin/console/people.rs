@@ -272,6 +272,8 @@ fn calls_by_device(reports: &[PersonReport]) -> BTreeMap<String, Calls> {
     all
 }
 
+/// Reads a page of rows of one kind from the user's self group, which holds their private data.
+/// Returns the rows and the cursor of the next page.
 async fn own_rows(
     lookup: &Lookup<'_>,
     user: UserId,

@@ -21,7 +21,8 @@ use crate::access::{Caller, Right, is_cut_off, role_of};
 use crate::admin::credentials::{Effect, adopt_as, adopt_own_provider, leaves_behind};
 use crate::admin::state::{Admin, Refusal};
 
-/// The person whom `text` names, if the caller may act on them.
+/// Finds the person whom `text` names. Fails if the name is ambiguous, or the caller may not act on
+/// that person.
 pub(super) async fn target(admin: &Admin, caller: &Caller, text: &str) -> Result<UserId, Fault> {
     let lookup = Lookup::new(admin);
     let user = lookup.person(text).await?;

@@ -84,6 +84,8 @@ impl Plan {
         plan
     }
 
+    /// Adds a shard's move to the plan if its voters change, and adds its `bytes` to the `gains` of
+    /// each new voter. A size of `None` is unknown.
     fn add_move(
         &mut self,
         survey: &Survey,

@@ -30,8 +30,8 @@ pub(super) fn read(query: &NameSearch) -> Result<(&str, Bytes), Fault> {
     Ok((query.search.trim(), page_start(&query.page)?))
 }
 
-/// Returns a page of matching users or groups, and the cursor of the next page, which is empty
-/// after the last.
+/// Returns a page of matches, and the cursor of the next page, which is empty after the last.
+/// Searches for people if `users` is set, and otherwise for groups.
 pub(super) async fn find(
     lookup: &Lookup<'_>,
     query: &NameSearch,

@@ -30,6 +30,7 @@ const PREVIEW: (usize, usize) = (200, 400);
 
 type Answer<T> = Result<Json<T>, Refusal>;
 
+/// This node's current replica of the meta state.
 fn state_of(admin: &Admin) -> Arc<MetaState> {
     Arc::clone(admin.running.node.cluster.view.placement().state())
 }

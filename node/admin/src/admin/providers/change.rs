@@ -113,9 +113,12 @@ pub(super) fn apply(
     Ok(provider)
 }
 
-/// Chooses the `realm` and the `subs_realm` of a provider. A person's id is valid only for one
-/// issuer, and at some providers only for one client. So after a change, only an owner can know
-/// whether the ids still name the same people.
+/// Returns the `realm` of a provider, which names its set of accounts, and its `subs_realm`, in
+/// which older accounts are still found by their `sub`. `before` is its [`predecessor`], and
+/// `is_added` says that no current provider has its name.
+///
+/// A person's id is valid only for one issuer, and at some providers only for one client. So after
+/// a change, only an owner can say, in `people`, whether the ids name the same people.
 fn realms(
     new: &Provider,
     (before, is_added): (Option<&Provider>, bool),
@@ -154,6 +157,7 @@ fn realms(
     }
 }
 
+/// Validates the settings of a provider, and fills in defaults.
 fn tidy(provider: &mut Provider) -> Result<(), Fault> {
     if provider.issuer.is_empty() || provider.client_id.is_empty() {
         return invalid("a provider needs `issuer` and `client_id`");
