@@ -79,7 +79,6 @@ fn is_paused_after(one: Credential<'_>, after: &MetaState, now_ms: u64) -> bool 
     match one {
         // Look the setting up again: if its creator is unknown, an owner's departure changes its
         // record.
-        // up.
         Credential::Setting(setting) => is_setting_paused(after, &setting.name),
         _ => one.pause(after, now_ms).is_some(),
     }
