@@ -45,11 +45,10 @@ const REQUEST_DEADLINE: Duration = Duration::from_secs(10);
 const CALL_DEADLINE: Duration = Duration::from_secs(30);
 const CONNECT_DEADLINE: Duration = Duration::from_secs(30);
 
-/// The first dialer, and the one that is tried in parallel after the head
-/// start.
+/// The preferred dialer, and the fallback that is tried in parallel after `head_start`.
 type Pair = (Arc<dyn Dial>, Option<Arc<dyn Dial>>);
 
-/// The carriers to use.
+/// The transport protocols over which the client connects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 enum Carriers {
     #[default]
@@ -61,19 +60,24 @@ enum Carriers {
 /// Configures a [`Client`].
 pub struct ClientBuilder {
     edges: Vec<String>,
+    /// Whether the client also uses the edges that the cluster recommends.
     follows_edges: bool,
     token: Option<Arc<dyn TokenProvider>>,
     device: Option<DeviceId>,
     trust: Result<Trust>,
+    /// Whether to connect without TLS.
     plain: bool,
     carriers: Carriers,
     dialer: Option<Arc<dyn Dial>>,
+    /// The fallback for `dialer`, which is tried too after `head_start`.
     second: Option<Arc<dyn Dial>>,
     head_start: Duration,
     rng: Option<Box<dyn Rng + Send>>,
     store: Box<dyn LocalStore>,
     backoff: Backoff,
+    /// Maximum number of messages of one group in flight.
     window: usize,
+    /// Maximum number of entries that are buffered for the reader of a group.
     room: usize,
     name: String,
     is_in_front: bool,
@@ -350,7 +354,7 @@ impl ClientBuilder {
 
     /// Makes a client for a short background task, such as fetching a message for a notification.
     /// It does not show the user as online, does not suppress push notifications, and gets neither
-    /// bumps nor presence.
+    /// [bumps](Event::Bump) nor presence.
     #[must_use]
     pub fn visit(mut self) -> Self {
         self.is_visit = true;
@@ -561,6 +565,7 @@ impl ClientBuilder {
         Ok(client)
     }
 
+    /// Validates the edges and the keep-alive interval, and returns the dialers to connect with.
     fn dialers(&mut self) -> Result<Dialers> {
         if self.edges.is_empty() {
             return Err(ClientError::Config(
@@ -591,6 +596,7 @@ impl ClientBuilder {
         })
     }
 
+    /// Builds the SDK's default dialers, for an application that has supplied none.
     fn own_dialers(&self) -> Result<Pair> {
         let trust = self.trust.clone()?;
         let quic = || Arc::new(QuicDialer::new(trust.clone(), self.keep_alive)) as Arc<dyn Dial>;

@@ -14,9 +14,9 @@ use crate::error::{ClientError, Result};
 use crate::group::Group;
 
 impl Group {
-    /// Starts a call, and returns the seq of its message, which identifies the call. Rings up to 50
-    /// members, or the other member of a direct conversation. Afterwards, [join](Self::join_call)
-    /// the call.
+    /// Starts a call, with video if `camera` is set, and returns the seq of its message, which
+    /// identifies the call. Rings up to 50 members in `ring`, or the other member of a direct
+    /// conversation. Afterwards, [join](Self::join_call) the call.
     ///
     /// # Errors
     /// `already_exists` when a call is running. Also when this user may not post, or no edge
@@ -44,7 +44,8 @@ impl Group {
             .await
     }
 
-    /// Ends the ringing on all devices of this user. Declining ends a direct call.
+    /// Accepts or declines the call `seq`, which ends the ringing on all devices of this user.
+    /// Declining ends a direct call.
     ///
     /// # Errors
     /// `already_exists` when another device was first, `target_not_found` when the call has ended.

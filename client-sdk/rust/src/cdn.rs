@@ -44,8 +44,8 @@ impl Cdn {
         failed_at.is_none_or(|at| at.elapsed() >= PAUSE)
     }
 
-    /// Downloads `length` bytes at the offset `from`. Returns `None` unless they arrive in time and
-    /// have this hash.
+    /// Downloads `length` bytes at the offset `from`. Unless they arrive in time and have this
+    /// SHA-256 hash (in base64url), returns `None` and marks the CDN as unusable for `PAUSE`.
     pub(crate) async fn part(
         &self,
         url: &str,

@@ -51,6 +51,7 @@ pub(crate) struct Inner {
     pub(crate) keyring: Option<Arc<Keyring>>,
     pub(crate) user: UserId,
     pub(crate) device: DeviceId,
+    /// Maximum number of entries that are buffered for the reader of a group.
     pub(crate) room: usize,
     /// Limits the concurrent requests of all streams of incoming messages and all writers of
     /// streamed messages.
@@ -176,6 +177,7 @@ impl Client {
         &self.inner.shared.changed
     }
 
+    /// The channel that tells views about reactions, votes and replies.
     pub(crate) fn responses(&self) -> &broadcast::Sender<ResponseNews> {
         &self.inner.shared.responses
     }
@@ -188,6 +190,7 @@ impl Client {
         &self.inner.note_claims
     }
 
+    /// The channel that announces active groups with a voice or video call that mentions this user.
     pub(crate) fn called_groups(&self) -> &broadcast::Sender<GroupId> {
         &self.inner.shared.called
     }
@@ -249,6 +252,7 @@ impl Client {
         &self.inner.stream_calls
     }
 
+    /// Maximum number of entries that are buffered for the reader of a group.
     pub(crate) fn room(&self) -> usize {
         self.inner.room
     }
@@ -291,6 +295,7 @@ impl Client {
         A::from_body(self.call(request).await?)
     }
 
+    /// Sends a request to the edge, with retries, and returns the response.
     pub(crate) async fn call(&self, request: Request) -> Result<Body> {
         let request = Box::new(request);
         self.ask(|reply| Command::Call { request, reply }).await?

@@ -17,11 +17,13 @@ use crate::receipt::Outcome;
 
 /// A command of the application.
 pub(crate) enum Command {
+    /// Queues a message in the outbox. The reply comes when it is committed or has failed.
     Submit {
         group: GroupId,
         send: Box<SendRequest>,
         reply: oneshot::Sender<Outcome>,
     },
+    /// Sends a request that is not a message, and replies with the edge's response.
     Call {
         request: Box<Request>,
         reply: oneshot::Sender<Result<Body>>,
@@ -55,12 +57,14 @@ pub(crate) enum Command {
     Deactivate {
         group: GroupId,
     },
-    /// A read mark that may be sent later. The reply says whether the engine had room to queue it.
+    /// Marks the entries up to `seq` as read, without waiting for the edge. The reply says whether
+    /// the engine had room to queue the request.
     MarkSeen {
         group: GroupId,
         seq: u64,
         reply: oneshot::Sender<bool>,
     },
+    /// Replaces the set of users whose presence the client watches in this group.
     Watch {
         group: GroupId,
         users: BTreeSet<UserId>,
@@ -80,6 +84,7 @@ pub(crate) enum Command {
     HasSession {
         reply: oneshot::Sender<bool>,
     },
+    /// Sets whether the application is in the foreground.
     SetInFront(bool),
     Pause {
         reply: oneshot::Sender<()>,

@@ -98,6 +98,8 @@ impl Contact {
         })
     }
 
+    /// Whether the contact belongs in the list: there is a friendship, a request, a remark, a block
+    /// or an invitation.
     fn is_something(&self) -> bool {
         let is_known = self.relation != Relation::None || !self.remark.is_empty();
         is_known || self.blocked || !self.invitations.is_empty()
@@ -214,6 +216,7 @@ impl People {
         Ok(contacts)
     }
 
+    /// Sends a change of a contact, and passes the result on to all open [`Contacts`] lists.
     pub(crate) async fn decide(&self, update: UpdateContact) -> Result<Contact> {
         let answer = self.client.call(Request::UpdateContact(update)).await?;
         match &answer {
@@ -339,6 +342,7 @@ impl Contacts {
         Ok(())
     }
 
+    /// Writes the contacts and the sync cursor to the local store's cache, if there is one.
     fn keep(&self) {
         if let Some(archive) = self.client.archive() {
             archive.keep_contacts(proto::Contacts {

@@ -144,9 +144,11 @@ pub struct Conversations {
     stale: BTreeSet<GroupId>,
     /// Whether to ask for the whole list.
     all_stale: bool,
+    /// The earliest time for the next request to the edge.
     ask_at: Instant,
     /// Whether a summary that the client has computed is not yet in the local store.
     is_unkept: bool,
+    /// The earliest time for the next write to the local store.
     keep_at: Instant,
 }
 
@@ -368,6 +370,7 @@ impl Conversations {
         Ok(())
     }
 
+    /// Writes the summaries to the local store's cache, if there is one.
     fn keep(&mut self) {
         (self.is_unkept, self.keep_at) = (false, Instant::now() + PAUSE);
         if let Some(archive) = self.client.archive() {
@@ -375,6 +378,8 @@ impl Conversations {
         }
     }
 
+    /// Fetches one page of the summaries of `groups`, or of all groups if that is empty. Also
+    /// returns the token of the next page, which is empty after the last one.
     async fn page(&self, page: Bytes, groups: Vec<Bytes>) -> Result<(Vec<GroupSummary>, Bytes)> {
         let request = ListGroups {
             page,
@@ -397,6 +402,7 @@ impl Conversations {
         self.show();
     }
 
+    /// Rebuilds `list` from the summaries, without last messages that have expired.
     fn show(&mut self) {
         self.list = in_order(&self.groups, &self.client.own().lock());
         let now_ms = self.client.expiry().now_ms();

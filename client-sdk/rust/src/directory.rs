@@ -31,6 +31,8 @@ impl Client {
         Ok(entries.filter_map(with_id).collect())
     }
 
+    /// Reads all pages of the team's directory: its open groups if `groups` is set, else its
+    /// people.
     async fn directory(&self, groups: bool, search: &str) -> Result<Vec<DirectoryEntry>> {
         let (mut entries, mut page) = (Vec::new(), Bytes::new());
         loop {

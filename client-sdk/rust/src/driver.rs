@@ -42,6 +42,7 @@ const COMMANDS_AT_ONCE: usize = 64;
 /// Timeout for sending the last frames when the client closes.
 const CLOSE_WAIT: Duration = Duration::from_secs(2);
 
+/// A connection attempt. It yields the connection, and the token for its `Hello`.
 type Dialing = BoxFuture<'static, Result<(Dialed, String)>>;
 
 pub(crate) struct Driver {
@@ -70,12 +71,14 @@ enum State {
     Paused,
 }
 
+/// What the main loop does after a step: continue, handle a lost session, or close the client.
 enum Step {
     Go,
     Lost(End),
     Close(Option<oneshot::Sender<()>>),
 }
 
+/// The state of a running driver.
 struct Run {
     driver: Driver,
     start: Instant,
@@ -88,6 +91,7 @@ struct Run {
     last_edge: Option<LastEdge>,
     /// The number of consecutive failed connection attempts.
     failures: u32,
+    /// Whether any edge has ever sent this client a `Welcome`.
     greeted: bool,
     /// The number of times that edges have refused the token since the last session.
     refusals: usize,
@@ -125,6 +129,8 @@ impl Run {
         self.start.elapsed()
     }
 
+    /// Runs the main loop. Returns why the client ends, and the sender that confirms the close if
+    /// the application has asked for it.
     async fn serve(&mut self) -> (ClientError, Option<oneshot::Sender<()>>) {
         loop {
             if let Err(error) = self.flush().await {
@@ -273,6 +279,7 @@ impl Run {
         }
     }
 
+    /// Handles a connection that has failed.
     fn broken(&mut self, reason: ClientError) -> Step {
         match &self.state {
             // A `Hello` sent as early data is optimistic: if it fails, reconnect without an event
@@ -486,6 +493,7 @@ impl Run {
         Ok(())
     }
 
+    /// Shuts the client down: ends the session, and fails all pending calls with `reason`.
     async fn finish(&mut self, reason: &ClientError) {
         // This cannot fail, because nothing else sets `ended`.
         let _ = self.driver.ended.set(reason.clone());
@@ -506,6 +514,7 @@ impl Run {
 
 /// What happened to the connection in one call of `advance`.
 enum ConnectionEvent {
+    /// The delay before the next connection attempt is over.
     Due,
     Dialed(Result<(Dialed, String)>),
     Written,

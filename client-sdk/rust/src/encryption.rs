@@ -348,6 +348,8 @@ impl Encryption {
         self.begin(group, is_right).await
     }
 
+    /// Sets up the keys of a conversation that was just created or opened. Fails unless `is_right`,
+    /// which says that the edge has answered with the id of the requested kind of conversation.
     async fn begin(&self, group: Group, is_right: bool) -> Result<Group> {
         if !is_right {
             return Err(ClientError::Protocol(
@@ -411,6 +413,7 @@ impl Encryption {
         Ok(self.settle(group, wish).await?.access.require_ready()?)
     }
 
+    /// Brings a conversation's keys up to date, and lets in or restarts as `wish` asks.
     async fn settle(&self, group: GroupId, wish: Wish) -> Result<KeyStatus> {
         let keyring = self.keyring.clone();
         run_uncancellable(async move { keyring.settle(group, wish).await }).await

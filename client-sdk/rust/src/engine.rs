@@ -58,6 +58,7 @@ const HELLO_ANSWER: Duration = Duration::from_secs(10);
 /// The settings of an engine.
 #[derive(Debug, Clone)]
 pub(crate) struct EngineOptions {
+    /// The name and version of the application, for the log of the edge.
     pub(crate) client: String,
     pub(crate) outbox: OutboxOptions,
     pub(crate) backoff: Backoff,
@@ -140,7 +141,9 @@ pub(crate) struct Engine {
     rng: Box<dyn Rng + Send>,
     device: DeviceId,
     identity: Option<Identity>,
+    /// The cursor with which the next `Hello` asks for the groups that have changed meanwhile.
     changed_since: Bytes,
+    /// The latest timestamp from the edge, from which new message ids are derived.
     stamp: Hlc,
     session: Option<Session<Open>>,
     greeting: Option<Greeting>,
@@ -153,13 +156,17 @@ pub(crate) struct Engine {
     actions: Actions,
     calls: Calls,
     counts: Counts,
+    /// The active groups.
     follows: Follows,
     watches: Watches,
+    /// The pending read marks.
     marks: Marks,
+    /// Responses that came with the `Welcome`, and answer calls without a further request.
     prepared: Prepared,
     away: AwayReport,
     /// Whether the application has paused the client.
     is_paused: bool,
+    /// The position of each group's reader, as last written to the local store.
     saved_points: BTreeMap<GroupId, Point>,
     events: broadcast::Sender<Event>,
     shared: Shared,
@@ -425,6 +432,7 @@ impl Engine {
         self.shared.rooms.shut();
     }
 
+    /// Sends all requests that are due. Without a session, stores the pending read marks instead.
     fn pump(&mut self, now: Duration) {
         if self.greeting.is_none() {
             self.store_marks();

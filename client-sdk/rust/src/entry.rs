@@ -74,6 +74,7 @@ impl Entry {
         )
     }
 
+    /// Whether and how this entry was decrypted. `None` if it has no encrypted content.
     fn opening(&self) -> Option<Opening> {
         let is_encrypted = self.group.is_encrypted() && self.has_content() && !self.erased;
         is_encrypted.then(|| opening_of(self.header.cipher))

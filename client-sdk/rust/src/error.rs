@@ -61,7 +61,7 @@ pub enum ClientError {
     /// The edge violated the protocol.
     #[error("the edge violated the protocol: {0}")]
     Protocol(String),
-    /// Another reader took over the group, or the group was deactivated.
+    /// The group was deactivated while the call waited for its activation.
     #[error("the group is no longer active: it was deactivated, or this user lost access")]
     Inactive,
     /// The client was closed.

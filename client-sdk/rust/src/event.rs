@@ -69,9 +69,8 @@ pub enum Event {
         head: Head,
         /// The number of unread entries, including deleted ones. `Client::unread` excludes those.
         unread: u64,
-        /// Whether new unread entries mention this user, by name or by
-        /// mentioning all members. `Client::unread` returns the number of
-        /// mentions.
+        /// Whether a new entry mentions or answers this user, or mentions all members.
+        /// `Client::unread` returns the number of mentions.
         mentioned: bool,
     },
     /// Groups in the user's list that changed since the last session. This is

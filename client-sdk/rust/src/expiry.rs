@@ -47,6 +47,7 @@ impl Expiry {
         clock.map_or(1, |(ms, at)| ms + at.elapsed().as_millis() as u64)
     }
 
+    /// The retention of a group; nothing expires if the group is not active.
     pub(crate) fn of(&self, group: &GroupId) -> Kept {
         self.0
             .borrow()

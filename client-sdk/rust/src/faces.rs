@@ -79,6 +79,7 @@ impl State {
 pub(crate) struct Faces(watch::Sender<State>);
 
 impl Faces {
+    /// Caches the faces that the edge has pushed, and notifies readers if any has changed.
     pub(crate) fn take(&self, people: Vec<Person>) {
         self.0.send_if_modified(|state| {
             let mut has_changed = false;

@@ -17,7 +17,8 @@ use crate::entry::Entry;
 use crate::keys::{Keys, Patience, Showing};
 use crate::unreadable::Unreadable;
 
-/// Collects the groups whose reader has taken entries, and wakes the driver to handle them.
+/// Collects the groups whose reader has taken entries or was dropped, and wakes the driver to
+/// handle them.
 #[derive(Debug, Default)]
 pub(crate) struct Wakers {
     dirty: Mutex<BTreeSet<GroupId>>,
@@ -154,11 +155,13 @@ impl Entries {
         lock(&self.shared).stays_at_end = true;
     }
 
+    /// Makes the stream decrypt its entries with `keys`, if there are any.
     pub(crate) fn opened_by(mut self, keys: Option<Arc<dyn Keys>>, patience: Patience) -> Self {
         self.keys = keys.map(|keys| (keys, patience));
         self
     }
 
+    /// Polls for the next entry, and decrypts it in an encrypted conversation.
     fn poll_opened(&mut self, cx: &mut Context<'_>) -> Poll<Option<Entry>> {
         let Some((keys, patience)) = &self.keys else {
             return self.rx.poll_recv(cx);

@@ -129,6 +129,7 @@ impl FileRequests {
     }
 }
 
+/// Reports a failed HTTP exchange as a lost connection.
 pub(crate) fn broken(error: &reqwest::Error) -> ClientError {
     let reason = error.to_string();
     TransportError::Lost { reason }.into()

@@ -168,7 +168,8 @@ struct Failures {
 }
 
 impl Failures {
-    /// Notes a failure, and returns whether the upload may try again.
+    /// Notes a failure, and returns whether the upload may try again. `is_lost` means that the
+    /// connection was lost, which does not use up a try.
     fn allow_retry_after(&mut self, is_lost: bool) -> bool {
         self.all += 1;
         self.counted += u32::from(!is_lost);
@@ -201,6 +202,7 @@ impl Download {
         self.at_most(usize::MAX).await
     }
 
+    /// Reads the rest of the file into memory. Fails if it has more than `limit` bytes.
     async fn at_most(mut self, limit: usize) -> Result<Bytes> {
         let mut bytes = Vec::new();
         while let Some(part) = self.next().await? {
@@ -346,6 +348,7 @@ impl Group {
         })
     }
 
+    /// Creates the upload at the edge, and returns its path.
     async fn begin_upload(&self, upload: &Upload) -> Result<String> {
         let (name, kind) = match (self.id.is_encrypted(), upload.is_group_picture) {
             (true, false) => ("", "application/octet-stream"),
@@ -405,6 +408,8 @@ impl Group {
             .await
     }
 
+    /// Downloads a file. In an encrypted conversation, decrypts it with `key` and checks its
+    /// `hash`.
     async fn download_opened(&self, file: &[u8], key: &[u8], hash: &Bytes) -> Result<Download> {
         let decryption = self
             .keys()?

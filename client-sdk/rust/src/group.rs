@@ -101,6 +101,7 @@ impl Client {
         self.group_made(request).await
     }
 
+    /// Sends a request that creates or opens a group, and returns a handle for that group.
     pub(crate) async fn group_made(&self, request: Request) -> Result<Group> {
         let created: GroupCreated = self.request(request).await?;
         let group = GroupId::from_slice(&created.group)
@@ -130,7 +131,8 @@ impl Group {
         self.start(Start::Stored, None).await
     }
 
-    /// Deactivates the group. The client then only receives its bumps.
+    /// Deactivates the group. The client then only learns that it has new entries, through
+    /// [`Event::Bump`](crate::Event::Bump).
     ///
     /// # Errors
     /// When the client is closed.
@@ -162,9 +164,9 @@ impl Group {
         Ok(entries)
     }
 
-    /// Reads the entries after `point`, whether the group is active or not.
-    /// After a long disconnect, the reader continues with the newest ones. If
-    /// `wait` is false, this returns without a connection.
+    /// Reads the entries after `point`, whether the group is active or not. After a long
+    /// disconnect, the reader continues with the newest ones. If `wait` is false, this returns
+    /// without waiting for the edge to activate the group.
     pub(crate) async fn entries_after(&self, point: Point, wait: bool) -> Result<Entries> {
         let (feed, entries) = feed(self.id, self.client.room(), self.client.wakers());
         let entries = entries.opened_by(self.keys()?, Patience::Brief);
@@ -183,6 +185,7 @@ impl Group {
         Ok(entries)
     }
 
+    /// Activates the group, and makes `feed` its reader if one is given.
     pub(crate) async fn start(&self, start: Start, feed: Option<Feed>) -> Result<Activated> {
         let group = self.id;
         let activate = move |reply| Command::Activate {
@@ -479,6 +482,7 @@ impl Group {
     }
 }
 
+/// The page size to request: `limit`, but at most `full`. A `limit` of 0 means `full`.
 fn page(limit: u32, full: u32) -> u32 {
     if limit == 0 { full } else { limit.min(full) }
 }

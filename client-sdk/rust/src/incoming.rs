@@ -114,6 +114,7 @@ pub enum Arrival {
 pub struct Incoming {
     source: Source,
     events: Events,
+    /// Announces changes of active groups, for which the edge sends no `Event::Bump`.
     active_changes: broadcast::Receiver<RowChange>,
     schedule: Schedule,
     fetches: JoinSet<(GroupId, Result<(Position, Turn)>)>,
@@ -143,6 +144,7 @@ struct CurrentTurn {
     own_ids: Arc<BTreeMap<ClientMsgId, u64>>,
     /// Collects the overdue answers to the message that the application is handling.
     overdue: Option<Overdue>,
+    /// The position at which the turn began, or the one that it has saved since.
     saved: Position,
     /// The position after the message that the application is handling.
     given: Position,
@@ -266,6 +268,8 @@ impl Incoming {
         }
     }
 
+    /// Saves the progress of the current turn, and returns its next item. `None` if there is no
+    /// turn, or it has ended or was set aside.
     async fn continue_turn(&mut self) -> Result<Option<Arrival>> {
         let Some(turn) = &mut self.current else {
             return Ok(None);
@@ -376,6 +380,8 @@ impl Incoming {
         }
     }
 
+    /// Updates the schedule from a response with the user's groups. Removes those of `expected`
+    /// that the response lacks.
     fn listed(&mut self, expected: Vec<GroupId>, groups: Result<Vec<Listed>>) -> Result<()> {
         let now = Instant::now();
         let groups = match groups {

@@ -82,6 +82,7 @@ pub(crate) struct Keyring {
     vault: Vault,
     state: Mutex<State>,
     calls: Semaphore,
+    /// Limits the concurrent key checks before sending, separately from `calls`.
     looks: Semaphore,
     /// Wakes the background task that maintains the keys.
     work: Notify,
@@ -108,10 +109,12 @@ struct State {
     /// with the number of the notification that said so. Here and in the following fields, the self
     /// group stands for the user's own keys.
     stale_marks: BTreeMap<GroupId, u64>,
+    /// Counts the notifications, to number the values in `stale_marks`.
     news: u64,
     /// When the background task next checks each group.
     due: BTreeMap<GroupId, Instant>,
     locks: BTreeMap<GroupId, Arc<tokio::sync::Mutex<()>>>,
+    /// The waits that have timed out recently, and until when `Keyring::briefly` cuts them short.
     given_up_until: BTreeMap<Wait, Instant>,
     /// The unreadable entries that were already reported to the nodes.
     reported: BTreeSet<(GroupId, u64)>,
@@ -177,6 +180,7 @@ impl Keyring {
         Ok(Arc::new(keyring))
     }
 
+    /// Records the user, and creates this device's key state if the vault has none.
     fn belongs_to(&self, user: UserId) {
         let mut state = self.state();
         state.user = Some(user);
@@ -236,6 +240,8 @@ impl Keyring {
         state.stale_marks.insert(group, news);
     }
 
+    /// The number of the last notification that made the group's keys outdated. `None` if they
+    /// count as current.
     fn stale_mark_of(&self, group: GroupId) -> Option<u64> {
         self.state().stale_marks.get(&group).copied()
     }

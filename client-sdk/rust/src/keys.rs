@@ -47,12 +47,13 @@ pub(crate) enum Patience {
 #[derive(Debug, Clone, Copy)]
 #[cfg_attr(not(feature = "encryption"), allow(dead_code))]
 pub(crate) enum Showing<'a> {
-    /// In the view that holds this token.
+    /// The message is shown in a view. The `Arc` lives as long as that view is open.
     InView(&'a Message, &'a Arc<()>),
     /// An edit of a message that the view does not have.
     PastView(&'a Entry),
     /// An entry of the log, delivered by a stream. It can be an edit.
     InStream(&'a Entry),
+    /// The application has fetched the message outside of a view or a stream.
     LookedUp(&'a Message),
 }
 
@@ -101,6 +102,7 @@ pub(crate) trait Keys: ResponseKeys {
         plain: &[u8],
     ) -> Result<Vec<u8>>;
 
+    /// Decrypts one piece of a file. `None` if it fails authentication.
     fn open_piece(
         &self,
         key: &[u8; 32],

@@ -145,6 +145,7 @@ impl Group {
         self.send_with(dissolve).await
     }
 
+    /// Sends an entry of this kind with `user` as its subject, such as a ban or a change of role.
     async fn over(&self, user: UserId, kind: Kind, body: Vec<u8>) -> Result<Sent> {
         let act = SendOptions {
             subject: Some(user),

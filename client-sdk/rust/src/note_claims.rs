@@ -18,6 +18,7 @@ impl NoteClaims {
         keys.insert(key)
     }
 
+    /// Ends the claim. If the store still has edits of the draft, wakes [`NoteClaims::abandoned`].
     pub(crate) fn release(&self, key: u64, has_stored_edits: bool) {
         let mut keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
         keys.remove(&key);

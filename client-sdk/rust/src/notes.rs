@@ -106,6 +106,7 @@ impl Group {
         self.client.call(request).await.map(drop)
     }
 
+    /// Creates a handle with an empty draft, without fetching the note.
     fn unread_note(&self, id: u64) -> Note {
         let seed = rand::random();
         self.note_of(id, NoteDraft::new(seed), Claim::new(&self.client, seed))
@@ -190,6 +191,7 @@ impl Note {
         is_final && !is_transient && !self.group.client.has_ended()
     }
 
+    /// Sends the unsaved edits and reads those of others, until the home has all local edits.
     async fn exchange(&mut self) -> Result<()> {
         let mut conflicts = 0;
         loop {
@@ -263,6 +265,7 @@ impl Note {
         Ok(versions.collect())
     }
 
+    /// Waits for a push about a newer change of this note, or until pushes may have been missed.
     async fn next_push(&mut self) {
         let (group, id, known) = (self.group.id.to_bytes(), self.id, self.change);
         let is_newer = |note: &NoteState| {

@@ -70,8 +70,8 @@ impl RowChange {
 #[derive(Debug, Clone)]
 pub(crate) enum ResponseNews {
     Pushed(Responses),
-    /// The edge has begun to push for a view. If the activation had an `Opening`, this includes a
-    /// range of seqs and the responses to those entries so far.
+    /// The group of a view is now active, so the edge pushes its changes. If the activation had an
+    /// `Opening`, this includes a range of seqs and the responses to those entries so far.
     Begun(GroupId, Option<(RangeInclusive<u64>, Responses)>),
 }
 

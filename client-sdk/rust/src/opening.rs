@@ -28,6 +28,7 @@ const LINES_AT_ONCE: usize = 16;
 /// conversations.
 const LINE_WAIT: Duration = Duration::from_secs(3);
 
+/// The error for a node that returns another message for a seq than the application was given.
 fn exchanged() -> Fault {
     let detail = "the node has another message there than the one that was shown: open the conversation again";
     Fault::new(Code::TargetNotFound, detail)
@@ -177,6 +178,7 @@ impl Group {
         }
     }
 
+    /// Decrypts the emoji and the poll choices in a page of the users who reacted to message `seq`.
     pub(crate) async fn open_reactors(&self, seq: u64, mut page: Reactors) -> Result<Reactors> {
         let Some(keys) = self.keys()?.filter(|_| !page.reactors.is_empty()) else {
             return Ok(page);
@@ -196,8 +198,9 @@ impl Group {
     }
 
     /// Returns the evidence for a report: the text of an encrypted message as the application was
-    /// given it, and the proof of its author. `None` if this device cannot read the message, or if
-    /// the application has only its own quote of it.
+    /// given it, and the proof of its author. `None` if the conversation is not encrypted, this
+    /// device cannot read the message, or it was never shown and the application supplies its own
+    /// quote (`has_quote`).
     pub(crate) async fn evidence(
         &self,
         seq: u64,
@@ -270,6 +273,8 @@ impl Client {
         }
     }
 
+    /// Replaces the text of `last` with its decrypted preview. Returns the group if the key has not
+    /// arrived yet.
     async fn open_last_line(&self, group: GroupId, last: &mut LastMessage) -> Option<GroupId> {
         // Discard any plain text, which only a node can have written.
         last.text.clear();

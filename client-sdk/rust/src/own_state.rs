@@ -80,12 +80,14 @@ pub(crate) struct Own {
     state: Mutex<Owned>,
     /// Notifies subscribers whenever the state changes.
     changes: watch::Sender<()>,
+    /// When the task next uploads the drafts. `None` if no upload is planned.
     save_at: watch::Sender<Option<Instant>>,
     stage: watch::Sender<Stage>,
     /// Wakes the task when changes may have been missed.
     missed: Notify,
     /// Whether the home may have lost changes, so that the whole state must be read again.
     is_doubted: AtomicBool,
+    /// Whether the task was started, or must never start.
     is_used: AtomicBool,
     /// The runtime for the task. It is kept here because applications can write drafts from outside
     /// a runtime.
@@ -124,7 +126,7 @@ impl Own {
         }
     }
 
-    /// Starts the task if this is the first use.
+    /// Starts the task that keeps the state in sync, if this is the first use.
     pub(crate) fn follow(
         self: &Arc<Self>,
         connect: impl FnOnce() -> (mpsc::WeakSender<Command>, Events),
@@ -167,6 +169,7 @@ impl Own {
         self.save_at.send_replace(Some(Instant::now() + after));
     }
 
+    /// The ranges of seqs that the user has deleted for themselves in this group.
     pub(crate) fn hidden(&self, group: &GroupId) -> Vec<HiddenRange> {
         self.lock().hidden(group).to_vec()
     }
@@ -341,6 +344,8 @@ impl Task {
         }
     }
 
+    /// Sends a request about the user's state. `is_encrypted` means that its draft is already
+    /// encrypted, so that it bypasses the guard against plain text.
     async fn call(&self, request: Request, is_encrypted: bool) -> Result<OwnStates> {
         let (reply, answer) = oneshot::channel();
         let request = Box::new(request);

@@ -38,6 +38,7 @@ impl CallSummary {
         (has_bit && is_meant()).then(Self::default)
     }
 
+    /// Builds the summary from the state that a node has reported, and this user's answer.
     pub(super) fn told(value: CallValue, own: RingAnswer) -> Self {
         Self {
             camera: value.camera,

@@ -9,7 +9,8 @@ use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, GroupId, app_data, limits};
 use prost::Message;
 
-/// An encrypted body, with the number and the check of its key.
+/// An encrypted body. `key` is the number of the conversation's key that encrypted it, and
+/// `key_check` is that key's check value.
 #[derive(Debug)]
 pub(crate) struct Encrypted {
     pub(crate) key: u64,
@@ -17,6 +18,7 @@ pub(crate) struct Encrypted {
     pub(crate) body: Bytes,
 }
 
+/// Whether this entry must be encrypted before it is sent.
 pub(crate) fn needs_key(group: GroupId, send: &Send) -> bool {
     group.is_encrypted() && matches!(send.kind(), Kind::Message | Kind::Action | Kind::Edit)
 }

@@ -182,6 +182,7 @@ fn check_file(file: Option<&Attachment>) -> Result<(), Fault> {
     Ok(())
 }
 
+/// Fails if `group` is encrypted. `what` names the unsupported feature in the error.
 pub(crate) fn refuse_if_encrypted(group: &[u8], what: &str) -> Result<(), Fault> {
     if GroupId::from_slice(group).is_ok_and(|group| group.is_encrypted()) {
         let detail = format!("an encrypted conversation has no {what}: nothing was sent");

@@ -100,6 +100,7 @@ impl Position {
         }
     }
 
+    /// Moves the position forward to `seq` if it is before it. The chain hash is then unknown.
     pub(crate) fn at_least(self, seq: u64) -> Self {
         if self.seq < seq {
             self.moved_to(seq)
@@ -155,7 +156,8 @@ impl Reader {
         }
     }
 
-    /// Reads the page after `position`. An error says how the edge has violated the protocol.
+    /// Verifies the page that follows `position`, and picks out the new messages of other senders.
+    /// An error says how the edge has violated the protocol.
     pub(crate) fn turn(&self, position: Position, page: &LogSlice) -> Result<Turn, String> {
         let head = page.head.as_ref().ok_or("a page without a head")?;
         let mut turn = Turn {
@@ -220,8 +222,9 @@ fn is_new_message(entry: &Entry) -> bool {
     is_whole && !entry.erased && !is_imported
 }
 
-/// Derives the id of a bot's answer, so that it is identical in each run of the bot. The hash is
-/// FNV-1a.
+/// Derives the id of a bot's answer, so that it is identical in each run of the bot. `asked` and
+/// `question` are the time and the id of the answered message, and `key` tells several answers to
+/// it apart. The hash is FNV-1a.
 pub(crate) fn answer_id(asked: Hlc, question: &[u8], key: &str) -> ClientMsgId {
     let bytes = question.iter().chain(key.as_bytes());
     let hash = bytes.fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {

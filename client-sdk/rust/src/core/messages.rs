@@ -78,7 +78,8 @@ pub struct Message {
     pub replies: u64,
     /// The seq of the latest reply in that thread.
     pub last_reply: Option<u64>,
-    /// Empty in a normal conversation.
+    /// Identifies the decrypted original and edits that make up this message. Empty in an
+    /// unencrypted conversation.
     pub(crate) versions: Vec<Version>,
 }
 
@@ -320,8 +321,9 @@ impl Messages {
         is_hidden(&self.hidden, seq)
     }
 
-    /// Drops the messages that have expired. Returns when the next one expires, in milliseconds
-    /// since 1970.
+    /// Drops the messages up to the seq `floor`, those older than `keep_ms` (0: no limit), and
+    /// those whose timer has run out. Returns when the next one expires, in milliseconds since
+    /// 1970.
     pub(crate) fn drop_expired(&mut self, floor: u64, keep_ms: u64, now_ms: u64) -> Option<u64> {
         let deadline = |entry: &Entry| {
             let by_period = (keep_ms > 0).then(|| entry.hlc().millis().saturating_add(keep_ms));
@@ -365,6 +367,7 @@ impl Messages {
         self.messages.get(self.place(seq)?)
     }
 
+    /// The index of the message with this seq in `messages`, if it is loaded.
     pub(super) fn place(&self, seq: u64) -> Option<usize> {
         self.messages.binary_search_by_key(&seq, Message::seq).ok()
     }
@@ -451,6 +454,7 @@ impl Messages {
         changes
     }
 
+    /// Appends a message, or applies an edit or recall. Returns the change that users see, if any.
     fn add(&mut self, entry: Entry) -> Option<Change> {
         match entry.kind() {
             Kind::Edit | Kind::Recall => {
@@ -475,7 +479,7 @@ impl Messages {
     /// Adds the page before the first entry. Returns its entries.
     ///
     /// # Errors
-    /// If the chain does not prove them.
+    /// If the page does not end just before the first entry, or its hash chain does not verify.
     pub(crate) fn prepend(&mut self, page: &LogSlice) -> Result<Vec<Entry>, BadPage> {
         let before = self.first();
         let fault = |why: String| BadPage { before, why };

@@ -13,6 +13,7 @@ pub(crate) struct NoteDraft {
     seed: u64,
     /// Number of actor ids and write ids that were derived from `seed` so far.
     drawn: u64,
+    /// The Automerge actor id under which this draft makes its edits.
     actor: Vec<u8>,
     /// The generation of the note that the draft is based on; 0 if the home region does not have
     /// the note yet.
@@ -26,6 +27,7 @@ pub(crate) struct NoteDraft {
     local: Note,
     /// The write that was sent and still awaits its response.
     sent: Option<WriteNote>,
+    /// The id of this draft's last accepted write; 0 if there is none.
     previous: u64,
     unsent: Vec<Bytes>,
     /// Whether the whole note must be read again from the home region, and the unsent changes

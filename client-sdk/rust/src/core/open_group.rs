@@ -37,6 +37,7 @@ pub(crate) struct OpenGroup {
     value: GroupValue,
     profile: GroupProfile,
     freshness: Freshness,
+    /// This user's membership in the group.
     me: MemberValue,
     /// The age at which messages expire, in milliseconds; 0 if they never expire.
     keep_ms: u64,
@@ -48,6 +49,7 @@ pub(crate) struct OpenGroup {
     counts: VecDeque<u64>,
     /// The newest message; `None` if the client does not know it.
     last: Option<LastMessage>,
+    /// This user's read cursor.
     read: CursorValue,
     /// Whether the user might be following a thread in this group. Only the edge can count a
     /// thread's unread replies.
@@ -129,6 +131,7 @@ impl OpenGroup {
         }
     }
 
+    /// Records that the user may now be following a thread in this group.
     pub(crate) fn threads_changed(&mut self) {
         self.follows_threads = true;
     }
@@ -178,6 +181,8 @@ impl OpenGroup {
         }
     }
 
+    /// Records that the entries up to the seq `to` were not seen, and discards what depends on
+    /// them.
     fn missed(&mut self, to: u64) {
         self.known_after = self.known_after.max(to);
         self.freshness = Freshness::Outdated;

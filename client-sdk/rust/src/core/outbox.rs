@@ -367,6 +367,7 @@ impl Outbox {
         lane.items.get_mut(at)
     }
 
+    /// Ends the backoffs that are over at `now`, and requeues accepted messages that are overdue.
     fn release(&mut self, now: Duration) {
         while let Some(&(until, group)) = self.held.first() {
             if until > now {
@@ -388,13 +389,15 @@ impl Outbox {
         (lane.items[at].state == State::Sending).then_some((lane, at))
     }
 
+    /// Removes a message from the outbox for good.
     fn take(&mut self, local: LocalId) -> Option<Item> {
         let item = self.take_out(local)?;
         self.groups.remove(&local);
         Some(item)
     }
 
-    /// Removes a message from the queue of its group.
+    /// Removes a message from the queue of its group, but not from `groups`, so that it still
+    /// counts as part of the outbox.
     fn take_out(&mut self, local: LocalId) -> Option<Item> {
         let group = *self.groups.get(&local)?;
         let lane = self.lanes.get_mut(&group)?;
@@ -413,6 +416,7 @@ impl Outbox {
         Some(item)
     }
 
+    /// Updates whether the group is in `ready`.
     fn refresh(&mut self, group: GroupId) {
         let window = self.window(group);
         let is_ready = self

@@ -21,6 +21,7 @@ struct Unsaved {
 }
 
 impl Unsaved {
+    /// Whether the draft should be uploaded: it differs from the home's, and is not too long.
     fn can_travel(&self, known: Option<&OwnValue>) -> bool {
         let draft = known.map_or("", |value| &value.draft);
         self.text != draft && self.text.len() <= limits::DRAFT_MAX

@@ -57,8 +57,9 @@ impl KnownResponses {
         }
     }
 
-    /// Clears the reactions that `answer` omits, unless they arrived after the request was sent at
-    /// `since`. A cluster restored from a backup can lack reactions that the view has.
+    /// Clears the reactions that `answer` omits, unless they arrived after `since`, the value of
+    /// `Messages::moment` when the request was sent. A cluster restored from a backup can lack
+    /// reactions that the view has.
     pub(super) fn forget_omitted(&mut self, answer: Option<&proto::MessageResponses>, since: u64) {
         if self.reactions_moment <= since && answer.is_none_or(|answer| answer.reactions.is_none())
         {

@@ -91,8 +91,8 @@ impl Messages {
         changed
     }
 
-    /// Updates the reactions and replies of a message. Returns whether it looks
-    /// different now.
+    /// Recomputes a message's reactions, reply count, poll, red packet and call. Returns whether
+    /// the message looks different now.
     pub(super) fn refresh(&mut self, seq: u64) -> bool {
         let Some(at) = self.place(seq) else {
             return false;

@@ -44,6 +44,7 @@ pub struct Session<T> {
     bytes: u64,
     deadlines: BTreeSet<(Duration, u64)>,
     heartbeat: Duration,
+    /// When the last frame arrived from the edge.
     heard: Duration,
     pinged: Duration,
     /// Whether the edge's `Welcome` has arrived. There are no heartbeats before it.
@@ -51,8 +52,9 @@ pub struct Session<T> {
     /// The start of the edge's current silence while a request is open, moved later by the time
     /// that uploading the open requests may take.
     waits: Option<Duration>,
-    /// When the client sent a ping that the edge has not answered.
+    /// When the client sent a ping because a response was late. Any frame from the edge clears it.
     asked: Option<Duration>,
+    /// How long the edge may be silent with a request open before the client sends a ping.
     ask_after: Duration,
     /// The request id of the last ping, and when it was sent.
     beat: Option<(u64, Duration)>,
@@ -89,8 +91,8 @@ impl<T> Session<T> {
         }
     }
 
-    /// Handles the Welcome. Uses the heartbeat interval of the edge; 0 keeps
-    /// the default.
+    /// Handles the edge's `Welcome`. `ms` is the heartbeat interval that it asks for; 0 keeps the
+    /// default.
     pub fn welcomed(&mut self, ms: u32) {
         self.is_welcome = true;
         if ms != 0 {
@@ -158,6 +160,7 @@ impl<T> Session<T> {
         }
     }
 
+    /// Restarts the wait for a response, allowing time for the open requests to be uploaded.
     fn wait(&mut self, now: Duration) {
         let leaving = self.bytes * 1_000 / SLOWEST_WAY_UP;
         self.waits = Some(now + Duration::from_millis(leaving));
@@ -253,8 +256,8 @@ impl<T> Session<T> {
             .map_or(silent, |asked| silent.min(asked + ASKED_WAIT))
     }
 
-    /// When to check this session again. The time at which the edge comes into doubt counts only
-    /// while it is in the future, because waiting does not end the doubt.
+    /// When to check this session again. The time at which [`Session::is_in_doubt`] becomes true
+    /// counts only while it is in the future, so that the caller does not wake in a busy loop.
     #[must_use]
     pub fn wake_at(&self, now: Duration) -> Duration {
         let next = self.silent_at().min(self.pinged + self.heartbeat);

@@ -17,6 +17,7 @@ const TEXTS_MAX: usize = 32;
 
 #[derive(Debug, Default)]
 struct Text {
+    /// The revision of the pieces. A higher one means that the writer has replaced the text.
     revision: u64,
     /// The text received so far, from its beginning and without gaps.
     text: String,
@@ -24,6 +25,7 @@ struct Text {
     is_replaced: bool,
     /// Whether pieces were missed, so that the text must be requested.
     is_lacking: bool,
+    /// Whether a request for the text is pending.
     is_asked: bool,
 }
 

@@ -63,7 +63,8 @@ impl Streams {
         header.barriers <= self.passed
     }
 
-    /// Handles a barrier on the first stream that names `stream`.
+    /// Handles a barrier on the first stream. It passes when `stream` has ended, or at once if
+    /// `stream` is 0.
     pub fn barrier(&mut self, stream: u32) {
         if stream == 0 || self.ended.remove(&stream) {
             self.passed = self.passed.saturating_add(1);

@@ -117,18 +117,25 @@ pub struct Timeline {
     position: Option<Point>,
     /// The position at which the current reader started.
     base: Option<Point>,
+    /// The chain hash before the log's first entry. `None` before the first activation.
     genesis: Option<Chain>,
     /// The highest known seq of the log.
     known: u64,
+    /// The first seq that this user may see, or `WAITING` until the user is admitted.
     visible_from: u64,
+    /// The last entry that was deleted from the start of the log.
     floor: Point,
     /// The last entry in the archive of the cluster.
     archived: Option<Point>,
     active: bool,
     fetching: bool,
+    /// The seq that the last activation asked to resume after; 0 if it named none.
     resumed_with: u64,
+    /// The number of further entries that the reader has room for.
     credit: usize,
+    /// Whether the next entry continues the reader's previous one without a gap.
     follows: bool,
+    /// The number of consecutive fetches without progress.
     futile: u32,
     /// Whether the reader wants only recent entries, so that older ones may be skipped.
     recent: bool,
@@ -272,8 +279,8 @@ impl Timeline {
         self.credit = self.credit.saturating_add(entries);
     }
 
-    /// Starts a new reader with its own credit. `taken` is the last entry that
-    /// the previous reader took.
+    /// Prepares for a new reader, which starts without credit. It continues after `taken`, the last
+    /// entry that the previous reader took, or with `None` where that reader started.
     pub fn rewind(&mut self, taken: Option<Point>) {
         self.credit = 0;
         self.recent = false;
@@ -381,8 +388,8 @@ impl Timeline {
         }
     }
 
-    /// Handles a fetched page. Returns whether the reader made progress.
-    /// Otherwise delay the next fetch.
+    /// Handles a fetched page. Returns the output for the reader, and `false` if the fetch made no
+    /// progress although the reader has room. In that case, delay the next fetch.
     pub fn fetched(&mut self, slice: &LogSlice) -> (Output, bool) {
         let mut output = Output::default();
         self.fetching = false;

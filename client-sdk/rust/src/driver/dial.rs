@@ -99,6 +99,8 @@ impl Dialers {
         first(attempts.collect(), ADDRESS_HEAD_START, ADDRESSES_MAX, none).await
     }
 
+    /// Connects to one address with the first dialer, and with the second one too if the first
+    /// fails or exceeds its head start. The first success wins.
     async fn race(
         &self,
         address: SocketAddr,

@@ -110,7 +110,8 @@ impl EdgeConnection {
         self.connection.close(code, reason);
     }
 
-    /// Notes that the last frame was a barrier.
+    /// Handles a barrier frame, which pauses the first stream until `stream` has ended. Fails if
+    /// the frame did not arrive on the first stream.
     pub(super) fn barrier(&mut self, stream: u32) -> Result<()> {
         if !self.from_first {
             return Err(broken("a barrier that is not on the first stream"));

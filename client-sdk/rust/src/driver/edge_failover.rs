@@ -130,6 +130,7 @@ impl Run {
         self.switch(dialed, token, reason);
     }
 
+    /// The address of the connected edge; empty without a connection.
     pub(super) fn edge(&self) -> &str {
         match &self.state {
             State::Connected(connection) => connection.edge(),

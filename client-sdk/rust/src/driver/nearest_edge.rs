@@ -35,6 +35,7 @@ pub(super) struct NearestEdge {
     round_trips: Option<(Vec<RoundTrip>, Instant)>,
     /// Until this time, the client follows no recommendation.
     stays_until: Option<Instant>,
+    /// When to ask the edge for its recommendation again.
     looks_again: Option<Instant>,
     /// The local IP address from which this device reaches the edge.
     source: Option<IpAddr>,
@@ -158,6 +159,7 @@ impl Run {
         }
     }
 
+    /// The round trip time to the current edge. `None` without a session.
     fn own_round_trip(&self) -> Option<RoundTrip> {
         let State::Connected(connection) = &self.state else {
             return None;

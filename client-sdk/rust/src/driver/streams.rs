@@ -88,6 +88,7 @@ impl GroupStreams {
         }
     }
 
+    /// Registers a new stream from its first frame, which must be its header.
     fn begin(&mut self, stream: Stream, first: Option<Bytes>) -> Result<()> {
         let frame = first.and_then(|frame| ServerFrame::decode(frame).ok());
         let Some(Body::StreamHeader(header)) = frame.and_then(|frame| frame.body) else {
@@ -125,6 +126,7 @@ fn accept(connection: &Arc<dyn Connection>) -> Accepting {
     Box::pin(async move { connection.accept_one_way().await })
 }
 
+/// Creates the error for a protocol violation by the edge.
 pub(super) fn broken(reason: impl ToString) -> TransportError {
     TransportError::Protocol {
         reason: reason.to_string(),

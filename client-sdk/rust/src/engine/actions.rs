@@ -125,6 +125,7 @@ impl Engine {
         local
     }
 
+    /// Stores an action and queues it for sending, unless it is too large or the queue is full.
     pub(super) fn act(&mut self, group: GroupId, request: Request, reply: Reply, now: Duration) {
         let (send, limit) = (wrap(group, request), self.options.outbox.capacity);
         // The edge would end every session that gets such a frame.

@@ -45,6 +45,7 @@ impl Engine {
         self.is_paused = is_paused;
     }
 
+    /// Tells the edge whether the user is away, if that has changed or a retry is due.
     pub(super) fn pump_away(&mut self, now: Duration) {
         let away = self.is_away();
         let is_due = self.away.retry_at.is_none_or(|at| at <= now);

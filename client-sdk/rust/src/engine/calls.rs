@@ -24,6 +24,7 @@ struct Call {
     reply: oneshot::Sender<Result<Body>>,
     deadline: Duration,
     failures: u32,
+    /// The error of the last attempt, which the caller gets if the deadline passes.
     last: Option<Fault>,
 }
 

@@ -42,6 +42,7 @@ impl Counts {
 }
 
 impl Engine {
+    /// Adds `count` to the queued sum of the signal `name`. Ignored if the group is not active.
     pub(super) fn count(&mut self, group: GroupId, name: String, count: u32) {
         if !self.follows.is_active(&group) {
             return;

@@ -12,6 +12,7 @@ pub(super) struct Due {
 }
 
 impl Due {
+    /// Makes the group due at once.
     pub(super) fn now(&mut self, group: GroupId) {
         self.now.insert(group);
     }

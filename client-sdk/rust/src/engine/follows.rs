@@ -35,9 +35,11 @@ const FURTHER_RESPONSES: u64 = 100;
 
 type Waiter = oneshot::Sender<Result<Activated>>;
 
+/// The state of one group that the application has activated.
 #[derive(Debug)]
 struct Follow {
     timeline: Timeline,
+    /// The channel to the group's reader, if it has one.
     feed: Option<Feed>,
     waiters: Vec<Waiter>,
     activation: Option<Activated>,
@@ -89,10 +91,12 @@ pub(super) struct Follows {
 }
 
 impl Follows {
+    /// Whether the application has activated the group, even if the edge has not confirmed it yet.
     pub(super) fn has(&self, group: &GroupId) -> bool {
         self.groups.contains_key(group)
     }
 
+    /// Whether the edge pushes the group in this session.
     pub(super) fn is_active(&self, group: &GroupId) -> bool {
         let follow = self.groups.get(group);
         follow.is_some_and(|follow| follow.timeline.is_active())
@@ -102,7 +106,7 @@ impl Follows {
         self.due.next_at()
     }
 
-    /// The resume points for a Hello.
+    /// Builds the activations of at most `max` groups for a `Hello`, and marks them as requested.
     pub(super) fn resume(&mut self, max: usize, open_groups: &OpenGroups) -> Vec<Resume> {
         let resume = |(group, follow): (&GroupId, &mut Follow)| {
             follow.asked = true;
@@ -241,8 +245,9 @@ impl Engine {
         self.emit(Event::AccessLost { group, fault });
     }
 
-    /// Handles a bump. Only members get bumps, so a user who was only watching the group has been
-    /// added, or has joined on another device.
+    /// Handles a bump, the edge's notice of new entries in a group that is not active. Only members
+    /// get bumps, so a user who was only watching the group has been added, or has joined on
+    /// another device.
     pub(super) fn bumped(&mut self, group: GroupId, bump: Bump) {
         if self.shared.rooms.is_watching(group) {
             self.joined(group);
@@ -270,6 +275,8 @@ impl Engine {
         }
     }
 
+    /// Forgets an activated group, and fails its waiting callers with `reason`. Returns whether the
+    /// group was activated.
     fn drop_follow(&mut self, group: GroupId, reason: &ClientError) -> bool {
         self.abandon_requests(group);
         self.watches.forget(&group);
@@ -486,6 +493,7 @@ impl Engine {
         }
     }
 
+    /// Stores the position that the group's reader has finished, if it has moved.
     fn save_point(&mut self, group: GroupId) {
         let follow = self.follows.groups.get(&group);
         let done = follow.and_then(|f| f.feed.as_ref()).and_then(Feed::done);
@@ -505,6 +513,7 @@ impl Engine {
         }
     }
 
+    /// Acts on the timeline's notes about the history, and hands its entries to the group's reader.
     fn pass_on(&mut self, group: GroupId, output: Output) {
         self.follows.due.now(group);
         if !output.entries.is_empty() {
@@ -561,6 +570,7 @@ impl Engine {
         }
     }
 
+    /// Sends the activations and fetches that are due.
     pub(super) fn pump_follows(&mut self, now: Duration) {
         while let Some(group) = self.follows.due.pop(now) {
             let Some(follow) = self.follows.groups.get_mut(&group) else {

@@ -31,6 +31,7 @@ impl Engine {
         }
     }
 
+    /// Handles a frame that is not a barrier: a push, or the response to an open request.
     fn take(&mut self, frame: ServerFrame, now: Duration) -> Result<(), End> {
         // This version does not know the body: a newer edge sent it.
         let Some(body) = frame.body else {
@@ -49,6 +50,7 @@ impl Engine {
         }
     }
 
+    /// Closes the request `id` and returns its purpose, or `None` if it is not open.
     fn answered(&mut self, id: u64, now: Duration) -> Option<Open> {
         self.session.as_mut()?.answered(id, now)
     }
@@ -120,6 +122,7 @@ impl Engine {
         Ok(())
     }
 
+    /// Handles a frame that the edge has sent without a request.
     fn push(&mut self, body: Body, now: Duration) -> Result<(), End> {
         let group = |bytes: &[u8]| {
             GroupId::from_slice(bytes).map_err(|error| End::protocol(error.to_string()))

@@ -25,7 +25,8 @@ const RETRY_AFTER: Duration = Duration::from_secs(2);
 struct Mark {
     /// The furthest entry that the user has seen.
     seq: u64,
-    /// The highest seq that was sent to the edge, whether confirmed or not.
+    /// The highest seq that was sent to the edge, whether confirmed or not. Reset to 0 if the mark
+    /// must be sent again.
     sent: u64,
     /// Whether the answer for `sent` is still to come.
     is_open: bool,
@@ -132,7 +133,8 @@ impl Engine {
         }
     }
 
-    /// Moves the cursor of an open group. Returns false if only the edge can count what is unread.
+    /// Moves the local read cursor of a group with an open view to `seq`. Returns false if the
+    /// client cannot, so that only the edge can count what is unread.
     pub(super) fn read_to(&self, group: GroupId, seq: u64) -> bool {
         let has_read = self.shared.open_groups.with(group, |open| {
             open.read_to(seq);

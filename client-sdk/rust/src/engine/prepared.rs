@@ -50,7 +50,7 @@ impl Prepared {
     }
 
     /// Returns the response to a call from the `Welcome`, or `None` if the request must be sent to
-    /// the edge.
+    /// the edge. A request that writes discards the response that it makes outdated.
     pub(super) fn answer(&mut self, request: &Request) -> Option<Body> {
         match request {
             Request::GetOwn(get) => return self.own.answer_to(get.since, &get.page),

@@ -84,6 +84,7 @@ impl Engine {
         }
     }
 
+    /// Handles the edge's response to a message, which is now committed or only accepted.
     pub(super) fn sent(
         &mut self,
         local: LocalId,
@@ -113,6 +114,7 @@ impl Engine {
         Ok(())
     }
 
+    /// Handles a message that the edge's region keeps until the group's home is reachable.
     fn accepted(&mut self, local: LocalId, reply: &SentReply, now: Duration) {
         let group = self.outbox.group(local);
         if let (Some(group), Some(client_msg_id)) = (group, self.outbox.accepted(local, now)) {
@@ -195,6 +197,7 @@ impl Engine {
         }
     }
 
+    /// Records the final result of a message, and reports it to its receipt or as an event.
     fn settled(&mut self, item: &Item, result: Result<Sent, Fault>) {
         let local = item.local;
         if item.group.is_encrypted() {

@@ -128,7 +128,9 @@ pub(super) struct Decryption {
     key: [u8; 32],
     hash: Bytes,
     hashes: Context,
+    /// The index of the next piece.
     index: u64,
+    /// Downloaded bytes that are not decrypted yet.
     arrived: BytesMut,
     /// The final result, once the file has ended or failed verification.
     end: Option<Result<()>>,

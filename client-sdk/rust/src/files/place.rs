@@ -11,6 +11,7 @@ const FIELD: usize = 12;
 /// Maximum number of fields in an Exif directory, and of metadata blocks in a photo.
 const MOST: usize = 256;
 
+/// Zeroes the GPS location in the photo's Exif and XMP data. Other file types stay unchanged.
 pub(super) fn erase(photo: &mut [u8]) {
     let is_heif = matches!(
         photo.get(4..12),

@@ -62,7 +62,8 @@ impl Source {
         Ok(bytes)
     }
 
-    /// Finds the boxes of an MP4 or MOV file in which phones store the GPS location.
+    /// Finds the boxes of an MP4 or MOV file in which phones store the GPS location. Returns the
+    /// offset of each box's name, and the range of its content.
     async fn metadata_of_movie(&self) -> Result<Vec<(u64, Range<u64>)>> {
         let (mut found, mut unread) = (Vec::new(), vec![(0, self.size, false)]);
         let number = |bytes: &[u8]| {

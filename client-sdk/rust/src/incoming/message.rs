@@ -183,6 +183,7 @@ fn earlier_seq(error: &ClientError) -> Option<u64> {
     }
 }
 
+/// Builds the result for an answer that is not in the log yet: its seq is 0.
 fn without_entry(client_msg_id: ClientMsgId, hlc: Hlc) -> Sent {
     Sent {
         seq: 0,

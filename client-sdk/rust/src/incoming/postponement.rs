@@ -46,6 +46,7 @@ impl Postponement {
         self.has_begun.load(Ordering::Relaxed)
     }
 
+    /// The result of the answer with this id, if it was committed while the message was postponed.
     pub(super) fn late(&self, id: ClientMsgId) -> Option<Sent> {
         let mut late = self.late.iter().copied();
         late.find(|sent| sent.client_msg_id == id)

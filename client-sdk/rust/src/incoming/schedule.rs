@@ -27,6 +27,7 @@ const RETRY: Backoff = Backoff {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Listed {
     pub(super) group: GroupId,
+    /// The seq at which the user joined the group, if known.
     pub(super) joined: Option<u64>,
     /// The group's head. `None` if its home is unreachable.
     pub(super) head: Option<Position>,
@@ -41,6 +42,8 @@ pub(super) struct Fetch {
     pub(super) position: Option<Position>,
     /// The group's head, if known. If the position is already there, no page is fetched.
     pub(super) head: Option<Position>,
+    /// Whether the group's last fetch failed or its home was unreachable, so that this one may
+    /// hang.
     pub(super) is_doubtful: bool,
 }
 
@@ -49,6 +52,7 @@ enum State {
     #[default]
     Idle,
     Due,
+    /// The last fetch failed or the home was unreachable. The group may be retried from this time.
     DoubtfulFrom(Instant),
     InTurn,
     /// Set aside while an answer waits for the group's home.
@@ -186,6 +190,7 @@ impl Schedule {
         }
     }
 
+    /// Ends a turn that has failed, and schedules a retry after a backoff.
     pub(super) fn failed(&mut self, group: GroupId, now: Instant) {
         self.turns.remove(&group);
         if let Some(followed) = self.groups.get_mut(&group) {

@@ -23,10 +23,11 @@ use crate::unreadable::Unreadable;
 
 /// Maximum number of entries that one turn of a group fetches.
 const TURN: u32 = 50;
-/// Timeout for the first attempt to fetch a group's page. A slower group becomes doubtful, and
-/// frees its slot for others.
+/// Timeout for the first attempt to fetch a group's page. A slower group frees its slot for others,
+/// and is retried later without this timeout.
 const FIRST_ATTEMPT: Duration = Duration::from_secs(3);
 
+/// Where a stream gets its groups, their pages and its saved positions from.
 #[derive(Clone)]
 pub(super) struct Source {
     pub(super) client: Client,
@@ -194,7 +195,7 @@ impl Source {
     }
 }
 
-/// Fails if the user is in more groups than an edge sends bumps for.
+/// Fails if the user is in more groups than an edge reports new entries for.
 pub(super) fn check_number(groups: usize) -> Result<()> {
     if groups <= limits::PASSIVE_GROUPS_MAX {
         return Ok(());

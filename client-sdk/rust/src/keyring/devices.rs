@@ -18,6 +18,7 @@ use crate::error::{ClientError, Result};
 /// Maximum number of attempts to write the user's keys while other devices write them too. After a
 /// new history key, all ten devices renew their key packages.
 const ATTEMPTS: usize = 12;
+/// Maximum random delay before a retry, after another device has written the keys first.
 const PAUSE: Duration = Duration::from_millis(200);
 /// The names of two stored lists of devices: `NEW` has those that the user has not seen on this
 /// device, and `ENDED` those that this device has revoked.
@@ -38,6 +39,7 @@ fn rows_of(own: &OwnKeys) -> Rows {
     }
 }
 
+/// The error after all `ATTEMPTS` have lost against the writes of other devices.
 fn overtaken() -> ClientError {
     Fault::new(
         Code::Busy,
@@ -47,6 +49,7 @@ fn overtaken() -> ClientError {
 }
 
 impl Keyring {
+    /// This device's name and the current time, which `folkmoot-keys` needs for each change.
     fn about(&self) -> About {
         About {
             name: self.parts.name.clone(),
@@ -132,6 +135,7 @@ impl Keyring {
         }
     }
 
+    /// Sends a request whose response is the user's own key rows.
     async fn ask_for_own(&self, request: Request) -> Result<OwnKeys> {
         self.request(request).await
     }
@@ -277,6 +281,8 @@ impl Keyring {
         marking.await
     }
 
+    /// Like `change_own`, but `change` can also store values and return a result. With
+    /// `replaces_all`, it runs even if the current rows are invalid.
     async fn write_own<T>(
         &self,
         replaces_all: bool,

@@ -41,6 +41,7 @@ pub(super) enum Lack {
     Sender(Id),
 }
 
+/// Records in the entry's header why it cannot be decrypted.
 fn mark(entry: &mut Entry, reason: Unreadable) {
     entry.header.cipher = cipher_of(Err(reason));
 }
@@ -82,7 +83,8 @@ impl Keyring {
     }
 
     /// Decrypts an entry in place with the keys that this device has. Returns what is missing, if a
-    /// node could supply it.
+    /// node could supply it. `has_asked_for_sender` says that the sender's keys were just fetched,
+    /// so that they no longer count as missing.
     pub(super) fn try_to_open(
         &self,
         entry: &mut Entry,
@@ -164,6 +166,8 @@ impl Keyring {
             .collect()
     }
 
+    /// Decrypts entries of one group. With `Patience::Endless`, if one may become readable later,
+    /// also waits up to `ASK_FOR_KEYS_EVERY` for the keys to change, so that the caller can retry.
     pub(super) async fn open_with(
         self: Arc<Self>,
         entries: Vec<Entry>,
@@ -190,6 +194,7 @@ impl Keyring {
         }
     }
 
+    /// Decrypts entries of one group, and fetches missing keys for as long as `patience` allows.
     async fn attempt(self: Arc<Self>, mut entries: Vec<Entry>, patience: Patience) -> Vec<Entry> {
         if self.try_all(&mut entries).is_empty() {
             self.report(&entries);
@@ -361,6 +366,8 @@ impl Keyring {
     }
 }
 
+/// Replaces the entry's body with the decrypted content, and records which keys signed it.
+/// `is_non_reader` means that the sender is not a known reader of the conversation.
 fn show(entry: &mut Entry, opened: Opened, is_non_reader: bool) {
     entry.header.cipher = cipher_of(Ok(match opened.signer {
         _ if is_non_reader => SignedWith::NonReader,

@@ -51,6 +51,7 @@ struct Run<'a> {
     keys: GroupKeysValue,
     /// The key number after which the log's rekeys were last read for this view.
     followed: Option<u64>,
+    /// The number of rekeys that the home has accepted in this attempt.
     accepted: usize,
     lost_races: u32,
 }
@@ -156,6 +157,7 @@ impl Run<'_> {
         }
     }
 
+    /// Fails, with the reason, if a user who was to be let in still has no leaf in the key tree.
     fn check_let_in(&self, no_room: &[Id]) -> Result<()> {
         let mut wanted = users(&self.view.let_in).into_iter();
         let Some(user) = wanted.find(|user| !self.keys.has_leaf(user.as_bytes())) else {
@@ -174,7 +176,8 @@ impl Run<'_> {
         Err(Fault::new(code, format!("{user} was not let in: {why}")).into())
     }
 
-    /// Reads the conversation's keys and members from its home into `view`.
+    /// Reads the conversation's keys and members from its home into `view`. With `with_tree`, also
+    /// downloads the key tree.
     async fn read(&mut self, with_tree: bool) -> Result<()> {
         for attempt in 1..=READS {
             let answer = self.keyring.group_keys(self.group, with_tree).await?;
@@ -228,6 +231,7 @@ impl Run<'_> {
         Ok(Some(members))
     }
 
+    /// Fetches the signed device lists of these users into `view`.
     async fn read_lists(&mut self, mut wanted: Vec<Id>) -> Result<()> {
         self.log(&format!("reads the devices of {} users", wanted.len()));
         let user = *self.user.as_bytes();
@@ -262,7 +266,8 @@ impl Run<'_> {
         deciding.await
     }
 
-    /// Applies the rekeys after the key `after`.
+    /// Fetches the rekeys after the key number `after` from the log, and applies them. If it is
+    /// called again with the same number, it gives up on the log and sets `view.skip_log`.
     async fn follow(&mut self, after: u64) -> Result<()> {
         if self.followed.replace(after) == Some(after) {
             self.log(&format!("cannot follow the log after key {after}"));
@@ -322,6 +327,8 @@ impl Run<'_> {
         }
     }
 
+    /// Stores the conversation's state and its readers, and adds `changes` and any new readers to
+    /// the stored history of changes.
     fn keep(&self, conversation: &Conversation, mut changes: Vec<KeyChange>, writes: &mut Writes) {
         writes.set(name(self.group, STATE), conversation.save());
         self.keep_known_readers(conversation, writes);
@@ -432,6 +439,7 @@ fn leaves_of(keys: &GroupKeysValue) -> Vec<Leaf> {
     leaves
 }
 
+/// Converts changes of the readers into those that applications show after the entry `behind`.
 fn lines(changes: &[Change], behind: u64) -> Vec<KeyChange> {
     let line = |change: &Change| {
         let kind = match change.kind {

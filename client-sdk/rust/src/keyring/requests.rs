@@ -43,11 +43,13 @@ impl Keyring {
             .map_err(|_| ClientError::Closed)
     }
 
+    /// Sends a request once the keyring's limit of concurrent calls allows it.
     pub(super) async fn call(&self, request: Request) -> Result<Body> {
         let _turn = self.calls.acquire().await;
         self.call_now(request).await
     }
 
+    /// Sends a request regardless of the keyring's limit of concurrent calls.
     pub(super) async fn call_now(&self, request: Request) -> Result<Body> {
         let (reply, answer) = oneshot::channel();
         let request = Box::new(request);

@@ -18,6 +18,7 @@ use crate::keys::Showing;
 /// earliest are forgotten, and must be read again before they can be forwarded.
 const SHOWN: usize = 50_000;
 
+/// What the application was given for one seq of a group.
 #[derive(Default)]
 struct Place {
     versions: Vec<Version>,

@@ -56,6 +56,8 @@ impl Keyring {
         tokio::spawn(upkeep.run(events));
     }
 
+    /// Has the background task check a group's keys after this delay, unless a check is due sooner.
+    /// The self group stands for the user's own keys.
     pub(super) fn schedule(&self, group: GroupId, after: Duration) {
         let (mut state, at) = (self.state(), Instant::now() + after);
         // Conversations beyond the limit are not scheduled; the next session finds them.
@@ -66,6 +68,8 @@ impl Keyring {
         self.work.notify_one();
     }
 
+    /// The value to store as `CHECKED`: the generation of the user's keys, and the chain hash
+    /// `head`. While it stays the same, the conversation needs no further check.
     fn mark_of(&self, head: &[u8]) -> Vec<u8> {
         [&self.generation().to_be_bytes()[..], head].concat()
     }

@@ -13,6 +13,7 @@ use crate::error::{ClientError, Result};
 use crate::store::KeyStore;
 
 const DEVICE: &str = "device";
+/// The name under which a device state that cannot be loaded is kept.
 pub(super) const DAMAGED: &str = "damaged device";
 /// The names of a conversation's stored parts: `STATE` is its key tree, `CHANGES` the changes of
 /// its readers, and `CHECKED` the generation of the user's keys and the head at its last check.
@@ -26,6 +27,7 @@ pub(super) const READERS: &str = "readers";
 /// seen.
 pub(super) const KNOWN_READERS: &str = "known readers";
 
+/// Whether the value with this name is kept when its conversation's keys are forgotten.
 fn outlasts(name: &str) -> bool {
     [CHANGES, READERS, KNOWN_READERS]
         .iter()
@@ -149,6 +151,8 @@ impl Vault {
             .collect()
     }
 
+    /// Adds to `writes` the deletion of a conversation's keys and state. What is known about its
+    /// readers stays.
     pub(super) fn forget(&self, group: GroupId, writes: &mut Writes) {
         let names = self
             .names(&name(group, ""))
@@ -196,6 +200,7 @@ impl Vault {
         }
     }
 
+    /// Notifies the subscribers of `changes` that keys may have changed.
     pub(super) fn announce(&self) {
         self.changes.send_replace(());
     }

@@ -15,6 +15,7 @@ const ASK: Duration = Duration::from_secs(30);
 #[derive(Debug, Default)]
 pub(super) struct Accepted(BTreeMap<GroupId, Kept>);
 
+/// The accepted messages of one group, and when to send them again if no result has arrived.
 #[derive(Debug)]
 struct Kept {
     items: VecDeque<Item>,

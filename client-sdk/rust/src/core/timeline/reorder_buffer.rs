@@ -14,6 +14,7 @@ const BYTES_MAX: usize = 1024 * 1024;
 #[derive(Debug, Default)]
 pub(super) struct ReorderBuffer {
     run: VecDeque<Deliver>,
+    /// The last seq that the buffered pushes cover.
     to: u64,
     entries: usize,
     bytes: usize,
