@@ -1,4 +1,5 @@
-//! What heads and rows say about archived entries, without the bucket.
+//! What a group's head and rows say about its archived entries, without reading the archive's
+//! objects. An archive consists of parts: runs of consecutive entries, each stored as one object.
 
 use std::collections::BTreeMap;
 
@@ -64,7 +65,8 @@ impl Part {
         self.last.saturating_sub(self.value.steps.len() as u64)
     }
 
-    /// The floor of a log that begins after this part.
+    /// The position after this part, as a `Floor`: the seq, the running counts and the chain value
+    /// of its last entry.
     #[must_use]
     pub fn end(&self) -> Floor {
         Floor {
@@ -185,7 +187,8 @@ fn sum_ms(steps: &[u64]) -> u64 {
         .fold(0, |ms, step| ms.saturating_add(step >> TIME_SHIFT))
 }
 
-/// `PartValue.steps` for consecutive entries.
+/// Builds `PartValue.steps` for consecutive entries. Each step has the milliseconds since the entry
+/// before (for the first, since 1970), and the entry's flag bits.
 fn steps_of(headers: &[EntryHeader]) -> Vec<u64> {
     let mut before = (0, 0, 0);
     let step = |header: &EntryHeader| {
@@ -200,7 +203,8 @@ fn steps_of(headers: &[EntryHeader]) -> Vec<u64> {
     headers.iter().map(step).collect()
 }
 
-/// `PartValue.mentions` for consecutive entries.
+/// Builds `PartValue.mentions`: the last `PART_MENTIONS` mentions in these consecutive entries,
+/// without those that a later one of the entries removes.
 fn mentions_of(headers: &[EntryHeader]) -> Vec<ArchivedMention> {
     let mut mentions: Vec<ArchivedMention> = Vec::new();
     for header in headers {
@@ -260,6 +264,7 @@ impl AddPart {
 }
 
 impl EntryFiles {
+    /// The files that an entry names; `None` if it names none or is erased.
     fn of(header: &EntryHeader, entry: &SealedEntry) -> Option<Self> {
         let files = named_by(header, &entry.body);
         (!entry.is_erased() && !files.is_empty()).then(|| Self {
@@ -311,7 +316,8 @@ impl StalePartValue {
 }
 
 impl EntryHeader {
-    /// Whether this is one of [`Part::lost_entries`].
+    /// Whether this entry is a placeholder for one whose archive object was lost. See
+    /// [`Part::lost_entries`].
     #[must_use]
     pub fn is_lost(&self) -> bool {
         self.blank && self.kind == Kind::Unspecified as i32

@@ -25,7 +25,7 @@ impl CallId {
         })
     }
 
-    /// A request to its forwarder.
+    /// Builds a request about this call for a forwarder, the service that relays its media.
     #[must_use]
     pub fn request(self, what: call_request::What) -> CallRequest {
         CallRequest {
@@ -45,7 +45,8 @@ impl CallId {
 /// The participants of a call.
 #[derive(Debug, Clone, Default, PartialEq)]
 pub struct Roster {
-    /// The seats at all nodes, in the order of their arrival.
+    /// The participants at all nodes, one for each seat (place in the call), in the order of their
+    /// arrival.
     pub people: Vec<CallPerson>,
     /// The node of each seat that is not on this node, by seat id.
     pub elsewhere: BTreeMap<u64, NodeId>,

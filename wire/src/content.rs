@@ -3,7 +3,8 @@
 use crate::entry::holds;
 use crate::proto::{Attachment, Content};
 
-/// Computes `EntryHeader.holds`, the bits that say what a message contains.
+/// Computes the bits of `EntryHeader.holds` that follow from the content: media, other files, links
+/// and a poll.
 #[must_use]
 pub fn holds(content: &Content) -> u32 {
     let kind = |file: &Attachment| {
@@ -30,7 +31,8 @@ pub fn holds(content: &Content) -> u32 {
     files | link | poll
 }
 
-/// Returns a fallback text, such as "[photo]", for clients that do not support attachments.
+/// Returns a fallback text, such as "[photo]", for clients that do not support attachments. It
+/// describes only the first file, unless all are photos.
 #[must_use]
 pub fn files_in_words(files: &[Attachment]) -> String {
     let words = |file: &Attachment| match file.r#type.split('/').next() {

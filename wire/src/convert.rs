@@ -20,7 +20,8 @@ impl proto::GroupPush {
 }
 
 impl proto::command::Op {
-    /// The append of a user or an application, if the command is one.
+    /// The `Append` that this command carries, directly or inside another command; `None` if it has
+    /// none.
     #[must_use]
     pub fn append(&self) -> Option<&proto::Append> {
         match self {

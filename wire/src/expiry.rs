@@ -12,8 +12,8 @@ use crate::proto::{
 };
 use crate::{Code, Fault, GroupId, without};
 
-/// Maximum delay with which a cut may delete an expired imported message, in milliseconds. Readers
-/// still hide it on time.
+/// Maximum delay with which a cut (the deletion of a log's oldest entries) may delete an expired
+/// imported message, in milliseconds. Readers still hide it on time.
 const LATE_IMPORT_MS: u64 = 60_000;
 
 /// The retention period of one group: its own settings within the operator's limits.
@@ -23,6 +23,7 @@ pub struct Period {
     keep_ms: Option<u64>,
     /// Entries with at most this running count have expired, because enough messages follow.
     count: Option<u64>,
+    /// The operator's minimum age, in milliseconds, before which no entry expires by age or count.
     at_least_ms: u64,
     /// When the whole group expires, in milliseconds since 1970.
     ends_ms: Option<u64>,
@@ -133,7 +134,8 @@ impl Period {
         self.keep_ms.is_some() || self.past.said_ms.is_some()
     }
 
-    /// Returns the time up to which sent messages have expired at `now_ms`; 0 if none has.
+    /// Messages that were originally sent up to the returned time have expired at `now_ms`. Returns
+    /// 0 if none has.
     #[must_use]
     pub fn said_expired_until(&self, now_ms: u64) -> u64 {
         let by_age = self.keep_ms.map(|ms| now_ms.saturating_sub(ms));
@@ -152,7 +154,8 @@ impl Period {
         self.ends_ms
     }
 
-    /// When an entry expires, in milliseconds since 1970. No later entry expires before it.
+    /// When an entry expires, in milliseconds since 1970; `None` if nothing makes it expire so far.
+    /// No later entry expires before it.
     #[must_use]
     pub fn expires_at(&self, header: &EntryHeader) -> Option<u64> {
         let made_ms = Hlc::from_u64(header.hlc).millis();
@@ -198,7 +201,8 @@ fn at_least_ms(limits: &RetentionLimits) -> u64 {
     limits.at_least_ms
 }
 
-/// Whether the entries of this group can expire. Self groups and records keep their entries.
+/// Whether the entries of this group can expire. They never do in a user's self group, or in a
+/// record (a log that only nodes write, such as the audit log).
 #[must_use]
 pub fn can_expire(group: &GroupId) -> bool {
     group.self_user().is_none() && !group.is_record()
@@ -211,7 +215,8 @@ pub fn timer_due_ms(erase_at_ms: u64, limits: &RetentionLimits) -> u64 {
     erase_at_ms.saturating_add(at_least_ms(limits))
 }
 
-/// The message whose text an entry contains: the entry itself, or the target of an edit.
+/// The seq of the message whose text an entry contains: its own, or the target of an edit. `None`
+/// for other kinds of entries.
 #[must_use]
 pub fn message_of(header: &EntryHeader) -> Option<u64> {
     match header.kind() {
@@ -330,7 +335,8 @@ impl Head {
 }
 
 impl Floor {
-    /// The floor of a log that begins after this entry.
+    /// The position after this entry, as a `Floor`: its seq, its running counts and its chain
+    /// value.
     #[must_use]
     pub fn at(header: &EntryHeader, sealed: &SealedEntry) -> Self {
         Self {
@@ -365,7 +371,7 @@ impl SealedEntry {
         seq > 1 && self.edited_message().is_some_and(|message| message < seq)
     }
 
-    /// When the timer of this entry ends, in milliseconds since 1970.
+    /// When the timer of this entry ends, in milliseconds since 1970; `None` if it has no timer.
     #[must_use]
     pub fn erase_at_ms(&self) -> Option<u64> {
         let header = TimerHeader::decode(&self.header[..]).ok()?;

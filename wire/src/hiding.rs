@@ -32,7 +32,7 @@ impl HiddenRange {
     }
 }
 
-/// Adds a range.
+/// Adds a range to `hidden`, and merges it with the ranges that it overlaps or touches.
 pub fn hide(hidden: &mut Vec<HiddenRange>, mut range: HiddenRange) {
     hidden.retain(|held| {
         let touches = held.touches(&range);

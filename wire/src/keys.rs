@@ -53,8 +53,8 @@ impl GroupKeysValue {
 }
 
 impl KeyCopiesValue {
-    /// Returns the user's copy from this row, if there is one. `number` is the number of the row's
-    /// group key.
+    /// Returns the user's copy of a group key, if this row has one. `number` is the number of that
+    /// key.
     #[must_use]
     pub fn copy_for(&self, number: u64, user: &UserId) -> Option<OwnKeyCopy> {
         let own = (self.copies.iter()).find(|copy| copy.user == user.as_bytes()[..])?;

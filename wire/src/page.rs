@@ -28,6 +28,7 @@ pub struct Run {
     to: usize,
 }
 
+/// The entries that a run shares with its clones and sub-ranges, both decoded and encoded.
 #[derive(Debug)]
 struct All {
     /// The seq of the first entry.
@@ -138,6 +139,7 @@ impl Run {
         self.places(self.from, self.from + fit)
     }
 
+    /// The run of the entries with the indexes `from..to` in `all`.
     fn places(&self, from: usize, to: usize) -> Self {
         Self {
             all: Arc::clone(&self.all),
@@ -146,6 +148,7 @@ impl Run {
         }
     }
 
+    /// The offset in `all.bytes` at which the entry with the index `place` begins.
     fn start_of(&self, place: usize) -> usize {
         match place {
             0 => 0,

@@ -81,7 +81,8 @@ pub fn began_at<'a>(state: &'a MetaState, session: &AccountSession) -> Option<&'
     named(state, &session.provider).filter(|provider| provider.since_ms <= session.created_ms)
 }
 
-/// The identities that an account has at providers.
+/// The identities that an account has at providers. If `identities` is empty, the fields `issuer`
+/// and `sub` give the only one, provided that they are set.
 #[must_use]
 pub fn identities(credentials: &CredentialsValue) -> Vec<ProviderIdentity> {
     if !credentials.identities.is_empty() || credentials.issuer.is_empty() {

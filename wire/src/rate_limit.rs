@@ -44,6 +44,7 @@ impl Rate {
         self.burst
     }
 
+    /// Converts tokens to the unit of `Counter::level`.
     fn level_of(self, tokens: u64) -> u128 {
         u128::from(tokens) * u128::from(self.period_ns)
     }
@@ -117,6 +118,7 @@ pub struct RateLimiter<Key, Time> {
     rate: Rate,
     keys: Keys,
     counters: BTreeMap<Key, Counter<Time>>,
+    /// When the counters at zero were last removed.
     swept: Option<Time>,
 }
 
@@ -194,6 +196,7 @@ impl<Key: Ord, Time: Copy + Ord + Sub<Output = Duration>> RateLimiter<Key, Time>
         levels.get(levels.len() / 2).copied().unwrap_or_default()
     }
 
+    /// Removes the counters whose usage is at most `level`.
     fn forget_up_to(&mut self, level: u128, now: Time) {
         self.counters
             .retain(|_, counter| counter.level_at(self.rate, now) > level);

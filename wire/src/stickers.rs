@@ -62,7 +62,7 @@ pub fn attachment(sticker: &Sticker) -> Attachment {
     }
 }
 
-/// The stickers in the row of a group, which may be missing.
+/// The stickers in a group's row of stickers; empty if the row is missing.
 #[must_use]
 pub fn of_row(row: Option<Row>) -> StickersValue {
     match row.and_then(|row| row.value) {

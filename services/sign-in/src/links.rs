@@ -29,6 +29,7 @@ pub struct Link {
 }
 
 impl SignIn {
+    /// Builds a link to the app with `fragment` after the `#`. Fails if the node has no `url`.
     fn new_link(&self, fragment: &str) -> Result<Link, Fault> {
         let detail = "this node has no accounts: set `url` in its configuration";
         let url = self
@@ -67,6 +68,8 @@ impl SignIn {
         self.open_owner_link(link).await.map(drop)
     }
 
+    /// Returns the stored owner's link if `link` is its secret, it is unused and unexpired, and its
+    /// creator still has the right to issue it.
     async fn open_owner_link(&self, link: &str) -> Result<OwnerLink, Refusal> {
         let secret = Secret::parse(link).ok_or(Refusal::LinkEnded)?;
         let now_ms = self.cluster_port.wall_ms();
@@ -163,6 +166,8 @@ impl SignIn {
         Ok(self.open_password_link(link).await?.2)
     }
 
+    /// Checks a password link of the form `USER.SECRET`. Returns the user, the secret and the
+    /// account's sign-in name.
     async fn open_password_link(&self, link: &str) -> Result<(UserId, Secret, String), Refusal> {
         let (user, secret) = Secret::parse_with_user(link).ok_or(Refusal::LinkEnded)?;
         let account = self.account(user, Source::Home).await?;

@@ -110,6 +110,7 @@ impl Pending {
     /// provider's answer belongs.
     pub const CONSOLE_STATE: &str = "console.";
 
+    /// Begins a sign-in. `random` supplies its `state`, its nonce and its PKCE verifier.
     #[must_use]
     pub fn new(provider: &str, is_for_console: bool, random: &[u8; 96], now_ms: u64) -> Self {
         let secret = |from: usize| URL_SAFE_NO_PAD.encode(&random[from..from + 32]);
@@ -207,6 +208,7 @@ impl Oidc {
         })
     }
 
+    /// Returns this node's cached state for the provider's issuer, and creates it if needed.
     fn issuer(&self, provider: &Provider) -> Arc<Issuer> {
         let mut issuers = self.issuers.lock();
         if issuers.len() >= ISSUERS_MAX {
@@ -230,6 +232,7 @@ impl Oidc {
         result
     }
 
+    /// Reports a failed call to a provider, in the node's log and in [`Oidc::log`].
     fn fail(&self, provider: &Provider, now_ms: u64, why: &str) {
         tracing::warn!(provider = provider.name, why, "a call to a provider failed");
         self.log.failed(&provider.name, now_ms, why);
@@ -309,7 +312,8 @@ impl Oidc {
         Ok(url.into())
     }
 
-    /// Asks the provider who signed in.
+    /// Completes a sign-in: exchanges the code in `callback` for tokens, verifies the ID token, and
+    /// checks that the person's groups may sign in.
     ///
     /// # Errors
     /// See [`OidcError`].
@@ -480,7 +484,8 @@ impl Oidc {
         request.body(body)
     }
 
-    /// Reads the token with which a provider ends sessions.
+    /// Verifies a provider's back-channel logout token, and returns which sessions it names. Ends
+    /// no session itself.
     ///
     /// # Errors
     /// [`OidcError::Refused`] for a wrong token; [`OidcError::Unavailable`].
@@ -537,7 +542,8 @@ pub fn check_sign_out_url(url: &str) -> Result<(), OidcError> {
     }
 }
 
-/// The page that ends the session at the provider.
+/// The URL that ends the session at the provider. `None` if the settings turn that off, or if
+/// neither they nor the discovery document name a page.
 fn sign_out_url(
     provider: &Provider,
     discovered: &Discovered,
@@ -560,12 +566,15 @@ fn sign_out_url(
     Some(url.into())
 }
 
+/// The refresh token in a token response; `None` if it is missing, empty or too long to store.
 fn refresh_token_of(tokens: &Value) -> Option<String> {
     let fits = |token: &&str| (1..=limits::REFRESH_TOKEN_MAX).contains(&token.len());
     let token = tokens["refresh_token"].as_str().filter(fits);
     token.map(str::to_owned)
 }
 
+/// Checks that `callback` answers this unexpired sign-in, names no other issuer, and has a code
+/// instead of an error.
 fn check_callback(
     provider: &Provider,
     pending: &Pending,

@@ -15,6 +15,7 @@ use crate::refusal::Refusal;
 use crate::sessions::SignedInUser;
 use crate::state::SignIn;
 
+/// The purpose with which the challenge for a sign-in is sealed.
 const FOR_SIGN_IN: &str = "passkey";
 /// How long after a sign-in a person can add a passkey, in milliseconds. A thief of a session
 /// must not get a lasting key, which also opens the console.
@@ -39,6 +40,7 @@ impl SignIn {
         (self.passkey_domain()).ok_or_else(|| Fault::new(Code::Invalid, detail))
     }
 
+    /// Creates a challenge: the current time and random bytes, sealed for `purpose`.
     fn challenge(&self, purpose: &str) -> Result<String, Fault> {
         let now = self.cluster_port.wall_ms().to_be_bytes();
         self.seal(purpose, &[&now[..], &self.random::<16>()].concat())

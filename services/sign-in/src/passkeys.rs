@@ -157,6 +157,8 @@ pub struct Assertion {
     /// The account that the passkey claims to belong to.
     pub user: UserId,
     pub id: Vec<u8>,
+    /// The bytes that the signature covers: the authenticator's data and the hash of the client
+    /// data.
     signed: Vec<u8>,
     signature: Vec<u8>,
 }
@@ -193,6 +195,7 @@ impl Assertion {
     }
 }
 
+/// Decodes a JSON string in base64url.
 fn binary(value: &Value) -> Result<Vec<u8>, PasskeyError> {
     let text = value.as_str().ok_or(PasskeyError::Malformed)?;
     let bytes = URL_SAFE_NO_PAD.decode(text.trim_end_matches('='));

@@ -14,9 +14,9 @@ use crate::state::{SignIn, Source};
 /// or a passkey, in milliseconds.
 const PROVIDER_CHECK_AGE_MAX_MS: u64 = 12 * 3_600_000;
 
-/// Whether a passkey is enough to sign in, without a provider. A passkey that was added while
-/// passwords were disabled may come from a provider's session, and so proves no knowledge of the
-/// password.
+/// Whether this passkey is enough to sign in, without a provider. The account must have a password
+/// that no provider has replaced. A passkey that was added while passwords were disabled does not
+/// count: it may come from a provider's session, and so proves no knowledge of the password.
 pub(crate) fn is_passkey_sufficient(
     state: &MetaState,
     user: UserId,

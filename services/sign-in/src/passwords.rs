@@ -91,6 +91,7 @@ struct Recipe {
 }
 
 impl Recipe {
+    /// The parameters that this build uses for new hashes.
     fn today(salt: [u8; SALT_LEN]) -> Self {
         Self {
             memory_kib: MEMORY_KIB,

@@ -30,6 +30,8 @@ pub struct Laptop {
     /// The name that the laptop gives itself.
     pub device: String,
     pub address: Option<IpAddr>,
+    /// When the laptop made the request, in milliseconds since 1970. A stored laptop keeps the time
+    /// of its first request, from which its code expires.
     pub asked_ms: u64,
 }
 
@@ -73,7 +75,8 @@ impl PendingLogins {
         pending
     }
 
-    /// Adds a laptop, or notes that a known one is still waiting.
+    /// Adds a laptop, or notes that a known one is still waiting. Fails if its code has expired, or
+    /// if too many laptops wait.
     pub fn add(&self, laptop: Laptop) -> Result<(), Fault> {
         let (code, now_ms) = (code_of(&laptop.hash), laptop.asked_ms);
         let mut pending = self.0.lock();

@@ -23,6 +23,7 @@ pub(crate) fn identity_of(provider: &Provider, person: &Person) -> ProviderIdent
     }
 }
 
+/// The identity of the person whom a provider calls `sub`, without names or an e-mail address.
 fn nameless(provider: &Provider, sub: &str) -> ProviderIdentity {
     ProviderIdentity {
         realm: providers::realm(provider).to_owned(),
@@ -32,12 +33,14 @@ fn nameless(provider: &Provider, sub: &str) -> ProviderIdentity {
     }
 }
 
+/// The error for an identity that belongs to another account.
 fn taken() -> Fault {
     let detail = "this person of the provider has another account here: an owner can move the \
                   identity with `folkmoot provider attach --take`";
     Fault::new(Code::AlreadyExists, detail)
 }
 
+/// Refuses an identity that is paused because a password link was made for its account.
 fn check_not_paused(held: &ProviderIdentity) -> Result<(), OidcError> {
     let why = "a password link was made for your account: sign in with your new password, and \
                attach the provider again in the settings, or ask an owner";

@@ -3,7 +3,8 @@
 use folkmoot_wire::proto::{CredentialsValue, MetaState, Provider, ProviderIdentity};
 use folkmoot_wire::{UserId, providers};
 
-/// The realms in which a provider finds accounts.
+/// The realms (namespaces of user ids) in which a provider finds accounts: its current one, and the
+/// one from before a change of the subject claim, if any.
 pub(crate) fn realms(provider: &Provider) -> impl Iterator<Item = &str> {
     let both = [providers::realm(provider), provider.subs_realm.as_str()];
     both.into_iter().filter(|realm| !realm.is_empty())

@@ -30,8 +30,9 @@ pub(crate) fn waits_for_owner(person: &PersonValue, now_ms: u64) -> bool {
 }
 
 impl SignIn {
-    /// Finds or creates the account of an identity. A new account is returned as it was before it
-    /// got its credentials. `link` and `needs_invitation` matter only for a new account.
+    /// Finds or creates the account of an identity. Returns the user, the account, and the group
+    /// that a new account has joined through `link`. A new account is returned as it was before it
+    /// got its credentials. With `needs_invitation`, it is created only with a link.
     pub(crate) async fn find_or_admit(
         &self,
         identity: &ProviderIdentity,

@@ -1,5 +1,5 @@
-//! Ends the sessions of people whom their provider no longer knows. A provider that answers for
-//! nobody ends nothing for a week.
+//! Ends the sessions of people whom their provider no longer knows. While a provider fails for
+//! everybody, sessions last for at least a week after their last confirmation.
 
 use std::time::Duration;
 
@@ -47,6 +47,7 @@ struct Answers {
     is_confirmed: bool,
     /// The provider has refused the person or one of their tokens.
     is_refused: bool,
+    /// A request to the provider has failed in a way that says nothing about the person.
     has_failed: bool,
     /// The sessions that the provider has ended.
     ended: Vec<u64>,
@@ -69,6 +70,7 @@ pub(crate) fn checked_ms(session: &AccountSession) -> u64 {
     checked_ms.max(session.created_ms)
 }
 
+/// Whether the provider last vouched for the session at least two rounds ago.
 fn is_due(session: &AccountSession, provider: &Provider, now_ms: u64) -> bool {
     checked_ms(session) + 2 * round_ms(provider) <= now_ms
 }
@@ -196,6 +198,8 @@ impl SignIn {
         })
     }
 
+    /// Asks the provider with the refresh token of each session that is due, and combines the
+    /// answers. A session with a usable token that is not due counts as confirmed.
     async fn ask_all(
         &self,
         oidc: &Oidc,

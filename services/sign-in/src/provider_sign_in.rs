@@ -26,6 +26,7 @@ use crate::state::{SignIn, Source};
 /// How long after a sign-in a person can attach a provider, in milliseconds. A thief of a session
 /// must not get a lasting way in.
 const RECENT_MS: u64 = 10 * 60_000;
+/// The purpose with which an ordinary pending sign-in is sealed.
 const PURPOSE: &str = "provider";
 /// The purpose with which a `state` is sealed that contains the URL of the second step of a
 /// sign-in.
@@ -106,7 +107,8 @@ impl SignIn {
         }
     }
 
-    /// Begins a sign-in at the provider with this name.
+    /// Begins a sign-in at the provider with this name. With `is_for_console`, the provider must
+    /// authenticate the person again, even if the browser has a session there.
     ///
     /// # Errors
     /// [`Refusal::Provider`].
@@ -166,6 +168,8 @@ impl SignIn {
         }
     }
 
+    /// Builds the URL that sends the person to the provider, and seals `pending` for `purpose`. At
+    /// Keycloak, the URL may lead to the first of two steps.
     async fn leave(
         &self,
         oidc: &Oidc,
@@ -218,6 +222,7 @@ impl SignIn {
     }
 
     /// Finishes a sign-in at a provider. A person's first sign-in creates their account.
+    /// `is_for_console` must be the same as in [`SignIn::depart`].
     ///
     /// # Errors
     /// [`Refusal::Provider`], [`Refusal::LinkEnded`], or when the directory or the home of the account is

@@ -116,6 +116,7 @@ impl Providers {
         }
     }
 
+    /// Makes one attempt to carry out a revocation.
     async fn attempt(
         self: &Arc<Self>,
         revocation: &Revocation,
@@ -203,6 +204,8 @@ impl Providers {
         stored
     }
 
+    /// Stores in the meta shard the groups from which a person gets their role, and adds an audit
+    /// entry. Does nothing if the groups are unchanged.
     async fn claim_role(
         &self,
         user: UserId,
@@ -314,6 +317,7 @@ impl Providers {
         }
     }
 
+    /// Adds an audit entry that says how many sessions have ended, unless none has.
     async fn record_ended(&self, action: &str, user: UserId, provider: &str, sessions: usize) {
         if sessions > 0 {
             let mut entry = Entry::new(Way::App, action).target(user.to_string());
@@ -379,8 +383,8 @@ impl Providers {
         result
     }
 
-    /// The users of a shard who have a session from a provider. `session` is the provider's id of
-    /// that session; empty: any.
+    /// The users of a shard who have a session from a provider. `session` is the hash of the
+    /// provider's id of that session; empty: any.
     async fn signed_in(
         &self,
         shard: &Shard,
@@ -456,6 +460,8 @@ impl Providers {
         }
     }
 
+    /// Runs one round of rechecks for the provider `name`: of all people in `shard` who have a
+    /// session or a role from it.
     async fn round(self: Arc<Self>, name: String, shard: Shard) {
         let mut users = match self.signed_in(&shard, &name, "").await {
             Ok(users) => users,

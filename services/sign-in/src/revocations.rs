@@ -35,8 +35,8 @@ pub enum Revocation {
         provider: String,
         groups: Vec<String>,
     },
-    /// Removes the role of somebody whose sign-in was refused. With `has_left`, also ends their
-    /// sessions.
+    /// Removes the role of somebody whose sign-in was refused. With `has_left` (the provider has
+    /// listed their groups), also ends their sessions and removes them from the team's groups.
     Refused {
         provider: String,
         subject: String,

@@ -205,7 +205,8 @@ impl SignIn {
         value.and_then(Secret::parse_with_user)
     }
 
-    /// `None`: the session has ended. One that is only paused is an error, so that the browser keeps it.
+    /// Returns the person whose session in `account` has this secret; `None` if there is no such
+    /// session or it has ended. A paused session is an error, so that the browser keeps its cookie.
     fn signed_in_user(
         &self,
         user: UserId,
@@ -388,7 +389,9 @@ impl SignIn {
         }
     }
 
-    /// Makes one attempt at a [`Revocation::Cookie`].
+    /// Ends the session whose secret has this hash, if the user's home has it. With
+    /// `with_consoles`, the user's sessions of the console end with it. A failure queues no
+    /// [`Revocation::Cookie`].
     ///
     /// # Errors
     /// When the home of the user is unreachable.

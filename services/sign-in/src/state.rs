@@ -118,8 +118,8 @@ impl SignIn {
     }
 
     /// Decides whether a sign-in to the console or of a laptop, which began at `made_ms`, is still
-    /// valid. Without `at_home`, a replica may answer, which can prove that the sign-in has ended
-    /// but may have missed its end.
+    /// valid. The inner error says why it is not. Without `at_home`, a replica may answer, which
+    /// can prove that the sign-in has ended but may have missed its end.
     ///
     /// # Errors
     /// When the account cannot be read.
@@ -154,6 +154,8 @@ impl SignIn {
         ))
     }
 
+    /// Checks that the session in `claim` is still valid for this account. The error says why it is
+    /// not.
     pub(crate) fn judge_session(
         &self,
         user: UserId,

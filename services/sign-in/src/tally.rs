@@ -18,6 +18,7 @@ const LINES: (u64, u64) = (30, 300);
 /// for ever.
 const ENTRIES: (u64, u64) = (20, 500);
 
+/// The names of the refusals that count as failed sign-ins.
 const REASONS: [&str; 4] = [
     "wrong_password",
     "passkey_refused",
@@ -40,6 +41,7 @@ impl Budget {
         })
     }
 
+    /// Uses one token of both limits. Returns false, and uses none, if either limit is reached.
     fn take(&mut self, client: Option<IpAddr>, now: Instant) -> bool {
         self.all.wait(&(), 1, now).is_zero()
             && self.each.take(client.map(subscriber), 1, now).is_ok()
@@ -86,7 +88,8 @@ impl Tally {
         tracing::info!(%user, "created an account");
     }
 
-    /// Whether the audit log should get an entry for a sign-in that failed with this code.
+    /// Whether the audit log should get an entry for a sign-in that failed with this code. Outages
+    /// get none. Each `true` counts against the rate limit for entries.
     pub fn takes_entry(&self, code: Code, client: Option<IpAddr>) -> bool {
         let is_outage = code.temporary() && code != Code::TooManyRequests;
         !is_outage && self.entries.lock().take(client, Instant::now())

@@ -79,7 +79,7 @@ impl Reason {
 pub struct Choice {
     /// The index in the list of edges.
     pub edge: usize,
-    /// The estimated round trip, in milliseconds.
+    /// The estimated round trip, in milliseconds; `None` if nothing is known about the distance.
     pub ms: Option<f64>,
     pub reason: Reason,
     /// Whether the edge is about as good as the best one.
@@ -211,6 +211,8 @@ impl Rated {
     }
 }
 
+/// Estimates the round trip to an edge in milliseconds, from the best source that has an answer.
+/// `nearest` is the result of `nearest_measured`.
 fn distance(
     edge: &Edge,
     distances: &Distances<'_>,

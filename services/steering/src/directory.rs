@@ -36,7 +36,7 @@ impl Host {
     }
 }
 
-/// The edges that run.
+/// The running edges of the cluster, as this node knows them.
 #[derive(Debug, Clone, Default)]
 pub struct Directory {
     /// The edges, in the same order as `hosts`.
@@ -66,7 +66,7 @@ impl Chosen {
     }
 }
 
-/// Chooses edges with all that this node knows.
+/// Chooses edges for clients by load, measured round trips and the locations of networks.
 #[derive(Debug, Default)]
 pub struct Steering {
     directory: ArcSwap<Directory>,

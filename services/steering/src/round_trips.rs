@@ -58,6 +58,7 @@ struct Way {
     region: u16,
     /// The latest measurements of clients of this node.
     measured: [u16; SAMPLES],
+    /// Number of valid values in `measured`, whose newest is the first.
     count: u8,
     /// The median that another node has sent, in milliseconds; 0: none.
     told: u16,
@@ -183,6 +184,8 @@ impl RoundTrips {
             .collect()
     }
 
+    /// Returns the round trips of a network and a region, creates them if needed, and marks both as
+    /// recently used. This may evict others.
     fn way(&mut self, network: Network, region: RegionId) -> &mut Way {
         if !self.new.contains_key(&network) {
             if self.new.len() >= self.most {

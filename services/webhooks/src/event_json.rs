@@ -45,7 +45,7 @@ pub fn event_names() -> impl Iterator<Item = &'static str> {
     NAMES.iter().map(|(_, name)| *name)
 }
 
-/// Collects fields, without those that are empty or 0.
+/// Collects the fields of a JSON object, without those that are null, false, 0 or empty.
 #[derive(Default)]
 struct Fields(Map<String, Value>);
 
@@ -98,8 +98,8 @@ pub(crate) fn cloud_event(event: &Event) -> Value {
     )
 }
 
-/// Returns the id and the JSON of an event that tells a hook that a group's events were deleted
-/// before the hook received them.
+/// Returns the id and the JSON of the event `lost`. It tells a hook that the group's events up to
+/// the seq `up_to` were deleted before the hook received them.
 pub(crate) fn lost_event(group: &GroupId, up_to: u64) -> (String, Value) {
     let id = format!("{group}-lost-{up_to}");
     let data = json!({ "group": group.to_string(), "up_to": up_to });
@@ -112,6 +112,7 @@ pub(crate) fn test_event(id: &str) -> Value {
     wrap(id, "test", json!({}))
 }
 
+/// A user's id as text; empty if the bytes are not a valid id.
 fn user(bytes: &[u8]) -> String {
     let id = UserId::from_slice(bytes);
     id.map(|id| id.to_string()).unwrap_or_default()

@@ -84,6 +84,8 @@ impl Kafka {
         Ok((*index, leader?))
     }
 
+    /// Returns the connection that carries events to the broker at `address`, and opens one if none
+    /// is usable.
     async fn writer(&self, address: String) -> Result<Arc<Connection>, Fault> {
         let mut writers = self.writers.lock().await;
         writers.retain(|_, writer| writer.is_usable());

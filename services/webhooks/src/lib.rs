@@ -201,9 +201,12 @@ impl Hooks {
 #[derive(Debug, Clone)]
 struct Wanted {
     hook: ConsumerId,
+    /// The time from which the hook gets events, in milliseconds since 1970.
     since_ms: u64,
     /// The types of events that the hook wants; empty: all.
     kinds: Vec<String>,
+    /// The groups that the hook wants. If empty, it wants all but the records (logs that only nodes
+    /// write, such as the audit log), and direct chats as `without_direct_chats` says.
     groups: Vec<GroupId>,
     without_direct_chats: bool,
 }
@@ -232,6 +235,7 @@ impl Wanted {
         !(is_left_out || group.is_record())
     }
 
+    /// Whether the hook wants an event for the entry with this header.
     fn has(&self, group: &GroupId, header: &EntryHeader) -> bool {
         let kind = event_name(header.kind());
         let has_kind = self.kinds.is_empty() || self.kinds.iter().any(|wanted| wanted == kind);

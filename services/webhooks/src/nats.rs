@@ -37,6 +37,7 @@ impl Nats {
         }
     }
 
+    /// Returns the JetStream context, and connects first if there is no connection.
     async fn context(&self) -> Result<Context, Fault> {
         let mut connection = self.connection.lock().await;
         if let Some((client, context)) = &*connection

@@ -36,14 +36,15 @@ enum Known {
     /// A cached `sub`, and the time from which the node reads it again. Only an erasure changes a
     /// user's `sub`.
     Sub(String, Instant),
+    /// The user's `sub` is missing or could not be read. The node reads it again from this time on.
     MissingUntil(Instant),
 }
 
 /// Where the `sub` of users is stored.
 #[async_trait]
 pub(crate) trait SubStore: Send + Sync {
-    /// Reads a user's `sub` for an event. `event_ms` is the event's time, in milliseconds since
-    /// 1970.
+    /// Reads a user's `sub` for an event; `None` if none is stored. `event_ms` is the event's time,
+    /// in milliseconds since 1970.
     async fn read(&self, user: UserId, event_ms: u64) -> Result<Option<String>, Fault>;
 }
 

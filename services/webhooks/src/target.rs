@@ -21,7 +21,8 @@ pub(crate) trait Target: Send + Sync {
     /// Sends one event. Brokers use `group` to sort it, for example into a partition.
     async fn send(&self, group: &GroupId, id: &str, event: Value) -> Result<(), Fault>;
 
-    /// Sends events of one group.
+    /// Sends events of one group in order. The error says how many were delivered before the
+    /// failure.
     async fn send_all(&self, events: &[Event], subs: &Subs) -> Result<(), NotTaken> {
         // One after the other: otherwise a later event could be stored without an earlier one.
         for (taken, event) in events.iter().enumerate() {
@@ -64,6 +65,7 @@ impl Logged {
         sent
     }
 
+    /// Records the outcome of a delivery for operators. `None` means success.
     fn note(&self, fault: Option<&Fault>) {
         let error = fault.map(|fault| fault.detail.as_str());
         let now_ms = self.cluster_port.wall_ms();

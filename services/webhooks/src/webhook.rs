@@ -27,6 +27,7 @@ pub(crate) struct Webhook {
     hook: ConsumerId,
     url: Url,
     key: SigningKey,
+    /// Limits the concurrent requests to `AT_ONCE`.
     places: Semaphore,
 }
 

@@ -41,8 +41,9 @@ struct ProfileIds {
     settings: Option<SettingsIds>,
 }
 
-/// The ids of all files that an entry with this header and body names. Does not rely on `holds`,
-/// which is missing in evidence, and in entries from before all nodes knew it.
+/// The ids of all files that an entry with this header and body names. It ignores the bits in
+/// `EntryHeader.holds`, which are missing in evidence, and in entries from before all nodes knew
+/// them.
 #[must_use]
 pub fn named_by(header: &EntryHeader, body: &[u8]) -> Vec<ObjectId> {
     let attachments = match header.kind() {

@@ -20,8 +20,8 @@ pub(super) trait Merge<V> {
     fn canonical(&self, value: &V, to: &mut Vec<u8>) -> Result<(), RowError>;
 }
 
-/// A merge in which the value for which the function returns the higher pair wins. The encoded
-/// content breaks ties. This suits every row that only the home of its group writes.
+/// Merges by version: the function returns a value's version as a pair, and the higher one wins.
+/// The encoded content breaks ties. This suits every row that only the home of its group writes.
 pub(super) struct Later<V>(pub(super) fn(&V) -> (u64, u64));
 
 impl<V: Message + Clone> Merge<V> for Later<V> {

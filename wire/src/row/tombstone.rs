@@ -15,9 +15,9 @@ pub fn may_be_tombstone(kind: RowKind) -> bool {
     matches!(kind, RowKind::Member | RowKind::Listed | RowKind::Applicant)
 }
 
-/// The version of a row, which orders the rows of one key: the seq of the entry that wrote it (or a
-/// cursor's position), and the number of the entry-less change after that entry. `(0, 0)` for kinds
-/// without tombstones.
+/// The version of a row, which orders the rows of one key; higher is newer. Usually it is the seq
+/// of the entry that wrote the row, and the number of the entry-less change after that entry. Some
+/// kinds have only a position or a timestamp, and all others `(0, 0)`.
 fn age(row: &Row) -> (u64, u64) {
     match &row.value {
         Some(Value::Member(member)) => {
@@ -73,19 +73,20 @@ pub fn tombstone(row: &Row, log: Hlc) -> Option<Tombstone> {
     gone.then(|| tombstone_of(row))
 }
 
+/// Whether a message sent at `posted_ms` is so recent at `log` that slow mode could still delay the
+/// member's next one.
 fn spoke_lately(posted_ms: u64, log: Hlc) -> bool {
     let most = limits::SLOW_MAX.as_millis() as u64;
     posted_ms > 0 && posted_ms.saturating_add(most) > log.millis()
 }
 
-/// Whether a row contains only the information that a member left or a group is not
-/// listed, now or at a later time of the log.
+/// Whether [`tombstone`] accepts this row, now or once the group's log has reached a later time.
 #[must_use]
 pub fn is_tombstone(row: &Row) -> bool {
     tombstone(row, Hlc::from_u64(u64::MAX)).is_some()
 }
 
-/// Whether `tombstone` belongs to this row or to a newer one with the same key.
+/// Whether `tombstone` covers this row: it has the same key, and the same or a newer version.
 #[must_use]
 pub fn is_collected(tombstone: &Tombstone, row: &Row) -> bool {
     tombstone.key == row.key && age(row) <= (tombstone.seq, tombstone.quiet)

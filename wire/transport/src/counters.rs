@@ -53,10 +53,13 @@ pub(crate) trait Measured: Send + Sync {
     fn measure(&self) -> ConnectionStats;
 }
 
+/// The open connections by their numbers, and the totals of the closed ones.
 #[derive(Default)]
 struct Book {
+    /// The number that the most recently registered connection got.
     next: u64,
     live: BTreeMap<u64, (Label, Weak<dyn Measured>)>,
+    /// For each label, the number of closed connections and their summed traffic.
     gone: BTreeMap<Label, (u64, ConnectionStats)>,
 }
 

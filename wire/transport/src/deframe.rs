@@ -45,7 +45,8 @@ impl Deframer {
         self.chunk.is_empty() && self.prefix_len == 0
     }
 
-    /// The next complete frame.
+    /// Returns the next complete frame; `None` if it needs more bytes. After a frame that is too
+    /// large, every call returns that error.
     pub(crate) fn next(&mut self) -> Result<Option<Bytes>> {
         if let Some(error) = &self.failed {
             return Err(error.clone());

@@ -42,10 +42,10 @@ impl Origins {
         })
     }
 
-    /// Returns how many of the `places` handshake slots one address may use. When several addresses
-    /// compete (`crowded`), each gets one share. Otherwise an address may take all but one share,
-    /// which stays free for the next address, because a connection that finds no slot is never
-    /// counted here.
+    /// Returns how many of the `places` handshake slots one address may use. That is one share
+    /// (`1 / PART`) if slots are scarce (`crowded`) and several addresses have handshakes.
+    /// Otherwise it is all but one share, which stays free for the next address, because a
+    /// connection that finds no slot is never counted here.
     #[must_use]
     pub fn most(&self, places: usize, crowded: bool) -> usize {
         let part = places / PART;

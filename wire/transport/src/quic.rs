@@ -82,7 +82,9 @@ pub struct QuicEndpoint {
     local: SocketAddr,
     accepted: Mutex<mpsc::Receiver<Arc<dyn Connection>>>,
     accepting: Vec<AbortHandle>,
+    /// The configuration for dialling nodes; `None` without a node's identity.
     node: Option<quinn::ClientConfig>,
+    /// The configuration for dialling edges; `None` without trusted certificates.
     client: Option<quinn::ClientConfig>,
     tcp: Option<Arc<NodeTcp>>,
     options: QuicOptions,

@@ -68,6 +68,7 @@ pub struct Outsider {
     /// The name of the provider.
     pub provider: String,
     pub person: Person,
+    /// The reason for the refusal, as it is shown to the person.
     pub(super) why: String,
 }
 
@@ -153,6 +154,8 @@ impl Person {
         provider.allow.is_empty() && self.roles(provider).next().is_none()
     }
 
+    /// Fails with [`OidcError::Outside`] if the settings admit only certain groups, and the person
+    /// is not known to be in one of them.
     pub(super) fn check_allowed(&self, provider: &Provider) -> Result<(), OidcError> {
         if !restricts_by_group(provider) || provider.allow.iter().any(|group| self.is_in(group)) {
             return Ok(());
@@ -175,6 +178,7 @@ fn first_text(claim: &Value) -> Option<&str> {
     }
 }
 
+/// Reads a person's groups from the claim `name`: a list, one string, or the keys of an object.
 fn groups(claims: &Value, name: &str) -> Groups {
     match find(claims, name) {
         Some(Value::Array(all)) => {
@@ -199,8 +203,8 @@ pub(super) fn needs_groups(provider: &Provider) -> bool {
     !provider.roles.is_empty() || restricts_by_group(provider)
 }
 
-/// Whether the claim with the person's groups is missing. Membership in the team's groups may
-/// depend on it.
+/// Whether the claim with the person's groups is missing, and the provider does not say that there
+/// are too many to list.
 pub(super) fn lacks_groups(claims: &Value, provider: &Provider) -> bool {
     groups(claims, &provider.roles_claim) == Groups::Missing
 }

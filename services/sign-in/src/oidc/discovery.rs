@@ -35,7 +35,7 @@ pub(super) struct Discovered {
     pub(super) userinfo: Option<Url>,
     pub(super) end_session: Option<Url>,
     pub(super) revocation: Option<Url>,
-    /// Whether the client's secret may go into the header `Authorization`.
+    /// Whether the token endpoint accepts the client's secret by HTTP Basic authentication.
     pub(super) takes_basic: bool,
     /// Whether the provider supports the scope `offline_access`. Google refuses it, and has a
     /// parameter instead.
@@ -46,6 +46,7 @@ pub(super) struct Discovered {
     keys: Vec<Key>,
 }
 
+/// The result of fetching a provider's discovery document and keys.
 type Reading = Result<Arc<Discovered>, OidcError>;
 
 /// This node's state for one provider: the cached discovery document, and the limits on concurrent
@@ -86,6 +87,8 @@ impl Issuer {
         take(&self.pictures)
     }
 
+    /// Returns the cached discovery result, or fetches a new one. A success is cached for `FRESH`,
+    /// and a failure for `PAUSE`.
     pub(super) async fn current(&self, caller: &Caller) -> Reading {
         let mut last = self.last.lock().await;
         if let Some((reading, ended)) = &*last
@@ -141,11 +144,13 @@ impl Issuer {
     }
 }
 
+/// Takes a permit without waiting. Fails if none is free.
 fn take(turns: &Semaphore) -> Result<SemaphorePermit<'_>, OidcError> {
     let busy = |_| OidcError::Unavailable("too many requests wait for it".into());
     turns.try_acquire().map_err(busy)
 }
 
+/// Fetches and checks the discovery document of `issuer`, and then its signing keys.
 pub(super) async fn discover(caller: &Caller, issuer: &str) -> Result<Discovered, OidcError> {
     let get = |url| ask(caller, caller.request(Method::GET, url));
     let base = issuer.trim_end_matches('/');

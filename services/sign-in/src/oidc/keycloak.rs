@@ -38,8 +38,8 @@ pub(crate) fn steps(url: &str) -> Option<(Url, Url)> {
     Some((first, second))
 }
 
-/// Takes the answer to the first step, and returns the address of the second. After a refusal, it
-/// instead makes `callback` an answer to the whole sign-in, so that the page shows the reason.
+/// Returns `second`, the URL of the second step, if the first step has succeeded. Otherwise returns
+/// `None`, and gives `callback` the `state` of the whole sign-in, so that the page shows its error.
 pub(crate) fn after_first_step(callback: &mut Callback, second: Url) -> Option<Url> {
     if callback.error.is_none() {
         return Some(second);

@@ -21,8 +21,9 @@ const REMOVALS_MAX: u32 = 3;
 pub struct Omissions(Mutex<BTreeMap<String, u32>>);
 
 impl Omissions {
-    /// Takes the groups from a recheck, and returns those that the team's groups should follow.
-    /// `None`: the person's memberships stay as they are.
+    /// Returns the provider's groups from a recheck, if the person's memberships in the team's
+    /// groups should follow them. Returns `None` if they are unknown, or if the claim is missing
+    /// and that has already removed `REMOVALS_MAX` people. A listed claim resets that count.
     #[must_use]
     pub fn believe<'a>(&self, provider: &str, groups: &'a Groups) -> Option<&'a [String]> {
         let mut removals = self.0.lock();

@@ -70,6 +70,7 @@ impl Oidc {
         }
     }
 
+    /// Decides from `tokens`, the provider's response to a refresh, whether the person may stay.
     async fn standing(
         &self,
         provider: &Provider,

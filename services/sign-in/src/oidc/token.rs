@@ -19,10 +19,12 @@ const LOGOUT_LIFE_MS: u64 = 10 * 60_000;
 const SUBJECT_MAX: usize = 255;
 const LOGOUT_EVENT: &str = "http://schemas.openid.net/event/backchannel-logout";
 
+/// The error for an invalid token. `what` completes the sentence "the token of the provider …".
 pub(super) fn wrong(what: &str) -> OidcError {
     OidcError::Refused(format!("the token of the provider {what}"))
 }
 
+/// Reads a claim with a time in seconds since 1970, and returns it in milliseconds.
 fn date_ms(claims: &Value, name: &str) -> Option<u64> {
     // `as` saturates.
     claims[name]
@@ -60,7 +62,8 @@ pub(crate) fn is_subject(text: &str) -> bool {
     (1..=SUBJECT_MAX).contains(&text.len()) && !text.contains('\0')
 }
 
-/// Checks an ID token that came for a refresh token.
+/// Checks the issuer, audience, validity period and `sub` of an ID token. That is enough after a
+/// refresh; a new sign-in also needs the nonce, which [`check_id_token`] checks.
 pub(super) fn check_renewed(
     claims: &Value,
     provider: &Provider,
@@ -120,7 +123,7 @@ pub(super) fn session_of(claims: &Value) -> String {
 pub struct Logout {
     /// The person's id at the provider. `None`: the token names only the session.
     pub subject: Option<String>,
-    /// The id of the person's session at the provider; empty if the provider sends none.
+    /// A hash of the id of the person's session at the provider; empty if the provider sends none.
     pub session: String,
     issued_ms: u64,
 }

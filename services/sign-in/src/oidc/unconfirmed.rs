@@ -20,7 +20,8 @@ pub struct Unconfirmed(Mutex<BTreeMap<(String, UserId), Failures>>);
 
 /// The failed rechecks of one person. Times are in milliseconds since 1970.
 struct Failures {
-    /// The time of the first failure, or of the last confirmation that has been counted.
+    /// The time of the first failure, or of the provider's latest confirmation of somebody else
+    /// that has raised `count`. Only a later confirmation raises it again.
     counted_ms: u64,
     /// Number of failures that followed a confirmation of somebody else.
     count: u32,

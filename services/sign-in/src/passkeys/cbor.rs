@@ -14,7 +14,8 @@ pub(super) enum Item<'a> {
 }
 
 impl<'a> Item<'a> {
-    /// Reads the first item, and returns the bytes after it.
+    /// Returns the first item and the bytes after it; `None` if the input is invalid or
+    /// unsupported.
     pub(super) fn read(mut input: &'a [u8]) -> Option<(Self, &'a [u8])> {
         let item = Self::take(&mut input, DEPTH_MAX)?;
         Some((item, input))

@@ -195,7 +195,7 @@ fn living_keepers(cluster: &Cluster) -> Vec<NodeId> {
 }
 
 /// Replicates revocations to at most `wanted` other nodes, and returns the nodes that have stored
-/// them.
+/// them. With `is_stored_here`, those nodes learn that this one has the revocations too.
 async fn copy(
     cluster: &Cluster,
     revocations: &[Revocation],

@@ -17,8 +17,8 @@ use super::Revocation;
 
 /// Maximum number of revocations in one queue. Further ones are refused.
 const WAITING_MAX: usize = 1_000;
-/// The queue for all revocations that belong in neither of the other two. The number of a queue is
-/// part of its keys.
+/// The queue for all revocations that belong in neither `SEARCHES` nor `UNCHECKED`. The number of a
+/// queue is part of its keys.
 const CHECKED: u8 = 0;
 /// The queue for logouts without a subject. They search all shards, so each waits while any shard
 /// is down.
@@ -42,6 +42,7 @@ fn queue_of(revocation: &Revocation) -> u8 {
     }
 }
 
+/// The keys and the JSON of the revocations in one queue.
 fn waiting(store: &dyn Store, queue: u8) -> Result<Vec<Pair>, StoreError> {
     let (from, to) = keys::node::queued_revocations(queue);
     store.scan(Table::Node, &from, &to, WAITING_MAX, Direction::Forward)
@@ -120,6 +121,7 @@ impl StoredRevocations {
         }
     }
 
+    /// The revocations of all queues, with their keys. Unreadable ones are logged and skipped.
     pub(crate) fn all(&self) -> Vec<(Bytes, Revocation)> {
         let mut all = Vec::new();
         for queue in [CHECKED, SEARCHES, UNCHECKED] {

@@ -86,6 +86,8 @@ impl Connection {
         Self::over(Box::new(tls.await.map_err(failed)?), server).await
     }
 
+    /// Negotiates the protocol versions on a connected stream, and logs in if the URL has a
+    /// password.
     async fn over(stream: Box<dyn Stream>, server: &Server) -> Result<Self, Fault> {
         let mut messenger = Messenger::new(BufStream::new(stream), ANSWER_MAX, "folkmoot".into());
         messenger.sync_versions().await.map_err(unavailable)?;

@@ -205,6 +205,7 @@ pub(crate) fn ends(certificate: &CertificateDer<'_>) -> Result<Duration, PkiErro
     Ok(Duration::from_secs(u64::try_from(seconds).unwrap_or(0)))
 }
 
+/// Converts an error from creating a key or a certificate.
 pub(super) fn make(error: rcgen::Error) -> PkiError {
     PkiError::Make(error.to_string())
 }
@@ -215,6 +216,7 @@ fn common_name(text: String) -> DistinguishedName {
     name
 }
 
+/// Sets the validity period: from `BACKDATE` before `now` until `life` after it.
 fn valid(params: &mut CertificateParams, now: Duration, life: Duration) {
     let epoch = rcgen::date_time_ymd(1970, 1, 1);
     params.not_before = epoch + now.saturating_sub(BACKDATE);

@@ -107,6 +107,8 @@ struct Unfinished {
 }
 
 impl Unfinished {
+    /// Waits for the handshake, and sets `is_established` if it succeeds. Closes the connection if
+    /// it is still unfinished at `deadline`.
     async fn finish(self, deadline: Instant) {
         if timeout_at(deadline, self.ended).await.is_err() {
             let code = Code::HelloTimeout;
@@ -118,6 +120,7 @@ impl Unfinished {
     }
 }
 
+/// A new connection, with its handshake if that is unfinished because of early data.
 type Accepted = (Arc<dyn Connection>, Option<Unfinished>);
 
 async fn handshake(
@@ -168,7 +171,8 @@ async fn client_handshake(
     Ok((Arc::new(connection), unfinished))
 }
 
-/// Accepts a peer whose handshake is complete.
+/// Identifies a peer whose handshake is complete, and creates its connection. Sends `ACCEPTED` to a
+/// node or a joining node.
 async fn identify(
     quic: quinn::Connection,
     options: &QuicOptions,

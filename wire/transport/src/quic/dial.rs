@@ -60,6 +60,7 @@ impl QuicEndpoint {
         }
     }
 
+    /// Wraps a dialled QUIC connection. `max` is the size limit of its frames, in bytes.
     fn made(&self, quic: quinn::Connection, peer: PeerKind, max: usize) -> Arc<dyn Connection> {
         let counters = self.options.counters.clone();
         let tcp = self.tcp.as_ref();
@@ -85,6 +86,7 @@ async fn accepted(quic: &quinn::Connection, addr: SocketAddr) -> Result<()> {
     }
 }
 
+/// The node's name in the certificate that the peer has presented.
 fn shown_name(quic: &quinn::Connection) -> Result<NodeName> {
     certificate_name(quic)
         .unwrap_or_else(|| Err(PkiError::Name("the peer presented no certificate".into())))

@@ -1,4 +1,4 @@
-//! The settings of QUIC, with reasons. None is left to quinn's defaults.
+//! The settings of QUIC for clients, edges and nodes: windows, stream limits and timeouts.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -150,6 +150,7 @@ fn idle(after: Duration) -> Option<IdleTimeout> {
     IdleTimeout::try_from(after).ok()
 }
 
+/// The settings that all kinds of connections start from. They let the peer open no streams.
 fn base(options: &QuicOptions) -> TransportConfig {
     let mut acks = AckFrequencyConfig::default();
     acks.ack_eliciting_threshold(VarInt::from_u32(ACK_PACKETS))

@@ -21,16 +21,18 @@ pub(super) const NODE_SERVER_NAME: &str = "folkmoot-node";
 pub(super) struct Inner {
     pub(super) quic: quinn::Connection,
     pub(super) peer: PeerKind,
+    /// Maximum size of a frame, in bytes.
     pub(super) max: usize,
     pub(super) meter: Meter,
     /// Counts the frames of streams that have moved to TCP.
     pub(super) tcp_meter: Meter,
     pub(super) counters: Arc<Counters>,
+    /// The number under which `counters` has registered the connection.
     pub(super) counted: OnceLock<u64>,
 }
 
 impl Inner {
-    /// Why the connection ended.
+    /// Why the connection ended; `StreamFinished` if it is still open.
     pub(super) fn why(&self) -> TransportError {
         match self.quic.close_reason() {
             Some(error) => lost(error),
@@ -60,6 +62,7 @@ impl Drop for Inner {
     }
 }
 
+/// Converts the reason for which a QUIC connection ended, including a deliberate close.
 pub(super) fn lost(error: ConnectionError) -> TransportError {
     match error {
         ConnectionError::ApplicationClosed(close) => TransportError::Closed {

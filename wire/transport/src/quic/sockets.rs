@@ -126,6 +126,8 @@ fn bind_beside(first: &UdpSocket) -> io::Result<UdpSocket> {
     Ok(socket.into())
 }
 
+/// Prepares a UDP socket for quinn. A node's socket gets a larger receive buffer. Datagrams of
+/// other protocols go to `options.other_datagrams`, if that is set.
 fn wrap(
     socket: UdpSocket,
     is_node: bool,

@@ -65,6 +65,7 @@ pub struct NodeTcp {
 
 /// A stream that waits for its TCP connection.
 struct Expected {
+    /// The public key of the QUIC peer, which the TCP connection must present too.
     key: Fingerprint,
     connected: oneshot::Sender<Tls>,
 }
@@ -145,6 +146,7 @@ impl NodeTcp {
         Ok(())
     }
 
+    /// Removes the stream with this ticket from `expected`, and returns it if it was there.
     fn forget(&self, ticket: &Ticket) -> Option<Expected> {
         let mut stream = None;
         self.expected.send_if_modified(|all| {

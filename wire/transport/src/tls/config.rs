@@ -45,7 +45,8 @@ impl ResolvesServerCert for ByAlpn {
 }
 
 /// Creates the server configuration for the QUIC port, which serves clients, nodes and joining
-/// nodes. Without `edge`, it also serves for TCP connections between nodes.
+/// nodes. Without `edge`, it also serves for TCP connections between nodes. `tickets` is the
+/// maximum number of TLS tickets that an edge stores.
 pub(crate) fn quic_server(
     edge: Option<&EdgeCertificate>,
     identity: Option<&NodeIdentity>,
@@ -106,6 +107,8 @@ fn accepting(verifier: Arc<dyn ServerCertVerifier>) -> Result<Dangerous, PkiErro
         .with_custom_certificate_verifier(verifier))
 }
 
+/// A client configuration whose verification of servers is set, and which still needs its own
+/// certificate or none.
 type Dangerous = rustls::ConfigBuilder<ClientConfig, rustls::client::WantsClientCert>;
 
 fn trusting(trust: &Trust) -> Result<Dangerous, PkiError> {
@@ -133,6 +136,7 @@ fn public_roots() -> RootCertStore {
     roots
 }
 
+/// Makes a client offer only the protocol `alpn`, and disables session resumption.
 fn finish(mut config: ClientConfig, alpn: &[u8]) -> ClientConfig {
     config.alpn_protocols = vec![alpn.to_vec()];
     config.resumption = Resumption::disabled();

@@ -114,9 +114,9 @@ impl TlsStream {
         })
     }
 
-    /// Processes received records. Returns the number of processed bytes and the result
-    /// of `say`, which is called once the session is ready to send and has nothing else
-    /// to do.
+    /// Processes received records, and decrypts their data into `into`. Returns the number of
+    /// processed bytes, and the result of `say`. That callback encrypts outgoing data once all
+    /// records are processed; the result is `None` if the session cannot send.
     fn process(
         &mut self,
         incoming: &mut [u8],
@@ -153,6 +153,7 @@ impl TlsStream {
         }
     }
 
+    /// Does the work of `process`, without marking the session as failed after an error.
     fn take_apart(
         &mut self,
         incoming: &mut [u8],
@@ -191,7 +192,7 @@ impl TlsStream {
         }
     }
 
-    /// Encrypts what `say` writes; returns the number of encrypted bytes.
+    /// Lets `say` encrypt outgoing data, and returns the number of bytes that it has produced.
     fn seal(
         &mut self,
         say: impl FnOnce(&mut Saying<'_>) -> Result<usize, EncryptError>,
@@ -231,9 +232,10 @@ impl TlsStream {
     }
 }
 
+/// rustls's handle for encrypting outgoing data.
 type Saying<'c> = WriteTraffic<'c, ServerConnectionData>;
 
-/// An empty buffer.
+/// A read buffer without capacity, so that all decrypted data is kept in `TlsStream::plain`.
 fn nowhere() -> ReadBuf<'static> {
     ReadBuf::new(&mut [])
 }

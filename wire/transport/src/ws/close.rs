@@ -8,6 +8,7 @@ use crate::error::TransportError;
 pub(super) const NORMAL: u16 = 1000;
 const GOING_AWAY: u16 = 1001;
 const TOO_BIG: u16 = 1009;
+/// Folkmoot's codes are sent as `BASE` plus the code, and at most as `LAST`.
 const BASE: u16 = 4000;
 const LAST: u16 = 4999;
 /// Maximum length of the reason in a close frame, in bytes. The payload has at most 125 bytes, and

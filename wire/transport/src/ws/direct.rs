@@ -67,9 +67,12 @@ pub(super) enum Written {
 }
 
 pub(super) trait WriteNow: Send + Sync {
+    /// Writes encoded messages without waiting. Writes nothing if an earlier write is not flushed
+    /// yet.
     fn write_now(&self, bytes: &[u8]) -> Written;
-    /// Buffers the first frames, until they exceed [`WRITE_BUFFER`]. The next flush writes them and
-    /// frees the buffer. Returns their number, which is 0 if the stream is not flushed.
+    /// Buffers frames from the start of `frames`, until their size exceeds [`WRITE_BUFFER`].
+    /// Returns how many it took: 0 if an earlier write is not flushed yet. The next flush writes
+    /// them, and frees the buffer.
     fn buffer(&self, frames: &[Bytes]) -> usize;
 }
 

@@ -47,11 +47,14 @@ pub(super) struct Shared {
     pub(super) dialled: bool,
     pub(super) meter: Meter,
     pub(super) counters: Arc<Counters>,
+    /// The number under which `counters` has registered the connection.
     pub(super) counted: OnceLock<u64>,
     /// Why the connection ended. Only the first reason is kept.
     pub(super) ended: OnceLock<TransportError>,
+    /// Wakes the tasks that wait for `ended` to be set.
     pub(super) over: Notify,
     pub(super) stream_taken: AtomicBool,
+    /// Whether the receiving half of the stream has been handed out and is not dropped yet.
     pub(super) reading: AtomicBool,
     /// Whether reading stopped inside a message that was too large.
     pub(super) unread: AtomicBool,
@@ -70,6 +73,8 @@ impl Shared {
         2 + length + if masked { 4 } else { 0 }
     }
 
+    /// Records why the connection has ended, and wakes those who wait for that. Returns false if it
+    /// had already ended.
     pub(super) fn end(&self, why: TransportError) -> bool {
         let first = self.ended.set(why).is_ok();
         if first {
@@ -113,8 +118,9 @@ impl Shared {
         }));
     }
 
-    /// Sends a close frame in the background. Meanwhile reads and discards what arrives:
-    /// closing a TCP socket with unread data would reset it, and the close frame could be
+    /// Sends a close frame with the code and reason in `goodbye` in the background; with `None`,
+    /// only flushes. Then, unless the connection is open and still has a reader, discards what
+    /// arrives: closing a TCP socket with unread data would reset it, and the close frame could be
     /// lost.
     pub(super) fn wind_down(self: &Arc<Self>, goodbye: Option<(u16, String)>) {
         let shared = self.clone();

@@ -78,6 +78,7 @@ impl ConnectionIdGenerator for Ids {
     }
 }
 
+/// A datagram that another socket has received and forwarded, with its metadata.
 type Passed = (RecvMeta, Vec<u8>);
 
 /// A socket from which quinn gets the datagrams of one endpoint, whichever of the port's sockets
@@ -136,6 +137,7 @@ impl RoutedSocket {
     }
 }
 
+/// Forwards a datagram to an endpoint's inbox. Drops it if it is too large or the inbox is full.
 fn pass(queue: &mpsc::Sender<Passed>, meta: &RecvMeta, datagram: &[u8]) {
     if datagram.len() > QUIC_PASSED_BYTES {
         return;

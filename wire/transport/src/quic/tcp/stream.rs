@@ -97,6 +97,7 @@ fn quic_code(code: Code) -> VarInt {
 
 struct MovableSend {
     quic: QuicSend,
+    /// Delivers the writing half of the TCP connection once that is established.
     offered: oneshot::Receiver<(WriteHalf<Tls>, Arc<Counted>)>,
     tcp: Option<TcpSend>,
 }
@@ -228,6 +229,7 @@ impl Drop for MovableSend {
 
 struct MovableRecv {
     quic: QuicRecv,
+    /// Delivers the reading half of the TCP connection once that is established.
     offered: oneshot::Receiver<(ReadHalf<Tls>, Arc<Counted>)>,
     stall: Duration,
     tcp: Option<TcpRecv>,
