@@ -54,6 +54,7 @@ pub(crate) async fn examine(
     checks
 }
 
+/// Converts a finding to a check of `doctor`. `me` is the id of the examined node.
 pub(crate) fn of_finding(finding: &Finding, me: Option<u32>) -> Check {
     let name = match finding.area {
         Area::Outage | Area::Nodes => "cluster",

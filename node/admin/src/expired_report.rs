@@ -15,6 +15,7 @@ use folkmoot_wire::proto::RetentionLimits;
 use folkmoot_wire::{Code, Fault, ShardId, expiry};
 use futures_util::stream::{self, StreamExt};
 
+/// The topic of the request between nodes that [`of_shard`] answers.
 pub(crate) const TOPIC: &str = "expired";
 /// Timeout for one shard's count. It is long because the voter reads all groups of the shard.
 const WAIT: Duration = Duration::from_mins(2);

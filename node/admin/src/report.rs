@@ -50,6 +50,7 @@ struct Sampled {
     delivery_ms: u64,
 }
 
+/// Keeps this node's statistics, and builds its [`NodeReport`].
 struct Reporter {
     running: Weak<Running>,
     figures: Mutex<(Day, Sampled)>,
@@ -124,6 +125,7 @@ pub(crate) async fn blocking<T: Send + 'static>(
 }
 
 impl Reporter {
+    /// Adds what has happened since the last sample to the statistics of the day.
     fn sample(&self, running: &Running) {
         let cluster = &running.node.cluster;
         let deliveries = running.node.edge.delivery_times();
@@ -339,6 +341,7 @@ fn largest_groups(running: &Running) -> Result<Vec<LargeGroup>, StoreError> {
     Ok(groups)
 }
 
+/// Returns the entries per minute of the groups in a shard.
 fn rates_in(cluster: &Cluster, shard: ShardId) -> Result<BTreeMap<GroupId, f64>, Fault> {
     let feed = cluster.feed(shard).ok_or(Code::Unavailable)?;
     let rates = feed.traffic.lock().groups_per_minute(Instant::now());

@@ -103,6 +103,7 @@ impl Survey {
         }
     }
 
+    /// Whether the node has sent its status or, if it was not asked, is alive according to gossip.
     pub(crate) fn has_answered(&self, node: NodeId) -> bool {
         self.statuses.contains_key(&node) || self.taken_as_alive.contains(&node)
     }

@@ -102,8 +102,9 @@ async fn try_split_large(cluster: &Cluster, shard: &Shard, at: Slot) -> Result<S
     cluster.split_requests.start(shard.id, Some(at)).await
 }
 
-/// Watches the shards that this node leads, until it has started to split one. `apply_time` is
-/// [`RaftShard::apply_time`], except in virtual time, in which work takes no time.
+/// Watches the shards that this node leads until one is overloaded, starts its split, and returns
+/// that split. `apply_time` measures a shard's work. Pass [`RaftShard::apply_time`], except in a
+/// simulation, where work takes no time.
 pub async fn next_split(
     cluster: &Cluster,
     cores: usize,

@@ -235,6 +235,8 @@ fn now() -> Duration {
     Duration::from_millis(SystemClock.wall_ms())
 }
 
+/// Opens the store in an existing data folder, and starts the node and its background tasks.
+/// `own_config` is the configuration without the cluster's shared values.
 async fn open(
     own_config: &Config,
     folder: &Folder,
@@ -595,7 +597,8 @@ fn ledger(config: &Config) -> anyhow::Result<Option<Arc<dyn Ledger>>> {
 }
 
 impl Running {
-    /// Deletes `ca.key`, with which this machine could admit nodes. Call it after the node's removal.
+    /// Deletes `ca.key`, with which this machine could admit nodes, unless no other live node has
+    /// that key. Call it after the node's removal.
     pub fn give_up_ca_key(&self) {
         let cluster = &self.node.cluster;
         let has_other_holder = cluster
@@ -626,7 +629,7 @@ impl Running {
         tokio::join!(files, self.acme.run(&self.node.cluster, now));
     }
 
-    /// What operators want to know about the certificate for clients.
+    /// Returns the source and the expiry of the certificate for clients, and any ACME problem.
     #[must_use]
     pub fn certificate_state(&self) -> CertificateState {
         let source = if self.has_certificate_file {

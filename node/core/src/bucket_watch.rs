@@ -85,8 +85,8 @@ impl BucketWatch {
     }
 }
 
-/// This node's id, if it may write to the bucket. A paused or replaced cluster may not, because a
-/// restored cluster and its original can share a bucket.
+/// This node's id, if it may write to the bucket. It may not in a restored cluster that is not live
+/// yet, nor in one that a restore has replaced, because the two can share a bucket.
 pub(crate) fn writer(node: &Node) -> Option<NodeId> {
     let is_guest = node.is_replaced() || is_paused(node.cluster.view.placement().state());
     (!is_guest).then_some(node.cluster.me())

@@ -52,7 +52,7 @@ impl Published {
         }
     }
 
-    /// Reads the values that another node published.
+    /// Reads the values that the node `id` has published, as far as `node` has received them.
     pub fn of(node: &Node, id: NodeId) -> Self {
         let gossip = node.cluster.gossip.as_ref();
         gossip.map_or_else(Self::default, |gossip| Self::read(&gossip.state_of(id)))

@@ -20,6 +20,7 @@ pub struct FileBudget {
     pub connections: usize,
     /// Maximum number of `connections` that may be WebSockets or calls.
     pub sessions: usize,
+    /// Maximum number of files that the store may keep open.
     store: i32,
 }
 

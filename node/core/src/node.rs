@@ -72,9 +72,10 @@ fn is_bucket_owned(state: &MetaState, confirmed_ms: u64, now_ms: u64) -> bool {
         || Settings::of(state).is_none_or(|backup| backup.series.is_none())
 }
 
-/// Whether the node must keep all files in the bucket until it has read the backup. It does not
-/// wait for a paused backup, which may never answer again. A restored cluster that is not live
-/// does not read the backup, and has its own fence.
+/// Whether the node must delete nothing in the bucket until the backup shows that no restored
+/// cluster has replaced this one. It last showed that at `confirmed_ms`. False if the backup is
+/// paused, because it may never be read again, and in a restored cluster that is not live yet,
+/// whose deletions are blocked separately.
 fn awaits_proof(state: &MetaState, confirmed_ms: u64, now_ms: u64) -> bool {
     let backup = Credential::Backup(state.backup_by.as_ref());
     !is_bucket_owned(state, confirmed_ms, now_ms)
@@ -224,6 +225,7 @@ impl Node {
         self.replaced.is_cancelled()
     }
 
+    /// Whether this is a new cluster that refuses clients until an operator confirms it.
     pub(crate) fn is_unconfirmed(&self) -> bool {
         self.is_unconfirmed.load(Ordering::Relaxed)
     }

@@ -37,6 +37,8 @@ type CurrentMarker = Box<dyn Fn() -> Option<u64> + Send + Sync>;
 pub struct Bucket {
     pub(super) objects: Objects,
     root: String,
+    /// A callback that returns the number of the marker, the object that identifies the right
+    /// bucket. It is unset until `allow_writes` is called.
     marker: OnceLock<CurrentMarker>,
     pub(super) lost: Mutex<Missing>,
     pub(super) comparison_wanted: Notify,
@@ -98,6 +100,7 @@ impl Bucket {
         (self.name(kind, &part) == name).then_some(part)
     }
 
+    /// The folder with the claims.
     pub(super) fn claims(&self) -> String {
         format!("{}/claims", self.root)
     }
@@ -133,11 +136,12 @@ impl Bucket {
         Ok(self.has_marker(marker).await? || self.was_doubted.load(Ordering::Relaxed))
     }
 
+    /// Records that a check has warned the operator that this may be the wrong bucket.
     pub(super) fn note_doubt(&self) {
         self.was_doubted.store(true, Ordering::Relaxed);
     }
 
-    /// The names of all objects.
+    /// Lists the parts that have an object in the bucket.
     pub(crate) async fn parts(&self) -> Result<BTreeSet<PartName>, ObjectError> {
         let mut listed = self.objects.list(&self.all_parts());
         let mut parts = BTreeSet::new();

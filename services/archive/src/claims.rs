@@ -42,6 +42,8 @@ impl Claim {
         objects.put(&name, from_ms.to_string()).await
     }
 
+    /// Writes the claim again with the same content. Its new modification time shows other clusters
+    /// that this one still runs.
     pub(super) async fn renew(self, bucket: &Bucket) -> Result<(), ObjectError> {
         let from_ms = claimed_from_ms(bucket, &self.name(bucket)).await?;
         self.write(bucket, from_ms).await

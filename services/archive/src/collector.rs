@@ -61,6 +61,8 @@ impl Collector<'_> {
         Ok(collected)
     }
 
+    /// Goes through the "unused" marks of a slice. Removes those that are invalid or whose objects
+    /// are in use again, and deletes the objects that have been unused for long enough.
     async fn review_marks(&self, slice: u8, collected: &mut Collected) -> Result<(), ObjectError> {
         // Bypassing the fence is safe: removing a mark only keeps its object for longer.
         let (bucket, objects) = (self.bucket, self.bucket.objects.unfenced());
@@ -84,8 +86,8 @@ impl Collector<'_> {
         Ok(())
     }
 
-    /// Lists the unused objects of all slices. Unused objects that are less than a day old are only
-    /// counted, because their rows may still be written.
+    /// Returns the unused objects of all slices that are at least a day old, and the number of
+    /// younger ones, whose rows may still be written.
     pub(super) async fn unused_objects(
         &self,
         collected: &mut Collected,
@@ -108,6 +110,8 @@ impl Collector<'_> {
         Ok((unused, young))
     }
 
+    /// Deletes an object that has been unused since `marked_ms`, with its mark, unless another
+    /// cluster may need it or it is the only copy of lost messages. Counts the outcome.
     pub(super) async fn delete_unless_needed(
         &self,
         part: &PartName,
@@ -136,9 +140,9 @@ impl Collector<'_> {
         Ok(())
     }
 
-    /// Whether another cluster, which ran within the last `within_ms`, may need an object that has
-    /// been unused since `marked_ms`. If so, counts the object as claimed, and logs a warning for
-    /// the first such object.
+    /// Whether an object that has been unused since `marked_ms` must stay, because all deletions in
+    /// the bucket are blocked or another cluster that ran within the last `within_ms` may need it.
+    /// If so, counts the object as claimed, and logs a warning for the first such object.
     async fn is_claimed(
         &self,
         marked_ms: u64,

@@ -18,8 +18,9 @@ use super::claims::Claim;
 /// The result of the callback `open`. `None` means that the node has no bucket.
 type Opened = anyhow::Result<Option<Arc<Bucket>>>;
 
-/// Keeps a cluster that still runs from deleting the archived objects of the restored time.
-/// Returns the name of the claim; `None`: there is no archive or no bucket.
+/// Writes a claim into the bucket, which keeps a cluster that still runs from deleting the archived
+/// objects of the restored time. Returns the name of the claim, or `None` if there is no archive or
+/// no bucket.
 pub async fn claim(
     restore: &Restore<'_>,
     open: impl FnOnce(&str) -> Opened,

@@ -70,7 +70,8 @@ pub async fn prove(cluster: &Cluster, bucket: Option<&Bucket>) -> Result<u64, Fa
     seen.map(|()| former.unwrap_or(new))
 }
 
-/// Makes this node's bucket that of the archive, unless another node with votes has a different one.
+/// Makes this node's bucket the archive's by writing `marker` into it. Fails unless all live voting
+/// nodes use the same bucket.
 pub(super) async fn adopt(cluster: &Cluster, bucket: &Bucket, marker: u64) -> Result<(), Fault> {
     let mut random = [0; 8];
     cluster.cluster_port.random(&mut random);
@@ -81,6 +82,7 @@ pub(super) async fn adopt(cluster: &Cluster, bucket: &Bucket, marker: u64) -> Re
     in_time(bucket.put_marker(marker)).await
 }
 
+/// Fails unless each live voting node finds `marker` in its bucket.
 async fn ask_voters(cluster: &Cluster, marker: u64) -> Result<(), Fault> {
     let (placement, wait) = (cluster.view.placement(), WAIT + questions::WAIT);
     let (mut nodes, mut calls) = (Vec::new(), Vec::new());

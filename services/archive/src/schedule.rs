@@ -51,6 +51,7 @@ impl Progress {
         tokio::task::spawn_blocking(move || folder.write(FILE, &json)).await?
     }
 
+    /// Returns the unfinished slices of `me`. The slices are assigned to `nodes` round-robin.
     fn due(&self, me: NodeId, nodes: &[NodeId]) -> Vec<u8> {
         let shares = (0..=u8::MAX).zip(nodes.iter().cycle());
         let due = shares.filter(|(slice, node)| **node == me && !self.slices.contains(slice));

@@ -74,7 +74,7 @@ impl Backlog {
         Ok(())
     }
 
-    /// Notes that the record has failed to accept an entry.
+    /// Records that a commit has failed, so that [`Self::let_drain`] stops waiting.
     pub(super) fn stall(&self) {
         self.is_moving.send_replace(false);
     }

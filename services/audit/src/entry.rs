@@ -148,6 +148,7 @@ impl Notes {
         self.0.lock().1 = Some(target.into());
     }
 
+    /// Moves the collected old values and target into `entry`.
     pub fn add_to(&self, entry: Entry) -> Entry {
         let (old, target) = std::mem::take(&mut *self.0.lock());
         Entry {

@@ -168,7 +168,7 @@ impl AuditLog {
         written.is_some_and(|written| written.elapsed() < SAME_READ)
     }
 
-    /// Remembers that a read has succeeded and got its entries.
+    /// Remembers that a read was logged now, for [`Self::is_recent_read`].
     pub fn remember_read(&self, entry: &Entry) {
         let mut recent = self.recent_reads.lock();
         recent.retain(|_, written| written.elapsed() < SAME_READ);
@@ -226,6 +226,7 @@ impl AuditLog {
         tokio::join!(self.hand_over(), hourly);
     }
 
+    /// Commits the entries that wait on disk, and retries after failures. Never returns.
     async fn hand_over(&self) {
         loop {
             let commit = |entry: Entry| async move { self.commit(&entry).await };
@@ -258,6 +259,7 @@ impl AuditLog {
         }
     }
 
+    /// Gives the entry a random id, the current time, and this node's region and number.
     fn identified(&self, entry: Entry) -> Entry {
         let mut id = [0; 8];
         self.cluster_port.random(&mut id);
@@ -270,6 +272,8 @@ impl AuditLog {
         }
     }
 
+    /// Redacts the entry and commits it, or else queues it on disk. Fails if it cannot be queued,
+    /// and also after queueing it on a temporary node, whose disk may disappear.
     async fn write(&self, entry: Entry) -> Result<(), Fault> {
         let entry = cleaned(entry, self.is_public);
         // An entry must not overtake those that wait.
@@ -337,6 +341,7 @@ impl AuditLog {
     }
 }
 
+/// Hashes the caller, action, target and reason of a read, so that repetitions get the same id.
 fn read_id(entry: &Entry) -> [u8; 32] {
     let caller = (&entry.person, &entry.key, entry.address);
     let read = format!(

@@ -19,6 +19,7 @@ use crate::export;
 const REGION_WAIT: Duration = Duration::from_secs(3);
 /// The source number of this node's backlog. The other sources are numbered by their region ids.
 const BACKLOG: u16 = 0;
+/// Number of actions on a page if the filter sets no limit.
 const LIMIT: usize = 50;
 
 /// Whether the entry matches the filter. `pseudonym` is what the log contains in place of the
@@ -41,7 +42,7 @@ fn selects(filter: &AuditFilter, pseudonym: &str, entry: &Entry) -> bool {
 /// A part of one region's record, or of the backlog.
 #[derive(Debug, Default)]
 struct Source {
-    /// The newest entry first.
+    /// The entries with their positions (a seq, or a number in the backlog), the newest first.
     entries: VecDeque<(u64, Entry)>,
     /// The position of the oldest entry that was read, if there are earlier ones to search.
     earlier: Option<u64>,
@@ -104,6 +105,7 @@ impl AuditLog {
         }
     }
 
+    /// Reads one page of the backlog or of a region's record, backward from the position `before`.
     async fn source(&self, source: u16, before: u64, since_ms: u64) -> Result<Source, Fault> {
         let most = limits::PAGE_ENTRIES as usize;
         if source == BACKLOG {
@@ -159,6 +161,7 @@ fn decode(slice: &LogSlice) -> Vec<(u64, Entry)> {
     entries.collect()
 }
 
+/// Returns the ids of the actions whose result is among these entries.
 fn finished(entries: Vec<(u64, Entry)>) -> BTreeSet<String> {
     let entries = entries.into_iter().map(|(_, entry)| entry);
     let results = entries.filter(|entry| entry.result != Outcome::Unknown);

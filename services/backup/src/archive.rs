@@ -32,6 +32,7 @@ pub const WAYS_BACK: &str = "Check `s3_bucket`, or bring them back with `folkmoo
 #[derive(Debug, Clone)]
 pub struct NamedPart {
     pub name: PartName,
+    /// Number of log entries in the object.
     pub entries: u64,
     hash: Bytes,
 }

@@ -95,7 +95,9 @@ pub struct Progress {
 #[derive(Default)]
 pub struct Figures {
     pub is_on: bool,
+    /// The span of time whose data a restore would lose.
     pub age_ms: u64,
+    /// The time since the last successful check of the backup, or since the backup began.
     pub checked_age_ms: u64,
     /// Uploaded files that this node has lost, and that no other node has.
     pub lost_files: u64,
@@ -142,10 +144,11 @@ struct Outcome {
     is_replaced: bool,
 }
 
+/// Runs this node's backup tasks, and reports their progress.
 pub struct Backups {
     node: Host,
     folder: Folder,
-    /// The configuration for the kit.
+    /// The configuration that is saved in the kit, with the keys that a restore needs.
     configuration: BTreeMap<String, String>,
     requests: watch::Sender<Requests>,
     /// The shards that this node leads, each with its term.
@@ -228,9 +231,9 @@ impl Backups {
         self.open(settings).await
     }
 
-    /// Records an erasure in the backup, so that a restore repeats it. Returns whether a backup has
-    /// the note. For a backup that is turned off, a failure is ignored: it can still be restored,
-    /// but its location may be gone.
+    /// Records in the backup that `user` was erased, so that a restore erases them again. Returns
+    /// whether it was recorded. Returns false if there is no backup, or if writing fails while the
+    /// backup is turned off: it can still be restored, but its location may be gone.
     pub async fn note_erasure(&self, user: UserId, wait: Duration) -> anyhow::Result<bool> {
         let placement = self.node.cluster.view.placement();
         let Some(settings) = Settings::of(placement.state()) else {
@@ -254,6 +257,7 @@ impl Backups {
         tokio::join!(self.follow_settings(), self.save_served());
     }
 
+    /// Runs the backup tasks, and restarts them whenever the backup's settings change.
     async fn follow_settings(&self) {
         let mut changes = self.node.cluster.view.watch();
         loop {
@@ -298,8 +302,8 @@ impl Backups {
             .collect()
     }
 
-    /// Gives each shard that this node leads a writer. Returns whether one is new, and the writers
-    /// of the shards that it no longer leads.
+    /// Gives each shard that this node leads a writer. Returns whether it created a writer, and the
+    /// writers of the shards that this node no longer leads.
     fn update_writers(&self, series: Series) -> (bool, Vec<Arc<ShardWriter>>) {
         let cluster = &self.node.cluster;
         let (mut writers, mut has_new) = (self.writers.lock(), false);
@@ -344,6 +348,8 @@ impl Backups {
         }
     }
 
+    /// Saves the logs of the shards that this node leads: each minute, on request, and when a shard
+    /// cannot wait. Announces each round to the other tasks through `rounds`.
     async fn save_logs(&self, settings: &Settings, series: Series, rounds: watch::Sender<Round>) {
         let (mut incoming, mut due) = (self.requests.subscribe(), Instant::now());
         let mut answered = 0;
@@ -667,6 +673,8 @@ impl Backups {
     }
 }
 
+/// Handles [`PROGRESS`]: triggers a round if there is a `request`, and returns the progress without
+/// waiting for that round.
 async fn answer(backups: Weak<Backups>, request: Option<Request>) -> Result<Progress, Fault> {
     let backups = backups.upgrade().ok_or(Code::Unavailable)?;
     if let Some(request) = request {

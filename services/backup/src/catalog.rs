@@ -17,7 +17,8 @@ pub const CLOCKS_DIFFER_MS: u64 = 1_000;
 /// The first and the last millisecond of a period.
 pub type Period = (u64, u64);
 
-/// An object whose name contains a time and the index of a log entry: a point or a mark.
+/// An object whose name contains a time and the index of a log entry: a point or a mark (see
+/// [`ShardObjects`]).
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Dated {
     pub(crate) ms: u64,
@@ -25,6 +26,7 @@ pub(crate) struct Dated {
     pub(crate) name: String,
 }
 
+/// An object with a shard's log entries after the index `after`, up to and including `last`.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct LogPiece {
     pub(crate) after: u64,
@@ -36,8 +38,10 @@ pub(crate) struct LogPiece {
 /// The objects of one shard in one series, each kind in order.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ShardObjects {
+    /// The saved states. Each point lists the pages of one state.
     pub(crate) points: Vec<Dated>,
     pub(crate) pieces: Vec<LogPiece>,
+    /// Empty objects that each say that the log ended with `index` at the time `ms`.
     pub(crate) marks: Vec<Dated>,
     /// The time at which the shard was given up with its region. Restores to later times do not
     /// need it.

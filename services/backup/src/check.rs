@@ -97,6 +97,7 @@ async fn damage_of(repository: Repository, name: String) -> anyhow::Result<Optio
     }
 }
 
+/// Reports each page that a saved state in the `earlier` listing needs and the `later` one lacks.
 async fn check_points(
     repository: &Repository,
     earlier: &Catalog,

@@ -98,6 +98,7 @@ impl CopyWatch {
         AbortOnDropHandle::new(tokio::spawn(watch))
     }
 
+    /// Stores the object that reveals a copy, and logs when a copy appears or disappears.
     fn note(&self, copy: Option<Listed>) {
         let former = std::mem::replace(&mut *self.copy.lock(), copy);
         match (former, self.copy()) {

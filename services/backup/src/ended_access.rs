@@ -75,7 +75,8 @@ impl PendingChanges {
 /// What a restore tells the operator.
 #[derive(Debug, Default)]
 pub struct EndedAccess {
-    /// One sentence for each person, role and credential, and one for all sessions.
+    /// Describes the access that stays ended despite the restore: one sentence for each person,
+    /// role and credential, and one for all sessions.
     pub kept: Vec<String>,
     /// Why later parts of the backup could not be read. They must not stop the restore: an earlier
     /// time is the way around such damage.
@@ -102,6 +103,8 @@ impl Access {
         }
     }
 
+    /// The effect of one command at `ms`. `disabled` is `None` if the command neither disables nor
+    /// enables the person.
     fn change(ms: u64, disabled: Option<bool>, ends_sessions: bool) -> Self {
         let has_ended = ends_sessions || disabled == Some(true);
         Self {
@@ -111,7 +114,8 @@ impl Access {
         }
     }
 
-    /// What the `restored` person lacks. `Some(true)`: the disabling; `Some(false)`: a sign-out.
+    /// What must be repeated for the `restored` person: `Some(true)` to disable them, `Some(false)`
+    /// to sign them out, or `None` for nothing.
     fn missed_by(self, restored: &PersonValue) -> Option<bool> {
         let before = Self::of(restored);
         let is_disabled = self.decision.max(before.decision).1;
@@ -120,7 +124,8 @@ impl Access {
     }
 }
 
-/// Collects changes in any order, because the rows of a person can pass from shard to shard.
+/// The changes of access that the backup has from after the restored time. They may be added in any
+/// order, because the rows of a person can pass from shard to shard.
 #[derive(Default)]
 struct LaterAccess {
     people: BTreeMap<UserId, Access>,
@@ -183,7 +188,8 @@ impl LaterAccess {
         Ok(())
     }
 
-    /// Reads what a shard has saved since a time. Its log can have gaps, so a later state comes first.
+    /// Adds the changes that a shard has saved since `since_ms`. Starts from its newest state if
+    /// that is recent enough, because the log can have gaps. Read errors go to `problems`.
     async fn add_shard(
         &mut self,
         reader: &Reader,
@@ -207,7 +213,8 @@ impl LaterAccess {
     }
 }
 
-/// The user in whose self group a row is, with the person if it is that row.
+/// If a row is in a user's self group, returns that user, and the row's value if it is the `Person`
+/// row.
 fn own_row(key: &Bytes, value: Bytes) -> Option<(UserId, Option<PersonValue>)> {
     let (group, key) = keys::rows::parse(key).ok()?;
     let user = group.self_user()?;
@@ -270,7 +277,8 @@ fn pause_removed_check(meta: &mut MetaState, later: &MetaState) -> bool {
     has_ended
 }
 
-/// Ends in a restored folder, and in its `meta` state, the access that the backup has ended later.
+/// Keeps the access ended that, according to the backup, ended after the restored time. Changes
+/// `meta`, writes the changes to people and groups into [`FILE`], and returns a report.
 pub(crate) async fn keep(
     reader: &Reader,
     plan: &Plan,

@@ -62,6 +62,7 @@ impl OtherNodes for NoOtherNodes {
 pub(crate) struct FileCopy {
     /// The names of the parts, by their numbers.
     parts: BTreeMap<u64, String>,
+    /// Number of parts of the complete copy; 0 if no part is saved.
     count: u64,
     /// The time at which the original was deleted, and the name of the marker object that records
     /// it.
@@ -344,6 +345,7 @@ pub async fn compare(
     Ok(problems)
 }
 
+/// Returns a line for each of the `named` files for whose bytes or record `has` is false.
 fn lacking(named: &NamedFiles, has: impl Fn(&str) -> bool) -> Vec<String> {
     without!(BackupHasFiles => { return Vec::new(); });
     let files = named.describe(|name| !has(name)).into_iter();

@@ -39,7 +39,7 @@ struct Run {
     renewals: u64,
 }
 
-/// Where runs have their objects.
+/// The folder, in the file storage or in the backup, in which runs keep their objects.
 pub(crate) struct Place<'a> {
     pub objects: &'a Objects,
     pub folder: String,
@@ -148,6 +148,8 @@ impl Runs {
         format!("{folder}/{}-{run:016x}", self.node.0)
     }
 
+    /// Whether the object belongs to an earlier run of this data folder, and was not renewed more
+    /// often than the folder remembers.
     async fn is_earlier(&self, place: &Place<'_>, name: &str) -> Result<bool, ObjectError> {
         let mut runs = self.earlier.iter();
         let Some(run) = runs.find(|run| self.name(&place.folder, run.id) == name) else {

@@ -41,14 +41,14 @@ pub trait Archive: Send + Sync {
 /// replaced its own. Times are in milliseconds since 1970.
 #[async_trait]
 pub trait Serving: Send + Sync {
-    /// Notes that the backup had no newer claim at `at_ms`.
+    /// Records that at `at_ms`, the backup showed that no restored cluster has replaced this one.
     fn confirm(&self, at_ms: u64);
 
     /// Lets the edge serve until `end_ms`. With 0, it does not serve, and pushes wait too.
     fn set_lease(&self, end_ms: u64);
 
-    /// Until the next start, serves no clients and sends no pushes. Also closes the fence of the
-    /// uploaded files and the archive, which now belong to the other cluster.
+    /// Stops serving clients and sending pushes until the next start. Also blocks changes to the
+    /// uploaded files and the archive, which now belong to the restored cluster.
     fn give_way_to_restored(&self);
 
     /// Sends the clients away, and returns when they are gone.

@@ -154,6 +154,7 @@ impl Storage {
         }
     }
 
+    /// Whether the storage reports a version id for this object, as a bucket with versioning does.
     pub(crate) async fn has_version(&self, name: &str) -> anyhow::Result<bool> {
         let answer = self.objects.has_version(&self.full_name(name)).await;
         answer.with_context(|| format!("cannot read from {}", self.url))

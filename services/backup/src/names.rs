@@ -80,6 +80,7 @@ impl Week {
         format!("{}/log/{}", self.folder(), shard.0)
     }
 
+    /// The name, without its hash, of a [`Kind::Point`].
     pub(crate) fn point(self, shard: ShardId, index: u64, ms: u64) -> String {
         format!("{}/{index}-{ms}", self.points_folder(shard))
     }
@@ -88,10 +89,12 @@ impl Week {
         format!("{}/{after}-{last}", self.log_folder(shard))
     }
 
+    /// The name, without its hash, of a [`Kind::Lost`].
     pub(crate) fn lost(self, shard: ShardId, ms: u64) -> String {
         format!("{}/lost/{}/{ms}", self.folder(), shard.0)
     }
 
+    /// The name, without its hash, of a [`Kind::Mark`].
     pub(crate) fn mark(self, shard: ShardId, index: u64, ms: u64) -> String {
         format!("{}/{index}-at-{ms}", self.log_folder(shard))
     }

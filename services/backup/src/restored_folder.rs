@@ -164,7 +164,8 @@ impl PlaceForFiles {
         })
     }
 
-    /// Whether a node has run with this folder, or the bucket has files of these nodes.
+    /// Whether a cluster has used this place: for a folder, whether a node has run with it, and for
+    /// a bucket, whether it has files of the nodes with the ids `owners`.
     async fn is_in_use(&self, owners: Range<u32>) -> anyhow::Result<bool> {
         if !self.objects.is_shared() {
             return Ok(self.scratch.join("uploads").exists());
@@ -234,8 +235,8 @@ pub struct Restore<'a> {
 }
 
 impl Restore<'_> {
-    /// Writes the store and the uploaded files. `progress` gets the bytes that are done. Also returns
-    /// the state for [`Self::finish`].
+    /// Writes the store and the uploaded files. `progress` gets the number of bytes that are done.
+    /// Returns reports on the files and on ended access, and the meta state for [`Self::finish`].
     pub async fn run(
         &self,
         progress: &mut dyn FnMut(u64),
@@ -318,6 +319,8 @@ fn complete(
     Ok(fs::remove_file(folder.path().join(RESTORING))?)
 }
 
+/// Turns the identity from the kit into that of the restored cluster's only node. With `is_copy`,
+/// it gets a new gossip key, so that it cannot reach the real cluster by gossip.
 fn founder(mut identity: Identity, meta: &MetaState, is_copy: bool) -> anyhow::Result<Identity> {
     let record = meta.nodes.iter().find(|node| node.id == FOUNDER.0);
     let record = record.context("the backup has no record of the founder")?;

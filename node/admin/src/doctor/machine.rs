@@ -65,6 +65,7 @@ fn speed(write: io::Result<Duration>) -> Check {
     }
 }
 
+/// Returns the median duration of [`WRITES`] small synced writes in the folder `data`.
 fn synced_write(data: &Path) -> io::Result<Duration> {
     let path = data.join("doctor.tmp");
     let mut file = File::create(&path)?;
@@ -81,6 +82,7 @@ fn synced_write(data: &Path) -> io::Result<Duration> {
     Ok(times[WRITES / 2])
 }
 
+/// Checks that the limit on open files is enough for `sessions` clients over TCP.
 pub(super) fn open_files(sessions: usize) -> Check {
     let Some(limit) = getrlimit(Resource::Nofile).current else {
         return Check::good("files", "the node may open any number of files");

@@ -29,6 +29,7 @@ async fn addresses_of(host: &str) -> Vec<IpAddr> {
     found.map(|addr| addr.ip()).collect()
 }
 
+/// Checks that this node's host names resolve, and that `dns_zone`, if set, is delegated.
 pub(super) async fn resolve(running: &Running, config: &Config) -> Vec<Check> {
     let mut hosts = vec![public_host(running, config), running.at.advertise.host()];
     hosts.dedup();

@@ -102,6 +102,7 @@ async fn check_own(running: &Running, others: &[&NodeRecord]) -> Vec<Check> {
     checks
 }
 
+/// Probes the ports of another node. Returns only the failed checks.
 async fn check_other(cluster: &Cluster, record: &NodeRecord) -> Vec<Check> {
     let (id, name) = (NodeId(record.id), &name_of(record));
     let open = probe_node(cluster, id).await;
@@ -137,7 +138,8 @@ fn port_of(addr: &str) -> u16 {
     addr.parse().map_or(0, |addr: SocketAddr| addr.port())
 }
 
-/// Returns a failed check for each closed port.
+/// Returns a failed check for each protocol over which `caller`, the probing side, could not reach
+/// `port` of `node`.
 fn closed(open: Open, node: &str, port: u16, caller: &str) -> Vec<Check> {
     let protocols = [
         (

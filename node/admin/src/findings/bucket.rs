@@ -15,6 +15,7 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
     (!failures.is_empty()).then(|| failing.critical().because(&failures.join("; ")))
 }
 
+/// Returns a finding if a node that runs from a copied data folder uses the same file storage.
 pub(super) fn of_copy(survey: &Survey) -> Option<Finding> {
     let mut reports = survey.reports.values();
     let object = reports.find_map(|report| report.folder_copy.as_ref())?;

@@ -10,6 +10,7 @@ use crate::survey::Survey;
 /// events.
 const STUCK_ATTEMPTS: u32 = 6;
 
+/// Returns the detail for a finding if an event of this hook has failed [`STUCK_ATTEMPTS`] times.
 fn stuck_reason(survey: &Survey, hook: u32) -> Option<&'static str> {
     let consumers = survey
         .statuses

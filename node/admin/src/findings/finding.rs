@@ -31,6 +31,7 @@ pub(crate) struct Finding {
     pub subject: String,
     /// The id of the node that the finding is about, if any.
     pub node: Option<u32>,
+    /// The headline, such as "The backup fails".
     pub text: String,
     /// The consequence, and what to do.
     pub meaning: String,
@@ -39,6 +40,7 @@ pub(crate) struct Finding {
     pub detail: Option<String>,
     /// The command that the operator should run next.
     pub command: Option<String>,
+    /// The link to the page of the console where the operator can act.
     pub action: ProblemAction,
     /// The finding's line in `/readyz`, if it appears there.
     pub readyz: Option<String>,
@@ -146,8 +148,8 @@ impl Finding {
         phrase
     }
 
-    /// Returns the finding as one line for `status`. The line omits the detail, because `status`
-    /// needs no key on the node's machine.
+    /// Returns the finding as one line for `status`. The line omits `detail`, because anybody on
+    /// the node's machine can run `status` without authenticating.
     pub(crate) fn line(&self) -> String {
         match (&self.readyz, &self.command) {
             (Some(line), _) if self.area == Area::Clock => format!("{}: {line}", self.phrase()),

@@ -44,7 +44,9 @@ pub(crate) fn backup_in_doubt(state: &MetaState, now_ms: u64) -> Option<String> 
     is_backup_in_doubt(state, now_ms).then_some(settings.location.url)
 }
 
-/// The keys, hooks and bots of the cluster, and its check, backup and old webhooks if it may have any.
+/// Lists everything that can be paused when its creator leaves: the keys, hooks, bots and settings,
+/// and the moderation check, the backup and the webhooks from before apply version 18 if the
+/// cluster may have them.
 pub(crate) fn all_credentials(
     state: &MetaState,
     now_ms: u64,

@@ -67,7 +67,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("PUT groups/{group}/members/{user}/read", ""),
     ("PUT groups/{group}/typing", ""),
 ];
-/// The reads that are counted.
+/// The paths after `/v1/` whose successful reads are counted for each API key and group.
 const READS: [&str; 5] = [
     "groups/{group}/messages",
     "groups/{group}/messages/{seq}",
@@ -79,6 +79,7 @@ const READS: [&str; 5] = [
 /// they may contain the names of people.
 const KEPT: [&str; 4] = ["role", "region", "url", "id"];
 
+/// The state of the middleware [`watch`], which writes API requests to the audit log.
 pub(super) struct Watcher {
     pub(super) node: Arc<Node>,
     pub(super) audit: Arc<AuditLog>,
@@ -146,6 +147,8 @@ impl Watcher {
         found.map_or_else(|_| self.audit.pseudonym(name), |user| user.to_string())
     }
 
+    /// Logs `entry`, runs the request, and logs its result. The request does not run if the first
+    /// entry cannot be written.
     async fn act(
         &self,
         entry: Entry,
@@ -182,6 +185,7 @@ pub(super) async fn variables(parts: &mut Parts) -> Vec<(String, String)> {
     variables.iter().map(owned).collect()
 }
 
+/// Returns the name of a request's action in the audit log, or `None` if it gets no entry.
 fn action(method: &Method, path: &str) -> Option<String> {
     let request = format!("{method} {path}");
     match ACTIONS.iter().find(|(known, _)| *known == request) {

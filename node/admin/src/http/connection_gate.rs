@@ -77,6 +77,7 @@ pub struct ConnectionGate<A> {
 const SILENT_PART: usize = 8;
 
 impl<A> ConnectionGate<A> {
+    /// Creates a gate in front of `inner`. `handshakes` limits the concurrent TLS handshakes.
     pub(super) fn before(inner: A, handshakes: Arc<Admission>) -> Self {
         Self {
             inner,

@@ -19,6 +19,7 @@ pub(super) struct FilePermits {
     budget: FileBudget,
     connections: Arc<Semaphore>,
     sessions: Arc<Semaphore>,
+    /// When the last warning about refused clients was logged.
     warned: Mutex<Option<Instant>>,
 }
 
@@ -61,6 +62,8 @@ impl FilePermits {
         }
     }
 
+    /// The number of connections that are reserved for HTTP requests and handshakes, so that
+    /// sessions cannot take them.
     fn spare(&self) -> usize {
         self.budget.connections - self.budget.sessions
     }

@@ -84,6 +84,8 @@ fn is_for_visitors(request: &Parts) -> bool {
     }
 }
 
+/// Authenticates a request by its bearer token or, for a read, by the key in its URL. Returns the
+/// user or visitor, the user's session if one is named, and the token's [`Creator`].
 async fn holder_of(
     node: &Node,
     request: &Parts,
@@ -126,6 +128,7 @@ async fn holder_of(
     }
 }
 
+/// Computes the signature of a URL key over its holder (`user`) and its expiry time (`until`).
 fn proof(secret: &[u8; 32], user: &str, until: &str) -> String {
     let hash = blake3::keyed_hash(secret, format!("{user} {until}").as_bytes());
     hash.to_hex()[..PROOF].to_owned()

@@ -22,6 +22,7 @@ pub(crate) const PERSON: &str = "person";
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Wanted {
+    /// Whether to include the statistics of the last 24 hours.
     pub day: bool,
     pub shard_bytes: bool,
     pub largest_groups: bool,
@@ -33,6 +34,7 @@ pub(crate) struct Wanted {
 pub(crate) struct NodeReport {
     /// Why the node should receive no new clients.
     pub unready: Vec<String>,
+    /// Warnings about the node's clock.
     pub warnings: Vec<String>,
     /// Damaged logs whose last repair has failed.
     pub unrepaired_logs: usize,
@@ -42,6 +44,7 @@ pub(crate) struct NodeReport {
     pub shard_bytes: BTreeMap<u32, u64>,
     /// The shortest round trip to each other region, in milliseconds.
     pub round_trips: BTreeMap<String, f64>,
+    /// The statistics of the last 24 hours, the oldest step first.
     pub day: Vec<Step>,
     /// The largest groups in the shards that the node leads.
     pub largest_groups: Vec<LargeGroup>,
@@ -60,9 +63,10 @@ pub(crate) struct NodeReport {
     pub word_matches: BTreeMap<String, u64>,
     /// Why the last probe of `s3_bucket` failed.
     pub bucket_failure: Option<String>,
-    /// The name of an object in the file storage which shows that a copy of a data folder uses that
-    /// storage too.
+    /// The name and time of an object in the file storage which shows that a node with a copied
+    /// data folder uses that storage too.
     pub folder_copy: Option<String>,
+    /// The results of the last HTTP API requests, by the name of the API key.
     pub key_calls: CallsByName,
     pub provider_calls: CallsByName,
     pub provider_groups: BTreeMap<String, ArrivedGroups>,
@@ -72,7 +76,7 @@ pub(crate) struct NodeReport {
     pub archive_failures: Vec<String>,
     /// Names the objects of the archive that the bucket lacks.
     pub archive_loss: Option<String>,
-    /// Uploaded files that only the backup still has.
+    /// Number of uploaded files that this node has lost, and that no other node has.
     pub lost_files: u64,
     /// The numbers of the nodes to which those files were uploaded.
     pub uploaders_of_lost_files: BTreeSet<u32>,
@@ -96,6 +100,8 @@ impl NodeReport {
             || !self.provider_unconfirmed.is_empty()
     }
 
+    /// Drops everything except the results of calls to external systems and of sign-ins through
+    /// providers.
     pub(crate) fn only_calls(self) -> Self {
         Self {
             hook_calls: self.hook_calls,
@@ -117,6 +123,7 @@ pub(crate) struct ArrivedGroups {
     pub at_ms: u64,
     /// `None`: the provider sent no list.
     pub groups: Option<Vec<String>>,
+    /// Whether the person was in an allowed group.
     pub allowed: bool,
     /// Number of consecutive sign-ins, up to this one, that were refused because the person was in
     /// no allowed group.
@@ -138,6 +145,7 @@ pub(crate) struct BackupPart {
     pub failure: Option<String>,
     /// The span of time whose data a restore would lose.
     pub age_ms: u64,
+    /// The time since the last successful check of the backup, or since the backup began.
     pub checked_age_ms: u64,
     /// A restored cluster has taken over the backup.
     pub is_replaced: bool,
@@ -149,6 +157,7 @@ pub(crate) struct BackupPart {
 pub(crate) struct Certificate {
     /// `file`, `acme` or `self-signed`.
     pub source: String,
+    /// The time until the certificate expires; 0 if it has expired.
     pub left_ms: u64,
     /// Why the last ACME order failed, entirely or for some names.
     pub problem: Option<String>,
@@ -162,8 +171,11 @@ pub(crate) struct Certificate {
 pub(crate) struct Disk {
     pub size: u64,
     pub free: u64,
+    /// The space that the node keeps free.
     pub reserve: u64,
+    /// The approximate size of the store and its journal.
     pub store: u64,
+    /// How much the free space falls per day; `None` until the node has run for about an hour.
     pub growth_per_day: Option<i64>,
 }
 
@@ -173,7 +185,7 @@ impl Disk {
         self.free.saturating_sub(self.reserve)
     }
 
-    /// The time until only the reserve is left; `None`: the data does not grow.
+    /// The time until only the reserve is free; `None` if the growth is unknown or not positive.
     pub(crate) fn full_in_ms(&self) -> Option<u64> {
         let growth = self.growth_per_day.filter(|growth| *growth > 0)?;
         Some((self.room() as f64 / growth as f64 * 86_400_000.0) as u64)
@@ -198,8 +210,8 @@ pub(crate) struct GroupReport {
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct PersonReport {
-    /// Whether the user is actively using a session. Only the leader of the user's home shard knows
-    /// this.
+    /// Whether the user is actively using a session. `None` if this node does not know: only the
+    /// leader of the user's home shard does.
     pub is_in_use: Option<bool>,
     /// The results of the last push notifications that the node sent, by device.
     pub push_calls: CallsByName,

@@ -44,7 +44,7 @@ impl Step {
 pub(crate) struct Day(VecDeque<Step>);
 
 impl Day {
-    /// Adds what happened since the last call.
+    /// Adds a sample to the step with the same number, or begins a new step with it.
     pub(crate) fn add(&mut self, part: Step) {
         // Drop steps older than a day, and those that lie in the future because the clock was set
         // back.
@@ -68,8 +68,8 @@ impl Day {
         self.0.iter().cloned().collect()
     }
 
-    /// The number of bytes by which the free space falls per day. It is a linear regression over
-    /// all steps, because compactions make single steps jump.
+    /// The number of bytes by which the free space falls per day, or `None` if there are too few
+    /// steps. It is a linear regression over all steps, because compactions make single steps jump.
     pub(crate) fn growth_per_day(&self) -> Option<i64> {
         let point = |step: &Step| Some((step.number as f64, step.free_bytes? as f64));
         let points: Vec<(f64, f64)> = self.0.iter().filter_map(point).collect();

@@ -78,8 +78,8 @@ impl ClientKeys {
     }
 
     /// Loads the keys of `config`, and returns a verifier of client tokens with all of them except
-    /// those in `paused`. `is_complete` says that `config` lacks none of the shared keys for
-    /// tokens.
+    /// those in `paused`. `is_complete` is false if `config` lacks a shared key for tokens because
+    /// its value was unusable. The cluster's own secret is then not used as a fallback.
     pub(super) fn load(
         &self,
         config: &Config,
@@ -167,6 +167,7 @@ fn check_secrets(config: &Config) -> anyhow::Result<()> {
     Ok(())
 }
 
+/// Parses the public keys that are written in the configuration itself, in `jwt_public_key`.
 fn fixed_keys(config: &Config) -> anyhow::Result<Vec<Key>> {
     match config.optional("jwt_public_key") {
         Some(text) => parse(text).context("jwt_public_key"),

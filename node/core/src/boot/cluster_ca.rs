@@ -56,6 +56,7 @@ pub(super) fn give_up_key(folder: &Folder, has_other_holder: bool) -> std::io::R
     std::fs::remove_file(path).map(|()| true)
 }
 
+/// The cluster's CA, backed by the files in the data folder.
 struct FolderCa {
     folder: Folder,
     /// A task holds this lock while it writes the files of the CA.
@@ -66,6 +67,7 @@ struct FolderCa {
 #[derive(Default)]
 struct Held {
     certificate: Bytes,
+    /// The current CA, if this node has its key.
     signer: Option<Arc<ClusterCa>>,
     /// The new CA during a rotation, if this node has its key.
     next_signer: Option<Arc<ClusterCa>>,

@@ -106,7 +106,8 @@ pub(super) fn paused_keys(own: &Config, meta: &MetaState) -> Vec<&'static str> {
         .collect()
 }
 
-/// The creator of each address that a node has from the shared configuration, by its key.
+/// Who has set each shared address (of a bucket or another external service) that this node uses,
+/// by configuration key.
 pub(super) type AddressCreators = BTreeMap<&'static str, SettingCreator>;
 
 /// The creators of the shared addresses with which this node has started, and that are still set.
@@ -193,6 +194,7 @@ fn has_users(node: Option<Arc<Node>>) -> Result<bool, Fault> {
     Ok(!first.map_err(|_| Code::Unavailable)?.is_empty())
 }
 
+/// Applies changes of the shared configuration to a running node.
 struct Follower {
     node: Arc<Node>,
     own: Config,

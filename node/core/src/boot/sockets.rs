@@ -284,6 +284,8 @@ fn same_host(advertised: &str, bound: SocketAddr) -> Option<String> {
     is_everywhere.then(|| format!("{host}:{}", bound.port()))
 }
 
+/// Resolves `name`, the configured address of the socket `bound`, which is the default. If the name
+/// does not resolve, only a new node (`is_new`) fails: others use [`Advertised::recall`].
 async fn advertised(
     names: &dyn Names,
     name: Option<&str>,
@@ -335,8 +337,8 @@ async fn advertised(
     }
 }
 
-/// The address that others most probably reach: not loopback, and of the same family as the
-/// socket. `found` has at least one address.
+/// Chooses the address in `found` that others most probably reach. It prefers one that is loopback
+/// only if `bound` is, and then one of the same IP family as `bound`.
 fn best(found: &[SocketAddr], bound: SocketAddr) -> SocketAddr {
     let is_local = bound.ip().is_loopback();
     let rank = |addr: &&SocketAddr| {

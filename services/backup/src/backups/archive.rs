@@ -86,8 +86,8 @@ impl Backups {
         Ok(())
     }
 
-    /// Saves the shard's objects that the backup lacks. Removes the objects that are in use from
-    /// `copies`, and adds those that can be neither found there nor read to `missing`.
+    /// Saves the shard's archived objects that the backup lacks, and adds those that the bucket has
+    /// lost too to `missing`. Removes all objects that the shard uses from `copies`.
     async fn save_parts(
         &self,
         repository: &Repository,
@@ -114,7 +114,8 @@ impl Backups {
         Ok(())
     }
 
-    /// Marks a copy that its group no longer uses, and erases it when it is due.
+    /// Marks the backup's copy of an archived object as unused if its group no longer uses it, and
+    /// erases it once it has expired. Only acts if `led` has the group's home or birth shard.
     async fn retire(
         &self,
         repository: &Repository,

@@ -26,7 +26,8 @@ impl<'a> Replicas<'a> {
         }
     }
 
-    /// Whether the backup lacks a file that was left to another node.
+    /// Whether this node has skipped a file that the backup lacks, because another node will save
+    /// it.
     pub(super) fn has_left_work(&self) -> bool {
         self.has_left_work.load(Ordering::Relaxed)
     }

@@ -31,14 +31,15 @@ impl Backups {
             .collect()
     }
 
-    /// Lets purges go on without the backup.
+    /// Lets all Raft logs on this node be purged without waiting for the backup.
     pub(super) fn release_logs(&self) {
         for (_, raft) in self.replicas() {
             raft.keep_log_after(None);
         }
     }
 
-    /// Holds each purge back until the leader has saved its entries. Runs until it is dropped.
+    /// Delays each purge of a Raft log until the shard's leader has backed up those entries, for at
+    /// most [`PATIENCE`]. Runs until it is dropped.
     pub(super) async fn keep_logs(&self) {
         let mut known: BTreeMap<ShardId, Weak<RaftShard>> = BTreeMap::new();
         let mut unsaved_since: BTreeMap<ShardId, Instant> = BTreeMap::new();

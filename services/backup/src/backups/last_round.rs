@@ -25,8 +25,9 @@ const NEW_LEADER: Duration = Duration::from_millis(500);
 const POLL: Duration = Duration::from_millis(20);
 
 impl Backups {
-    /// Sends the clients away, and then saves all that they have written. Call this after the
-    /// hand-over, while the node still votes. A failure is only logged: the node must stop.
+    /// Disconnects the clients, and then backs up all that they have written. Call this after the
+    /// node has handed over its leaderships, while it still votes. A failure is only logged,
+    /// because the node must stop.
     pub async fn save_before_stop(&self) {
         if self.active_settings().is_none() {
             return;
@@ -91,6 +92,7 @@ impl Backups {
     }
 }
 
+/// Handles [`SAVE_LOGS`]: waits for a new round to save the logs, and returns the progress.
 pub(super) async fn answer(backups: Weak<Backups>) -> Result<Progress, Fault> {
     let backups = backups.upgrade().ok_or(Code::Unavailable)?;
     let round = timeout(WAIT, backups.next_round_of(Task::Logs)).await;

@@ -37,7 +37,8 @@ impl Served {
         folder.write(FILE, &serde_json::to_vec(&self)?)
     }
 
-    /// Notes a lease that begins at `since_ms`. Returns false instead if the cluster is replaced.
+    /// Records a lease for serving clients that begins at `since_ms`, and returns true. If a
+    /// restored cluster has replaced this one, records nothing and returns false.
     pub(super) fn renew(&mut self, since_ms: u64) -> bool {
         if !self.is_replaced {
             self.last_ms = Some(since_ms);

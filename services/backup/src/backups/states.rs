@@ -83,6 +83,8 @@ impl Backups {
         Ok(())
     }
 
+    /// Verifies the backup of each shard that this node leads, and saves the states that are due.
+    /// With `is_asked`, also saves a new state of each shard that is already restorable.
     async fn save_each_state(&self, repository: &Repository, is_asked: bool) -> anyhow::Result<()> {
         let (cluster, mut result) = (&self.node.cluster, Ok(()));
         let mut pages = ListedPages::default();
@@ -103,8 +105,8 @@ impl Backups {
         result
     }
 
-    /// Saves the kit. Returns false if that is the task of another node, which reports its own
-    /// failures.
+    /// Saves the [`Kit`] with the cluster's keys and configuration, and returns true. Returns false
+    /// if that is the task of another node, which reports its own failures.
     async fn save_kit(&self, repository: &Repository) -> anyhow::Result<bool> {
         let cluster = &self.node.cluster;
         let (placement, me) = (cluster.view.placement(), cluster.me());

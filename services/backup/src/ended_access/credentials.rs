@@ -49,10 +49,11 @@ pub(super) enum Credential {
 }
 
 impl Credential {
-    /// Whether this credential has ended after a command. `None`: the command does not concern it.
+    /// Returns `Some(true)` if the command ends this credential, `Some(false)` if the credential is
+    /// valid after it, and `None` if the command does not concern it.
     ///
-    /// The log also has the commands that the shard refused, and anybody who knows a webhook or a link
-    /// can ask to revoke it. So this checks the sender's right, as the shard does.
+    /// The log also has the commands that the shard refused, and anybody who knows a webhook or a
+    /// link can ask to revoke it. So this checks the sender's right, as the shard does.
     fn is_ended_by(&self, op: &Op, is_admin: impl Fn(&[u8]) -> bool) -> Option<bool> {
         match (self, op) {
             (_, Op::ChangeSignIn(command)) => self.is_ended_by_change(command.change.as_ref()?),
@@ -227,7 +228,7 @@ fn parse_admin(key: &[u8], value: &Bytes) -> Option<(GroupId, UserId)> {
     (is_member && authority.role >= Role::Admin as i32).then_some((group, user))
 }
 
-/// The time of the last news about a credential, and whether it had ended then.
+/// The time of the latest row or command about a credential, and whether it was ended by that.
 type Verdict = (u64, bool);
 
 #[derive(Default)]
@@ -262,7 +263,8 @@ impl RestoredCredentials {
         }
     }
 
-    /// Takes a row of a state that was saved at `ms`.
+    /// Marks the restored credentials as ended that this row no longer has. The row is from a state
+    /// that was saved at `ms`.
     pub(super) fn add_later_row(&mut self, key: &[u8], value: &Bytes, ms: u64) {
         if let Some((place, change, remaining)) = parse(key, value)
             && let Some(row) = self.rows.get_mut(&place)
@@ -276,7 +278,8 @@ impl RestoredCredentials {
         }
     }
 
-    /// Takes a command that was proposed at `ms`. The restore may have applied it.
+    /// Records the effect on the restored credentials of a command that was proposed at `ms`. The
+    /// restored store may already include that command.
     pub(super) fn add_command(&mut self, group: GroupId, op: &Op, ms: u64) {
         let admins = &self.admins;
         let is_admin = |user: &[u8]| {

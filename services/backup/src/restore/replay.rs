@@ -132,6 +132,7 @@ impl Replay<'_> {
         Ok(self.machines.get_mut(&shard.id))
     }
 
+    /// Whether the backup of this shard ends before the restored time. False for `None`.
     fn is_short(&self, shard: Option<ShardId>) -> bool {
         let mut short = self.plan.short_shards.iter();
         short.any(|(id, _)| Some(*id) == shard)
@@ -210,7 +211,8 @@ impl Replay<'_> {
         })
     }
 
-    /// Compares the groups with those that the running cluster had after the same batch.
+    /// Fails if the replayed groups differ from those in `state`, which the running cluster saved
+    /// after the same batch. Skips the comparison if batches are still `waiting` to be applied.
     fn compare(&mut self, shard: &Shard, state: &Point, waiting: &Tail) -> anyhow::Result<()> {
         if !waiting.is_empty() {
             return Ok(());

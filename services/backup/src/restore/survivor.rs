@@ -100,6 +100,8 @@ impl Survivor {
         Ok(slots.1 >= shard.made.0)
     }
 
+    /// Returns the meta state from the node's own replica with its whole log applied, or `None` if
+    /// the node has no replica of the meta shard.
     fn replica_of_meta(&self) -> anyhow::Result<Option<MetaState>> {
         let stored = self
             .state

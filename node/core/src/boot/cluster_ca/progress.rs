@@ -15,9 +15,13 @@ pub(in crate::boot) const PROGRESS_FILE: &str = "ca-change.json";
 /// The last step that this node has taken. The certificates are DER.
 #[derive(Default, Serialize, Deserialize)]
 pub(super) struct Progress {
+    /// The number of the rotation.
     pub(super) number: u32,
+    /// A [`CaStep`], as its number.
     pub(super) step: i32,
+    /// The certificate of the old CA.
     pub(super) former: Vec<u8>,
+    /// The certificate of the new CA.
     pub(super) next: Vec<u8>,
     /// This node's certificate from the new CA, until it is in `node.crt`.
     pub(super) certificate: Vec<u8>,
@@ -41,6 +45,7 @@ pub(in crate::boot) fn ca_after_switch(folder: &Folder) -> anyhow::Result<Option
 }
 
 impl Progress {
+    /// Whether the new CA's files are due to replace the old ones, and have not all done so yet.
     fn is_switching(&self) -> bool {
         self.step >= CaStep::Show as i32 && !self.certificate.is_empty()
     }

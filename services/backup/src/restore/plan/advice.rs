@@ -41,6 +41,8 @@ pub(super) async fn explain(
     Ok(lines.join("\n"))
 }
 
+/// Suggests a restorable time from `periods`. `with_loss` is a request with `accepts_loss` that
+/// would work, if there is one.
 fn advice(wanted: Wanted, periods: &[Period], with_loss: Option<Wanted>) -> String {
     // The operator wants the state before a mistake, so suggest an earlier time if there is one.
     let at_ms = wanted.at_ms.unwrap_or(u64::MAX);
