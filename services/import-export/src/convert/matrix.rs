@@ -98,6 +98,13 @@ fn decrypted(event: &Value) -> &Value {
     event.get("decrypted").unwrap_or(event)
 }
 
+/// Whether the event changes the room's state. Any member can send an event of any type without a
+/// `state_key`, or with a key that the type does not use, but such an event changes nothing.
+fn changes_state(event: &Value) -> bool {
+    let key = event["state_key"].as_str();
+    key.is_some_and(|key| key.is_empty() || event["type"] == "m.room.member")
+}
+
 impl Room {
     /// Updates the room's state with an event. Call it for each event, in the room's order.
     fn note(&mut self, event: &Value) -> anyhow::Result<()> {
@@ -116,6 +123,12 @@ impl Room {
         let is_message = self.is_message(event);
         self.history.note(event, is_message);
         match text(&event["type"]) {
+            "m.reaction" if content["m.relates_to"]["key"].is_string() => {
+                let relation = &content["m.relates_to"];
+                let responses = self.reactions.entry(text(&relation["event_id"]).to_owned());
+                add_reaction(responses.or_default(), sender, text(&relation["key"]));
+            }
+            _ if !changes_state(event) => {}
             "m.room.create" => {
                 sender.clone_into(&mut self.creator);
                 if WITH_CREATORS.contains(&text(&content["room_version"])) {
@@ -139,11 +152,6 @@ impl Room {
                 if let Some(name) = content["displayname"].as_str().or(former) {
                     name.clone_into(&mut presence.name);
                 }
-            }
-            "m.reaction" if content["m.relates_to"]["key"].is_string() => {
-                let relation = &content["m.relates_to"];
-                let responses = self.reactions.entry(text(&relation["event_id"]).to_owned());
-                add_reaction(responses.or_default(), sender, text(&relation["key"]));
             }
             _ => {}
         }

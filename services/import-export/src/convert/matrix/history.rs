@@ -71,10 +71,8 @@ impl History {
         let before = before.unwrap_or(&event["unsigned"]["prev_content"]);
         match text(&event["type"]) {
             _ if is_message => self.add_message(event["origin_server_ts"].as_u64().unwrap_or(0)),
+            _ if !super::changes_state(event) => {}
             "m.room.create" => self.setting = self.setting.or(Some(MembershipLevel::Outside)),
-            // Ignore events without a `state_key`: anybody can send an event of the types below
-            // that does not change the state.
-            _ if !event["state_key"].is_string() => {}
             "m.room.history_visibility" => {
                 if self.setting.is_none() && before["history_visibility"].is_string() {
                     self.is_guess = false;

@@ -75,7 +75,7 @@ fn matrix_knows_the_creator_the_muted_and_those_who_left() {
         member("@a", "Ada", "join"),
         member("@b", "Bo", "leave"),
         member("@z", "Zoe", "join"),
-        json!({ "type": "m.room.power_levels", "content": { "users": { "@a": -1 } } }),
+        json!({ "type": "m.room.power_levels", "state_key": "", "content": { "users": { "@a": -1 } } }),
     ];
     let export = json!({ "room_creator": "Zoe", "messages": events });
     let (room, members) = &draft(Origin::Matrix, &[("export.json", export)]).groups[0];
@@ -145,8 +145,8 @@ fn additional_creators_are_admins_only_where_the_version_has_them() {
     for (version, role) in [("12", Role::Admin), ("11", Role::ReadOnly)] {
         let content = json!({ "room_version": version, "additional_creators": ["@b", "@absent"] });
         let events = json!([
-            { "type": "m.room.create", "room_id": "!r", "sender": "@a", "content": content },
-            { "type": "m.room.power_levels", "content": { "events_default": 50 } },
+            { "type": "m.room.create", "state_key": "", "room_id": "!r", "sender": "@a", "content": content },
+            { "type": "m.room.power_levels", "state_key": "", "content": { "events_default": 50 } },
             { "type": "m.room.member", "state_key": "@b", "content": { "membership": "join" } },
         ]);
         let export = json!({ "messages": events });
@@ -155,5 +155,28 @@ fn additional_creators_are_admins_only_where_the_version_has_them() {
             members,
             &[Member::new("@a", Role::Owner), Member::new("@b", role)]
         );
+    }
+}
+
+#[test]
+fn only_state_events_change_a_room_of_matrix() {
+    for (key, is_state) in [
+        (json!(""), true),
+        (json!("@a"), false),
+        (Value::Null, false),
+    ] {
+        let event = |kind: &str, content: Value| json!({ "type": kind, "room_id": "!r", "sender": "@a", "state_key": key, "content": content });
+        let events = [
+            event("m.room.create", json!({})),
+            event("m.room.join_rules", json!({ "join_rule": "public" })),
+            event("m.room.power_levels", json!({ "users": { "@a": 100 } })),
+            json!({ "type": "m.room.message", "event_id": "$1", "origin_server_ts": 1, "sender": "@a", "content": { "body": "hi" } }),
+        ];
+        let export = json!({ "messages": events });
+        let (room, members) = &draft(Origin::Matrix, &[("export.json", export)]).groups[0];
+        assert_eq!(room.open, is_state, "{key}");
+        assert_eq!(room.unknown_roles, !is_state, "{key}");
+        assert_eq!(room.history_from_join, !is_state, "{key}");
+        assert_eq!(members[0].role == Role::Owner, is_state, "{key}");
     }
 }
