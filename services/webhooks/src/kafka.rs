@@ -24,7 +24,15 @@ pub(crate) const PORT: u16 = 9092;
 /// belong, and all nodes must soon agree about that.
 const PARTITIONS_LIFE: Duration = Duration::from_secs(10);
 /// The fields that an event loses if it is too large for the topic.
-const LARGE_FIELDS: [&str; 5] = ["text", "files", "mentions", "topic", "announcement"];
+const LARGE_FIELDS: [&str; 7] = [
+    "text",
+    "data",
+    "files",
+    "mentions",
+    "mention_subs",
+    "topic",
+    "announcement",
+];
 
 /// The producer for one Kafka topic.
 pub(crate) struct Kafka {

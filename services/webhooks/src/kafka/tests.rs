@@ -78,3 +78,20 @@ async fn a_failure_tells_how_many_events_the_topic_has() {
     let (written, _) = write(&[100], 1, usize::MAX).await;
     assert_eq!(written.unwrap_err().why.code, Code::TooLarge);
 }
+
+#[test]
+fn an_event_that_is_too_large_loses_all_its_content() {
+    for field in [
+        "text",
+        "data",
+        "files",
+        "mentions",
+        "mention_subs",
+        "topic",
+        "announcement",
+    ] {
+        let mut event = json!({ "data": { "seq": 1, field: "large" } });
+        assert!(remove_content(&mut event), "{field}");
+        assert_eq!(event["data"], json!({ "seq": 1, "too_large": true }));
+    }
+}
