@@ -92,6 +92,7 @@ impl Hooks {
             })?;
             Ok(group.to_bytes())
         });
+        server::check_login(&url.parse().map_err(|_| invalid(EXPECTED.to_owned()))?)?;
         let mut random = [0; 32];
         self.cluster_port.random(&mut random);
         let hook = Hook {

@@ -101,6 +101,17 @@ impl Server {
     }
 }
 
+/// Refuses a Kafka URL with `TOKEN@`, which would connect without logging in. This is only for new
+/// hooks: a stored one may work with a broker that needs no login.
+pub(crate) fn check_login(url: &Url) -> Result<(), Fault> {
+    let has_token = !url.username().is_empty() && url.password().is_none();
+    if has_token && matches!(url.scheme(), "kafka" | "kafka+tls") {
+        let detail = "Kafka accepts no token: put USER:PASSWORD@ before the host";
+        return Err(Fault::new(Code::Invalid, detail));
+    }
+    Ok(())
+}
+
 pub(crate) fn unavailable(why: impl Display) -> Fault {
     Fault::new(Code::Unavailable, why.to_string())
 }

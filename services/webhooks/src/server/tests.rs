@@ -49,3 +49,21 @@ fn a_url_names_the_mechanism_of_its_password() {
         assert_eq!((server.mechanism, &*server.name), (expected, "chat"));
     }
 }
+
+#[test]
+fn a_token_for_kafka_is_refused_only_in_a_new_hook() {
+    for (url, is_accepted) in [
+        ("kafka://token@a.example/chat", false),
+        ("kafka+tls://token@a.example/chat", false),
+        ("kafka://ann:secret@a.example/chat", true),
+        ("kafka://a.example/chat", true),
+        ("nats://token@a.example/chat", true),
+    ] {
+        assert_eq!(
+            check_login(&url.parse().unwrap()).is_ok(),
+            is_accepted,
+            "{url}"
+        );
+        assert!(parse(url).is_ok(), "{url}");
+    }
+}
