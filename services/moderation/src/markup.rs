@@ -26,7 +26,8 @@ fn is_mark(byte: u8) -> bool {
 }
 
 /// Skips the link target at the start of `rest`, the text after `](`. Returns all of `rest` if the
-/// target has no closing parenthesis, or contains neither `:` nor `&`.
+/// target has no closing parenthesis, or if apps show it as text. They hide only an empty target
+/// and an absolute URL, whose `:` may be a character reference.
 fn after_address(rest: &str) -> &str {
     let (mut depth, mut closing, mut previous) = (1, None, ' ');
     let end = rest.find(|letter: char| {
@@ -43,7 +44,8 @@ fn after_address(rest: &str) -> &str {
         previous = if previous == '\\' { 'x' } else { letter };
         depth == 0
     });
-    let end = end.filter(|end| rest[..*end].contains([':', '&']));
+    let is_hidden = |target: &str| target.trim().is_empty() || target.contains([':', '&']);
+    let end = end.filter(|end| is_hidden(&rest[..*end]));
     end.map_or(rest, |end| &rest[end + 1..])
 }
 

@@ -47,6 +47,12 @@ fn a_word_is_found_as_apps_show_it() {
 }
 
 #[test]
+fn an_empty_link_target_is_hidden_but_a_relative_one_is_shown() {
+    let found = "s[pa]()m|s[pa]( )m|s[pa](\n)m|s![pa]()m|s[]()pam";
+    judge(list("spam", "", ""), found, "s[pa](/x)m|s[pa](#x)m");
+}
+
+#[test]
 fn phrases_parts_and_open_ends() {
     let found = "Buy \n now|buy\u{a0}now|buy \u{200b} now|buy *now*|won’t pay|casinos|f***|c++!|a.example/x|megalotto5";
     let passed = "buy nowhere|buynow|minicasino|fine|abc++|data.example";
