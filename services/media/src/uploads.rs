@@ -128,6 +128,14 @@ impl Uploads {
     /// Locks an upload of this user. If another request holds the lock and only waits for data,
     /// cancels it: the client has a new connection, and the old one may never end by itself.
     pub(crate) async fn take(&self, file: &ObjectId, user: UserId) -> Result<Open, Fault> {
+        // Check the owner first, so that no other user can cancel a request.
+        let path = self.path(file);
+        let record = tokio::fs::read(path.with_extension(RECORD)).await;
+        let record = StoredUpload::decode(&record.map_err(io_fault)?[..])
+            .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
+        if record.user != user.to_bytes() {
+            return Err(missing());
+        }
         let turn = {
             let mut turns = self.turns.lock();
             if turns.len() > TURNS_MAX {
@@ -138,11 +146,9 @@ impl Uploads {
             turn.clone()
         };
         let guard = turn.lock.lock_owned().await;
-        let path = self.path(file);
-        let record = tokio::fs::read(path.with_extension(RECORD)).await;
-        let record = StoredUpload::decode(&record.map_err(io_fault)?[..])
-            .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
-        if record.user != user.to_bytes() {
+        // The request that held the lock may have finished or deleted the upload.
+        let exists = tokio::fs::try_exists(path.with_extension(RECORD)).await;
+        if !exists.map_err(io_fault)? {
             return Err(missing());
         }
         Ok(Open {
@@ -258,5 +264,40 @@ impl Open {
             }
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{NodeId, RegionId, Slot};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn only_the_owner_of_an_upload_cancels_its_request() {
+        let folder = tempfile::tempdir().unwrap();
+        let uploads = Uploads::open(folder.path()).unwrap();
+        let [owner, other] = [1, 2].map(|n| UserId::new(RegionId(1), Slot(1), [n; 11]));
+        let file = ObjectId::new(NodeId(1), [1; 16]);
+        let record = StoredUpload {
+            user: owner.to_bytes(),
+            ..StoredUpload::default()
+        };
+        uploads.create(&file, &record).unwrap();
+        let open = uploads.take(&file, owner).await.unwrap();
+
+        let refused = open.stop.run_until_cancelled(uploads.take(&file, other));
+        let refused = refused.await.expect("the owner's request continues");
+        assert_eq!(refused.err().unwrap().code, Code::TargetNotFound);
+        assert!(!open.stop.is_cancelled());
+
+        // The owner's next request waits for the lock, and then notices that the upload is gone.
+        let first = async move {
+            open.stop.cancelled().await;
+            open.delete().await.unwrap();
+            drop(open);
+        };
+        let ((), second) = tokio::join!(first, uploads.take(&file, owner));
+        assert_eq!(second.err().unwrap().code, Code::TargetNotFound);
     }
 }
