@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::http::{HeaderMap, StatusCode, Uri, header};
+use axum::http::{HeaderMap, HeaderName, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::get;
 use bytes::Bytes;
@@ -121,11 +121,6 @@ fn answer(
     tag: &str,
     request: &HeaderMap,
 ) -> Response {
-    let asks = |name, text: &str| {
-        let values = request.get_all(name).iter();
-        let mut items = values.filter_map(|value| value.to_str().ok());
-        items.any(|items| items.split(',').any(|item| item.trim().starts_with(text)))
-    };
     let lifetime = match has_hash(name) {
         true => "public, max-age=31536000, immutable",
         // Browsers keep the file, but ask whether it is still current.
@@ -139,15 +134,30 @@ fn answer(
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
         (header::REFERRER_POLICY, "no-referrer"),
     ];
-    if asks(header::IF_NONE_MATCH, tag) || asks(header::IF_NONE_MATCH, &format!("W/{tag}")) {
+    if items(request, header::IF_NONE_MATCH).any(|item| item.trim_start_matches("W/") == tag) {
         return (StatusCode::NOT_MODIFIED, common).into_response();
     }
     let kind = (header::CONTENT_TYPE, content_type(name));
-    if !gzip.is_empty() && asks(header::ACCEPT_ENCODING, "gzip") {
+    if !gzip.is_empty() && items(request, header::ACCEPT_ENCODING).any(accepts_gzip) {
         let encoding = (header::CONTENT_ENCODING, "gzip");
         return (common, [kind, encoding], gzip).into_response();
     }
     (common, [kind], plain).into_response()
+}
+
+/// The comma-separated items of all headers with this name.
+fn items(request: &HeaderMap, name: HeaderName) -> impl Iterator<Item = &str> {
+    let values = request.get_all(name).into_iter();
+    let lists = values.filter_map(|value| value.to_str().ok());
+    lists.flat_map(|list| list.split(',')).map(str::trim)
+}
+
+/// Whether an item of `Accept-Encoding` names gzip with a weight above zero.
+fn accepts_gzip(item: &str) -> bool {
+    let (coding, weight) = item.split_once(';').unwrap_or((item, "q=1"));
+    let weight = weight.trim().trim_start_matches(['q', 'Q', '=']);
+    coding.trim().eq_ignore_ascii_case("gzip")
+        && weight.parse::<f32>().is_ok_and(|weight| weight > 0.0)
 }
 
 /// Whether the name has a hash of the content, as in `chunk-4YQ7KZ2M.js`.
@@ -210,6 +220,24 @@ mod tests {
         assert!(is_plain_path("pictures/a-b_2.png"));
         for name in ["../a", "a/../../b", "/etc/a", "a//b", ".git/a", "%2e%2e/a"] {
             assert!(!is_plain_path(name), "{name}");
+        }
+    }
+
+    #[test]
+    fn only_a_client_that_accepts_gzip_gets_it() {
+        for (accepted, is_compressed) in [
+            ("gzip", true),
+            ("br;q=0, GZIP ; Q=0.5", true),
+            ("gzip;q=0", false),
+            ("br, gzip; q=0.000", false),
+            ("gzipped", false),
+            ("", false),
+        ] {
+            let mut request = HeaderMap::new();
+            request.insert(header::ACCEPT_ENCODING, accepted.parse().unwrap());
+            let page = answer(INDEX, (Bytes::new(), &[1]), "tag", &request);
+            let encoding = page.headers().get(header::CONTENT_ENCODING);
+            assert_eq!(encoding.is_some(), is_compressed, "{accepted}");
         }
     }
 
