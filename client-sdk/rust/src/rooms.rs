@@ -145,6 +145,10 @@ impl Rooms {
     pub(crate) fn take_over_stream(&self, group: GroupId, seq: u64) -> oneshot::Receiver<()> {
         let (sender, taken_over) = oneshot::channel();
         let mut state = self.lock();
+        if state.has_ended {
+            // Dropping the sender makes the receiver fail.
+            return taken_over;
+        }
         state.writers.retain(|_, writer| !writer.is_closed());
         if let Some(earlier) = state.writers.insert((group, seq), sender) {
             // A send error means that the earlier writer was just dropped.
@@ -159,5 +163,24 @@ impl Rooms {
         state.has_ended = true;
         state.readers.clear();
         state.writers.clear();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use folkmoot_wire::{RegionId, Slot};
+
+    use super::*;
+
+    #[test]
+    fn writers_from_before_and_after_the_end_of_the_client_learn_of_it() {
+        let rooms = Rooms::default();
+        let group = GroupId::new(RegionId(1), Slot(1), [1; 11]);
+        let before = rooms.take_over_stream(group, 1);
+        rooms.shut();
+        let after = rooms.take_over_stream(group, 2);
+        for mut writer in [before, after] {
+            assert_eq!(writer.try_recv(), Err(oneshot::error::TryRecvError::Closed));
+        }
     }
 }
