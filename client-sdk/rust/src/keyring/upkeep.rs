@@ -3,12 +3,13 @@
 //! restart.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::{Code, Fault, GroupId, limits};
-use futures_util::future::join_all;
+use futures_util::future::{FutureExt, join_all};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
@@ -225,8 +226,8 @@ impl Upkeep {
             Arc::clone(&self.keyring),
             self.heads.remove(&group).unwrap_or_default(),
         );
-        self.jobs.spawn(async move {
-            let result = match group.is_encrypted() {
+        let check = async move {
+            match group.is_encrypted() {
                 true => keyring.check(group, &head).await.map(|()| Vec::new()),
                 false => {
                     let unchecked = keyring.unchecked().await;
@@ -235,9 +236,10 @@ impl Upkeep {
                     }
                     unchecked
                 }
-            };
-            (group, result)
-        });
+            }
+        };
+        self.jobs
+            .spawn(catch_panic(check).map(move |result| (group, result)));
     }
 
     fn finished(&mut self, group: GroupId, result: Result<Unchecked>) {
@@ -262,5 +264,25 @@ impl Upkeep {
                 .keyring
                 .log(&format!("{group} waits for a change: {error}")),
         }
+    }
+}
+
+/// Turns a panic of a check into a transient error, so that the check is retried.
+fn catch_panic(
+    check: impl Future<Output = Result<Unchecked>>,
+) -> impl Future<Output = Result<Unchecked>> {
+    AssertUnwindSafe(check).catch_unwind().map(|caught| {
+        caught.unwrap_or_else(|_| Err(Fault::new(Code::Unavailable, "the check panicked").into()))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_check_that_panics_fails_with_a_transient_error() {
+        let result = catch_panic(async { panic!("a bug in the check") }).await;
+        assert!(is_transient(&result.unwrap_err()));
     }
 }
