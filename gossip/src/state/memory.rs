@@ -38,6 +38,7 @@ struct Peers {
 
 struct Shared {
     cluster: String,
+    me: NodeId,
     table: Table,
     peers: Mutex<Peers>,
     outbox: Outbox,
@@ -55,6 +56,7 @@ impl MemoryState {
     pub fn start(cluster: &str, me: NodeId, incarnation: u64, link: Arc<dyn StateLink>) -> Self {
         let shared = Arc::new(Shared {
             cluster: cluster.to_owned(),
+            me,
             table: Table::new(me, incarnation),
             peers: Mutex::default(),
             outbox: Outbox::new(link),
@@ -87,7 +89,7 @@ impl Shared {
         let next = {
             let mut peers = self.peers.lock();
             for node in self.table.nodes().into_keys() {
-                if peers.active.contains(&node) {
+                if node == self.me || peers.active.contains(&node) {
                     peers.away.remove(&node);
                 } else {
                     peers.away.entry(node).or_insert(now);

@@ -211,6 +211,11 @@ async fn dead_nodes_are_forgotten_and_do_not_return(kind: StateKind) {
             "then forgotten everywhere"
         );
     }
+    nodes[0].set("a", "late").unwrap();
+    until("a living node still sends its own values", || {
+        published(&nodes[1], 1, "a").as_deref() == Some("late")
+    })
+    .await;
 }
 
 async fn values_of_another_cluster_are_ignored(kind: StateKind) {
