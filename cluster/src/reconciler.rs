@@ -37,7 +37,6 @@ use crate::leader::voter_change::timing;
 use crate::peers::rpc_client::{Class, RpcClient};
 use crate::replica::change_feed::Applied;
 use crate::replica::leader_watch::LeaderWatch;
-use crate::replica::meta_shard::MetaShard;
 use crate::resubscriber::Resubscriber;
 use crate::shared::Shared;
 
@@ -99,7 +98,7 @@ impl Reconciler {
             }
             let meta = Arc::clone(self.shared.view.placement().state());
             if self.shared.meta.raft().is_some() && meta.version > kept {
-                if let Err(error) = MetaShard::keep(&*self.shared.store, &meta) {
+                if let Err(error) = self.shared.meta.keep_current() {
                     let _ = self.fatal.send(error.to_string()).await;
                     return;
                 }

@@ -11,7 +11,7 @@ use folkmoot_wire::{Code, NodeId, ShardId};
 use super::Reconciler;
 use crate::deps::StartError;
 use crate::leader::voter_change::VoterChange;
-use crate::replica::meta_shard::{MetaReplica, MetaShard};
+use crate::replica::meta_shard::MetaReplica;
 use crate::replica::state_machine::MetaMachine;
 
 impl Reconciler {
@@ -28,7 +28,7 @@ impl Reconciler {
             Err(fault) => return Err(StartError::Found(fault)),
         }
         // The next start reads this state.
-        MetaShard::keep(&*self.shared.store, self.shared.view.placement().state())?;
+        self.shared.meta.keep_current()?;
         Ok(())
     }
 

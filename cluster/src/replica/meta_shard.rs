@@ -21,7 +21,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, limits};
 use futures_util::future::join_all;
-use parking_lot::RwLock;
+use parking_lot::{Mutex, RwLock};
 use prost::Message;
 use tokio::time::{sleep, sleep_until, timeout};
 use tokio_util::sync::CancellationToken;
@@ -66,6 +66,8 @@ pub struct MetaShard {
     view: Arc<ClusterView>,
     store: Arc<dyn Store>,
     replica: Opaque<RwLock<Option<MetaReplica>>>,
+    /// Held while the meta state is saved, so that an older state never overwrites a newer one.
+    saving: Mutex<()>,
 }
 
 impl MetaShard {
@@ -76,6 +78,7 @@ impl MetaShard {
             view,
             store,
             replica: Opaque::default(),
+            saving: Mutex::default(),
         }
     }
 
@@ -103,6 +106,13 @@ impl MetaShard {
         );
         store.write(batch)?;
         store.sync()
+    }
+
+    /// Saves the current meta state with [`MetaShard::keep`]. Concurrent calls take turns.
+    pub(crate) fn keep_current(&self) -> Result<(), StoreError> {
+        let _saving = self.saving.lock();
+        let state = Arc::clone(self.view.placement().state());
+        Self::keep(&*self.store, &state)
     }
 
     /// The replica, if this node votes.
@@ -315,10 +325,10 @@ impl MetaShard {
         let node_reply::Reply::Meta(state) = reply else {
             return None;
         };
-        if !self.view.set_meta(state.clone()) {
+        if !self.view.set_meta(state) {
             return Some(false);
         }
-        if let Err(error) = Self::keep(&*self.store, &state) {
+        if let Err(error) = self.keep_current() {
             tracing::error!(%error, "cannot save the copy of the meta state");
         }
         Some(true)

@@ -181,3 +181,18 @@ async fn an_old_meta_shard_refuses_changes_and_names_its_dead_voter() {
     assert_eq!(fault.code, Code::Unavailable);
     assert!(fault.detail.contains("start node 1 with"), "{fault}");
 }
+
+#[test]
+fn a_delayed_save_stores_the_newest_state() {
+    let meta = meta(NodeId(2), state(2, 1));
+    std::thread::scope(|scope| {
+        let _saving = meta.saving.lock();
+        scope.spawn(|| meta.adopt(node_reply::Reply::Meta(state(2, 2))));
+        while meta.version() < 2 {
+            std::thread::yield_now();
+        }
+        assert!(meta.view.set_meta(state(2, NEWEST)));
+    });
+    let stored = MetaShard::stored(&*meta.store).unwrap();
+    assert_eq!(stored, Some(state(2, NEWEST)));
+}
