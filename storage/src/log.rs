@@ -57,8 +57,8 @@ pub fn read_entries_back(
     Ok(entries)
 }
 
-/// The key range of the entries with `after < seq < before` (0: no bound). `None` if `after` is the
-/// highest seq.
+/// The key range of the entries with `after < seq < before`. A `before` of 0 means no upper bound.
+/// `None` if `after` is `u64::MAX`.
 fn between(group: &GroupId, after: u64, before: u64) -> Option<(Bytes, Bytes)> {
     let from = keys::log::key(group, after.checked_add(1)?);
     let to = match before {

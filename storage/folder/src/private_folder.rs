@@ -21,9 +21,9 @@ pub fn create(path: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Returns `mode` without the permissions of others, and without those of the group unless it may
-/// write. `None` leaves a mode that an operator has chosen on purpose: others have no permissions,
-/// or may even write.
+/// Returns `mode` without the permissions of others. Also removes those of the group, unless the
+/// group may write. Returns `None` if the mode should stay, because an operator seems to have
+/// chosen it: others have either no permissions or write permission.
 fn closed(mode: u32) -> Option<u32> {
     let is_chosen = mode & 0o007 == 0 || mode & 0o002 != 0;
     let taken = if mode & 0o020 == 0 { 0o077 } else { 0o007 };

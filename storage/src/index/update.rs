@@ -56,8 +56,8 @@ fn keys_of(place: &[u8], user: &UserId, entry: &Entry) -> (Bytes, Bytes) {
     )
 }
 
-/// Returns the batch with the changes of the indexes added, and whether it takes a group across the
-/// limit of `small` members, in either direction.
+/// Returns the batch with the changes of the indexes added, and whether it makes the cache `sizes`
+/// outdated: it takes a group across the limit of `small` members, or deletes whole groups.
 pub(super) fn with_index(
     read: &dyn Read,
     batch: Batch,

@@ -276,7 +276,7 @@ pub fn waiting_erasures() -> (Bytes, Bytes) {
 }
 
 /// The key of the time when this node finished purging its files after `erasure`, in milliseconds
-/// since 1970: u64.
+/// since 1970: u64. A hash of the shards' replicas at the start of that purge follows (8).
 #[must_use]
 pub fn purged_erasure(erasure: &[u8]) -> Bytes {
     Bytes::from([PURGED_ERASURE, erasure].concat())

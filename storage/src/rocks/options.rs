@@ -39,7 +39,8 @@ const SHORT_MANIFEST: &str =
     "max_manifest_file_size=1;max_manifest_space_amp_pct=0;manifest_preallocation_size=0";
 
 /// The option that makes a memtable remember, for each key prefix of `prefix` bytes, where it last
-/// inserted a key, and search from there. Such keys are often written in ascending order.
+/// inserted a key, and search from there. Keys with the same prefix are often written in ascending
+/// order.
 fn in_order(prefix: usize) -> String {
     format!("memtable_insert_with_hint_prefix_extractor=capped:{prefix}")
 }

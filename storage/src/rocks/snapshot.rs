@@ -22,9 +22,9 @@ self_cell!(
     }
 );
 
-/// How often a rewrite checks at most whether the snapshots have ended. It is high because a leader
-/// nearly always holds a snapshot while a voter is down: each attempt to reach the voter takes
-/// seconds.
+/// Maximum number of times that a rewrite checks whether the snapshots have ended. It is high
+/// because a leader nearly always holds a snapshot while a voter is down: each attempt to reach the
+/// voter takes seconds.
 const LOOKS: u32 = 6_000;
 /// The interval between two of these checks.
 const LOOK_AGAIN: Duration = Duration::from_millis(10);

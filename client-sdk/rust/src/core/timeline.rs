@@ -280,7 +280,7 @@ impl Timeline {
     }
 
     /// Prepares for a new reader, which starts without credit. It continues after `taken`, the last
-    /// entry that the previous reader took, or with `None` where that reader started.
+    /// entry that the previous reader took. If that is `None`, it starts where that reader started.
     pub fn rewind(&mut self, taken: Option<Point>) {
         self.credit = 0;
         self.recent = false;

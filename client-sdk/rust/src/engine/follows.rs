@@ -493,7 +493,8 @@ impl Engine {
         }
     }
 
-    /// Stores the position that the group's reader has finished, if it has moved.
+    /// Stores the position of the last entry that the group's reader has finished, if it has
+    /// changed.
     fn save_point(&mut self, group: GroupId) {
         let follow = self.follows.groups.get(&group);
         let done = follow.and_then(|f| f.feed.as_ref()).and_then(Feed::done);

@@ -32,8 +32,8 @@ pub(crate) struct Stream {
     pub(crate) passed: usize,
     /// Number of bytes of `text` that have been sent to viewers.
     pub(crate) published: usize,
-    /// The `revision` for each [`StreamPiece`] of this text. It rises when the writer replaces text
-    /// that has already passed the word lists.
+    /// The `revision` for each [`StreamPiece`] of this text: a timestamp. A piece renews it if no
+    /// text has passed the word lists yet, or if it replaces text that has.
     pub(crate) revision: u64,
     /// Whether the moderation webhook must see a text first. If so, viewers get only saved texts,
     /// and no pieces.
