@@ -134,8 +134,8 @@ impl Period {
         self.keep_ms.is_some() || self.past.said_ms.is_some()
     }
 
-    /// Messages that were originally sent up to the returned time have expired at `now_ms`. Returns
-    /// 0 if none has.
+    /// Returns a cutoff time, in milliseconds since 1970: the messages that were originally sent up
+    /// to then have expired at `now_ms`. It is 0 if none has.
     #[must_use]
     pub fn said_expired_until(&self, now_ms: u64) -> u64 {
         let by_age = self.keep_ms.map(|ms| now_ms.saturating_sub(ms));

@@ -175,8 +175,9 @@ impl Group {
         self.send_edit(seq, post, 0).await
     }
 
-    /// Sends an edit of the message `seq`. Unless it is 0, `based_on` is the seq of the version
-    /// that was edited, and the edit fails with `conflict` if there is a newer one.
+    /// Sends an edit of the message `seq`. An edit of only the text names in `based_on` the seq of
+    /// the version whose other content it repeats, and fails with `conflict` if an edit of the
+    /// whole content has replaced that version. Other edits pass 0.
     async fn send_edit(&self, seq: u64, post: Post, based_on: u64) -> Result<Sent> {
         let removed = post.removed_mentions.iter().map(UserId::to_bytes).collect();
         let removes_all = post.removes_mention_of_all;

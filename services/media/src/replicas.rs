@@ -291,9 +291,9 @@ impl Media {
         }
     }
 
-    /// Returns those of the `files` that another node has stored or deleted, or that still wait in
-    /// this node's folder for their move into the bucket. With `counts_silence` and no bucket, a
-    /// node that does not answer is assumed to have all of them.
+    /// Returns those of the `files` that another node has stored, withdrawn or recently deleted, or
+    /// that still wait in this node's folder for their move into the bucket. With `counts_silence`
+    /// and no bucket, a node that does not answer is assumed to have all of them.
     async fn found_elsewhere(
         &self,
         files: &[ObjectId],

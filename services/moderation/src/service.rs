@@ -353,7 +353,7 @@ impl Rules {
     }
 
     /// Whether the append needs a review: a word list matches it, the check must judge it, or it is
-    /// encrypted although it may not be.
+    /// encrypted and not exempt (see [`is_exempt`]).
     fn concern(&self, group: GroupId, append: &Append) -> bool {
         if is_exempt(group, append) {
             return false;

@@ -31,9 +31,9 @@ const LOOK: Duration = Duration::from_secs(2);
 /// Maximum random delay before a search for users with pending notifications. It gives the replicas
 /// of a node that has just started time to catch up.
 const PAUSE: Duration = Duration::from_secs(10);
-/// A replica whose last entry is at most this old counts as up to date, in milliseconds. It has all
-/// messages from before the change of leader, because a new leader waits at least half of `PAUSE`
-/// before it searches for pending notifications.
+/// Maximum age of a replica's last entry for the replica to count as up to date, in milliseconds.
+/// Such a replica has all messages from before the change of leader, because a new leader waits at
+/// least half of `PAUSE` before it searches for pending notifications.
 const RECENT_MS: u64 = 3_000;
 /// Maximum number of concurrent requests for the heads of one user's groups.
 const HEADS_AT_ONCE: usize = 16;

@@ -82,8 +82,8 @@ const LOOK: Duration = Duration::from_millis(250);
 const CHECKS_AT_ONCE: usize = 128;
 /// Interval between probes of the homes that were unreachable when news was sent to them.
 const PROBE: Duration = Duration::from_secs(5);
-/// If a shard has no stored position for notifications yet, it begins with the entries of this age,
-/// in milliseconds.
+/// How far back in its logs a shard starts if it has no stored position for notifications yet, in
+/// milliseconds.
 const FIRST_MS: u64 = 600_000;
 /// The timeout and the polling interval for waiting until a new key has reached this node.
 const KEY_WAIT: (Duration, Duration) = (Duration::from_secs(5), Duration::from_millis(50));

@@ -40,7 +40,7 @@ impl SignIn {
         (self.passkey_domain()).ok_or_else(|| Fault::new(Code::Invalid, detail))
     }
 
-    /// Creates a challenge: the current time and random bytes, sealed for `purpose`.
+    /// Creates a challenge: the current time and random bytes, sealed (signed) for `purpose`.
     fn challenge(&self, purpose: &str) -> Result<String, Fault> {
         let now = self.cluster_port.wall_ms().to_be_bytes();
         self.seal(purpose, &[&now[..], &self.random::<16>()].concat())

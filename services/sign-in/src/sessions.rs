@@ -390,8 +390,8 @@ impl SignIn {
     }
 
     /// Ends the session whose secret has this hash, if the user's home has it. With
-    /// `with_consoles`, the user's sessions of the console end with it. A failure queues no
-    /// [`Revocation::Cookie`].
+    /// `with_consoles`, the user's sessions of the console end with it. This is one attempt at a
+    /// [`Revocation::Cookie`], and queues no retry.
     ///
     /// # Errors
     /// When the home of the user is unreachable.

@@ -244,8 +244,8 @@ pub(super) async fn accept_loss(
     start_round(&admin.running.node.cluster, false, true).await
 }
 
-/// Asks all nodes to start a backup round. With `state`, they save the whole state, and not only
-/// what is new. With `accepts_loss`, they give up the uploaded files that they cannot find.
+/// Asks all nodes to start a backup round. With `state`, they also save the shards' states, even if
+/// those are not due. With `accepts_loss`, they give up the uploaded files that are missing.
 async fn start_round(
     cluster: &Cluster,
     state: bool,

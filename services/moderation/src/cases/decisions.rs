@@ -210,8 +210,8 @@ pub async fn decide(
     Ok((decision, open))
 }
 
-/// Closes the cases about the messages of `author` since `since_ms`. For a sweep (the removal of
-/// all those messages) that was not decided in a case.
+/// Closes the cases about the messages that `author` has sent since `since_ms`. Call this for a
+/// sweep (the removal of all those messages) that was started outside a case.
 pub async fn close_swept_cases(
     cluster: &Cluster,
     media: Option<&dyn MediaService>,

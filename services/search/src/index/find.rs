@@ -26,7 +26,7 @@ const TERMS_MAX: usize = 32;
 /// Maximum number of matches that a search buffers in order to visit them in reverse.
 const MATCHES_AT_ONCE: usize = 65_536;
 /// Looking up the group of one match costs about as much as adding this many groups to the query.
-/// It decides whether a search filters by group inside the index, or match by match.
+/// This ratio decides whether a search filters by group inside the index, or match by match.
 const GROUPS_PER_MATCH: usize = 8;
 
 type Condition = Box<dyn IndexQuery>;
