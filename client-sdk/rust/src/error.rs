@@ -62,7 +62,7 @@ pub enum ClientError {
     #[error("the edge violated the protocol: {0}")]
     Protocol(String),
     /// The group was deactivated while the call waited for its activation.
-    #[error("the group is no longer active: it was deactivated, or this user lost access")]
+    #[error("the group is no longer active: it was deactivated")]
     Inactive,
     /// The client was closed.
     #[error("the client is closed")]
