@@ -22,8 +22,8 @@ use crate::replica::fair_queue::{Bounds, QueueReceiver, Size};
 /// Maximum number of payloads of one shard in flight at once.
 const IN_FLIGHT: usize = 8;
 
-/// A round (the commands of one payload) with fewer than [`ENOUGH`] commands waits for more
-/// callers, until at most this long after the previous round was proposed.
+/// A round (the commands of one payload) is small if it has fewer than [`ENOUGH`] commands. It then
+/// waits for more callers, until at most this long after the previous round was proposed.
 const PACE: Duration = Duration::from_millis(4);
 
 /// A round with this many commands does not wait for [`PACE`]. They cost more than the round

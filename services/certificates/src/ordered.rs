@@ -93,8 +93,8 @@ impl AcmeCertificate {
     }
 
     /// Whether to replace this certificate by one that has only `names`, a subset of the plan's
-    /// names. True in its last days. Before them, the new one must lose no wanted name, and must
-    /// either add a name or come when the renewal `is_due`.
+    /// names. Always true in this certificate's last days. Before that, the new one must keep every
+    /// planned name that this one has. It must also add a name, unless the renewal `is_due`.
     pub(super) fn gives_way_to(
         &self,
         names: &[String],

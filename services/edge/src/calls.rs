@@ -38,8 +38,8 @@ struct Forwarded {
     /// The caller, if the call began here.
     caller: Option<UserId>,
     seats: BTreeMap<u64, Holder>,
-    /// The users who have had a seat here, or have left the call without taking one. This decides
-    /// when the call ends, for which a group call needs only the first such user.
+    /// The users who have had a seat here, or have left the call without taking one. They decide
+    /// when the call ends. In a group call, only the first such user is recorded.
     arrived: BTreeSet<UserId>,
     /// Whether two people were connected at the same time.
     has_connected: bool,
@@ -79,7 +79,7 @@ impl Forwarded {
     }
 }
 
-/// A cached reply about who is in a call. Concurrent requests share the one that fills it.
+/// A cached reply about who is in a call. Concurrent requests wait for the first one to fill it.
 type Description = Arc<OnceCell<CallReply>>;
 
 /// The calls of this node.

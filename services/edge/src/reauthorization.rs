@@ -206,10 +206,10 @@ impl Core {
         Ok(member)
     }
 
-    /// Whether `user` shows their presence in a group. Members do, but one whom others have added
-    /// only after sending something. In a self group, the owner's friends do. `colleague` is the
-    /// asking user, if they may look up `user` in the team's directory: they can also see a `user`
-    /// whom these rules hide.
+    /// Whether `user` shows their presence in a group. A member does, unless others have added them
+    /// and they have not sent anything yet. In a self group, the owner's friends do. `colleague` is
+    /// the asking user, if they may use the team's directory. The asker also sees the presence of a
+    /// colleague whom they could find there and write to.
     ///
     /// Returns `None` if `user` is not a member or, in a self group, is not shown. Reads the
     /// nearest replica, because a question about many members would otherwise cause as many

@@ -77,8 +77,9 @@ impl LocalPurges {
         self.look_up(erasure).map_err(|error| store_fault(&error))
     }
 
-    /// Durably schedules one purge for these erasures, about which possibly no node will ask. Each
-    /// is given as the person and the time at which the deletion of their data (the sweep) ended.
+    /// Durably schedules one purge for these erasures, without waiting for a node to ask about
+    /// them, which may never happen. Each item of `sweeps` has a person, and the time at which the
+    /// deletion of their data (the sweep) ended.
     pub(super) fn note_all(&self, sweeps: &[(UserId, u64)]) -> Result<(), StoreError> {
         let (store, mut batch) = (&self.node.cluster.store, Batch::new());
         for (user, ended_ms) in sweeps {

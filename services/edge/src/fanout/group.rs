@@ -366,7 +366,8 @@ impl GroupState {
     }
 
     /// Gives up on entries that the head has announced but that have not arrived. Suspends the
-    /// sessions that lack them, since one may revoke access. Returns whether access needs a check.
+    /// sessions that lack them, because a missing entry may revoke their access. Returns whether
+    /// their access has to be checked.
     pub(super) fn stop_waiting(&mut self) -> bool {
         let head = self.head.as_ref().map_or(0, |head| head.seq);
         self.entries_to = self.entries_to.max(head);

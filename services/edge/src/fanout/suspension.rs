@@ -83,8 +83,9 @@ impl Fanout {
         }
     }
 
-    /// Takes the sessions for whose user's self group the node has replaced its replica, each with
-    /// the version that the session had before. The caller closes those that have missed a change.
+    /// Takes the sessions that were open when the node replaced its replica of their user's self
+    /// group. Each comes with the version of that group that it had then. The caller closes those
+    /// that have missed a change.
     pub(crate) fn take_replaced_own(&self) -> Vec<(Arc<Recipient>, u64)> {
         let replaced = std::mem::take(&mut *self.replaced_own.lock());
         replaced.into_values().collect()

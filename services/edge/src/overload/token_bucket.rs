@@ -18,7 +18,7 @@ pub(super) struct TokenBucket {
 }
 
 impl TokenBucket {
-    /// Creates a full bucket. `sends` is the tokens added per second, and the largest burst.
+    /// Creates a full bucket. `sends` is `(tokens added per second, largest burst)`.
     pub(super) fn new(sends: (u32, u32), now: Instant) -> Self {
         let rate = Rate::new(sends.0.into(), Duration::from_secs(1), sends.1.into());
         Self::full(rate, 8, now)

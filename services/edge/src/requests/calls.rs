@@ -35,8 +35,9 @@ use crate::session::send_queue::reply_to;
 
 /// The text that clients without support for calls show for a call's message.
 const FALLBACK_TEXT: &str = "📞 Call";
-/// In a group with more members, `GetCall` trusts a replica that shows no call, unless the user has
-/// an unread mention and so may be being rung. In smaller groups, it also asks the home.
+/// In a group with more members than this, `GetCall` trusts a replica that shows no call. It asks
+/// the home only for a user with an unread mention, whom a new call may be ringing. In smaller
+/// groups, it asks the home whenever the replica shows no call.
 const CROWD: u32 = 1_000;
 /// Maximum time that `LeaveCall` waits for a direct call to end. Another device can keep the call
 /// going.
@@ -313,8 +314,9 @@ fn node_of_seat(session: &Session, located: &Result<CallReply, Fault>) -> NodeId
     }
 }
 
-/// Asks the node `forwarder` for a new seat if `seat` is 0, and otherwise to renew that seat.
-/// `offer` is the device's SDP offer, which a renewal may leave empty.
+/// Asks the node `forwarder` for a new seat if `seat` is 0, and otherwise to reconnect to that
+/// seat. `offer` is the device's SDP offer. With an empty one, the seat only gets the credential of
+/// this session.
 async fn take_seat(
     session: &Session,
     call: CallId,

@@ -242,7 +242,8 @@ pub(super) fn since_before(since: u64) -> u64 {
 }
 
 /// Waits until this node follows the user's self group, so that its changes are pushed. Returns at
-/// once for a client without the feature `bumps`, and gives up after the checks of [`FOLLOWED`].
+/// once for a client without the feature `bumps`. Gives up after the checks of [`FOLLOWED`], and
+/// the caller then reads from the nearest replica.
 pub(super) async fn followed(session: &Session) {
     for _ in 0..FOLLOWED.0 {
         if !session.recipient.bumps || session.own_list.get().is_some() {

@@ -10,7 +10,7 @@ use crate::archive::Archive;
 use crate::format::File;
 use crate::json::{first_text, list, text};
 
-/// The ids of the files that the messages of a conversation have had so far.
+/// The ids of the files that have appeared in a conversation's messages so far.
 #[derive(Default)]
 pub(super) struct Shown(BTreeSet<String>);
 
