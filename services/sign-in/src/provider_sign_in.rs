@@ -199,13 +199,14 @@ impl SignIn {
         keycloak::after_first_step(callback, second.parse().ok()?).map(String::from)
     }
 
-    /// Checks the state that the page has kept, and asks the provider who has signed in.
+    /// Checks the state that the page has kept, and asks the provider who has signed in. Refuses
+    /// the answer if the provider was paused in the meantime.
     async fn receive(
         &self,
         oidc: &Oidc,
         (purpose, is_for_console): (&str, bool),
         arrival: &Arrival,
-    ) -> Result<(Provider, Finished), OidcError> {
+    ) -> Result<(Provider, Finished), Refusal> {
         let read = || {
             let pending = self.unseal(purpose, &arrival.pending)?;
             let pending: Pending = serde_json::from_slice(&pending).ok()?;
@@ -218,6 +219,7 @@ impl SignIn {
         let now_ms = self.cluster_port.wall_ms();
         let finished = oidc.finish(&provider, &addresses, (&pending, &callback), now_ms);
         let finished = finished.await?;
+        self.check_not_paused(&provider.name)?;
         Ok((provider, finished))
     }
 
@@ -235,7 +237,6 @@ impl SignIn {
     ) -> Result<Vouched, Refusal> {
         let received = self.receive(oidc, (PURPOSE, is_for_console), arrival);
         let (provider, finished) = received.await?;
-        self.check_not_paused(&provider.name)?;
         let found = self.account_for(&provider, &finished.person, arrival.link.as_deref());
         let (user, is_new, joined) = found.await?;
         Ok(Vouched {
