@@ -405,15 +405,15 @@ test("people sign in without a password of this cluster", { timeout: 600_000 }, 
     const start = () => call(new Visitor(), us, "/v1/sign-in/providers/company/start", { page: "app" });
     assert.equal((await start()).status, 200);
 
-    const barbara = person("barbara");
+    const hedy = person("hedy");
     const link = (await command(eu, ["owner"])).link.split("#owner=")[1];
-    await call(barbara, eu, "/v1/sign-in/owner", { link, name: "Barbara", password: "a long password" });
-    const begun = { finish: await goToProvider(barbara, "app"), attach: await goToProvider(barbara, "attach") };
+    await call(hedy, eu, "/v1/sign-in/owner", { link, name: "Hedy", password: "a long password" });
+    const begun = { finish: await goToProvider(hedy, "app"), attach: await goToProvider(hedy, "attach") };
 
     await command(us, ["user", "disable", second]);
     assert.match((await start()).error.message, /paused.*folkmoot adopt --setting/);
     for (const [path, arrival] of Object.entries(begun)) {
-      assert.match((await call(barbara, us, `/v1/sign-in/providers/${path}`, arrival)).error.message, /paused.*folkmoot adopt --setting/);
+      assert.match((await call(hedy, us, `/v1/sign-in/providers/${path}`, arrival)).error.message, /paused.*folkmoot adopt --setting/);
     }
     const waiting = await call(founder, us, "/v1/sign-in/token", {});
     assert.equal(waiting.status, 503, "the app tries again, and keeps its store");
