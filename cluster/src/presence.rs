@@ -158,7 +158,7 @@ impl PresenceTracker {
         }
     }
 
-    /// Passes presence changes that a shard's leader has pushed on to this node's edge.
+    /// Hands this node's edge the presence changes that a shard's leader has pushed.
     ///
     /// # Errors
     /// `invalid` when the message cannot be read.

@@ -146,8 +146,8 @@ impl Tentatives {
         Ok(Told::New)
     }
 
-    /// Handles a repetition `said` of the message that is known as `id`. The message may get the
-    /// lower id, or change from shown to kept.
+    /// Handles `said`, a repetition of the message that is known as `id`. The message may take the
+    /// id of `said` if that is lower, and may change from only shown to kept.
     fn update_known(&mut self, said: &Tentative, id: MessageId, keep: bool, now: Duration) -> Told {
         let messages = self.groups.get_mut(&said.group);
         let Some((messages, mut tracked)) = messages.and_then(|messages| {

@@ -14,7 +14,8 @@ use super::reads::is_unreachable;
 const CHANGES: usize = 1_024;
 
 /// The group and seq of the last thread replies, edits and recalls that were committed through this
-/// node. A read must wait for them, because they change its answer although it does not name them.
+/// node. A read must wait for these entries: they can change its answer even if it asks only for
+/// other seqs.
 #[derive(Default)]
 pub(super) struct RecentChanges(Mutex<VecDeque<(GroupId, u64)>>);
 

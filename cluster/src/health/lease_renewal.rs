@@ -78,7 +78,8 @@ impl LeaseRenewal {
     }
 
     /// Logs when the lease of a shard has expired or is valid again, and updates `ended`, the
-    /// shards without a valid lease. While the lease is expired, suspends the shard's sessions.
+    /// shards without a valid lease. While the lease is expired, suspends deliveries from the
+    /// shard's groups to sessions.
     fn look(&self, shard: ShardId, ended: &mut BTreeSet<ShardId>) {
         if !self.shared.leases.has_ended(shard) {
             if ended.remove(&shard) {

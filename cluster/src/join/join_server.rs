@@ -292,8 +292,8 @@ fn not_known_yet() -> Fault {
     Fault::new(Code::Unavailable, detail)
 }
 
-/// Whether a node with a key other than `key` has joined with the token of this `hash`. The same
-/// node may repeat its request.
+/// Whether the token with this `hash` is used up for the node with the public key `key`. It is not
+/// if that node has already joined, so that it can repeat its request.
 fn is_used(view: &ClusterView, hash: &[u8], key: &Bytes) -> bool {
     let placement = view.placement();
     let mut tokens = placement.state().tokens.iter();

@@ -10,10 +10,10 @@ const SETUP_MS: u64 = 24 * 3_600_000;
 /// The region of a node whose configuration names none.
 const UNNAMED: &str = "local";
 
-/// Checks that a node may join the region `name`: the region exists and was not removed, or the
-/// join may create it. After the setup, that needs the operator's consent: a token for the region
-/// that is still unused and valid. The node may present a different token: with `join_secret`, it
-/// fetches its own.
+/// Checks that a node may join the region `name`. A removed region needs the operator's consent. So
+/// does a new one, if the setup is over or its name is [`UNNAMED`]. The operator consents by
+/// creating a token for the region, which must still be unused and valid. The node may present a
+/// different token: with `join_secret`, it fetches its own.
 pub(super) fn check_consent(state: &MetaState, name: &str, now_ms: u64) -> Result<(), Fault> {
     let known = state.regions.iter().find(|region| region.name == name);
     let mut open = state.tokens.iter().filter(|token| !token.used);

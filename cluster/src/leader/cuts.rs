@@ -65,9 +65,8 @@ impl CutProgress {
         }
     }
 
-    /// The earliest time at which data expired that a shard led by this node has not deleted yet,
-    /// in milliseconds since 1970. `None` if there is no such data. Data under a hold does not
-    /// count.
+    /// The expiry time of the most overdue data in the shards that this node leads, in milliseconds
+    /// since 1970. `None` if no deletion is overdue. Data under a hold does not count.
     #[must_use]
     pub fn overdue_since_ms(&self) -> Option<u64> {
         self.overdue_ms.lock().values().copied().min()

@@ -585,8 +585,9 @@ impl ReadRouter {
         followed
     }
 
-    /// Follows a group at `shard`, and stops following it at `before`, its previous shard. Waits
-    /// until the local replica has the entries that the home has now.
+    /// Follows a group at `shard`, and stops following it at `before`, its previous shard. If the
+    /// local replica may not answer reads yet, waits a limited time for the entries that the home
+    /// has now. While the home is unreachable, an old replica may answer instead.
     async fn follow(
         &self,
         shard: &Shard,

@@ -5,7 +5,8 @@ use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, limits};
 
 /// Whether this bot fails the checks when lengths count in bytes, as in the command `set_bot`. It
-/// then needs the newer command `set_long_bot`, which counts characters.
+/// then needs the newer command `set_long_bot`, which counts characters. The rule of `set_bot`
+/// cannot change, because voters of all releases must apply it alike.
 #[must_use]
 pub fn is_long_bot(record: &BotRecord) -> bool {
     let bot = record.bot.as_ref();

@@ -48,8 +48,8 @@ pub(super) fn has_unknown_creator(state: &MetaState, key: &ApiKey) -> bool {
 }
 
 /// Whether this API key has a role, acts for no person, and was or may have been made by somebody
-/// who is no longer an owner. Its creator is known only if it remains from an apply version before
-/// 17.
+/// who is no longer an owner. Such a key has a known creator only if an apply version before 17
+/// left the key in place.
 pub(super) fn outlasts_creator(state: &MetaState, key: &ApiKey) -> bool {
     if has_unknown_creator(state, key) {
         return times::get(state, times::OWNER_LEFT).is_some_and(|left| key.created_ms <= left);

@@ -89,9 +89,9 @@ pub(super) fn raise_apply_version(state: &mut MetaState, now: u64, next: u32) {
     state.apply_version = state.apply_version.max(next);
 }
 
-/// Forgets the groups, and so the roles, that people have from a provider that is removed or
-/// replaced. Keeps it among the former providers, so that they keep their accounts if it is added
-/// again.
+/// Retires a provider that is removed or replaced. Its people lose the groups and roles that it
+/// gave them. It is listed among the former providers, so that these people keep their accounts if
+/// it is added again.
 fn retire(state: &mut MetaState, old: Provider) {
     provider_roles::forget(state, &old.name);
     if state.former_providers.len() >= FORMER_MAX {

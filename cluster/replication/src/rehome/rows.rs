@@ -1,6 +1,6 @@
 //! Transfers the rows of a moving group to its new shard. The first pass sends all rows while they
-//! can still change. The second pass runs once the group is fenced, and so refuses all changes. It
-//! sends the rows that have changed since the first.
+//! can still change. The second pass sends the rows that have changed since. It runs after the
+//! fence, at which the group stops accepting changes.
 
 use bytes::Bytes;
 use folkmoot_storage::{Read, StoreError, log};

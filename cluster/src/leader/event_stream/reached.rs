@@ -19,7 +19,7 @@ impl Reached {
     }
 
     /// Removes the positions that were reached before `unfinished_since`, and returns the last of
-    /// them. That is the time at which the consumer accepted its oldest unfinished event. If it is
+    /// them. `unfinished_since` is when the consumer accepted its oldest unfinished event. With
     /// `None`, all positions are removed.
     pub(super) fn take_before(&mut self, unfinished_since: Option<Instant>) -> Option<Position> {
         let is_finished = |at: Instant| unfinished_since.is_none_or(|since| at < since);

@@ -65,8 +65,9 @@ impl Follower {
         self.compare(group, &head, out)
     }
 
-    /// Handles a compact push, which has only `mark`, a version and short hashes, in place of the
-    /// head. If the derived head does not match it, the follower asks for the upstream's head.
+    /// Handles a compact push. In place of the head, it has only `mark`: a version and two short
+    /// hashes. If the derived head does not match `mark`, the follower asks for the upstream's
+    /// head.
     fn take_compact(
         &mut self,
         group: GroupId,
