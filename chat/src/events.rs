@@ -95,8 +95,8 @@ pub fn first_missing(
     let home = home.copied().unwrap_or_default();
     let found = first_of(read, group, head, |entry| {
         let epoch = entry.epoch.unwrap_or_default();
-        // `lift` is the offset that this shard adds to the generations of a moved group. Without
-        // it, entries from an earlier home have a lower generation than the shard.
+        // `lift` is the offset that this shard adds to the generations of a moved group. Once it is
+        // subtracted, entries from an earlier home have a lower generation than the shard.
         let generation = epoch.generation.saturating_sub(home.lift);
         let entry = (generation, epoch.term, Hlc::from_u64(entry.hlc));
         entry > (at.generation, at.term, at.hlc)

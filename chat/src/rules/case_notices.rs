@@ -35,8 +35,8 @@ pub(super) fn tell_author(
     tell(record, &case.author, verdict, about);
 }
 
-/// Whether a moderator's measure, such as a ban, stands in this case. Dismissals and lifted
-/// measures do not count, nor does a measure that both new evidence and a dismissal have followed.
+/// Whether the latest measure in this case, such as a ban, still stands. It does not if it was
+/// lifted, or if both new evidence and a dismissal came after it.
 pub(super) fn is_acted_on(case: &CaseValue) -> bool {
     let mut verdicts = case.verdicts.iter().rev().enumerate();
     let measure = verdicts.find(|(_, verdict)| verdict.decision() != CaseDecision::Dismiss);

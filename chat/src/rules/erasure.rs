@@ -267,8 +267,8 @@ fn leave(
 }
 
 /// Makes `heir` the group's owner, or dissolves the group if it has no other member. An empty
-/// `heir` leaves the group without an owner. Returns false, and changes nothing, if `heir` is
-/// needed but is `None` or no other member with at least the role `Member`.
+/// `heir` leaves the group without an owner. Returns false, and changes nothing, if an heir is
+/// needed and `heir` is `None`, is the owner, or lacks the rights of `Role::Member`.
 fn pass_on(
     group: &mut Group,
     owner: UserId,

@@ -13,7 +13,7 @@ use crate::state::group::Group;
 use crate::state::request::{Request, Source, Writer};
 use crate::state::sequence::committed;
 
-/// Appends a notice that a node has written to a record, unless an earlier attempt has done so.
+/// Appends a node's notice to a record, unless an earlier attempt has done so.
 pub(crate) fn append(group: &mut Group, append: Append) -> Answer {
     if !group.id().is_record() || append.kind() != Kind::Notice || !append.sender.is_empty() {
         return refuse(

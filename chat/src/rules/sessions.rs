@@ -66,8 +66,8 @@ pub(super) fn end_by_password(group: &mut Group, kept: Option<u64>) -> Result<()
     })
 }
 
-/// Ends all sessions, and clears the list of those that a new password has ended. Their browsers
-/// then discard their data too, if they have not yet learned of the new password.
+/// Ends all sessions, and clears the list of those that a new password has ended. A browser on that
+/// list which has not yet learned of the new password then discards its data too.
 pub(super) fn end_all(group: &mut Group) -> Result<(), ApplyError> {
     update_row(group, |row, _| {
         row.sessions.clear();

@@ -145,7 +145,7 @@ fn note_last_reply(group: &mut Group, root: u64, seq: u64) -> Result<(), ApplyEr
 }
 
 /// Makes `user` follow the thread `root`, and updates their read position and last mention for
-/// `reply`. A member who has unfollowed the thread follows it again unless only `Part::Involved`.
+/// `reply`. With `Part::Involved`, a member who has unfollowed the thread does not follow it again.
 fn take_part(
     group: &mut Group,
     user: UserId,

@@ -158,8 +158,9 @@ pub enum LinkError {
     Broken(String),
 }
 
-/// How far a replica has reported its log as durable: it has its vote of `term`, and the entries up
-/// to `index`, on disk. It never has less afterwards, unless its disk was replaced by an older one.
+/// What a replica has reported as durable: its vote in `term`, and the entries that it had in that
+/// term up to `index`. Marks are ordered by term, then by index. A replica never falls behind its
+/// mark, unless its disk was replaced by an older one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub struct Mark {
     /// The term.

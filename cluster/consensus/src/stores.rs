@@ -8,7 +8,7 @@
 //! | a purge of the log | the state up to the purged entry, or the marker of an installation |
 //! | the first vote or entry after a start | the state that the replica starts from |
 //! | the deletion of a replica's state | its tombstone in the journal |
-//! | the batch of `adopt_promises` | the adopted vote and last log id in the journal |
+//! | the record that `adopt_promises` is done | the adopted vote and last log id in the journal |
 //!
 //! Appends and votes never sync the state store, which can therefore be far behind after a crash.
 

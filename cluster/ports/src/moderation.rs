@@ -59,9 +59,9 @@ pub trait ModerationService: Debug + Send + Sync + 'static {
     /// `count`, which files no reports. `false` while this node may not have the current lists yet.
     fn has_dropped_rules_of(&self, report: &RuleReport) -> bool;
 
-    /// Checks an anonymous text against the word lists alone. A list that would report the text
-    /// refuses it instead, so this never causes a commit. The default suits a service without
-    /// lists.
+    /// Checks a text that others receive without its author's name, against the word lists alone. A
+    /// list that would report the text refuses it instead, so this never causes a commit. The
+    /// default suits a service without lists.
     ///
     /// # Errors
     /// `forbidden`.

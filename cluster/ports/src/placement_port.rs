@@ -28,8 +28,8 @@ pub trait PlacementPort: Send + Sync + 'static {
         true
     }
 
-    /// Whether this node must send nothing new to the address in the shared setting `key`, because
-    /// the owner who set that address has left.
+    /// Whether this node must send nothing new to the address that it has taken from the shared
+    /// setting `key`, because the owner who set that address has left.
     fn is_address_paused(&self, key: &str) -> bool {
         is_setting_paused(self.placement().state(), key)
     }

@@ -597,8 +597,8 @@ fn ledger(config: &Config) -> anyhow::Result<Option<Arc<dyn Ledger>>> {
 }
 
 impl Running {
-    /// Deletes `ca.key`, with which this machine could admit nodes, unless no other live node has
-    /// that key. Call it after the node's removal.
+    /// Deletes `ca.key`, with which this machine could admit nodes, if another live node has that
+    /// key too. Call it after the node's removal.
     pub fn give_up_ca_key(&self) {
         let cluster = &self.node.cluster;
         let has_other_holder = cluster

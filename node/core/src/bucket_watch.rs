@@ -85,8 +85,9 @@ impl BucketWatch {
     }
 }
 
-/// This node's id, if it may write to the bucket. It may not in a restored cluster that is not live
-/// yet, nor in one that a restore has replaced, because the two can share a bucket.
+/// This node's id, if it may write to the bucket. A restored cluster and its original can share a
+/// bucket, so this is `None` in a restored cluster that is not live yet, and in a replaced
+/// original.
 pub(crate) fn writer(node: &Node) -> Option<NodeId> {
     let is_guest = node.is_replaced() || is_paused(node.cluster.view.placement().state());
     (!is_guest).then_some(node.cluster.me())

@@ -100,7 +100,6 @@ impl Bucket {
         (self.name(kind, &part) == name).then_some(part)
     }
 
-    /// The folder with the claims.
     pub(super) fn claims(&self) -> String {
         format!("{}/claims", self.root)
     }

@@ -148,7 +148,7 @@ struct Outcome {
 pub struct Backups {
     node: Host,
     folder: Folder,
-    /// The configuration that is saved in the kit, with the keys that a restore needs.
+    /// The configuration to save in the kit, the part of the backup that has the cluster's secrets.
     configuration: BTreeMap<String, String>,
     requests: watch::Sender<Requests>,
     /// The shards that this node leads, each with its term.

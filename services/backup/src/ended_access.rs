@@ -277,7 +277,7 @@ fn pause_removed_check(meta: &mut MetaState, later: &MetaState) -> bool {
     has_ended
 }
 
-/// Keeps the access ended that, according to the backup, ended after the restored time. Changes
+/// Ends again all access that, according to the backup, ended after the restored time. Changes
 /// `meta`, writes the changes to people and groups into [`FILE`], and returns a report.
 pub(crate) async fn keep(
     reader: &Reader,

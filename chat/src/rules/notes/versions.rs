@@ -80,9 +80,9 @@ fn replaced_bytes(before: &[u8], after: &[u8]) -> usize {
     before.len() - start - backwards.take_while(|(a, b)| a == b).count()
 }
 
-/// Rates how valuable the version at index `at` is, which must not be the newest. The rating rises
-/// with the bytes of its lines that the next newer version lacks, and with the time since the next
-/// older version, relative to its own age.
+/// Rates how valuable the version at index `at` is. That version must not be the newest. The rating
+/// rises with the bytes of its lines that the next newer version lacks, and with the time since the
+/// next older version, relative to its own age.
 fn worth(versions: &[NoteVersion], at: usize, now_ms: u64) -> u64 {
     let (next, version) = (&versions[at - 1], &versions[at]);
     let kept: BTreeSet<&str> = next.text.lines().collect();

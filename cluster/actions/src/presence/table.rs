@@ -80,7 +80,8 @@ struct Watched {
 /// `watch`, the report takes the current values from the [`Table`].
 #[derive(Debug, Default)]
 struct Unreported {
-    /// Whether the user has come, gone, or started or stopped using their sessions.
+    /// Whether the user has come, gone, started or stopped using their sessions, or must be
+    /// reported again.
     here: bool,
     /// Whether the last session was away when it ended.
     left_away: bool,

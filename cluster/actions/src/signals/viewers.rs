@@ -62,8 +62,8 @@ impl Link {
 }
 
 impl Reporter {
-    /// Sets the viewers of a group at this edge, and schedules a report to `hub`. Unless there are
-    /// none, the hub answers with the group's total, even if nothing has changed.
+    /// Sets the viewers of a group at this edge, and schedules a report to `hub`. If there are any
+    /// viewers, the hub answers with the group's total, even if nothing has changed.
     pub(super) fn set(&mut self, group: GroupId, viewers: Viewers, hub: NodeId) {
         for link in self.links.values_mut() {
             if link.viewers.remove(&group).is_some() {

@@ -44,9 +44,9 @@ pub(crate) fn backup_in_doubt(state: &MetaState, now_ms: u64) -> Option<String> 
     is_backup_in_doubt(state, now_ms).then_some(settings.location.url)
 }
 
-/// Lists everything that can be paused when its creator leaves: the keys, hooks, bots and settings,
-/// and the moderation check, the backup and the webhooks from before apply version 18 if the
-/// cluster may have them.
+/// Lists everything that can be paused when its creator leaves: the keys, hooks, bots and settings.
+/// Also lists the moderation check, the backup and the webhooks from before apply version 18, each
+/// only if the cluster may have it.
 pub(crate) fn all_credentials(
     state: &MetaState,
     now_ms: u64,

@@ -176,8 +176,7 @@ async fn poll(State((node, sessions)): State<Shared>, Path(key): Path<Key>) -> R
     respond(forward(&node, owner, key, What::PollMs(wait_ms)).await)
 }
 
-/// Returns the node that holds the session with this key. Returns `None` if that is this node or no
-/// member of the cluster, or if the key is malformed.
+/// Returns the node that holds the session with this key, if it is another member of the cluster.
 fn other_node(node: &Node, key: &str) -> Option<NodeId> {
     let owner = NodeId(u32::from_str_radix(key.get(..NODE_DIGITS)?, 16).ok()?);
     let placement = node.cluster.view.placement();

@@ -284,8 +284,9 @@ fn same_host(advertised: &str, bound: SocketAddr) -> Option<String> {
     is_everywhere.then(|| format!("{host}:{}", bound.port()))
 }
 
-/// Resolves `name`, the configured address of the socket `bound`, which is the default. If the name
-/// does not resolve, only a new node (`is_new`) fails: others use [`Advertised::recall`].
+/// Resolves `name`, the address that is configured for a socket. Without a name, returns `bound`,
+/// the socket's own address. A name that does not resolve is an error only for a new node
+/// (`is_new`). Other nodes get `bound`, which [`Advertised::recall`] can then replace.
 async fn advertised(
     names: &dyn Names,
     name: Option<&str>,
@@ -337,8 +338,8 @@ async fn advertised(
     }
 }
 
-/// Chooses the address in `found` that others most probably reach. It prefers one that is loopback
-/// only if `bound` is, and then one of the same IP family as `bound`.
+/// Chooses the address in `found` that others most probably reach. It prefers a loopback address if
+/// `bound` is one, and a non-loopback address otherwise. Next, it prefers the IP family of `bound`.
 fn best(found: &[SocketAddr], bound: SocketAddr) -> SocketAddr {
     let is_local = bound.ip().is_loopback();
     let rank = |addr: &&SocketAddr| {

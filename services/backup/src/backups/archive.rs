@@ -86,8 +86,9 @@ impl Backups {
         Ok(())
     }
 
-    /// Saves the shard's archived objects that the backup lacks, and adds those that the bucket has
-    /// lost too to `missing`. Removes all objects that the shard uses from `copies`.
+    /// Saves the shard's archived objects that the backup lacks. If such an object is missing or
+    /// damaged in the bucket, adds it to `missing`. Removes all objects that the shard uses from
+    /// `copies`.
     async fn save_parts(
         &self,
         repository: &Repository,

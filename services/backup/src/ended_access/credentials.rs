@@ -263,7 +263,7 @@ impl RestoredCredentials {
         }
     }
 
-    /// Marks the restored credentials as ended that this row no longer has. The row is from a state
+    /// Marks a restored credential as ended if this row no longer has it. The row is from a state
     /// that was saved at `ms`.
     pub(super) fn add_later_row(&mut self, key: &[u8], value: &Bytes, ms: u64) {
         if let Some((place, change, remaining)) = parse(key, value)
