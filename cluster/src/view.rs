@@ -456,7 +456,7 @@ impl ClusterView {
                 |shard: Option<&Shard>| shard.is_some_and(|shard| shard.region == group.region());
             let known_home = self.homes.shard(group, &placement);
             if is_birth_shard(placement.shard(asked)) && is_birth_shard(known_home) {
-                return Fault::new(Code::NotFound, "the group was lost with its region");
+                return group_lost();
             }
             // Forget the home, unless a later move is known.
             moved.shard = 0;
@@ -465,4 +465,19 @@ impl ClusterView {
         self.moves.fetch_add(1, Ordering::Release);
         Code::Moved.into()
     }
+
+    /// Like [`ClusterView::moved`], but returns `not_found` for every redirect to a lost shard. A
+    /// read cannot wait for the shard in which the group was created to confirm the loss: an old
+    /// local replica of that shard may redirect it to the same former home again and again.
+    pub(crate) fn moved_during_read(&self, group: &GroupId, asked: ShardId, moved: Moved) -> Fault {
+        let fault = self.moved(group, asked, moved);
+        if self.placement().is_given_up(ShardId(moved.shard)) {
+            return group_lost();
+        }
+        fault
+    }
+}
+
+fn group_lost() -> Fault {
+    Fault::new(Code::NotFound, "the group was lost with its region")
 }

@@ -127,7 +127,7 @@ impl ReadRouter {
         read: Result<T, Fault>,
     ) -> Result<T, Fault> {
         match self.reads.moved(shard, group, keeps)? {
-            Some(moved) => Err(self.view.moved(group, shard.id, moved)),
+            Some(moved) => Err(self.view.moved_during_read(group, shard.id, moved)),
             None => read,
         }
     }
@@ -477,7 +477,9 @@ impl ReadRouter {
         reply: node_reply::Reply,
     ) -> Result<node_reply::Reply, Fault> {
         match reply {
-            node_reply::Reply::Moved(moved) => Err(self.view.moved(group, shard.id, moved)),
+            node_reply::Reply::Moved(moved) => {
+                Err(self.view.moved_during_read(group, shard.id, moved))
+            }
             reply => Ok(reply),
         }
     }

@@ -252,8 +252,8 @@ fn a_shard_that_is_not_placed_is_not_believed_in() {
     assert_eq!(told(&view, 1, 9, 1), BIRTH.0);
 }
 
-#[test]
-fn only_the_birth_shard_confirms_that_a_group_was_lost() {
+/// A view in which shard 9 was lost with its region.
+fn view_after_a_loss() -> ClusterView {
     let view = view();
     let mut state = MetaState::clone(view.placement().state());
     state.version += 1;
@@ -262,6 +262,23 @@ fn only_the_birth_shard_confirms_that_a_group_was_lost() {
         ..ShardRecord::default()
     });
     view.set_meta(state);
+    view
+}
+
+#[test]
+fn a_read_ends_at_any_redirect_to_a_lost_shard() {
+    let view = view_after_a_loss();
+    let read = |asked, shard, epoch| {
+        let fault = view.moved_during_read(&group(), ShardId(asked), Moved { shard, epoch });
+        (fault.code, home(&view))
+    };
+    assert_eq!(read(1, 2, 1), (Code::Moved, 2));
+    assert_eq!(read(2, 9, 2), (Code::NotFound, BIRTH.0));
+}
+
+#[test]
+fn only_the_birth_shard_confirms_that_a_group_was_lost() {
+    let view = view_after_a_loss();
     told(&view, 1, 2, 1);
     assert_eq!(told(&view, 2, 9, 2), BIRTH.0, "the group may have moved on");
     let fault = view.moved(&group(), BIRTH, Moved { shard: 9, epoch: 2 });
