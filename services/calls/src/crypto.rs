@@ -238,7 +238,7 @@ gcm!(SupportedAeadAes256Gcm, AeadAes256GcmCipher, AES_256_GCM, 32);
 
 impl DtlsProvider for Ring {
     fn generate_certificate(&self) -> Option<DtlsCert> {
-        let key = rcgen::KeyPair::generate().ok()?;
+        let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).ok()?;
         let certificate = rcgen::CertificateParams::default().self_signed(&key).ok()?;
         Some(DtlsCert {
             certificate: certificate.der().to_vec(),

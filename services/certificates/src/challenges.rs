@@ -67,7 +67,7 @@ fn server_name(name: &str) -> String {
 
 fn proof(challenge: &AcmeChallenge) -> anyhow::Result<CertifiedKey> {
     let digest: [u8; 32] = challenge.digest[..].try_into()?;
-    let key = KeyPair::generate()?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let mut params = CertificateParams::new([challenge.name.clone()])?;
     params.custom_extensions = vec![CustomExtension::new_acme_identifier(&digest)];
     let certificate = params.self_signed(&key)?.der().clone();

@@ -166,7 +166,7 @@ pub fn check_host(certificate: &EdgeCertificate, host: &str) {
 
 /// Creates a self-signed certificate for loopback and `hosts`. Returns it and its key, in PEM.
 fn self_signed(hosts: &[&str], now: Duration) -> anyhow::Result<(String, Zeroizing<String>)> {
-    let key = rcgen::KeyPair::generate()?;
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let mut names = ["localhost", "127.0.0.1", "::1"]
         .map(str::to_owned)
         .to_vec();

@@ -84,7 +84,7 @@ pub(super) async fn order(
     }
     checked?;
 
-    let key = KeyPair::generate()?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let mut params = CertificateParams::new(names)?;
     params.distinguished_name = DistinguishedName::new();
     let request = params.serialize_request(&key)?;

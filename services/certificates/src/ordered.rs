@@ -120,7 +120,7 @@ mod tests {
             directory: "https://ca.test/".to_owned(),
             names: names("chat console n1 n2"),
         };
-        let key = rcgen::KeyPair::generate().unwrap();
+        let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
         let mut params = rcgen::CertificateParams::new(names("chat console")).unwrap();
         params.not_before = rcgen::date_time_ymd(1970, 1, 1);
         params.not_after = rcgen::date_time_ymd(1970, 4, 1);

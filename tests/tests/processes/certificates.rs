@@ -304,7 +304,7 @@ fn a_missing_certificate_or_name_is_reported_until_it_comes() {
 fn age_certificate(node: &Node) -> String {
     let path = node.data.join("acme-certificate.json");
     let mut stored: Value = serde_json::from_slice(&fs::read(&path).expect("kept")).expect("JSON");
-    let key = rcgen::KeyPair::generate().expect("a key");
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
     let mut params = rcgen::CertificateParams::new(["127.0.0.1".to_owned()]).expect("a name");
     params.not_before = rcgen::date_time_ymd(1971, 1, 1);
     params.not_after =

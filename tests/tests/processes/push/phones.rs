@@ -119,7 +119,7 @@ impl World {
             "project_id": "tea", "private_key": RSA_KEY,
             "client_email": "tea@example.org", "token_uri": format!("http://{others}/token"),
         });
-        let team = KeyPair::generate().expect("a key");
+        let team = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
         let mut command = node::command();
         for (variable, content) in [
             ("SSL_CERT_FILE", first + &second),

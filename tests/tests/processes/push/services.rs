@@ -111,7 +111,7 @@ async fn answer(
 
 /// Serves these routes over HTTP/2. Returns the port, and the certificate that clients have to trust.
 pub(super) async fn serve_http2(routes: Router) -> (u16, String) {
-    let own = KeyPair::generate().expect("a key");
+    let own = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
     let certificate = CertificateParams::new(["localhost".to_owned()]).expect("a name");
     let certificate = certificate.self_signed(&own).expect("a certificate");
     let chain = vec![CertificateDer::from(certificate.der().to_vec())];
@@ -134,7 +134,7 @@ pub(super) async fn serve_http2(routes: Router) -> (u16, String) {
 /// Starts a stand-in for APNs. Returns its port, the certificate that clients have to trust, the key
 /// file of the team, and what it gets.
 async fn apns() -> (u16, String, String, Arc<Apns>) {
-    let team = KeyPair::generate().expect("a key");
+    let team = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
     let apns = Arc::new(Apns {
         key: team.public_key_raw().to_vec(),
         got: Got::default(),

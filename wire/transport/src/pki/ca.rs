@@ -52,7 +52,8 @@ impl ClusterCa {
     /// # Errors
     /// If the system provides no random numbers.
     pub fn generate(cluster: ClusterId, now: Duration) -> Result<Self, PkiError> {
-        let key = Zeroizing::new(KeyPair::generate().map_err(make)?);
+        let key =
+            Zeroizing::new(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(make)?);
         let mut params = CertificateParams::default();
         params.distinguished_name = common_name(format!("{CN_PREFIX}{cluster}"));
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
@@ -180,7 +181,7 @@ pub(crate) fn self_signed(
     now: Duration,
     life: Duration,
 ) -> Result<(CertificateDer<'static>, Zeroizing<KeyPair>), PkiError> {
-    let key = Zeroizing::new(KeyPair::generate().map_err(make)?);
+    let key = Zeroizing::new(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(make)?);
     let mut params = CertificateParams::new(names).map_err(make)?;
     params.distinguished_name = edge_subject(&key);
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];

@@ -29,7 +29,8 @@ impl NodeKey {
     /// # Errors
     /// If the system provides no random numbers.
     pub fn generate() -> Result<Self, PkiError> {
-        let key = Zeroizing::new(KeyPair::generate().map_err(make)?);
+        let key =
+            Zeroizing::new(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(make)?);
         Ok(Self { key })
     }
 

@@ -115,7 +115,7 @@ fn an_identity_is_checked_when_it_is_created() {
 #[test]
 fn a_request_determines_only_the_key() {
     let ca = ca();
-    let key = KeyPair::generate().unwrap();
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     let mut wish = CertificateParams::default();
     wish.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     let uri = format!("folkmoot://{CLUSTER}/node/1/region/home");
@@ -157,7 +157,7 @@ fn invalid_requests_are_rejected() {
 #[test]
 fn a_name_has_only_one_valid_spelling() {
     let certificate = |uris: &[String]| {
-        let key = KeyPair::generate().unwrap();
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
         let mut params = CertificateParams::default();
         params.subject_alt_names = uris
             .iter()
