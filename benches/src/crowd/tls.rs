@@ -26,10 +26,11 @@ impl Certificate {
 
     /// Creates a certificate in a folder.
     pub(super) fn make(folder: &Path) -> anyhow::Result<Self> {
-        let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()])?;
+        let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
+        let chain = rcgen::CertificateParams::new(["127.0.0.1".to_owned()])?.self_signed(&key)?;
         let files = Self::of(folder);
-        std::fs::write(&files.chain, made.cert.pem())?;
-        std::fs::write(&files.key, made.signing_key.serialize_pem())?;
+        std::fs::write(&files.chain, chain.pem())?;
+        std::fs::write(&files.key, key.serialize_pem())?;
         Ok(files)
     }
 

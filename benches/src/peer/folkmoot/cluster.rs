@@ -378,12 +378,14 @@ impl Node {
 /// Writes one certificate for all nodes, so that a client can move from any node to any
 /// other. Returns the files of the certificate and of its key.
 fn write_certificate(folder: &Path) -> anyhow::Result<[PathBuf; 2]> {
-    let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()])
+    let pair = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
+    let made = rcgen::CertificateParams::new(["127.0.0.1".to_owned()])?
+        .self_signed(&pair)
         .context("creating a certificate")?;
     let [certificate, key] =
         ["certificate.pem", "certificate-key.pem"].map(|name| folder.join(name));
-    std::fs::write(&certificate, made.cert.pem())?;
-    std::fs::write(&key, made.signing_key.serialize_pem())?;
+    std::fs::write(&certificate, made.pem())?;
+    std::fs::write(&key, pair.serialize_pem())?;
     Ok([certificate, key])
 }
 

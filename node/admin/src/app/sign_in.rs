@@ -226,7 +226,7 @@ mod tests {
     fn admits(by_name: &ByName, headers: &[(&'static str, &str)]) -> bool {
         let mut all = HeaderMap::new();
         for (name, value) in [("host", "localhost:7080")].iter().chain(headers) {
-            all.insert(*name, value.parse().expect("a value"));
+            all.insert(*name, value.as_bytes().try_into().expect("a value"));
         }
         by_name.admits(&all)
     }
