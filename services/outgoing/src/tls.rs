@@ -5,14 +5,19 @@ use std::sync::{Arc, OnceLock};
 
 use reqwest::{Client, ClientBuilder};
 use rustls::ClientConfig;
-use rustls::crypto::{CryptoProvider, ring};
+use rustls::crypto::CryptoProvider;
+use rustls::crypto::ring::{self, kx_group};
 use rustls_platform_verifier::BuilderVerifierExt;
 
 /// The cryptography for TLS. rustls deprecates it, because it has no post-quantum key exchange.
 #[expect(deprecated, reason = "QUIC, certificates and calls use ring too")]
 #[must_use]
 pub fn crypto_provider() -> CryptoProvider {
-    ring::default_provider()
+    CryptoProvider {
+        // By default rustls prefers P-384, which makes each handshake several times dearer.
+        kx_groups: vec![kx_group::X25519, kx_group::SECP256R1, kx_group::SECP384R1],
+        ..ring::default_provider()
+    }
 }
 
 /// Makes [`crypto_provider`] the default of this process, unless it has one. Libraries that
@@ -38,4 +43,23 @@ fn configuration() -> Result<ClientConfig, rustls::Error> {
         .with_no_client_auth();
     config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
     Ok(config)
+}
+
+#[cfg(test)]
+mod tests {
+    use rustls::NamedGroup;
+
+    use super::*;
+
+    #[test]
+    fn the_key_exchange_prefers_x25519() {
+        let provider = crypto_provider();
+        let groups = provider.kx_groups.iter().map(|group| group.name());
+        let expected = [
+            NamedGroup::X25519,
+            NamedGroup::secp256r1,
+            NamedGroup::secp384r1,
+        ];
+        assert_eq!(groups.collect::<Vec<_>>(), expected);
+    }
 }

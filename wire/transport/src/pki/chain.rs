@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use rustls::client::verify_server_cert_signed_by_trust_anchor;
 use rustls::crypto::CryptoProvider;
+use rustls::crypto::ring::{self, kx_group};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::sign::CertifiedKey;
@@ -14,7 +15,11 @@ use super::PkiError;
 /// The cryptography for TLS. rustls deprecates it, because it has no post-quantum key exchange.
 #[expect(deprecated, reason = "QUIC, certificates and calls use ring too")]
 pub(crate) fn provider() -> Arc<CryptoProvider> {
-    Arc::new(rustls::crypto::ring::default_provider())
+    Arc::new(CryptoProvider {
+        // By default rustls prefers P-384, which makes each handshake several times dearer.
+        kx_groups: vec![kx_group::X25519, kx_group::SECP256R1, kx_group::SECP384R1],
+        ..ring::default_provider()
+    })
 }
 
 /// Combines a key with its non-empty certificate chain, and checks that they belong together.
@@ -22,11 +27,10 @@ pub(crate) fn certified(
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
 ) -> Result<CertifiedKey, PkiError> {
-    let key =
-        rustls::crypto::ring::sign::any_supported_type(&key).map_err(|error| PkiError::Pem {
-            what: "private key",
-            reason: error.to_string(),
-        })?;
+    let key = ring::sign::any_supported_type(&key).map_err(|error| PkiError::Pem {
+        what: "private key",
+        reason: error.to_string(),
+    })?;
     let certified = CertifiedKey::new(chain, key);
     certified.keys_match().map_err(|_| PkiError::KeyMismatch)?;
     Ok(certified)
@@ -63,4 +67,23 @@ pub(crate) fn signed_by(
     let algorithms = provider().signature_verification_algorithms;
     let parsed = ParsedCertificate::try_from(certificate)?;
     verify_server_cert_signed_by_trust_anchor(&parsed, roots, &[], now, algorithms.all)
+}
+
+#[cfg(test)]
+mod tests {
+    use rustls::NamedGroup;
+
+    use super::*;
+
+    #[test]
+    fn the_key_exchange_prefers_x25519() {
+        let provider = provider();
+        let groups = provider.kx_groups.iter().map(|group| group.name());
+        let expected = [
+            NamedGroup::X25519,
+            NamedGroup::secp256r1,
+            NamedGroup::secp384r1,
+        ];
+        assert_eq!(groups.collect::<Vec<_>>(), expected);
+    }
 }
