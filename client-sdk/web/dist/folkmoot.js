@@ -24652,7 +24652,7 @@ var Note = class extends Emitter {
   /** Call it once for each `open`. The note still sends its edits. */
   close() {
     this.#users--;
-    this.hold(false);
+    if (this.#users === 0) this.hold(false);
     void this.#keep();
     this.#endIfDone();
   }

@@ -7,6 +7,7 @@ import { realNode, sdkModule } from "../bundle.mjs";
 
 const { moved, spliceBetween } = await sdkModule("notes/splice.ts");
 const { NoteDraft } = await sdkModule("notes/draft.ts");
+const { Note } = await sdkModule("notes/note.ts");
 
 test("an edit never splits a character, and lies where the user typed", () => {
   assert.deepEqual(spliceBetween("a😀b", "a😁b"), { at: 1, deleted: 2, inserted: "😁" });
@@ -72,6 +73,25 @@ test("new lines that begin alike stay whole in a new generation", () => {
   });
   const [{ text }] = automerge.applyChanges(automerge.init(), [...renewed.changes, ...changes]);
   assert.deepEqual([text.split("\n").slice(1, 4).sort(), text.slice(-5)], [["Andy", "Anna", "Annie"], "\nAnn\n"]);
+});
+
+test("a note holds the edits of others until the last one who has opened it closes it", async (t) => {
+  const listeners = new Map();
+  const request = t.mock.fn(async () => ({ notes: [] }));
+  const client = { request, on: (name, listener) => (listeners.set(name, listener), () => {}) };
+  const draft = new NoteDraft(automerge);
+  draft.read(0, valueOf(1n, "milk"));
+  const note = new Note({ client, keep: async () => {}, ended: () => {} }, `g${"0".repeat(24)}`, "1", draft, true).opened().opened();
+  t.after(() => note.discard());
+  await new Promise(setImmediate);
+  request.mock.resetCalls();
+  note.hold(true);
+  listeners.get("welcome")();
+  await new Promise(setImmediate);
+  note.close();
+  assert.equal(request.mock.callCount(), 0, "the note reads nothing while it is still open and held");
+  note.close();
+  assert.equal(request.mock.callCount(), 1);
 });
 
 // WRITERS=1000 tries a crowd.

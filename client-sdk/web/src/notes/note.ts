@@ -157,7 +157,8 @@ export class Note extends Emitter<NoteEvents> {
   /** Call it once for each `open`. The note still sends its edits. */
   close(): void {
     this.#users--;
-    this.hold(false);
+    // Whoever still has the note open may be in the middle of a composition.
+    if (this.#users === 0) this.hold(false);
     void this.#keep();
     this.#endIfDone();
   }

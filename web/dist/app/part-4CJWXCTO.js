@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-3RSCDIMX.js";import"./part-RFKCZVVS.js";import"./part-3MSYEVN2.js";import"./part-ASTB6ZIM.js";import"./part-W6KJCQUN.js";import"./part-NUXCSLPU.js";import"./part-BVUOPOXW.js";import"./part-GRE3DAIP.js";import"./part-VG3HXX5V.js";export{r as ApproveLink,o as PasteLink};

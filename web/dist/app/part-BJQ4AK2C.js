@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-RW5NORVK.js";import"./part-BVUOPOXW.js";import"./part-GRE3DAIP.js";import"./part-VG3HXX5V.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7FMA4ORS.js";import"./part-7YYLOXHN.js";import"./part-K3OSMSPU.js";import"./part-6WZRIL55.js";import"./part-65U2Y2CW.js";import"./part-BVUOPOXW.js";import"./part-GRE3DAIP.js";import"./part-VG3HXX5V.js";export{r as EncryptionPanel,o as EncryptionSummary};

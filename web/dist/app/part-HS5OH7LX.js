@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-HNYK3QNA.js";import"./part-QBUDY67C.js";import"./part-GRE3DAIP.js";import"./part-VG3HXX5V.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-XULLGXUO.js";import"./part-K3RE7R3Y.js";import"./part-HX4F3PRV.js";import"./part-5VUD5DN5.js";import"./part-BVUOPOXW.js";import"./part-GRE3DAIP.js";import"./part-VG3HXX5V.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

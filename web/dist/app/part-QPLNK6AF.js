@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-QUMXFGXR.js";import"./part-K3RE7R3Y.js";import"./part-HX4F3PRV.js";import"./part-BVUOPOXW.js";import"./part-GRE3DAIP.js";import"./part-VG3HXX5V.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-NJRBRFXY.js";import"./part-ADPFVHY7.js";import"./part-T5RVUOB2.js";import"./part-INIDPLL5.js";import"./part-NGKTTCFL.js";import"./part-VNWN7277.js";import"./part-S5UGQ7VS.js";import"./part-AEOUH7JQ.js";import"./part-X4HGP4XA.js";import"./part-XEQLEG7C.js";import"./part-GRE3DAIP.js";import"./part-VG3HXX5V.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-CBML7E7C.js";import"./part-KZ5FIBWS.js";import"./part-ASTB6ZIM.js";import"./part-W6KJCQUN.js";import"./part-NUXCSLPU.js";import"./part-BVUOPOXW.js";import"./part-GRE3DAIP.js";import"./part-VG3HXX5V.js";export{o as Devices};

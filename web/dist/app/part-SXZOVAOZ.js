@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-AESBB2YG.js";import"./part-BVUOPOXW.js";import"./part-GRE3DAIP.js";import"./part-VG3HXX5V.js";export{r as setNotifications,o as showNotification,m as useNotifications};

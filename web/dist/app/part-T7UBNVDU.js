@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-UVULFTAI.js";import"./part-5SRQJEWU.js";import"./part-Z2MLHWZG.js";import"./part-GRE3DAIP.js";import"./part-VG3HXX5V.js";export{o as NAMED_MOST,r as membersFor,m as search};

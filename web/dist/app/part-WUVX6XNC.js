@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-U5XMM6JB.js";import"./part-HNYK3QNA.js";import"./part-QBUDY67C.js";import"./part-GRE3DAIP.js";import"./part-VG3HXX5V.js";export{r as beginStream,o as ending,m as streamInGroup};
