@@ -452,7 +452,7 @@ impl<'a> RelatedEntries<'a> {
         }
     }
 
-    /// Marks for erasure the edits whose message was deleted for good (a *cut*), because an edit
+    /// Marks for erasure the edits whose message was deleted permanently (a *cut*), because an edit
     /// contains the whole text of its message. Only messages up to the head's floor count as cut:
     /// installing a snapshot also deletes the beginning of a log, but then writes it again.
     fn withdraw_orphans(&mut self, after: &After) -> Result<(), StoreError> {

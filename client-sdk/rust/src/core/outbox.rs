@@ -389,7 +389,7 @@ impl Outbox {
         (lane.items[at].state == State::Sending).then_some((lane, at))
     }
 
-    /// Removes a message from the outbox for good.
+    /// Removes a message from the outbox permanently.
     fn take(&mut self, local: LocalId) -> Option<Item> {
         let item = self.take_out(local)?;
         self.groups.remove(&local);

@@ -157,7 +157,7 @@ export class Note extends Emitter<NoteEvents> {
   /** Call it once for each `open`. The note still sends its edits. */
   close(): void {
     this.#users--;
-    // Whoever still has the note open may be in the middle of a composition.
+    // An editor that still has the note open may be composing a word with an input method.
     if (this.#users === 0) this.hold(false);
     void this.#keep();
     this.#endIfDone();

@@ -1,4 +1,4 @@
-//! Checks that whoever issued an owner link or a password link still has the right to issue it.
+//! Checks that the issuer of an owner link or a password link still has the right to issue it.
 
 use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::{OWNER, role_of_creator, role_record};
@@ -10,7 +10,7 @@ const OPERATOR: &str = "operator";
 /// A link that somebody has issued with the rights of a role.
 #[derive(Debug, Clone, Copy)]
 pub enum IssuedLink {
-    /// A link that gives the rights of an owner to whoever uses it.
+    /// A link that gives its user the rights of an owner.
     OwnerLink,
     /// A link that sets the password of this person.
     PasswordLink(UserId),

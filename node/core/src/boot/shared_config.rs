@@ -106,8 +106,8 @@ pub(super) fn paused_keys(own: &Config, meta: &MetaState) -> Vec<&'static str> {
         .collect()
 }
 
-/// Who has set each shared address (of a bucket or another external service) that this node uses,
-/// by configuration key.
+/// The creator of each shared address (of a bucket or another external service) that this node
+/// uses, by configuration key.
 pub(super) type AddressCreators = BTreeMap<&'static str, SettingCreator>;
 
 /// The creators of the shared addresses with which this node has started, and that are still set.

@@ -49,7 +49,7 @@ enum Identity {
     Former,
 }
 
-/// Whose account it is, if an account with a person's sign-in name exists.
+/// The owner of the existing account that has an imported person's sign-in name.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Holder {
     /// There is no such account.
