@@ -20,3 +20,4 @@ pub(crate) mod stream_texts;
 pub mod streams;
 pub mod timeline;
 pub(crate) mod versions;
+pub(crate) mod view_pager;

@@ -10,16 +10,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_wire::entry::chain_from;
-use folkmoot_wire::paging::Pager;
+use folkmoot_wire::paging::is_in_timeline;
 use folkmoot_wire::proto::{Kind, LogSlice, Responses};
 use folkmoot_wire::{GroupId, limits};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-use crate::core::messages::{Change, Message, Messages, count_page, fills_page};
+use crate::core::messages::{Change, MESSAGES_MAX, Message, Messages, fills_page};
 use crate::core::responses::Asked;
 use crate::core::timeline::{Point, Start};
+use crate::core::view_pager::ViewPager;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::expiry;
@@ -34,9 +35,6 @@ use reopening::Reopening;
 
 /// Number of entries that a new view loads first.
 const FIRST_PAGE: u32 = 50;
-/// The maximum number of messages in a view. A full view forgets the oldest
-/// quarter.
-const MESSAGES_MAX: usize = 5_000;
 /// How long a view that was loaded from the local store waits for an edge to send the messages that
 /// precede a long run of edits and replies.
 const SKIP_WAIT: Duration = Duration::from_secs(2);
@@ -100,7 +98,7 @@ impl Group {
     /// # Errors
     /// When the group does not exist for this user.
     pub async fn view(&self) -> Result<View> {
-        let mut pager = Pager::opening();
+        let mut pager = ViewPager::opening();
         let stored = self.stored(None, FIRST_PAGE).await;
         if let Some(last) = stored.last() {
             let end = Point {
@@ -426,7 +424,7 @@ impl View {
         }
         let before = self.messages.first();
         // If a later page fails, the pages loaded before it stay in the view.
-        let pager = Pager::older(if limit == 0 { FIRST_PAGE } else { limit });
+        let pager = ViewPager::older(if limit == 0 { FIRST_PAGE } else { limit });
         let filled = self.fill(pager, Source::StoreOrEdge).await;
         self.drop_expired();
         if self.messages.first() < before {
@@ -440,20 +438,23 @@ impl View {
     }
 
     /// Fetches older messages from an edge if the view shows less than a page and has skipped a
-    /// long run of edits and replies. The local store has no messages from before such a run.
+    /// long run of edits and replies, or if it shows nothing. The local store has no messages from
+    /// before such a run.
     async fn fill_behind_run(&mut self) {
         let all = self.messages.all().iter();
         let shown = all.filter(|it| fills_page(&it.entry.header)).count();
-        if shown < FIRST_PAGE as usize && self.messages.older_before() < self.messages.first() {
+        let skips = self.messages.older_before() < self.messages.first();
+        let is_empty = !(self.messages.all().iter()).any(|it| is_in_timeline(&it.entry.header));
+        if is_empty || (shown < FIRST_PAGE as usize && skips) {
             // After a failure, `load_older` continues here.
-            let fill = Box::pin(self.fill(Pager::opening(), Source::StoreOrEdge));
+            let fill = Box::pin(self.fill(ViewPager::opening(), Source::StoreOrEdge));
             let _ = timeout(SKIP_WAIT, fill).await;
             self.entries.set_view_from(self.messages.first());
         }
     }
 
     /// Adds older entries until the page has enough messages.
-    async fn fill(&mut self, mut pager: Pager, source: Source) -> Result<()> {
+    async fn fill(&mut self, mut pager: ViewPager, source: Source) -> Result<()> {
         while let Some(limit) = pager.next_fetch().filter(|_| self.has_older()) {
             let before = match source {
                 Source::Store => self.messages.first(),
@@ -524,7 +525,7 @@ impl View {
     }
 
     /// Adds a page of entries at the start of the view, and saves them in the local store.
-    fn prepend(&mut self, page: &LogSlice, pager: &mut Pager) -> Result<()> {
+    fn prepend(&mut self, page: &LogSlice, pager: &mut ViewPager) -> Result<()> {
         let entries = self.messages.prepend(page);
         let entries = entries.map_err(|error| ClientError::Protocol(error.to_string()))?;
         self.complete = entries.is_empty() || page.gone || self.messages.first() == 1;
@@ -561,6 +562,6 @@ impl Source {
 }
 
 /// Counts fetched entries towards the page that `pager` fills.
-fn count(pager: &mut Pager, entries: &[Entry]) {
-    count_page(pager, entries.iter().map(|entry| &entry.header));
+fn count(pager: &mut ViewPager, entries: &[Entry]) {
+    pager.fetched(entries.iter().map(|entry| &entry.header));
 }

@@ -11,6 +11,10 @@ export const CARRIER_DEADLINE_MS = 4_000;
 export const HTTP_STREAM_MS = 3_000;
 /** The application's token function is called again if it does not settle within this time. */
 export const TOKEN_DEADLINE_MS = 30_000;
+/** A client whose store is still locked after this time checks whether it is offline. */
+export const TOKEN_PATIENCE_MS = 1_000;
+/** It is offline if its node does not accept a connection within this time. */
+export const REACH_DEADLINE_MS = 2_000;
 /** The client first asks for the next token between this time and half of it before the present one expires. */
 export const TOKEN_LEAD_MS = 60_000;
 /** Shortest time between two such attempts. */
@@ -70,6 +74,8 @@ export const PAGE_MESSAGES = 50;
 export const LARGE_PAGE = 500;
 /** Most entries that it loads for this at a time. A timeline holds as many beside its messages. */
 export const SCANNED_ENTRIES = 5_000;
+/** Most entries that a timeline loads and holds to reach its newest message, if only replies and edits follow that. */
+export const HIDDEN_RUN_ENTRIES = 100_000;
 /** Default number of messages in a timeline. A full timeline drops its oldest entries. */
 export const TIMELINE_ENTRIES = 5_000;
 /**

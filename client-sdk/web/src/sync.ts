@@ -217,7 +217,11 @@ export class Sync {
       const wanted = Math.min(PAGE_MESSAGES - entries.filter(fillsPage).length - events, room);
       const most = SCANNED_ENTRIES - entries.length;
       try {
-        const hasMore = wanted <= 0 || most <= 0 || (await this.#loadMessages(wanted, Math.min(PAGE, room), most));
+        let hasMore = wanted <= 0 || most <= 0 || (await this.#loadMessages(wanted, Math.min(PAGE, room), most));
+        for (let before = Infinity; hasMore && this.timeline.lacksShown && this.timeline.first < before; ) {
+          before = this.timeline.first;
+          hasMore = await this.#loadMessages(1, LARGE_PAGE, LARGE_PAGE);
+        }
         // Without a session, only the store was read. After a reset, the new first page begins again.
         this.#isFilled = (hasMore || this.complete) && this.timeline.started;
         return;

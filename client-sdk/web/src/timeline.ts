@@ -7,7 +7,8 @@ import { FolkmootError, LocalCode } from "./errors.ts";
 import type { LogSlice } from "./gen/folkmoot/v1/client_pb.ts";
 import type { SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 import { sameBytes } from "./ids.ts";
-import { SCANNED_ENTRIES, TIMELINE_ENTRIES } from "./limits.ts";
+import { HIDDEN_RUN_ENTRIES, SCANNED_ENTRIES, TIMELINE_ENTRIES } from "./limits.ts";
+import { fillsPage, isEvent } from "./view.ts";
 
 /** Consecutive entries. The server may leave out some entries between `from` and `to`. */
 export interface Batch {
@@ -102,6 +103,9 @@ function withoutOverwrittenEdits(entries: readonly Entry[]): Entry[] {
   });
 }
 
+/** Whether an entry has a place of its own on the screen, unlike an edit or a reply in a thread. */
+const isShown = (entry: Entry): boolean => fillsPage(entry) || isEvent(entry);
+
 export class Timeline {
   #entries: Entry[] = [];
   #started = false;
@@ -129,6 +133,14 @@ export class Timeline {
   /** Number of older messages that it can take without dropping them soon. */
   get room(): number {
     return keptOf(this.#max) - this.#entries.filter(isMessage).length;
+  }
+  /** Whether it has nothing to show, and may take older entries to change that. */
+  get lacksShown(): boolean {
+    return this.#reachesBack && !this.#entries.some(isShown);
+  }
+  /** Whether it exceeds its limits for its newest message. It does not if the application has lowered them. */
+  get #reachesBack(): boolean {
+    return this.#max >= TIMELINE_ENTRIES && this.#entries.length < HIDDEN_RUN_ENTRIES;
   }
   /** Lowers the limit of messages, from the next entry on. */
   limit(max: number): void {
@@ -232,6 +244,8 @@ export class Timeline {
     }
     const messages = this.#entries.filter(isMessage);
     if (messages.length > this.#max) cut = Math.max(cut, this.#entries.indexOf(messages.at(-keptOf(this.#max) - 1) as Entry) + 1);
+    const newest = cut > 0 && this.#reachesBack ? this.#entries.findLastIndex(isShown) : -1;
+    if (newest >= 0) cut = Math.min(cut, newest);
     if (cut > 0) {
       const edge = this.#entries[cut - 1] as Entry;
       this.#entries = this.#entries.slice(cut);

@@ -103,3 +103,9 @@ test("of too many edits, a timeline keeps those that still show", () => {
   timeline.start(log);
   assert.deepEqual([timeline.first, seqs(timeline)], [1, [1, 2, 3, 4, log.to]]);
 });
+
+test("replies do not displace the newest message outside of threads", () => {
+  const timeline = new Timeline();
+  timeline.start(unchained([2, { kind: Kind.MESSAGE }], [6_000, { kind: Kind.MESSAGE, thread: 1n }]));
+  assert.equal(timeline.first, 2);
+});

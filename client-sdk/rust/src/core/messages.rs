@@ -242,6 +242,11 @@ pub enum Change {
     Streamed(u64),
 }
 
+/// The maximum number of messages in a view. A full view forgets the oldest quarter.
+pub(crate) const MESSAGES_MAX: usize = 5_000;
+/// The most entries that a view loads, and the most replies that it holds, to reach the newest
+/// message of the timeline.
+pub(crate) const HIDDEN_RUN_MAX: usize = 100_000;
 /// Minimum number of consecutive edits and thread replies that a view skips when it loads older
 /// pages.
 const SKIPPED_MIN: u64 = 200;
@@ -577,12 +582,17 @@ impl Messages {
     }
 
     /// If there are more messages than `limit`, drops the oldest until three quarters of `limit`
-    /// remain, together with all entries up to the last dropped message.
+    /// remain, together with all entries up to the last dropped message. Thread replies do not
+    /// displace the newest message of the timeline, unless the application has lowered the limit.
     fn drop_oldest(&mut self) {
         if self.messages.len() <= self.limit {
             return;
         }
-        let count = self.messages.len() - self.limit * 3 / 4;
+        let mut count = self.messages.len() - self.limit * 3 / 4;
+        if self.limit >= MESSAGES_MAX && self.messages.len() <= HIDDEN_RUN_MAX {
+            let is_shown = |message: &Message| is_in_timeline(&message.entry.header);
+            count = count.min(self.messages.iter().rposition(is_shown).unwrap_or(count));
+        }
         let Some(last) = self.messages.drain(..count).next_back() else {
             return;
         };

@@ -1,6 +1,5 @@
 //! Runs the cases that need neither a log nor an edge.
 
-use folkmoot_wire::paging::Pager;
 use folkmoot_wire::proto::{
     Attachment, Content, EntryHeader, GroupSummary, Head, Kind, LastMessage, OwnState, OwnValue,
 };
@@ -10,8 +9,8 @@ use serde_json::{Value, json};
 
 use super::fields::{Fields, without_empty};
 use crate::conversations::{Conversation, Summaries, in_order, with_last_messages};
-use crate::core::messages::count_page;
 use crate::core::own::Owned;
+use crate::core::view_pager::ViewPager;
 use crate::{NewPoll, Post, badge};
 
 /// The last byte of the id is the number.
@@ -42,10 +41,13 @@ pub(super) fn run_pages(mut case: Fields) {
     }
     for (number, mut step) in (1..).zip(case.objects("steps")) {
         let older = step.optional("older");
-        let (mut pager, mut pages) = (older.map_or_else(Pager::opening, Pager::older), Vec::new());
+        let (mut pager, mut pages) = (
+            older.map_or_else(ViewPager::opening, ViewPager::older),
+            Vec::new(),
+        );
         while let Some(limit) = pager.next_fetch().filter(|_| !log.is_empty()) {
             let page = log.split_off(log.len().saturating_sub(limit as usize));
-            count_page(&mut pager, page.iter());
+            pager.fetched(page.iter());
             pages.push(limit);
         }
         let expected = (step.get("pages"), step.get("first"));

@@ -159,3 +159,22 @@ fn a_view_skips_a_long_run_and_shows_the_latest_edit_in_it() {
     let text = view.get(1).and_then(|message| message.text.as_deref());
     assert_eq!(text, Some("edit 99"));
 }
+
+#[test]
+fn replies_do_not_displace_the_newest_message_of_the_timeline() {
+    let entry = |thread: u64| {
+        let header = EntryHeader {
+            kind: Kind::Message as i32,
+            thread,
+            ..EntryHeader::default()
+        };
+        (header, text("hello"), false)
+    };
+    let replies = std::iter::repeat_n(1, super::MESSAGES_MAX);
+    let log = Log::new([0, 0].into_iter().chain(replies).map(entry));
+    let mut view = Messages::new(group(), log.point(0), super::MESSAGES_MAX);
+    for entry in log.entries(1, super::MESSAGES_MAX as u64 + 2) {
+        view.append(entry);
+    }
+    assert_eq!(view.first(), 2);
+}
