@@ -31,6 +31,7 @@ use crate::notes::send_stored;
 use crate::own_state::Own;
 use crate::rooms::Rooms;
 use crate::shared::Shared;
+use crate::store::owner::Ownership;
 use crate::store::{LocalStore, MemoryStore};
 use crate::token::{StaticToken, TokenError, TokenFn, TokenProvider};
 
@@ -419,13 +420,16 @@ impl ClientBuilder {
 
     /// Starts the client and waits for its first session. If the local store already knows its
     /// user, this also returns a client when no edge is reachable. Messages then wait in the
-    /// outbox. If that store also caches what the user has seen, this returns at once.
+    /// outbox. If that store also caches what the user has seen, this returns as soon as a token
+    /// names that user. It returns no client while the token names somebody else. Without a token
+    /// that tells, it returns one only if no edge is reachable and the store's last user was its
+    /// owner.
     ///
     /// # Errors
     /// When the configuration is invalid, the store cannot be used, the token
     /// is refused, or no edge answers in time.
     pub async fn connect(mut self) -> Result<Client> {
-        let dialers = self.dialers()?;
+        let dialers = Arc::new(self.dialers()?);
         let token = self.token.ok_or_else(|| {
             ClientError::Config("no token: call `token` or `token_with` on the builder".into())
         })?;
@@ -511,6 +515,8 @@ impl ClientBuilder {
             archive,
             keys,
         };
+        let ownership = Arc::new(Ownership::new(saved.claim));
+        let addresses = edges.all().to_vec();
         let engine = Engine::new(options, device, saved, rng, events, shared.clone());
         let known: Option<UserId> = engine.identity().map(|identity| identity.user);
         let (ready, readiness) = oneshot::channel();
@@ -519,7 +525,8 @@ impl ClientBuilder {
         let driver = Driver {
             engine,
             store: self.store,
-            dialers: Arc::new(dialers),
+            ownership: Arc::clone(&ownership),
+            dialers: Arc::clone(&dialers),
             edges,
             token,
             commands,
@@ -530,17 +537,23 @@ impl ClientBuilder {
             edge,
         };
         tokio::spawn(driver.run());
-        // With an archive, the application has something to show at once.
-        let patience = match (&shared.archive, known) {
-            (Some(_), Some(_)) => Duration::ZERO,
-            _ => self.connect_deadline,
+        let deadline = self.connect_deadline;
+        let stored_user = async {
+            // With an archive, the application has something to show at once.
+            let patience = match (&shared.archive, known) {
+                (Some(_), Some(_)) => Duration::ZERO,
+                _ => deadline,
+            };
+            tokio::time::sleep(patience).await;
+            let user = known?;
+            let reaches_edge = || dialers.reaches(&addresses);
+            let may_show = ownership.may_show(deadline - patience, reaches_edge);
+            Box::pin(may_show).await.then_some(user)
         };
-        let user = match tokio::time::timeout(patience, readiness).await {
-            Ok(answer) => answer.unwrap_or(Err(ClientError::Closed))?,
-            Err(_) => match known {
-                Some(user) => user,
-                None => return Err(last_failure(&mut failures)),
-            },
+        let user = tokio::select! {
+            biased;
+            answer = readiness => answer.unwrap_or(Err(ClientError::Closed))?,
+            user = stored_user => user.ok_or_else(|| last_failure(&mut failures))?,
         };
         let client = Client::new(Inner {
             commands: tx,

@@ -235,8 +235,10 @@ impl Client {
         &self.inner.files
     }
 
+    /// The cache of what the user has seen, unless it has turned out to be somebody else's.
     pub(crate) fn archive(&self) -> Option<&Arc<dyn Archive>> {
-        self.inner.shared.archive.as_ref()
+        let is_foreign = matches!(self.inner.ended.get(), Some(ClientError::WrongStore { .. }));
+        self.inner.shared.archive.as_ref().filter(|_| !is_foreign)
     }
 
     pub(crate) fn keys(&self) -> Option<Arc<dyn Keys>> {

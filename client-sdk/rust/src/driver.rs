@@ -26,7 +26,8 @@ use crate::engine::{End, Engine};
 use crate::error::{ClientError, Result};
 use crate::event::Event;
 use crate::feed::Wakers;
-use crate::store::LocalStore;
+use crate::store::owner::Ownership;
+use crate::store::{LocalStore, Record};
 use crate::token::TokenProvider;
 use dial::{Dialed, Dialers};
 use edge_connection::EdgeConnection;
@@ -48,6 +49,7 @@ type Dialing = BoxFuture<'static, Result<(Dialed, String)>>;
 pub(crate) struct Driver {
     pub(crate) engine: Engine,
     pub(crate) store: Box<dyn LocalStore>,
+    pub(crate) ownership: Arc<Ownership>,
     pub(crate) dialers: Arc<Dialers>,
     pub(crate) edges: EdgeList,
     pub(crate) token: Arc<dyn TokenProvider>,
@@ -156,7 +158,9 @@ impl Run {
     /// results to the application and sends frames.
     async fn flush(&mut self) -> Result<()> {
         let now = self.now();
-        let output = self.driver.engine.take_output(now);
+        let mut output = self.driver.engine.take_output(now);
+        let claim = self.driver.ownership.take_change();
+        output.records.extend(claim.map(Record::Claim));
         if !output.records.is_empty() {
             self.driver.store.append(output.records).await?;
         }
@@ -338,6 +342,9 @@ impl Run {
         if let Some(address) = &greeting.address {
             connection.rename(address);
         }
+        if !self.driver.engine.is_visitor() {
+            self.driver.ownership.confirm();
+        }
         if let Some(ready) = self.driver.ready.take() {
             let _ = ready.send(Ok(greeting.user));
         }
@@ -360,9 +367,9 @@ impl Run {
     fn dialing_any(&self) -> Dialing {
         let (last_edge, edges) = (self.last_edge.clone(), self.driver.edges.all().to_vec());
         let dialers = self.driver.dialers.clone();
-        let token = self.driver.token.clone();
+        let token = self.next_token();
         Box::pin(async move {
-            let token = token.token().await.map_err(ClientError::Token)?;
+            let token = token.await?;
             if let Some(last_edge) = last_edge
                 && let Ok(dialed) = last_edge.dial(&dialers).await
             {
@@ -375,11 +382,27 @@ impl Run {
     /// Connects to one of the edges.
     fn dialing(&self, edges: Vec<String>) -> Dialing {
         let dialers = self.driver.dialers.clone();
-        let token = self.driver.token.clone();
+        let token = self.next_token();
         Box::pin(async move {
-            let token = token.token().await.map_err(ClientError::Token)?;
+            let token = token.await?;
             Ok((dialers.dial(&edges).await?, token))
         })
+    }
+
+    /// Asks the application for a token, and compares its subject with the store's owner.
+    fn next_token(&self) -> impl Future<Output = Result<String>> + use<> {
+        let (provider, ownership) = (self.driver.token.clone(), self.driver.ownership.clone());
+        let owner = self.driver.engine.identity();
+        async move {
+            let token = provider.token().await;
+            match (ownership.accepts(token.as_deref().ok()), owner) {
+                (false, Some(owner)) => Err(ClientError::WrongStore {
+                    expected: owner.user,
+                    got: None,
+                }),
+                _ => token.map_err(ClientError::Token),
+            }
+        }
     }
 
     /// Ends the current session, if there is one.
@@ -417,6 +440,11 @@ impl Run {
         let is_refused = refusal.is_some();
         self.leave(&end.reason);
         end.reason = refusal.unwrap_or(end.reason);
+        if let ClientError::WrongStore { expected, got } = end.reason
+            && got != Some(expected)
+        {
+            self.driver.ownership.contest();
+        }
         self.last_edge = None;
         self.refusals += usize::from(end.reason.is_about_the_token());
         // If the first session is refused permanently, the application must fix

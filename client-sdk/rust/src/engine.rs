@@ -228,6 +228,10 @@ impl Engine {
         self.identity
     }
 
+    pub(crate) fn is_visitor(&self) -> bool {
+        self.shared.rooms.is_visitor()
+    }
+
     /// What the edge said about itself in its `Welcome`. `None` without a session.
     pub(crate) fn greeting(&self) -> Option<&Greeting> {
         self.greeting.as_ref()

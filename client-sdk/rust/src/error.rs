@@ -47,13 +47,13 @@ pub enum ClientError {
     Token(String),
     /// The local store belongs to another user or cluster.
     #[error(
-        "the local store belongs to user {expected} but the token to user {got}, or the clusters differ: use a separate store for each user and cluster"
+        "the local store belongs to user {expected}, but the token names another user or the clusters differ: use a separate store for each user and cluster"
     )]
     WrongStore {
         /// The user of the store.
         expected: UserId,
-        /// The user of the token.
-        got: UserId,
+        /// The user of the token, if an edge has said who that is.
+        got: Option<UserId>,
     },
     /// The configuration is invalid.
     #[error("{0}")]

@@ -167,8 +167,8 @@ pub use signals::{SignalBatch, SignalValue, Signals};
 #[cfg(feature = "sqlite")]
 pub use store::SqliteStore;
 pub use store::{
-    Archive, FileStore, Identity, KeyStore, LocalStore, MemoryStore, Record, Saved, SavedMessage,
-    StoreError,
+    Archive, Claim, FileStore, Identity, KeyStore, LocalStore, MemoryStore, Record, Saved,
+    SavedMessage, StoreError, Subject,
 };
 pub use stream_writer::StreamWriter;
 pub use threads::Inbox;

@@ -6,6 +6,7 @@ mod archive;
 mod file;
 mod keys;
 mod memory;
+pub(crate) mod owner;
 mod record;
 #[cfg(feature = "sqlite")]
 mod sqlite;
@@ -38,6 +39,52 @@ pub struct Identity {
     pub user: UserId,
 }
 
+/// Whom a token names.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Subject {
+    /// A hash of the claims `iss` and `sub`, which is the same for all tokens of one user.
+    Named([u8; 32]),
+    /// A hash of a token without the claim `sub`. The user's next token may have another one.
+    Opaque([u8; 32]),
+}
+
+/// What lets a client tell without a connection whether its user owns the store.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Claim {
+    /// The subject of the owner's token in the last session.
+    pub subject: Option<Subject>,
+    /// Whether the last user who was seen with this store was not its owner.
+    pub is_contested: bool,
+}
+
+impl Claim {
+    /// Encodes the claim for a store.
+    #[must_use]
+    pub fn to_bytes(&self) -> Vec<u8> {
+        let (kind, hash): (u8, &[u8]) = match &self.subject {
+            None => (0, &[]),
+            Some(Subject::Named(hash)) => (1, hash),
+            Some(Subject::Opaque(hash)) => (2, hash),
+        };
+        [&[u8::from(self.is_contested), kind], hash].concat()
+    }
+
+    /// Decodes the result of [`Claim::to_bytes`]. Returns `None` for any other bytes.
+    #[must_use]
+    pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        let subject = match bytes.get(1..)? {
+            [0] => None,
+            [1, hash @ ..] => Some(Subject::Named(hash.try_into().ok()?)),
+            [2, hash @ ..] => Some(Subject::Opaque(hash.try_into().ok()?)),
+            _ => return None,
+        };
+        Some(Self {
+            subject,
+            is_contested: bytes[0] != 0,
+        })
+    }
+}
+
 /// One change of the stored state.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Record {
@@ -45,6 +92,8 @@ pub enum Record {
     Device(DeviceId),
     /// The owner of the store, known since the first session.
     Identity(Identity),
+    /// How to recognize the owner without a connection.
+    Claim(Claim),
     /// A message was queued.
     Queued {
         /// The number of the message.
@@ -109,6 +158,8 @@ pub struct Saved {
     pub device: Option<DeviceId>,
     /// The owner of the store.
     pub identity: Option<Identity>,
+    /// How to recognize the owner without a connection.
+    pub claim: Claim,
     /// Messages that are neither committed nor refused.
     pub outbox: BTreeMap<LocalId, SavedMessage>,
     /// The read position of each group.
@@ -121,6 +172,7 @@ impl Saved {
         match record {
             Record::Device(device) => self.device = Some(device),
             Record::Identity(identity) => self.identity = Some(identity),
+            Record::Claim(claim) => self.claim = claim,
             Record::Queued { local, group, send } => {
                 let message = SavedMessage {
                     group,
@@ -149,6 +201,9 @@ impl Saved {
         let mut records = Vec::new();
         records.extend(self.device.map(Record::Device));
         records.extend(self.identity.map(Record::Identity));
+        if self.claim != Claim::default() {
+            records.push(Record::Claim(self.claim));
+        }
         for (&local, message) in &self.outbox {
             records.push(Record::Queued {
                 local,

@@ -9,8 +9,8 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_client::proto::{Attachment, Content, EntryHeader, Kind, Responses, Send};
 use folkmoot_client::{
-    Archive, ClientMsgId, DeviceId, Entry, FileStore, GroupId, LocalStore, Message, Point, Record,
-    SqliteStore, StoreError,
+    Archive, Claim, ClientMsgId, DeviceId, Entry, FileStore, GroupId, LocalStore, Message, Point,
+    Record, SqliteStore, StoreError, Subject,
 };
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::{RegionId, Slot};
@@ -66,6 +66,10 @@ fn records() -> Vec<Record> {
     let group = group(1);
     vec![
         Record::Device(DeviceId(77)),
+        Record::Claim(Claim {
+            subject: Some(Subject::Named([3; 32])),
+            is_contested: true,
+        }),
         Record::Queued {
             local: 1,
             group,

@@ -23,7 +23,7 @@ import { groupIdBytes, groupIdText, isDirect, isEncrypted, newDevice, selfGroupB
 import type { InboxPage } from "./inbox.ts";
 import type { IncomingHost, NewsListener } from "./incoming/host.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
-import { BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, SIGN_OUT_FLUSH_MS, SIGN_OUT_PUSH_MS } from "./limits.ts";
+import { BACKOFF_CAP_MS, CARRIER_DEADLINE_MS, CONNECT_DEADLINE_MS, SIGN_OUT_FLUSH_MS, SIGN_OUT_PUSH_MS, TOKEN_PATIENCE_MS } from "./limits.ts";
 import { partsOf } from "./invites.ts";
 import { Media, MediaKeys } from "./media.ts";
 import { mediaBase } from "./media_http.ts";
@@ -38,7 +38,7 @@ import { browserPlatform } from "./platform/browser.ts";
 import type { Platform } from "./platform/platform.ts";
 import { Push } from "./push.ts";
 import { Reports } from "./reports.ts";
-import { Session, isUnexplained, type PushBody, type Reply, type ReplyCase, type RequestShape, type SocketConstructor } from "./session.ts";
+import { Session, isUnexplained, reachesNode, type PushBody, type Reply, type ReplyCase, type RequestShape, type SocketConstructor } from "./session.ts";
 import type { SharedNews } from "./shared_news.ts";
 import { OtherClusterError, StoreOwner } from "./store/owner.ts";
 import type { Store } from "./store/store.ts";
@@ -87,6 +87,8 @@ export class Folkmoot extends ClientRequests {
   readonly addToDraft = (group: string, text: string): Promise<void> => this.#kept.addToDraft(group, text);
   #device: bigint;
   readonly #owner: StoreOwner;
+  /** The latest attempt to unlock the store. */
+  #unlocking: Promise<unknown> = Promise.resolve();
   #tabs: Tabs | undefined;
   #sharedNews: Promise<SharedNews> | undefined;
   #conversations: Conversations | undefined;
@@ -115,7 +117,7 @@ export class Folkmoot extends ClientRequests {
       isClosed: () => this.#state === "closed", on: (event, listener) => this.on(event, listener),
       hides: (group, seq) => this.hides(group, seq), report: (error) => this.emit("error", error),
     };
-    this.#owner = new StoreOwner(options.store);
+    this.#owner = new StoreOwner(options.store, options.user);
     this.#platform = options.platform ?? browserPlatform;
     setRandomSource(this.#platform.fillRandom.bind(this.#platform));
     this.#random = options.random ?? Math.random;
@@ -135,6 +137,7 @@ export class Folkmoot extends ClientRequests {
       this.#groups.get(group)?.kept(hidden);
       if (isSelfGroup(group)) this.#showNotices(group);
     }, (body) => this.#gate?.open(body));
+    void this.#owner.verdict.then((isOwner) => isOwner || this.#kept.leaveStore());
     this.#outbox = outboxOf(options.store, {
       groups: this.#groups, threadMarks: this.#threadMarks, list: () => this.#conversations, random: this.#random,
       leads: () => this.#tabs?.sendsOutbox !== false, serves: (group) => this.#gate !== undefined || !isEncrypted(group),
@@ -487,7 +490,9 @@ export class Folkmoot extends ClientRequests {
   }
 
   async #token(): Promise<string> {
-    return (this.#lastToken = await newToken(this.#options.token));
+    const token = (this.#lastToken = await newToken(this.#options.token));
+    await this.#owner.recognize(token);
+    return token;
   }
 
   #hello(token: string): Hello {
@@ -579,7 +584,8 @@ export class Folkmoot extends ClientRequests {
     let failures = 0;
     if (!this.#owner.isAwaited) await this.#storeOpened;
     while (this.#state !== "closed") {
-      if (this.#mayNotConnect()) {
+      // In the background too, a token unlocks the store, so that it keeps what the application writes.
+      if (this.#mayNotConnect() && !(this.#owner.isAwaited && failures === 0)) {
         await new Promise<void>((resolve) => {
           this.#wake = resolve;
           this.#set("waiting");
@@ -593,7 +599,7 @@ export class Folkmoot extends ClientRequests {
       let others: readonly EdgeInfo[];
       try {
         const earlier = failures++;
-        const token = this.#owner.isAwaited ? await this.#unlockStore(earlier) : undefined;
+        const token = this.#owner.isAwaited ? await (this.#unlocking = this.#unlockStore(earlier)) : undefined;
         if (this.#owner.isAwaited || this.#owner.isForeign) continue;
         if (token !== undefined) await this.#storeOpened;
         const session = await this.#open(this.#edges.first, await this.#carriers(earlier), token);
@@ -631,14 +637,24 @@ export class Folkmoot extends ClientRequests {
 
   /** Finds out whether the locked store is this user's: by the token, or else in a short visit to a node. Returns the token. */
   async #unlockStore(failures: number): Promise<string> {
-    const token = await this.#token();
-    await this.#owner.recognize(token);
-    if (this.#owner.isAwaited) (await this.#open(this.#edges.first, await this.#carriers(failures), token))?.goodbye();
-    return token;
+    const assumeIfOffline = (): Promise<void> =>
+      this.#owner.assumeIfOffline(async () => reachesNode((await this.#carriers(0))[0] as SocketConstructor, this.#edges.first)).catch(() => {});
+    const late = setTimeout(assumeIfOffline, TOKEN_PATIENCE_MS);
+    try {
+      const token = await this.#token();
+      if (this.#owner.isAwaited) (await this.#open(this.#edges.first, await this.#carriers(failures), token))?.goodbye();
+      return token;
+    } catch (error) {
+      if (asError(error).temporary) await assumeIfOffline();
+      throw error;
+    } finally {
+      clearTimeout(late);
+    }
   }
 
   /** The store is another user's. Shows nothing more of it, and takes back what the owner's next client would send in their name. */
   async #leaveStore(error: FolkmootError): Promise<void> {
+    await this.#owner.saved;
     if (this.#owner.isAwaited) this.store?.abandon();
     this.#kept.leaveStore();
     await this.#outbox.abandon(error);
@@ -754,8 +770,7 @@ export class Folkmoot extends ClientRequests {
     if (this.#state === state) return;
     this.#state = state;
     if (state === "closed" || state === "refused") {
-      if (this.#owner.isAwaited) this.#kept.leaveStore();
-      this.#owner.stop();
+      void this.#owner.stop(this.#unlocking);
       this.#gate?.tell((engine) => engine.close());
     }
     this.emit("state", state);

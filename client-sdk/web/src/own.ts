@@ -87,7 +87,7 @@ export class Own {
 
   /** Gives the store of another user its drafts back, writes no more to it, and forgets what it had. */
   leaveStore(): void {
-    for (const [group, text] of this.#oldDrafts) void this.#store?.keepDraft(group, text);
+    if (!this.#store?.isLocked) for (const [group, text] of this.#oldDrafts) void this.#store?.keepDraft(group, text);
     this.#store = undefined;
     this.#values = new OwnValues();
   }

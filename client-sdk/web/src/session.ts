@@ -1,5 +1,6 @@
 /** One connection to a server: handshake, requests with deadlines, and heartbeats. */
 import { create, fromBinary, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
+import { atMost } from "./backoff.ts";
 import { Code, FolkmootError, asError, deadlineError, disconnected, noEncryption, protocolError } from "./errors.ts";
 import {
   ClientFrameSchema, ServerFrameSchema, type ClientFrame, type EdgeInfo, type Hello, type ServerFrame, type Welcome,
@@ -8,7 +9,7 @@ import { hlcMillis, isEncrypted } from "./ids.ts";
 import { inflate } from "./inflate.ts";
 import {
   ACTIVE_GROUPS_MAX, AWAY_RETRY_MS, CHECK_DEADLINE_MS, CLOCK_ERROR_MS, CONNECT_DEADLINE_MS, FRAME_MAX, HANDOVER_CHECK_MS, HANDOVER_MS,
-  HEARTBEAT_MS, OPEN_REQUESTS, PATIENT_MS, PONG_DEADLINE_MS, REQUEST_DEADLINE_MS, UNANSWERED_MS, UNSENT_REQUESTS,
+  HEARTBEAT_MS, OPEN_REQUESTS, PATIENT_MS, PONG_DEADLINE_MS, REQUEST_DEADLINE_MS, UNANSWERED_MS, UNSENT_REQUESTS, REACH_DEADLINE_MS,
 } from "./limits.ts";
 import { refusalForVisitor } from "./visitor.ts";
 
@@ -26,6 +27,24 @@ export interface Socket {
 }
 /** A WebSocket class, such as the browser's. */
 export type SocketConstructor = new (url: string) => Socket;
+
+/** Whether a node accepts a connection at this address in time. Sends nothing. */
+export async function reachesNode(WebSocket: SocketConstructor, url: string): Promise<boolean> {
+  let isOpen = false;
+  let socket: Socket | undefined;
+  const attempt = new Promise<void>((resolve) => {
+    const opening = (socket = new WebSocket(url));
+    opening.onclose = opening.onerror = () => resolve();
+    opening.onopen = () => {
+      isOpen = true;
+      resolve();
+      opening.close(1000); // React Native on Android ignores `close` until the socket is open
+    };
+  });
+  await atMost(REACH_DEADLINE_MS, attempt);
+  if (!isOpen) socket?.close(1000);
+  return isOpen;
+}
 
 /** One request of the protocol. */
 export type Request = Exclude<ClientFrame["request"], { case: undefined }>;

@@ -53,23 +53,137 @@ function assertEmpty(client: Folkmoot): void {
   assert.deepEqual([texts(client), draft, ofAnn, client.conversations.list], [[], "", [], []]);
 }
 
-for (const [why, token] of [
-  ["another user's token", jwt("bob")],
-  ["no token", () => Promise.reject(new Error("offline"))],
-] as const) {
-  test(`without a connection, a store without a name shows and takes nothing with ${why}`, async (t) => {
-    const { start, end, hasOnlyAnnsWork } = await afterAnn(t, () => new BrowserStore());
-    const client = start(token);
-    let failures = 0;
-    client.on("error", () => failures++);
-    client.group(GROUP).send("of bob");
-    await eventually(() => failures >= 2, "two attempts");
-    assertEmpty(client);
-    assert.ok(client.store?.isLocked);
-    await end(client);
+const failing = () => Promise.reject(new Error("offline"));
+const hanging = () => new Promise<string>(() => {});
+
+/** The stores that an application can give to all its users. */
+const STORES: Readonly<Record<string, (t: TestContext) => () => Store>> = {
+  "a store without a name": () => () => new BrowserStore(),
+  "a store with a name": () => () => new BrowserStore({ name: "chat" }),
+  "a SQLite file": (t) => {
+    const phone = new Phone();
+    t.after(() => phone.remove());
+    return () => new SqliteStore(() => phone.expoSqlite("chat.db"));
+  },
+};
+const named = () => new BrowserStore({ name: "chat" });
+
+/** Checks that the store stays locked for two attempts to connect. */
+async function assertLocked(client: Folkmoot): Promise<void> {
+  let failures = 0;
+  client.on("error", () => failures++);
+  client.group(GROUP).send("of bob");
+  await eventually(() => failures >= 2, "two attempts");
+  assertEmpty(client);
+  assert.ok(client.store?.isLocked);
+  client.close();
+  await client.store?.close();
+}
+
+for (const [kind, storesOf] of Object.entries(STORES)) {
+  test(`offline, ${kind} shows and takes nothing with another user's token, nor afterwards without one`, async (t) => {
+    const { start, hasOnlyAnnsWork } = await afterAnn(t, storesOf(t));
+    await assertLocked(start(jwt("bob")));
+    await assertLocked(start(failing));
     await hasOnlyAnnsWork();
   });
 }
+
+test("offline, a store without a name shows and takes nothing without a token", async (t) => {
+  const { start, hasOnlyAnnsWork } = await afterAnn(t, () => new BrowserStore());
+  await assertLocked(start(failing));
+  await hasOnlyAnnsWork();
+});
+
+test("a client that reaches a node shows nothing without a token", async (t) => {
+  const { network, start } = await afterAnn(t, named);
+  network.down.clear();
+  await assertLocked(start(failing));
+});
+
+for (const [why, token] of Object.entries({ expired: jwt("ann", 1), opaque: "opaque", failing, hanging })) {
+  test(`offline, the owner's store opens although the token is ${why}`, async (t) => {
+    const { start } = await afterAnn(t, named);
+    const ann = start(token);
+    await eventually(() => texts(ann).length === 1, "the stored message");
+  });
+}
+
+test("once the owner has been back, the store opens offline without a token again", async (t) => {
+  const { start, end } = await afterAnn(t, named);
+  await assertLocked(start(jwt("bob")));
+  for (const token of [jwt("ann"), failing]) {
+    const ann = start(token);
+    await eventually(() => texts(ann).length === 1, "the stored message");
+    await end(ann);
+  }
+});
+
+test("a late token of another user ends a client that has opened the store offline", async (t) => {
+  const { start, hasOnlyAnnsWork } = await afterAnn(t, named);
+  let token: string | undefined;
+  const bob = start(() => token ?? failing());
+  await eventually(() => texts(bob).length === 1, "the stored message");
+  bob.group(GROUP).send("of bob");
+  token = jwt("bob");
+  await assert.rejects(bob.ready, { name: "wrong_store" });
+  assertEmpty(bob);
+  await hasOnlyAnnsWork();
+});
+
+test("a store of an earlier release opens offline, asks a node when online, and then knows its subject", async (t) => {
+  const { network, start, end } = await afterAnn(t, named);
+  const store = named();
+  await store.rememberClaim({});
+  await store.close();
+  const offline = start(jwt("ann"));
+  await eventually(() => texts(offline).length === 1, "the stored message");
+  await end(offline);
+  network.down.clear();
+  const bob = start(jwt("bob"));
+  let changes = 0;
+  bob.group(GROUP).on("entries", () => changes++);
+  await assert.rejects(bob.ready, { name: "wrong_store" });
+  assert.equal(changes, 0);
+  const online = start(jwt("ann"));
+  await online.ready;
+  await end(online);
+  network.down.add("ws://a");
+  await assertLocked(start(jwt("bob")));
+});
+
+test("the option `user` opens the store of that user only, without a token", async (t) => {
+  const { connect, network, end } = await afterAnn(t, named);
+  await assertLocked(connect({ user: "bob", token: failing, store: named(), random: () => 0.01 }));
+  network.down.clear();
+  for (const user of ["ann", ANN]) {
+    const ann = connect({ user, token: failing, store: named() });
+    await eventually(() => texts(ann).length === 1, "the stored message");
+    await end(ann);
+  }
+});
+
+test("what a user writes before their first session is kept, and does not show to the next user", async (t) => {
+  const w = world(1);
+  fakeBrowser(t, w);
+  w.edge.users.set(jwt("bob"), BOB);
+  w.network.down.add("ws://a");
+  for (const text of ["first", "second"]) {
+    const ann = w.connect({ token: jwt("ann"), store: named() });
+    const failed = new Promise((resolve) => ann.on("error", resolve));
+    ann.group(GROUP).send(text);
+    if (text === "first") await failed; // the second client closes before it has unlocked the store
+    ann.close();
+    await ann.store?.close();
+  }
+  w.network.down.clear();
+  const bob = w.connect({ token: jwt("bob"), store: named() });
+  await assert.rejects(bob.ready, { name: "wrong_store" });
+  assertEmpty(bob);
+  const store = named();
+  assert.equal((await store.unsent()).length, 2);
+  await store.close();
+});
 
 for (const options of [{}, { name: "for everybody" }]) {
   test(`a refused client shows nothing of a store ${options.name ? "with" : "without"} a name, and cannot delete it`, async (t) => {

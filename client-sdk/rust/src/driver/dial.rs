@@ -67,6 +67,15 @@ impl Dialers {
         first(attempts.collect(), EDGE_HEAD_START, EDGES_AT_ONCE, none).await
     }
 
+    /// Whether any of these edges accepts a connection.
+    pub(crate) async fn reaches(&self, edges: &[String]) -> bool {
+        let dialed = self.dial(edges).await;
+        dialed.is_ok_and(|dialed| {
+            dialed.connection.close(0, "goodbye");
+            true
+        })
+    }
+
     async fn dial_edge(&self, edge: &str) -> Result<Dialed> {
         let (host, addresses) = resolve(edge).await?;
         self.dial_addresses(edge, host, addresses).await

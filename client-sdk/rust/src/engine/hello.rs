@@ -97,7 +97,7 @@ impl Engine {
             Some(ours) if ours != identity => {
                 return Err(End::new(ClientError::WrongStore {
                     expected: ours.user,
-                    got: user,
+                    got: Some(user),
                 }));
             }
             Some(_) => {}

@@ -7,7 +7,7 @@ use folkmoot_wire::proto::Send;
 use folkmoot_wire::{ClientMsgId, DeviceId, GroupId, UserId};
 use prost::Message;
 
-use super::{Identity, Record};
+use super::{Claim, Identity, Record};
 use crate::core::timeline::Point;
 
 /// The size in bytes of the length and the checksum before each Protobuf message.
@@ -23,6 +23,7 @@ const ASSIGNED: u32 = 4;
 const SETTLED: u32 = 5;
 const READ: u32 = 6;
 const REFUSED: u32 = 7;
+const CLAIM: u32 = 8;
 
 #[derive(Clone, PartialEq, Message)]
 struct Stored {
@@ -34,7 +35,7 @@ struct Stored {
     /// The record's `group` or `user`, depending on `kind`.
     #[prost(bytes = "bytes", tag = "3")]
     place: Bytes,
-    /// The record's `id`, `chain` or `cluster`, depending on `kind`.
+    /// The record's `id`, `chain`, `cluster` or claim, depending on `kind`.
     #[prost(bytes = "bytes", tag = "4")]
     value: Bytes,
     #[prost(message, optional, tag = "5")]
@@ -58,6 +59,7 @@ fn to_stored(record: &Record) -> Stored {
             identity.user.to_bytes(),
             Bytes::copy_from_slice(&identity.cluster),
         ),
+        Record::Claim(claim) => stored(CLAIM, 0, none(), claim.to_bytes().into()),
         Record::Queued { local, group, send } => Stored {
             send: Some((**send).clone()),
             ..stored(QUEUED, *local, group.to_bytes(), none())
@@ -82,6 +84,7 @@ fn from_stored(stored: Stored) -> Option<Record> {
             cluster: stored.value[..].try_into().ok()?,
             user: UserId::from_slice(&stored.place).ok()?,
         }),
+        CLAIM => Record::Claim(Claim::from_bytes(&stored.value)?),
         QUEUED => Record::Queued {
             local,
             group: GroupId::from_slice(&stored.place).ok()?,

@@ -6,7 +6,9 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::Send;
 use folkmoot_wire::{ClientMsgId, DeviceId, GroupId, RegionId, Slot, UserId};
 
-use super::{FileStore, Identity, LocalStore, MemoryStore, Record, Saved, StoreError};
+use super::{
+    Claim, FileStore, Identity, LocalStore, MemoryStore, Record, Saved, StoreError, Subject,
+};
 use crate::core::timeline::Point;
 
 fn group(n: u8) -> GroupId {
@@ -30,6 +32,10 @@ fn records() -> Vec<Record> {
     let point = |seq, chain| Point { seq, chain };
     vec![
         Record::Device(DeviceId(77)),
+        Record::Claim(Claim {
+            subject: Some(Subject::Named([3; 32])),
+            is_contested: true,
+        }),
         Record::Identity(Identity {
             cluster: [5; 16],
             user: UserId::new(RegionId(1), Slot(2), [6; 11]),

@@ -6,6 +6,7 @@ mod edges;
 mod lifecycle;
 mod live;
 mod offline;
+mod owner;
 mod support;
 mod tokens;
 mod view;

@@ -7,8 +7,8 @@ import { ALL_TABS, SECRET, Unusable, type ConnectionEvents, type Driver, type En
 
 export interface StoreOptions extends StoreLimits {
   /**
-   * Name of the database. Use another one for each user who signs in on this device. Without a name, the store serves one
-   * user until `client.signOut`, and the client uses it only once a token or a node has shown that this user is back.
+   * Name of the database. Use another one for each user who signs in on this device. A store serves one user until
+   * `client.signOut`. Without a name, it never opens before a token or a node has shown that this user is back.
    */
   name?: string;
   /** Seals texts and names with this key of 32 bytes. Always open the store with the same key. */
@@ -78,7 +78,7 @@ const VERSION = 1;
 const INSTANCE = "instance";
 /** The checked page of a conversation is a secret too, but has texts. */
 const belongsToKeys = (key: string): boolean =>
-  key.startsWith(SECRET) ? !key.endsWith(".page") : [INSTANCE, "key", "device", "owner"].includes(key);
+  key.startsWith(SECRET) ? !key.endsWith(".page") : [INSTANCE, "key", "device", "owner", "claim"].includes(key);
 /** By the name of the error. Safari sends no event `close` before it reports a broken connection. */
 const FAULTS: Readonly<Record<string, ReturnType<Driver["faultOf"]>>> = {
   QuotaExceededError: "full",

@@ -34,8 +34,10 @@ export class Database {
   #retry: ReturnType<typeof setTimeout> | undefined;
   /** When deleting entries last made no room. */
   #fullAt = -Infinity;
-  /** While it is set, reads and writes wait. `earlier` resolves when the writes from before it have ended. */
-  #lock: { readonly opened: Promise<void>; open(): void; readonly earlier: Promise<void>; hasWrites: boolean } | undefined;
+  /** While it is set, reads and writes wait for it. They happen only if it resolves with true. */
+  #lock: Promise<boolean> | undefined;
+  #onEnd!: (mayGoOn: true) => void;
+  readonly #end = new Promise<true>((resolve) => (this.#onEnd = resolve));
 
   /** `check` runs for each new connection, and may throw `Unusable`. */
   constructor(driver: Driver, check: (db: Tables) => Promise<void>) {
@@ -57,25 +59,21 @@ export class Database {
     return this.#lock !== undefined;
   }
 
-  get hasLockedWrites(): boolean {
-    return this.#lock?.hasWrites === true;
-  }
-
-  /** Lets all further reads and writes wait for `unlock` or `end`. Resolves when the earlier writes have ended. */
-  lock(): Promise<void> {
-    let open!: () => void;
-    this.#lock ??= { opened: new Promise((resolve) => (open = resolve)), open, earlier: this.#queue, hasWrites: false };
-    return this.#lock.earlier;
-  }
-
-  unlock(): void {
-    this.#lock?.open();
-    this.#lock = undefined;
+  /**
+   * Lets all further reads and writes wait for `verdict`, and drops them if it is false. A later lock replaces this one
+   * for what follows it. Resolves when the earlier writes have ended.
+   */
+  lock(verdict: Promise<boolean>): Promise<void> {
+    if (this.#isEnded) return this.#queue;
+    const lock = Promise.race([verdict, this.#end]);
+    this.#lock = lock;
+    void lock.then((mayGoOn) => mayGoOn && this.#lock === lock && (this.#lock = undefined));
+    return this.#queue;
   }
 
   /** Returns the result of `work`, or `otherwise` if it fails. */
   async read<T>(work: (db: Tables) => Promise<T>, otherwise: T): Promise<T> {
-    if (this.#lock !== undefined) await this.#lock.opened;
+    if (this.#lock !== undefined && !(await this.#lock)) return otherwise;
     return this.readDespiteLock(work, otherwise);
   }
 
@@ -91,9 +89,8 @@ export class Database {
   /** Resolves when the write has succeeded or failed. */
   write(write: Write): Promise<void> {
     const lock = this.#lock;
-    if (lock !== undefined) lock.hasWrites = true;
     return this.#enqueue(async () => {
-      if (lock !== undefined) await lock.opened;
+      if (lock !== undefined && !(await lock)) return;
       if (write.name !== undefined) {
         this.#missing.set(write.name, write);
         if (write.deletes === true) this.#latest.delete(write.name);
@@ -121,7 +118,8 @@ export class Database {
 
   /** Closes the database for good. */
   end(problem: string): void {
-    this.unlock(); // what has waited finds the database closed
+    this.#lock = undefined;
+    this.#onEnd(true); // what has waited finds the database closed
     if (this.#isEnded) return;
     this.#isEnded = true;
     this.#problem = problem;

@@ -1,12 +1,14 @@
 /**
- * The user to whom a store belongs. By naming a store, the application says whose it is, so the client shows it at once.
- * A store without a name stays locked until the client's token names its owner, or a node has said who the user is.
+ * Keeps a store locked until the client's user is known to own it: from the subject of a token, or else from a node.
+ * If neither can tell because the client is offline, a store with a name opens unless its last user was somebody else.
  */
+import { atMost } from "../backoff.ts";
 import { FolkmootError, LocalCode } from "../errors.ts";
 import { userIdText } from "../ids.ts";
+import { REACH_DEADLINE_MS, TOKEN_PATIENCE_MS } from "../limits.ts";
 import type { Session } from "../session.ts";
-import { subjectOf } from "../token.ts";
-import type { Owner, Store } from "./store.ts";
+import { bearerOf, compareBearers } from "../token.ts";
+import type { Claim, Owner, Store } from "./store.ts";
 
 /**
  * The error for a store that was filled from another cluster. The cause may only be that the server has started without
@@ -18,12 +20,18 @@ export class OtherClusterError extends FolkmootError {
   /** Whether the token names the same user as the one that has filled the store. */
   readonly hasSameSubject: boolean;
 
-  constructor(owner: Owner, cluster: string, subject: string | undefined) {
+  constructor(owner: Owner, cluster: string, hasSameSubject: boolean) {
     const help = "this store belongs to another cluster: check that the server has its data, or use another store";
     super(LocalCode.Closed, "wrong_store", help, false);
     this.clusters = { ofStore: owner.cluster, ofNode: cluster };
-    this.hasSameSubject = subject !== undefined && subject === owner.subject;
+    this.hasSameSubject = hasSameSubject;
   }
+}
+
+function otherUserError(): FolkmootError {
+  const help =
+    "this store belongs to another user: give each user a store with its own name or file, or call `signOut` before the next user signs in";
+  return new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
 }
 
 export class StoreOwner {
@@ -33,19 +41,27 @@ export class StoreOwner {
   isForeign = false;
   /** Resolves when the owner that is saved in the store has been read. */
   readonly restored: Promise<void>;
+  /** Resolves with true when the store opens for this client, and with false if it never will. */
+  readonly verdict: Promise<boolean>;
+  /** Resolves when the store has saved the latest claim. */
+  saved: Promise<void> | undefined;
   readonly #store: Store | undefined;
+  #decide!: (isOwner: boolean) => void;
   #known: Owner | undefined;
-  #hasLock: boolean;
+  #claim: Claim = {};
+  /** `assumed`: the store has opened without proof, because the client was offline. */
+  #stage: "locked" | "assumed" | "open" = "locked";
 
-  constructor(store: Store | undefined) {
+  /** `user` is the option of that name. */
+  constructor(store: Store | undefined, user: string | undefined) {
     this.#store = store;
-    this.#hasLock = store?.isShared === true;
-    this.restored = this.#restore();
+    this.verdict = new Promise((resolve) => (this.#decide = resolve));
+    this.restored = store === undefined ? Promise.resolve() : this.#restore(store, user);
   }
 
   /** Whether the store is locked until it is known who the client's user is. */
   get isAwaited(): boolean {
-    return this.#hasLock && this.#store?.isLocked === true;
+    return this.#stage === "locked" && this.#store?.isLocked === true;
   }
 
   /** Id of the user, from the store or the first session. */
@@ -53,32 +69,72 @@ export class StoreOwner {
     return this.isAwaited || this.isForeign ? undefined : this.#known?.user;
   }
 
-  async #restore(): Promise<void> {
-    if (this.#hasLock) await this.#store?.lock(); // an earlier client may still be writing
-    this.#known = await this.#store?.owner();
+  async #restore(store: Store, user: string | undefined): Promise<void> {
+    await store.lock(this.verdict); // an earlier client may still be writing
+    [this.#known, this.#claim] = await Promise.all([store.owner(), store.claim()]);
+    const { bearer } = this.#claim;
+    if (this.#known === undefined && bearer === undefined) {
+      // Nobody has used the store yet, unless it has failed to say so.
+      if (!store.isShared && store.problem === undefined) this.#unlock("open");
+    } else if (user !== undefined && [this.#known?.user, bearer?.subject].includes(user)) {
+      this.#save({ ...this.#claim, isContested: false });
+      this.#unlock("open");
+    } else if (user !== undefined && bearer?.subject !== undefined) {
+      this.#save({ bearer, isContested: true });
+    }
   }
 
-  #unlock(): void {
-    if (!this.isAwaited || this.isForeign) return; // the next client may have the same store
-    this.#hasLock = false;
-    this.#store?.unlock();
+  #unlock(stage: "assumed" | "open"): void {
+    if (this.isForeign) return;
+    this.#stage = stage;
+    this.#decide(true);
   }
 
-  /** Unlocks the store if this token names its owner. That needs no connection. */
-  async recognize(token: string): Promise<void> {
-    await this.restored;
-    const subject = subjectOf(token);
-    if (subject !== undefined && subject === this.#known?.subject) this.#unlock();
+  #save(claim: Claim): void {
+    if (JSON.stringify(claim) === JSON.stringify(this.#claim)) return;
+    this.#claim = claim;
+    this.saved = this.#store?.rememberClaim(claim);
   }
 
   /**
-   * Call this when the client has stopped. A store that is still locked is closed if the client has written to it, so
-   * that it never saves those writes. Otherwise it can serve the next client.
+   * Unlocks the store if this token names its owner. That needs no connection. Throws if the store has opened without
+   * proof and the token names somebody else.
    */
-  stop(): void {
-    if (!this.isAwaited) return;
+  async recognize(token: string): Promise<void> {
+    await this.restored;
+    if (this.#store === undefined || this.isConfirmed || this.isForeign) return;
+    const [bearer, kept] = [bearerOf(token), this.#claim.bearer];
+    if (this.#stage === "open") {
+      // What this user writes before their first session must not show to the next one.
+      if (kept === undefined && this.#known === undefined) this.#save({ bearer, isContested: false });
+      return;
+    }
+    const match = compareBearers(kept, bearer);
+    if (match === "unknown") return;
+    this.#save({ ...this.#claim, isContested: match === "other" });
+    if (match === "same") return this.#unlock("open");
+    // A locked store waits for a node, because one user can have several subjects.
+    if (this.#stage === "locked") return;
     this.isForeign = true;
-    if (this.#store?.hasLockedWrites) void this.#store.close();
+    throw otherUserError();
+  }
+
+  /** Unlocks a store with a name if no node can be reached, unless its last user was not its owner. */
+  async assumeIfOffline(reachesNode: () => Promise<boolean>): Promise<void> {
+    await this.restored;
+    const mayAssume = (): boolean => this.isAwaited && !this.#store?.isShared && !this.#claim.isContested;
+    if (mayAssume() && !(await reachesNode()) && mayAssume()) this.#unlock("assumed");
+  }
+
+  /**
+   * Call this when the client has stopped. What it has written to a locked store is saved only if its last `attempt`
+   * to unlock the store succeeds soon.
+   */
+  async stop(attempt: Promise<unknown>): Promise<void> {
+    if (!this.isAwaited) return;
+    if (!this.isForeign) await atMost(TOKEN_PATIENCE_MS + 2 * REACH_DEADLINE_MS, Promise.race([attempt, this.verdict]));
+    this.isForeign ||= this.#stage === "locked";
+    this.#decide(false);
   }
 
   /** Ends the session and throws if the store belongs to another user. */
@@ -87,21 +143,24 @@ export class StoreOwner {
     const { cluster, user, visitor } = session.welcome;
     // A visitor has another id in each session.
     const id = user.length === 0 || visitor ? "" : userIdText(user);
-    const [known, store] = [this.#known, this.#store];
-    const subject = subjectOf(session.token);
-    if (store !== undefined && known !== undefined && (known.user !== id || known.cluster !== cluster)) {
+    const [known, store, bearer] = [this.#known, this.#store, bearerOf(session.token)];
+    const match = compareBearers(this.#claim.bearer, bearer);
+    // Somebody may have written to the store without ever reaching a node.
+    const isOtherUser = known === undefined ? this.isAwaited && match === "other" : known.user !== id;
+    const isOtherCluster = known !== undefined && known.cluster !== cluster;
+    if (store !== undefined && (isOtherUser || isOtherCluster)) {
       session.goodbye();
       this.isForeign = !this.isConfirmed;
-      if (known.cluster !== cluster) throw new OtherClusterError(known, cluster, subject);
-      const help =
-        "this store belongs to another user: give each user a store with its own name or file, or call `signOut` before the next user signs in";
-      throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
+      if (isOtherCluster) throw new OtherClusterError(known, cluster, match === "same");
+      this.#save({ ...this.#claim, isContested: true });
+      throw otherUserError();
     }
-    if (known === undefined || this.isAwaited || (known.subject === undefined && subject !== undefined)) {
-      this.#known = { cluster, user: id, ...(subject !== undefined && { subject }) };
+    if (known === undefined) {
+      this.#known = { cluster, user: id };
       void store?.rememberOwner(this.#known);
-      this.#unlock();
     }
+    this.#save({ bearer, isContested: false });
+    this.#unlock("open");
     this.isConfirmed = true;
   }
 }

@@ -12,6 +12,7 @@ import { HANDOVERS_MAX, STORE_AGE_MS, STORE_BYTES, STORE_CHECK_EVERY, STORE_SCAN
 import { CHANGE, HANDED_OVER, decode, encode, type Waiting } from "../outbox_records.ts";
 import { isHidden, type Kept } from "../own_values.ts";
 import { contains, searchForm } from "../search.ts";
+import type { Bearer } from "../token.ts";
 import { View, type Message } from "../view.ts";
 import { Database, type Write } from "./database.ts";
 import { ALL_TABS, SECRET, Unusable, type Driver, type EntryRow, type Tables } from "./tables.ts";
@@ -27,8 +28,14 @@ export interface StoreLimits {
 export interface Owner {
   readonly cluster: string;
   readonly user: string;
-  /** The issuer and subject of the user's token. Undefined if it names no user. */
-  readonly subject?: string;
+}
+
+/** What lets a client tell without a connection whether its user owns the store. */
+export interface Claim {
+  /** Whom the owner's last token has named. */
+  readonly bearer?: Bearer;
+  /** Whether the last user who was seen with this store was not its owner. */
+  readonly isContested?: boolean;
 }
 
 /** Start of the keys of drafts. The group's id follows. */
@@ -117,17 +124,9 @@ export abstract class Store {
   get isLocked(): boolean {
     return this.#database.isLocked;
   }
-  /** @internal */
-  get hasLockedWrites(): boolean {
-    return this.#database.hasLockedWrites;
-  }
-  /** @internal Resolves when the earlier writes have ended. */
-  lock(): Promise<void> {
-    return this.#database.lock();
-  }
-  /** @internal */
-  unlock(): void {
-    this.#database.unlock();
+  /** @internal Lets reads and writes wait for `verdict`. Resolves when the earlier writes have ended. */
+  lock(verdict: Promise<boolean>): Promise<void> {
+    return this.#database.lock(verdict);
   }
 
   /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
@@ -208,6 +207,15 @@ export abstract class Store {
     return this.#database.write(this.#ownerWrite((this.#owner = owner)));
   }
 
+  /** @internal */
+  async claim(): Promise<Claim> {
+    return (await this.#database.readDespiteLock((db) => db.value<Claim>("claim"), undefined)) ?? {};
+  }
+  /** @internal Writes also while the store is locked. If that fails, the next client finds the earlier claim. */
+  rememberClaim(claim: Claim): Promise<void> {
+    return this.#database.readDespiteLock((db) => db.setValue("claim", claim), undefined);
+  }
+
   /** @internal Keeps entries of a group. If one of them recalls a message, the store deletes its text. After a gap, it deletes the earlier ones. */
   keep(group: string, entries: readonly SealedEntry[]): Promise<void> {
     return this.#database.write({ run: (db) => this.#keep(db, group, entries) });
@@ -273,6 +281,7 @@ export abstract class Store {
   async secret(name: string): Promise<Uint8Array | undefined> {
     const found = await this.#database.read<Uint8Array | undefined | null>(async (db) => {
       const kept = await db.value<Uint8Array>(SECRET + name);
+      if (kept !== undefined && !ArrayBuffer.isView(kept)) throw new Unusable("the application has encrypted it");
       return kept && this.#unseal(kept);
     }, null);
     if (found === null) throw new Error(this.problem);
@@ -473,7 +482,6 @@ export abstract class Store {
 
   /** Finishes the writes and closes the database. Close the client first. When it resolves, you can delete the database. */
   async close(): Promise<void> {
-    if (this.isLocked) return this.lock().then(() => this.abandon()); // the later writes may be those of another user
     this.#database.beginClosing();
     await this.written;
     await this.written; // the latest text of a draft waits for the write before it

@@ -24,7 +24,7 @@ use super::Settings;
 use super::seal::Seal;
 use crate::core::timeline::Point;
 use crate::store::file::{FileStore, beside, private};
-use crate::store::{Identity, Record, Saved, SavedMessage, StoreError};
+use crate::store::{Claim, Identity, Record, Saved, SavedMessage, StoreError};
 
 /// Marks the file as a store of this client (`PRAGMA application_id`).
 const APPLICATION: i32 = 0x666d_6f74;
@@ -439,6 +439,7 @@ impl Database {
                 let value = [&identity.cluster[..], identity.user.as_bytes()].concat();
                 self.set("identity", &value)
             }
+            Record::Claim(claim) => self.set("claim", &claim.to_bytes()),
             Record::Queued { local, group, send } => {
                 let sealed = self.seal.seal(&local.to_be_bytes(), send.encode_to_vec());
                 let sealed = sealed.ok_or(rusqlite::Error::InvalidQuery)?;
@@ -479,6 +480,9 @@ impl Database {
                     user: UserId::from_slice(user).ok()?,
                 })
             }),
+            claim: (self.value("claim"))
+                .and_then(|value| Claim::from_bytes(&value))
+                .unwrap_or_default(),
             ..Saved::default()
         };
         let mut outbox = self

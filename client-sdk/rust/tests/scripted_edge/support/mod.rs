@@ -128,7 +128,7 @@ pub struct Edge {
     grown: watch::Sender<u64>,
     /// A frame for all sessions.
     said: watch::Sender<Option<ServerFrame>>,
-    client: Arc<SimHost>,
+    pub client: Arc<SimHost>,
 }
 
 impl Edge {

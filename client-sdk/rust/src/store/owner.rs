@@ -1,0 +1,162 @@
+//! Decides whether a client may show its store before an edge has said who the user is.
+//!
+//! It may if its token names the store's owner, and never if the token names somebody else. If
+//! there is no token, or it does not tell, an edge decides. If no edge can be reached either, the
+//! user is taken to be the one who was last seen with this store.
+
+use std::time::Duration;
+
+use tokio::sync::watch;
+use tokio::time::timeout;
+
+use super::{Claim, Subject};
+use crate::token::subject_of;
+
+/// How long the client waits for a token before it checks whether it is offline.
+const TOKEN_PATIENCE: Duration = Duration::from_secs(1);
+/// The longest time between two such checks.
+const CHECK_PAUSE_MAX: Duration = Duration::from_mins(1);
+/// The client is offline if no edge accepts a connection within this time.
+const REACH_DEADLINE: Duration = Duration::from_secs(2);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Stage {
+    /// The token provider has not answered yet.
+    Asking,
+    /// It has failed, or its token is not known to be the owner's.
+    Unproven,
+    /// The store is shown without proof, because the client is offline.
+    Assumed,
+    /// A token or an edge has shown that the user is the owner.
+    Proven,
+}
+
+#[derive(Debug)]
+struct State {
+    stage: Stage,
+    claim: Claim,
+    /// The claim as the store has it.
+    stored: Claim,
+    /// The subject of the latest token.
+    presented: Option<Subject>,
+}
+
+/// What the client knows about whether its user owns the store.
+#[derive(Debug)]
+pub(crate) struct Ownership(watch::Sender<State>);
+
+impl Ownership {
+    pub(crate) fn new(claim: Claim) -> Self {
+        Self(watch::Sender::new(State {
+            stage: Stage::Asking,
+            claim,
+            stored: claim,
+            presented: None,
+        }))
+    }
+
+    /// Takes the answer of the token provider. Returns false if the client must end, because it
+    /// already shows the store and the token names somebody else.
+    pub(crate) fn accepts(&self, token: Option<&str>) -> bool {
+        let mut is_accepted = true;
+        self.0.send_modify(|state| {
+            state.presented = token.map(subject_of).or(state.presented);
+            if state.stage == Stage::Asking {
+                state.stage = Stage::Unproven;
+            }
+            match (state.claim.subject, state.presented) {
+                _ if state.stage == Stage::Proven => {}
+                (Some(owner), Some(user)) if owner == user => {
+                    state.stage = Stage::Proven;
+                    state.claim.is_contested = false;
+                }
+                (Some(Subject::Named(_)), Some(Subject::Named(_))) => {
+                    state.claim.is_contested = true;
+                    is_accepted = state.stage != Stage::Assumed;
+                }
+                _ => {}
+            }
+        });
+        is_accepted
+    }
+
+    /// Notes that an edge has taken the latest token for the owner's.
+    pub(crate) fn confirm(&self) {
+        self.0.send_modify(|state| {
+            state.stage = Stage::Proven;
+            state.claim = Claim {
+                subject: state.presented,
+                is_contested: false,
+            };
+        });
+    }
+
+    /// Notes that an edge has taken the latest token for somebody else's.
+    pub(crate) fn contest(&self) {
+        self.0.send_modify(|state| state.claim.is_contested = true);
+    }
+
+    /// Returns the claim if the store does not have it yet. The caller stores it.
+    pub(crate) fn take_change(&self) -> Option<Claim> {
+        let claim = {
+            let state = self.0.borrow();
+            (state.claim != state.stored).then_some(state.claim)?
+        };
+        self.0.send_modify(|state| state.stored = claim);
+        Some(claim)
+    }
+
+    /// Waits until the store may be shown, and returns true. Returns false if that is not so after
+    /// `deadline`. `reaches_edge` tries to connect to any edge.
+    pub(crate) async fn may_show<R: Future<Output = bool>>(
+        &self,
+        deadline: Duration,
+        reaches_edge: impl Fn() -> R,
+    ) -> bool {
+        let decide = async {
+            let answered = self.wait_for(|stage| stage != Stage::Asking);
+            let _ = timeout(TOKEN_PATIENCE, answered).await;
+            let (mut pause, mut left) = (TOKEN_PATIENCE, deadline);
+            loop {
+                let is_offline = !self.is_contested()
+                    && !timeout(REACH_DEADLINE, reaches_edge())
+                        .await
+                        .unwrap_or(false);
+                if is_offline && self.assume() {
+                    return true;
+                }
+                if left.is_zero() {
+                    return false;
+                }
+                tokio::time::sleep(pause.min(left)).await;
+                left = left.saturating_sub(pause);
+                pause = CHECK_PAUSE_MAX.min(pause * 2);
+            }
+        };
+        tokio::select! {
+            biased;
+            () = self.wait_for(|stage| stage == Stage::Proven) => true,
+            is_assumed = decide => is_assumed,
+        }
+    }
+
+    fn is_contested(&self) -> bool {
+        self.0.borrow().claim.is_contested
+    }
+
+    /// Takes the user for the owner, unless the last one was somebody else.
+    fn assume(&self) -> bool {
+        self.0.send_if_modified(|state| {
+            if !state.claim.is_contested && state.stage != Stage::Proven {
+                state.stage = Stage::Assumed;
+            }
+            !state.claim.is_contested
+        })
+    }
+
+    async fn wait_for(&self, is_reached: impl Fn(Stage) -> bool) {
+        let mut states = self.0.subscribe();
+        // This cannot fail, because `self` has the sender.
+        let _ = states.wait_for(|state| is_reached(state.stage)).await;
+    }
+}
