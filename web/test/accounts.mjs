@@ -281,13 +281,13 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
       window.rows = String(await Promise.all(["entries", "outbox"].map((table) => (${count})(db, table))));
       db.close();
     })`, "a store with only the unsent message");
-    await bob.sees(`localStorage.getItem("folkmoot encrypted unsent in folkmoot of ${bobId}") === "{}"`, "the end of the encryption");
+    await bob.sees(`localStorage.getItem("folkmoot encrypted store folkmoot of ${bobId}") === "{}"`, "the end of the encryption");
     const fieldsIn = (table, range) => bob.browser.value(`new Promise((resolve) => (indexedDB.open("folkmoot of ${bobId}").onsuccess = ({ target: { result: db } }) => {
       db.transaction("${table}").objectStore("${table}").getAll(${range}).onsuccess = ({ target }) => resolve(target.result.map((row) => Object.keys(row).join()));
       db.close();
     }))`);
     for (const [table, range] of [["outbox", ""], ["state", `IDBKeyRange.bound("note ", "note!")`], ["state", `IDBKeyRange.bound("draft ", "draft!")`]]) {
-      assert.deepEqual(await fieldsIn(table, range), ["id,encrypted"], `${table} ${range}`);
+      assert.deepEqual(await fieldsIn(table, range), ["id,keyId,encrypted"], `${table} ${range}`);
     }
     assert.ok(!(await bob.browser.value("JSON.stringify([localStorage, sessionStorage])")).includes(key), "the key is gone");
     // A tab that the browser had unloaded still names the user.

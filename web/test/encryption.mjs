@@ -55,22 +55,34 @@ const kept = (user) =>
   user.browser.value(`(async () => {
     const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
     const databases = (await indexedDB.databases()).map(({ name }) => name);
-    const rows = [];
+    const [rows, readable] = [[], []];
     for (const name of databases.filter((name) => name.startsWith("folkmoot of"))) {
       const db = await result(indexedDB.open(name));
       for (const table of db.objectStoreNames) {
         const keys = await result(db.transaction(table).objectStore(table).getAllKeys());
         rows.push(...keys.map((key) => (table === "state" ? key : table)));
+        const values = await result(db.transaction(table).objectStore(table).getAll());
+        readable.push(...keys.filter((_, at) => !values[at]?.encrypted).map((key) => name + ": " + key));
       }
       db.close();
     }
     const shown = await (await navigator.serviceWorker.ready).getNotifications();
     const others = [...Object.entries(localStorage).map(String), ...(await caches.keys()), ...shown.map(({ body }) => body)];
-    return { databases, rows, others };
+    return { databases, rows, readable, others };
   })()`);
 
+/** Waits until the browser has encrypted the keys in a store, and has forgotten the key for that. */
+async function encryptsKeys(user, store = "folkmoot of") {
+  await until(async () => {
+    const { readable, others } = await kept(user);
+    const isOfStore = (text) => text.includes(store);
+    return !/secret/.test(readable.filter(isOfStore).join()) && !/[0-9a-f]{64}/.test(others.filter(isOfStore).join());
+  });
+}
+
 async function keepsOnlyKeys(user) {
-  const isOfKeys = (name) => /^(secret (?!.*page$)|(device|owner|instance|key)$)/.test(name);
+  await encryptsKeys(user);
+  const isOfKeys = (name) => /^(secret (?!.*page$)|(device|owner|claim|instance|key)$)/.test(name);
   await until(async () => !(await kept(user)).rows.some((name) => /^(entries|conversations)$/.test(name)));
   const { rows, others } = await kept(user);
   assert.deepEqual(
@@ -455,6 +467,19 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await phone.sees(`document.querySelector(".account-page")`, "the end of the session");
   });
 
+  await step("a session that is ended elsewhere leaves only encrypted keys, which the next sign-in opens", async () => {
+    const tab = await openPage(t, desk, `${url}#/${chat.id}`, DESK, false);
+    await tab.reads("better answer", ".timeline");
+    const id = await desk.browser.value(`JSON.parse(localStorage.getItem("folkmoot account")).subject`);
+    await node.post(`/v1/people/${id}/sign-out`, {});
+    for (const user of [desk, tab]) await user.reads("You were signed out on this device", ".account-page");
+    await keepsOnlyKeys(desk);
+    await tab.browser.go("about:blank");
+    await submit(desk, { name: "Ann", password: PASSWORD }, ".account-page");
+    await desk.choose(".entry", "Bob");
+    await desk.reads("better answer", ".timeline");
+  });
+
   await step("the last device signs out only with the recovery key", async () => {
     await desk.browser.keepsApp();
     await openSettings(desk, "Encrypted conversations");
@@ -548,6 +573,7 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     await desk.reads("Practice", ".sidebar");
     const { databases, rows } = await kept(desk);
     assert.ok(databases.includes(ann) && rows.includes(`secret group.${chat.id}.state`));
+    await encryptsKeys(desk, ann);
   });
 
   const bare = (text) => text.replace(/[ +-]|%20/g, "").toUpperCase();

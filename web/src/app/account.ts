@@ -23,7 +23,7 @@ export interface Account {
   generation?: number | undefined;
   /** The id of the cluster at which an account of the server has signed in. */
   cluster?: string | undefined;
-  /** It comes with each token of such an account: see `accounts/unsent.ts`. */
+  /** It comes with each token of such an account: see `accounts/encrypted_store.ts`. */
   unsentKey?: string | undefined;
 }
 

@@ -8,8 +8,8 @@ import {
 import type { SignedIn } from "./accounts/api.ts";
 import { leaveConsole } from "./accounts/console_cookie.ts";
 import { accountOfCookie, beginSession, endSession, finishSignOut } from "./accounts/cookie.ts";
+import { decryptStore, isStoreEncrypted, resumeEncryption, StillEncryptedError } from "./accounts/encrypted_store.ts";
 import { hasAnswerToAttach, hasProviderAnswer, takeProviderAnswer } from "./accounts/providers.ts";
-import { decryptUnsent, hasEncryptedUnsent, resumeEncryption } from "./accounts/unsent.ts";
 import { App } from "./app.tsx";
 import { followPreferences } from "./appearance.ts";
 import { ChatProvider } from "./chat.ts";
@@ -21,6 +21,7 @@ import { clearNotes, tell } from "./parts/toasts.tsx";
 import { t, usePreferences } from "./preferences.ts";
 import { go, readAddress, wholePage } from "./route.ts";
 import { Session, SessionProvider } from "./session.ts";
+import { nextGeneration } from "./set_aside.ts";
 
 // Most visits never load them.
 const AccountPages = lazyPart(() => import("./accounts/link_pages.tsx"), "AccountPages");
@@ -31,14 +32,14 @@ const StillSignedIn = lazyPart(() => import("./accounts/still_signed_in.ts"), "S
 
 const NO_CONFIG: Config = { title: "Folkmoot", signIn: null };
 
-/** The remembered user, unless their unsent messages are encrypted: only a node can say that they are signed in again. */
+/** The remembered user, unless their store is encrypted: only a node can say that they are signed in again. */
 function returningAccount(): Account | undefined {
   const account = remembered();
-  return account && hasEncryptedUnsent(storeName(withKeptStore(account))) ? undefined : account;
+  return account && isStoreEncrypted(storeName(withKeptStore(account))) ? undefined : account;
 }
 
-async function tellOfLostUnsent(): Promise<void> {
-  tell((await import("./accounts/texts.ts")).words().lostUnsent, undefined, t.close);
+async function tellOfSetAsideStore(): Promise<void> {
+  tell((await import("./accounts/texts.ts")).words().storeSetAside, undefined, t.close);
 }
 
 /** Signs in, and connects with the rights of this account. */
@@ -67,8 +68,8 @@ function Start() {
   const [hasOldAnswer, setOldAnswer] = useState(false);
   const [link, setLink] = useState(() => linkIn(location.hash));
   const [ending, setEnding] = useState<Ending>();
-  /** The name of the store that stays closed, because it still has encrypted records. */
-  const [closedStore, setClosedStore] = useState<string>();
+  /** While the user's store cannot be decrypted: sets it aside, and continues with another one. */
+  const [skipStore, setSkipStore] = useState<() => void>();
   const [onLeft, setOnLeft] = useState<(leaves: boolean) => void>();
   useEffect(() => {
     if (session === undefined) return;
@@ -78,11 +79,15 @@ function Start() {
   const enter = async (signedIn: Account, known = config): Promise<void> => {
     const account = withKeptStore(signedIn);
     try {
-      if (!(await decryptUnsent(storeName(account), account.unsentKey))) tellOfLostUnsent().catch(reportError);
+      await decryptStore(storeName(account), account.unsentKey);
     } catch (error) {
+      const { keyId = storeName(account), otherKeyId } = error instanceof StillEncryptedError ? error : {};
+      const skip = (): Promise<void> => enter({ ...account, generation: nextGeneration(account, { ofStore: keyId, ofNode: otherKeyId ?? "" }) }, known);
+      if (otherKeyId !== undefined) return skip().then(tellOfSetAsideStore);
       reportError(error);
-      return setClosedStore(storeName(account));
+      return setSkipStore(() => skip);
     }
+    setSkipStore(undefined);
     setSession(connect(account, known ?? NO_CONFIG, (why) => {
       clearNotes(); // the next user must not see them
       setEnding(why);
@@ -122,7 +127,7 @@ function Start() {
     return () => removeEventListener("hashchange", changed);
   }, []);
   if (!isReady) return null;
-  if (closedStore !== undefined) return <Suspense><StillEncrypted store={closedStore} /></Suspense>;
+  if (skipStore !== undefined) return <Suspense><StillEncrypted onSkip={skipStore} /></Suspense>;
   const switchTo = async (account: Account): Promise<void> => {
     if (session === undefined) {
       setOffered(undefined);
@@ -138,6 +143,11 @@ function Start() {
     // A link that was used leaves the address. Whoever waits for the admins keeps it, and reads there that they have asked.
     if (answer.asked !== true && (link !== undefined || answer.group)) go({ group: answer.group ?? undefined });
     if (session === undefined) {
+      // Somebody may have signed in in another tab since this page was opened. That tab may be closed now.
+      const former = returningAccount();
+      if (former?.profile !== undefined && former.subject !== account.subject) {
+        await new Session(withKeptStore(former), config ?? NO_CONFIG, () => {}).forget("replaced", true);
+      }
       setLink(undefined);
       return enter(account);
     }

@@ -4,7 +4,7 @@ import { OtherClusterError } from "../../../client-sdk/web/src/store/owner.ts";
 import { forgetInTab, LOST_UNSENT, read, remember, rememberStore, renewed, SessionEnded, SignInNeeded, storeName, write, type Account, type Config, type Ending } from "./account.ts";
 import { call, deletedUser } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
-import { encryptUnsent, forgetUnsentKey, keepUnsentKey } from "./accounts/unsent.ts";
+import { encryptStore, forgetAccountKey, forgetEncryption, keepAccountKey } from "./accounts/encrypted_store.ts";
 import { Chat } from "./chat.ts";
 import { forgetEmoji } from "./composer/emoji_store.ts";
 import { deviceName } from "./encryption/device_name.ts";
@@ -31,6 +31,8 @@ interface Farewell {
   readonly ending: Ending;
   readonly at: number;
   readonly keepsUnsent?: boolean;
+  /** Whether that tab encrypts what stays in the store. */
+  readonly encrypts?: boolean;
 }
 
 export class Session {
@@ -38,7 +40,7 @@ export class Session {
   readonly store: BrowserStore;
   readonly chat: Chat;
   #account: Account;
-  #unsentKey: string | undefined;
+  #accountKey: string | undefined;
   #isSignedOut = false;
   /** What became of the user's last request to delete the account; undefined if it was refused. */
   #deletion: Promise<Ending | undefined> | undefined;
@@ -58,7 +60,7 @@ export class Session {
     const { subject, profile } = account;
     this.store = new BrowserStore({ name: storeName(account) });
     write(STARTED + this.store.name, Date.now());
-    this.#unsentKey = keepUnsentKey(this.store.name, account.unsentKey);
+    this.#accountKey = keepAccountKey(this.store.name, account.unsentKey);
     this.#tabs = new BroadcastChannel(`sign-out of ${this.store.name}`);
     this.#tabs.onmessage = ({ data }: MessageEvent<Farewell>) =>
       // A frozen tab hears of it late, when the store may belong to a newer session of the user.
@@ -69,6 +71,7 @@ export class Session {
       // Without TLS, the app is on the same machine as its node. Otherwise another node may be nearer.
       ...(isPlain ? { urls: [here], carriers: ["websocket"] } : { cluster: (edge) => (edge === undefined ? here : `wss://${edge.address}/v1/ws`) }),
       token: () => this.#token(),
+      user: subject,
       store: this.store,
       maxEntries: MAX_ENTRIES,
       client: "folkmoot-app/0.1.0",
@@ -117,7 +120,7 @@ export class Session {
     this.chat.moderates = ["owner", "moderator"].includes(this.#account.profile?.role ?? "");
     if (!this.#isSignedOut) {
       remember(this.#account);
-      this.#unsentKey = keepUnsentKey(this.store.name, this.#account.unsentKey);
+      this.#accountKey = keepAccountKey(this.store.name, this.#account.unsentKey);
     }
     return this.#account.token ?? "";
   }
@@ -138,7 +141,7 @@ export class Session {
     const hasUnsent = client.conversations.list.some(({ group, unsent }) => unsent ?? uploads.waiting({ id: group })[0]);
     if (hasUnsent && !keepsUnsent && ending !== "deleted" && this.#deletion === undefined) write(LOST_UNSENT, true);
     // Somebody may have ended the session because the device is lost.
-    const forgotten = farewell === undefined ? this.forget(ending, ending !== "deleted", keepsUnsent) : this.#follow(ending, keepsUnsent);
+    const forgotten = farewell === undefined ? this.forget(ending, ending !== "deleted", keepsUnsent) : this.#follow(keepsUnsent, farewell.encrypts === true);
     void forgotten.then(() => ending === "replaced" && location.reload());
     const why = ending === "disabled" && until !== undefined ? "expired" : ending;
     if (this.#deletion === undefined) return this.#onEnded(why);
@@ -167,7 +170,7 @@ export class Session {
   /**
    * Forgets the user in all tabs, with everything that the browser has stored for them. With `sparesKeys`, their keys stay
    * for their next sign-in: no device can know that another one still has them, or that the user has the recovery key.
-   * With `keepsUnsent`, so do their unsent messages and drafts.
+   * With `keepsUnsent`, so do their unsent messages and drafts. What stays is encrypted until that sign-in.
    */
   async forget(ending: Ending = "signed out", sparesKeys = false, keepsUnsent = false): Promise<void> {
     const keepsKeys = sparesKeys && (this.chat.keys.isHeld || hasStoredKeys(this.#keysNote));
@@ -175,21 +178,17 @@ export class Session {
     remember(undefined);
     write(STARTED + this.store.name, undefined);
     rememberStore(this.#account, keepsKeys || keepsUnsent);
-    const key = this.#keyAfter(ending, keepsUnsent);
-    forgetUnsentKey(this.store.name, key);
+    // A new server has not ended the session, and the backup of the former one may be older than the account's key.
+    const key = (keepsKeys || keepsUnsent) && ending !== "new server" ? (keepAccountKey(this.store.name, undefined) ?? this.#accountKey) : undefined;
+    forgetAccountKey(this.store.name, key);
     await endNotifications(this.chat.client); // first: another tab may have the connection
-    this.#tabs.postMessage({ ending, at: Date.now(), keepsUnsent } satisfies Farewell);
+    this.#tabs.postMessage({ ending, at: Date.now(), keepsUnsent, encrypts: key !== undefined } satisfies Farewell);
     const clear = async (): Promise<void> => {
       const hasUnsent = (keepsKeys || keepsUnsent) && (await this.#clearStore(keepsUnsent));
       if (!keepsKeys && !hasUnsent) await this.#deleteStore();
     };
-    await Promise.all([this.#close(keepsUnsent), clear(), keepsUnsent || deleteSetAside(this.#account).catch(reportError)]);
-    if (key !== undefined) await encryptUnsent(this.store.name, key).catch(reportError);
-  }
-
-  /** The key for what stays unsent. A new server has not ended the session, and its backup may be older than the key. */
-  #keyAfter(ending: Ending, keepsUnsent: boolean): string | undefined {
-    return keepsUnsent && ending === "new password" ? this.#unsentKey : undefined;
+    await Promise.all([this.#close(keepsUnsent), clear(), keepsUnsent || deleteSetAside(this.#account, sparesKeys).catch(reportError)]);
+    if (key !== undefined) await encryptStore(this.store.name, key).catch(reportError);
   }
 
   /** Closes the store, and deletes the conversations in it. Resolves with whether something unsent remains. */
@@ -204,12 +203,13 @@ export class Session {
   }
 
   /** Deletes what this tab has written since another one forgot the user. Never keys: a frozen tab hears of it late. */
-  async #follow(ending: Ending, keepsUnsent: boolean): Promise<void> {
+  async #follow(keepsUnsent: boolean, encrypts: boolean): Promise<void> {
     this.#isSignedOut = true;
     forgetInTab(this.#account);
+    const key = encrypts ? this.#accountKey : undefined;
+    forgetAccountKey(this.store.name, key); // this tab may have stored it again
     await Promise.all([this.#close(keepsUnsent), this.#clearStore(keepsUnsent)]);
-    const key = this.#keyAfter(ending, keepsUnsent);
-    if (key !== undefined) await encryptUnsent(this.store.name, key).catch(reportError);
+    if (key !== undefined) await encryptStore(this.store.name, key).catch(reportError);
   }
 
   #close(keepsUnsent = false): Promise<void> {
@@ -230,7 +230,7 @@ export class Session {
     this.chat.keys.forget();
     write(this.#keysNote, undefined);
     write(STARTED + this.store.name, undefined);
-    return this.store.delete().catch(reportError);
+    return this.store.delete().then(() => forgetEncryption(this.store.name), reportError);
   }
 
   /**
@@ -242,7 +242,7 @@ export class Session {
     const clusters = error instanceof OtherClusterError ? error.clusters : undefined;
     const generation = nextGeneration(account, clusters);
     this.#isSignedOut = true;
-    forgetUnsentKey(this.store.name, undefined);
+    forgetAccountKey(this.store.name, undefined);
     // Each tab learns it from the server, and keeps its user.
     await endNotifications(this.chat.client);
     await Promise.all(clusters === undefined ? [this.#close(), this.#deleteStore()] : [this.#close(true), this.#clearStore(true)]);

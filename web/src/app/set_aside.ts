@@ -1,15 +1,16 @@
 /**
  * Keeps a user's local store when the server answers as another cluster, as it can after starting without its disk. The
  * user then gets a second store, and returns to the first one, with its unsent messages, when the server has its data
- * back.
+ * back. The same happens to a store that is encrypted with a key that the account no longer has.
  */
 import { type Account, read, storeName, write } from "./account.ts";
+import { forgetEncryption, isStoreEncrypted } from "./accounts/encrypted_store.ts";
 import { BrowserStore } from "./sdk.ts";
 
 /** Prefix of the `localStorage` key. The user's subject is appended. */
 const SET_ASIDE = "folkmoot stores by cluster of ";
 
-/** The generation of the user's store for each cluster id. */
+/** The generation of the user's store for each id of a cluster or of an account's key. */
 type Generations = Record<string, number>;
 
 const generationsOf = (subject: string): Generations => read<Generations>(SET_ASIDE + subject) ?? {};
@@ -30,14 +31,24 @@ export function nextGeneration(
   return earlier ?? Math.max(generation, ...Object.values(generations)) + 1;
 }
 
-/** Deletes all stores of this user but the present one, with their drafts and unsent files. */
-export async function deleteSetAside({ subject, generation: present = 0 }: Account): Promise<void> {
-  for (const generation of Object.values(generationsOf(subject))) {
+/** Deletes the user's stores that are set aside, with their drafts and unsent files. `sparesEncrypted`: only readable ones. */
+export async function deleteSetAside(
+  { subject, generation: present = 0 }: Account,
+  sparesEncrypted: boolean,
+): Promise<void> {
+  const spared: Generations = {};
+  for (const [id, generation] of Object.entries(generationsOf(subject))) {
     if (generation === present) continue;
     const name = storeName({ subject, generation });
+    if (sparesEncrypted && isStoreEncrypted(name)) {
+      spared[id] = generation;
+      continue;
+    }
+    forgetEncryption(name);
+    write(`keys in ${name}`, undefined);
     write(`drafts in ${name}`, undefined);
     indexedDB.deleteDatabase(`${name} files`);
     await new BrowserStore({ name }).delete();
   }
-  write(SET_ASIDE + subject, undefined);
+  write(SET_ASIDE + subject, Object.keys(spared).length > 0 ? spared : undefined);
 }
