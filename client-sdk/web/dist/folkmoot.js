@@ -14,7 +14,7 @@ var __export = (target, all) => {
 };
 
 // src/limits.ts
-var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, TOKEN_LEAD_MS, TOKEN_PAUSE_MS, HANDOVER_MS, HANDOVER_CHECK_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, UNANSWERED_MS, PATIENT_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, SENDS_AT_ONCE, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, DELIVERY_GROUP, LAST_LINE_BYTES, MENTIONS_MAX, HELLO_OPENINGS, OPENING_FRESH_MS, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, FIRST_SESSION_MS, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, BODY_MAX, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, SIGNAL_COUNT_MAX, SIGNAL_INTERVAL_MS, WAITING_COUNT_NAMES, WAITING_COUNT_MAX, STREAM_TEXT_MAX, PIECE_INTERVAL_MS, STREAM_ASK_MS, STREAM_IDLE_ASKS, GROWING_TEXTS_MAX, WATCH_AGAIN_MS, WATCH_AGAIN_MAX_MS, STAY_AT_END_ENTRIES, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_CALL_MS, INCOMING_CONCURRENCY_MAX, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX, LAST_LINE_MAX, SIGN_OUT_FLUSH_MS, SIGN_OUT_PUSH_MS;
+var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, TOKEN_PATIENCE_MS, REACH_DEADLINE_MS, TOKEN_LEAD_MS, TOKEN_PAUSE_MS, HANDOVER_MS, HANDOVER_CHECK_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, UNANSWERED_MS, PATIENT_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, SENDS_AT_ONCE, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, HIDDEN_RUN_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, DELIVERY_GROUP, LAST_LINE_BYTES, MENTIONS_MAX, HELLO_OPENINGS, OPENING_FRESH_MS, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, FIRST_SESSION_MS, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, BODY_MAX, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, SIGNAL_COUNT_MAX, SIGNAL_INTERVAL_MS, WAITING_COUNT_NAMES, WAITING_COUNT_MAX, STREAM_TEXT_MAX, PIECE_INTERVAL_MS, STREAM_ASK_MS, STREAM_IDLE_ASKS, GROWING_TEXTS_MAX, WATCH_AGAIN_MS, WATCH_AGAIN_MAX_MS, STAY_AT_END_ENTRIES, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_CALL_MS, INCOMING_CONCURRENCY_MAX, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX, LAST_LINE_MAX, SIGN_OUT_FLUSH_MS, SIGN_OUT_PUSH_MS;
 var init_limits = __esm({
   "src/limits.ts"() {
     "use strict";
@@ -24,6 +24,8 @@ var init_limits = __esm({
     CARRIER_DEADLINE_MS = 4e3;
     HTTP_STREAM_MS = 3e3;
     TOKEN_DEADLINE_MS = 3e4;
+    TOKEN_PATIENCE_MS = 1e3;
+    REACH_DEADLINE_MS = 2e3;
     TOKEN_LEAD_MS = 6e4;
     TOKEN_PAUSE_MS = 2e3;
     HANDOVER_MS = 5e3;
@@ -54,6 +56,7 @@ var init_limits = __esm({
     PAGE_MESSAGES = 50;
     LARGE_PAGE = 500;
     SCANNED_ENTRIES = 5e3;
+    HIDDEN_RUN_ENTRIES = 1e5;
     TIMELINE_ENTRIES = 5e3;
     CATCH_UP_ENTRIES = 1e3;
     PUSHES_AHEAD = 100;
@@ -7739,8 +7742,8 @@ function changed2(line, entries) {
 }
 function lineOf(known, log, news, kept, now) {
   const endOf = ({ header, time: time2 }) => Math.min(Number(header.eraseAtMs) || Infinity, time2 + (log.keepFor || Infinity));
-  const isShown = (entry) => ["message", "action", "notice"].includes(entry.kind) && !entry.header.inThread;
-  const found = log.entries.findLast((entry) => isShown(entry) && !isHidden2(kept, entry.seq) && endOf(entry) > now);
+  const isShown2 = (entry) => ["message", "action", "notice"].includes(entry.kind) && !entry.header.inThread;
+  const found = log.entries.findLast((entry) => isShown2(entry) && !isHidden2(kept, entry.seq) && endOf(entry) > now);
   const { last } = known.shown;
   const { time, expires = 0 } = known;
   if (last && last.seq > (found?.seq ?? 0) && !isHidden2(kept, last.seq) && (expires || Infinity) > now) {
@@ -7751,7 +7754,7 @@ function lineOf(known, log, news, kept, now) {
     const line = changed2({ seq, sender, nick, time: hlcMillis(hlc2), text, recalled: erased2 }, log.entries);
     return { last: line, time: hlcText(hlc2), expires: endOf(found) < Infinity ? endOf(found) : 0 };
   }
-  const mayBeGone = known.readTo === HIDDEN_CHANGED || news.some((entry) => entry.kind === "recall" || isShown(entry));
+  const mayBeGone = known.readTo === HIDDEN_CHANGED || news.some((entry) => entry.kind === "recall" || isShown2(entry));
   if (mayBeGone) return void 0;
   const newest = news.at(-1);
   return { last, time: !last && newest?.count === 0 ? hlcText(newest.hlc) : time, expires };
@@ -7847,6 +7850,22 @@ var init_visitor = __esm({
 });
 
 // src/session.ts
+async function reachesNode(WebSocket, url) {
+  let isOpen2 = false;
+  let socket;
+  const attempt2 = new Promise((resolve) => {
+    const opening = socket = new WebSocket(url);
+    opening.onclose = opening.onerror = () => resolve();
+    opening.onopen = () => {
+      isOpen2 = true;
+      resolve();
+      opening.close(1e3);
+    };
+  });
+  await atMost(REACH_DEADLINE_MS, attempt2);
+  if (!isOpen2) socket?.close(1e3);
+  return isOpen2;
+}
 function closeError(close, text) {
   if (close < 4e3 || close > 4999) return disconnected(text || `close code ${close}`);
   const [, number, reason = ""] = /^(\d+) ?(.*)$/s.exec(text) ?? [];
@@ -7866,6 +7885,7 @@ var init_session = __esm({
   "src/session.ts"() {
     "use strict";
     init_esm();
+    init_backoff();
     init_errors();
     init_client_pb();
     init_ids();
@@ -12771,7 +12791,7 @@ function withoutOverwrittenEdits(entries) {
     return later === entry || !isOverwritten(entry, later);
   });
 }
-var batchOf, broken, STEP, older, chainOf, keptOf2, Timeline;
+var batchOf, broken, STEP, older, chainOf, keptOf2, isShown, Timeline;
 var init_timeline = __esm({
   "src/timeline.ts"() {
     "use strict";
@@ -12779,6 +12799,7 @@ var init_timeline = __esm({
     init_errors();
     init_ids();
     init_limits();
+    init_view();
     batchOf = (slice) => ({
       from: Number(slice.covers?.from ?? 0n),
       to: Number(slice.covers?.to ?? 0n),
@@ -12790,6 +12811,7 @@ var init_timeline = __esm({
     older = (batch) => verify(batch, batch.from - 1, chainOf(batch.chainBefore));
     chainOf = (bytes2) => bytes2 !== void 0 && bytes2.length > 0 ? bytes2 : void 0;
     keptOf2 = (max) => Math.floor(max * 3 / 4);
+    isShown = (entry) => fillsPage(entry) || isEvent(entry);
     Timeline = class {
       #entries = [];
       #started = false;
@@ -12818,6 +12840,14 @@ var init_timeline = __esm({
       /** Number of older messages that it can take without dropping them soon. */
       get room() {
         return keptOf2(this.#max) - this.#entries.filter(isMessage2).length;
+      }
+      /** Whether it has nothing to show, and may take older entries to change that. */
+      get lacksShown() {
+        return this.#reachesBack && !this.#entries.some(isShown);
+      }
+      /** Whether it exceeds its limits for its newest message. It does not if the application has lowered them. */
+      get #reachesBack() {
+        return this.#max >= TIMELINE_ENTRIES && this.#entries.length < HIDDEN_RUN_ENTRIES;
       }
       /** Lowers the limit of messages, from the next entry on. */
       limit(max) {
@@ -12913,6 +12943,8 @@ var init_timeline = __esm({
         }
         const messages = this.#entries.filter(isMessage2);
         if (messages.length > this.#max) cut = Math.max(cut, this.#entries.indexOf(messages.at(-keptOf2(this.#max) - 1)) + 1);
+        const newest = cut > 0 && this.#reachesBack ? this.#entries.findLastIndex(isShown) : -1;
+        if (newest >= 0) cut = Math.min(cut, newest);
         if (cut > 0) {
           const edge = this.#entries[cut - 1];
           this.#entries = this.#entries.slice(cut);
@@ -18239,7 +18271,11 @@ var Sync = class {
       const wanted = Math.min(PAGE_MESSAGES - entries.filter(fillsPage).length - events, room);
       const most = SCANNED_ENTRIES - entries.length;
       try {
-        const hasMore = wanted <= 0 || most <= 0 || await this.#loadMessages(wanted, Math.min(PAGE, room), most);
+        let hasMore = wanted <= 0 || most <= 0 || await this.#loadMessages(wanted, Math.min(PAGE, room), most);
+        for (let before = Infinity; hasMore && this.timeline.lacksShown && this.timeline.first < before; ) {
+          before = this.timeline.first;
+          hasMore = await this.#loadMessages(1, LARGE_PAGE, LARGE_PAGE);
+        }
         this.#isFilled = (hasMore || this.complete) && this.timeline.started;
         return;
       } catch (thrown) {
@@ -19474,7 +19510,7 @@ var Own = class {
   }
   /** Gives the store of another user its drafts back, writes no more to it, and forgets what it had. */
   leaveStore() {
-    for (const [group, text] of this.#oldDrafts) void this.#store?.keepDraft(group, text);
+    if (!this.#store?.isLocked) for (const [group, text] of this.#oldDrafts) void this.#store?.keepDraft(group, text);
     this.#store = void 0;
     this.#values = new OwnValues();
   }
@@ -19942,10 +19978,13 @@ var Reports = class extends Emitter {
 init_session();
 
 // src/store/owner.ts
+init_backoff();
 init_errors();
 init_ids();
+init_limits();
 
 // src/token.ts
+init_blake3();
 init_errors();
 init_ids();
 init_limits();
@@ -19968,15 +20007,22 @@ async function newToken(source) {
 }
 function claimsOf(token) {
   try {
-    return { ...JSON.parse(atob((token.split(".")[1] ?? "").replace(/-/g, "+").replace(/_/g, "/"))) };
+    const binary = atob((token.split(".")[1] ?? "").replace(/-/g, "+").replace(/_/g, "/"));
+    return { ...JSON.parse(new TextDecoder().decode(Uint8Array.from(binary, (sign) => sign.charCodeAt(0)))) };
   } catch {
     return {};
   }
 }
 var expiryOf = (token) => Number(claimsOf(token).exp) * 1e3;
-function subjectOf3(token) {
-  const { iss, sub } = claimsOf(token);
-  return sub ? JSON.stringify([iss, sub]) : void 0;
+function bearerOf(token) {
+  const { iss = "", sub } = claimsOf(token);
+  if (sub) return { issuer: String(iss), subject: String(sub) };
+  return { hash: hex(blake3(new TextEncoder().encode(token))) };
+}
+function compareBearers(one, other) {
+  if (one === void 0) return "unknown";
+  if (one.issuer === other.issuer && one.subject === other.subject && one.hash === other.hash) return "same";
+  return one.subject === void 0 || other.subject === void 0 ? "unknown" : "other";
 }
 function laterTokens(session, getToken, random) {
   const expiry = expiryOf(session.token);
@@ -20006,13 +20052,17 @@ var OtherClusterError = class extends FolkmootError {
   clusters;
   /** Whether the token names the same user as the one that has filled the store. */
   hasSameSubject;
-  constructor(owner, cluster, subject) {
+  constructor(owner, cluster, hasSameSubject) {
     const help = "this store belongs to another cluster: check that the server has its data, or use another store";
     super(LocalCode.Closed, "wrong_store", help, false);
     this.clusters = { ofStore: owner.cluster, ofNode: cluster };
-    this.hasSameSubject = subject !== void 0 && subject === owner.subject;
+    this.hasSameSubject = hasSameSubject;
   }
 };
+function otherUserError() {
+  const help = "this store belongs to another user: give each user a store with its own name or file, or call `signOut` before the next user signs in";
+  return new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
+}
 var StoreOwner = class {
   /** Whether a server has confirmed that the client's user owns the store. */
   isConfirmed = false;
@@ -20020,65 +20070,111 @@ var StoreOwner = class {
   isForeign = false;
   /** Resolves when the owner that is saved in the store has been read. */
   restored;
+  /** Resolves with true when the store opens for this client, and with false if it never will. */
+  verdict;
+  /** Resolves when the store has saved the latest claim. */
+  saved;
   #store;
+  #decide;
   #known;
-  #hasLock;
-  constructor(store) {
+  #claim = {};
+  /** `assumed`: the store has opened without proof, because the client was offline. */
+  #stage = "locked";
+  /** `user` is the option of that name. */
+  constructor(store, user) {
     this.#store = store;
-    this.#hasLock = store?.isShared === true;
-    this.restored = this.#restore();
+    this.verdict = new Promise((resolve) => this.#decide = resolve);
+    this.restored = store === void 0 ? Promise.resolve() : this.#restore(store, user);
   }
   /** Whether the store is locked until it is known who the client's user is. */
   get isAwaited() {
-    return this.#hasLock && this.#store?.isLocked === true;
+    return this.#stage === "locked" && this.#store?.isLocked === true;
   }
   /** Id of the user, from the store or the first session. */
   get user() {
     return this.isAwaited || this.isForeign ? void 0 : this.#known?.user;
   }
-  async #restore() {
-    if (this.#hasLock) await this.#store?.lock();
-    this.#known = await this.#store?.owner();
+  async #restore(store, user) {
+    await store.lock(this.verdict);
+    [this.#known, this.#claim] = await Promise.all([store.owner(), store.claim()]);
+    const { bearer } = this.#claim;
+    if (this.#known === void 0 && bearer === void 0) {
+      if (!store.isShared && store.problem === void 0) this.#unlock("open");
+    } else if (user !== void 0 && [this.#known?.user, bearer?.subject].includes(user)) {
+      this.#save({ ...this.#claim, isContested: false });
+      this.#unlock("open");
+    } else if (user !== void 0 && bearer?.subject !== void 0) {
+      this.#save({ bearer, isContested: true });
+    }
   }
-  #unlock() {
-    if (!this.isAwaited || this.isForeign) return;
-    this.#hasLock = false;
-    this.#store?.unlock();
+  #unlock(stage) {
+    if (this.isForeign) return;
+    this.#stage = stage;
+    this.#decide(true);
   }
-  /** Unlocks the store if this token names its owner. That needs no connection. */
-  async recognize(token) {
-    await this.restored;
-    const subject = subjectOf3(token);
-    if (subject !== void 0 && subject === this.#known?.subject) this.#unlock();
+  #save(claim) {
+    if (JSON.stringify(claim) === JSON.stringify(this.#claim)) return;
+    this.#claim = claim;
+    this.saved = this.#store?.rememberClaim(claim);
   }
   /**
-   * Call this when the client has stopped. A store that is still locked is closed if the client has written to it, so
-   * that it never saves those writes. Otherwise it can serve the next client.
+   * Unlocks the store if this token names its owner. That needs no connection. Throws if the store has opened without
+   * proof and the token names somebody else.
    */
-  stop() {
-    if (!this.isAwaited) return;
+  async recognize(token) {
+    await this.restored;
+    if (this.#store === void 0 || this.isConfirmed || this.isForeign) return;
+    const [bearer, kept] = [bearerOf(token), this.#claim.bearer];
+    if (this.#stage === "open") {
+      if (kept === void 0 && this.#known === void 0) this.#save({ bearer, isContested: false });
+      return;
+    }
+    const match = compareBearers(kept, bearer);
+    if (match === "unknown") return;
+    this.#save({ ...this.#claim, isContested: match === "other" });
+    if (match === "same") return this.#unlock("open");
+    if (this.#stage === "locked") return;
     this.isForeign = true;
-    if (this.#store?.hasLockedWrites) void this.#store.close();
+    throw otherUserError();
+  }
+  /** Unlocks a store with a name if no node can be reached, unless its last user was not its owner. */
+  async assumeIfOffline(reachesNode2) {
+    await this.restored;
+    const mayAssume = () => this.isAwaited && !this.#store?.isShared && !this.#claim.isContested;
+    if (mayAssume() && !await reachesNode2() && mayAssume()) this.#unlock("assumed");
+  }
+  /**
+   * Call this when the client has stopped. What it has written to a locked store is saved only if its last `attempt`
+   * to unlock the store succeeds soon.
+   */
+  async stop(attempt2) {
+    if (!this.isAwaited) return;
+    if (!this.isForeign) await atMost(TOKEN_PATIENCE_MS + 2 * REACH_DEADLINE_MS, Promise.race([attempt2, this.verdict]));
+    this.isForeign ||= this.#stage === "locked";
+    this.#decide(false);
   }
   /** Ends the session and throws if the store belongs to another user. */
   check(session) {
     if (this.isForeign) return;
     const { cluster, user, visitor } = session.welcome;
     const id = user.length === 0 || visitor ? "" : userIdText(user);
-    const [known, store] = [this.#known, this.#store];
-    const subject = subjectOf3(session.token);
-    if (store !== void 0 && known !== void 0 && (known.user !== id || known.cluster !== cluster)) {
+    const [known, store, bearer] = [this.#known, this.#store, bearerOf(session.token)];
+    const match = compareBearers(this.#claim.bearer, bearer);
+    const isOtherUser = known === void 0 ? this.isAwaited && match === "other" : known.user !== id;
+    const isOtherCluster = known !== void 0 && known.cluster !== cluster;
+    if (store !== void 0 && (isOtherUser || isOtherCluster)) {
       session.goodbye();
       this.isForeign = !this.isConfirmed;
-      if (known.cluster !== cluster) throw new OtherClusterError(known, cluster, subject);
-      const help = "this store belongs to another user: give each user a store with its own name or file, or call `signOut` before the next user signs in";
-      throw new FolkmootError(LocalCode.Closed, "wrong_store", help, false);
+      if (isOtherCluster) throw new OtherClusterError(known, cluster, match === "same");
+      this.#save({ ...this.#claim, isContested: true });
+      throw otherUserError();
     }
-    if (known === void 0 || this.isAwaited || known.subject === void 0 && subject !== void 0) {
-      this.#known = { cluster, user: id, ...subject !== void 0 && { subject } };
+    if (known === void 0) {
+      this.#known = { cluster, user: id };
       void store?.rememberOwner(this.#known);
-      this.#unlock();
     }
+    this.#save({ bearer, isContested: false });
+    this.#unlock("open");
     this.isConfirmed = true;
   }
 };
@@ -20417,6 +20513,8 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
   addToDraft = (group, text) => this.#kept.addToDraft(group, text);
   #device;
   #owner;
+  /** The latest attempt to unlock the store. */
+  #unlocking = Promise.resolve();
   #tabs;
   #sharedNews;
   #conversations;
@@ -20449,7 +20547,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
       hides: (group, seq) => this.hides(group, seq),
       report: (error) => this.emit("error", error)
     };
-    this.#owner = new StoreOwner(options.store);
+    this.#owner = new StoreOwner(options.store, options.user);
     this.#platform = options.platform ?? browserPlatform;
     setRandomSource(this.#platform.fillRandom.bind(this.#platform));
     this.#random = options.random ?? Math.random;
@@ -20474,6 +20572,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
       this.#groups.get(group)?.kept(hidden);
       if (isSelfGroup(group)) this.#showNotices(group);
     }, (body) => this.#gate?.open(body));
+    void this.#owner.verdict.then((isOwner) => isOwner || this.#kept.leaveStore());
     this.#outbox = outboxOf(options.store, {
       groups: this.#groups,
       threadMarks: this.#threadMarks,
@@ -20806,7 +20905,9 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     this.#wake?.();
   }
   async #token() {
-    return this.#lastToken = await newToken(this.#options.token);
+    const token = this.#lastToken = await newToken(this.#options.token);
+    await this.#owner.recognize(token);
+    return token;
   }
   #hello(token) {
     this.#faces.known.clear();
@@ -20891,7 +20992,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     let failures = 0;
     if (!this.#owner.isAwaited) await this.#storeOpened;
     while (this.#state !== "closed") {
-      if (this.#mayNotConnect()) {
+      if (this.#mayNotConnect() && !(this.#owner.isAwaited && failures === 0)) {
         await new Promise((resolve) => {
           this.#wake = resolve;
           this.#set("waiting");
@@ -20905,7 +21006,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
       let others;
       try {
         const earlier = failures++;
-        const token = this.#owner.isAwaited ? await this.#unlockStore(earlier) : void 0;
+        const token = this.#owner.isAwaited ? await (this.#unlocking = this.#unlockStore(earlier)) : void 0;
         if (this.#owner.isAwaited || this.#owner.isForeign) continue;
         if (token !== void 0) await this.#storeOpened;
         const session = await this.#open(this.#edges.first, await this.#carriers(earlier), token);
@@ -20939,13 +21040,23 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
   }
   /** Finds out whether the locked store is this user's: by the token, or else in a short visit to a node. Returns the token. */
   async #unlockStore(failures) {
-    const token = await this.#token();
-    await this.#owner.recognize(token);
-    if (this.#owner.isAwaited) (await this.#open(this.#edges.first, await this.#carriers(failures), token))?.goodbye();
-    return token;
+    const assumeIfOffline = () => this.#owner.assumeIfOffline(async () => reachesNode((await this.#carriers(0))[0], this.#edges.first)).catch(() => {
+    });
+    const late = setTimeout(assumeIfOffline, TOKEN_PATIENCE_MS);
+    try {
+      const token = await this.#token();
+      if (this.#owner.isAwaited) (await this.#open(this.#edges.first, await this.#carriers(failures), token))?.goodbye();
+      return token;
+    } catch (error) {
+      if (asError(error).temporary) await assumeIfOffline();
+      throw error;
+    } finally {
+      clearTimeout(late);
+    }
   }
   /** The store is another user's. Shows nothing more of it, and takes back what the owner's next client would send in their name. */
   async #leaveStore(error) {
+    await this.#owner.saved;
     if (this.#owner.isAwaited) this.store?.abandon();
     this.#kept.leaveStore();
     await this.#outbox.abandon(error);
@@ -21053,8 +21164,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     if (this.#state === state) return;
     this.#state = state;
     if (state === "closed" || state === "refused") {
-      if (this.#owner.isAwaited) this.#kept.leaveStore();
-      this.#owner.stop();
+      void this.#owner.stop(this.#unlocking);
       this.#gate?.tell((engine) => engine.close());
     }
     this.emit("state", state);
@@ -22004,8 +22114,10 @@ var Database = class {
   #retry;
   /** When deleting entries last made no room. */
   #fullAt = -Infinity;
-  /** While it is set, reads and writes wait. `earlier` resolves when the writes from before it have ended. */
+  /** While it is set, reads and writes wait for it. They happen only if it resolves with true. */
   #lock;
+  #onEnd;
+  #end = new Promise((resolve) => this.#onEnd = resolve);
   /** `check` runs for each new connection, and may throw `Unusable`. */
   constructor(driver, check) {
     this.#driver = driver;
@@ -22022,22 +22134,20 @@ var Database = class {
   get isLocked() {
     return this.#lock !== void 0;
   }
-  get hasLockedWrites() {
-    return this.#lock?.hasWrites === true;
-  }
-  /** Lets all further reads and writes wait for `unlock` or `end`. Resolves when the earlier writes have ended. */
-  lock() {
-    let open;
-    this.#lock ??= { opened: new Promise((resolve) => open = resolve), open, earlier: this.#queue, hasWrites: false };
-    return this.#lock.earlier;
-  }
-  unlock() {
-    this.#lock?.open();
-    this.#lock = void 0;
+  /**
+   * Lets all further reads and writes wait for `verdict`, and drops them if it is false. A later lock replaces this one
+   * for what follows it. Resolves when the earlier writes have ended.
+   */
+  lock(verdict) {
+    if (this.#isEnded) return this.#queue;
+    const lock = Promise.race([verdict, this.#end]);
+    this.#lock = lock;
+    void lock.then((mayGoOn) => mayGoOn && this.#lock === lock && (this.#lock = void 0));
+    return this.#queue;
   }
   /** Returns the result of `work`, or `otherwise` if it fails. */
   async read(work, otherwise) {
-    if (this.#lock !== void 0) await this.#lock.opened;
+    if (this.#lock !== void 0 && !await this.#lock) return otherwise;
     return this.readDespiteLock(work, otherwise);
   }
   async readDespiteLock(work, otherwise) {
@@ -22051,9 +22161,8 @@ var Database = class {
   /** Resolves when the write has succeeded or failed. */
   write(write) {
     const lock = this.#lock;
-    if (lock !== void 0) lock.hasWrites = true;
     return this.#enqueue(async () => {
-      if (lock !== void 0) await lock.opened;
+      if (lock !== void 0 && !await lock) return;
       if (write.name !== void 0) {
         this.#missing.set(write.name, write);
         if (write.deletes === true) this.#latest.delete(write.name);
@@ -22077,7 +22186,8 @@ var Database = class {
   }
   /** Closes the database for good. */
   end(problem) {
-    this.unlock();
+    this.#lock = void 0;
+    this.#onEnd(true);
     if (this.#isEnded) return;
     this.#isEnded = true;
     this.#problem = problem;
@@ -22262,17 +22372,9 @@ var Store = class {
   get isLocked() {
     return this.#database.isLocked;
   }
-  /** @internal */
-  get hasLockedWrites() {
-    return this.#database.hasLockedWrites;
-  }
-  /** @internal Resolves when the earlier writes have ended. */
-  lock() {
-    return this.#database.lock();
-  }
-  /** @internal */
-  unlock() {
-    this.#database.unlock();
+  /** @internal Lets reads and writes wait for `verdict`. Resolves when the earlier writes have ended. */
+  lock(verdict) {
+    return this.#database.lock(verdict);
   }
   /** Why the client works without this store, or why the store lacks something. Undefined again when this is over. */
   get problem() {
@@ -22345,6 +22447,14 @@ var Store = class {
   rememberOwner(owner) {
     return this.#database.write(this.#ownerWrite(this.#owner = owner));
   }
+  /** @internal */
+  async claim() {
+    return await this.#database.readDespiteLock((db) => db.value("claim"), void 0) ?? {};
+  }
+  /** @internal Writes also while the store is locked. If that fails, the next client finds the earlier claim. */
+  rememberClaim(claim) {
+    return this.#database.readDespiteLock((db) => db.setValue("claim", claim), void 0);
+  }
   /** @internal Keeps entries of a group. If one of them recalls a message, the store deletes its text. After a gap, it deletes the earlier ones. */
   keep(group, entries) {
     return this.#database.write({ run: (db) => this.#keep(db, group, entries) });
@@ -22402,6 +22512,7 @@ var Store = class {
   async secret(name) {
     const found = await this.#database.read(async (db) => {
       const kept = await db.value(SECRET + name);
+      if (kept !== void 0 && !ArrayBuffer.isView(kept)) throw new Unusable("the application has encrypted it");
       return kept && this.#unseal(kept);
     }, null);
     if (found === null) throw new Error(this.problem);
@@ -22584,7 +22695,6 @@ var Store = class {
   }
   /** Finishes the writes and closes the database. Close the client first. When it resolves, you can delete the database. */
   async close() {
-    if (this.isLocked) return this.lock().then(() => this.abandon());
     this.#database.beginClosing();
     await this.written;
     await this.written;
@@ -22771,7 +22881,7 @@ var BrowserStore = class extends Store {
 };
 var VERSION = 1;
 var INSTANCE = "instance";
-var belongsToKeys = (key) => key.startsWith(SECRET) ? !key.endsWith(".page") : [INSTANCE, "key", "device", "owner"].includes(key);
+var belongsToKeys = (key) => key.startsWith(SECRET) ? !key.endsWith(".page") : [INSTANCE, "key", "device", "owner", "claim"].includes(key);
 var FAULTS = {
   QuotaExceededError: "full",
   InvalidStateError: "broken",

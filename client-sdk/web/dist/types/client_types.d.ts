@@ -24,6 +24,8 @@ export interface ConnectOptions {
      * and again if it throws. If it returns null, the user gets no further token, and the client stops as `refused`.
      */
     token: string | (() => string | null | Promise<string | null>);
+    /** The user's id or the `sub` of their tokens, if you know it. This user's store then opens without waiting for a token. */
+    user?: string;
     /**
      * Keeps what the user has seen and written: groups open without a connection, and messages are sent later. All tabs
      * with the same store share one session.

@@ -16,6 +16,8 @@ export interface Socket {
 }
 /** A WebSocket class, such as the browser's. */
 export type SocketConstructor = new (url: string) => Socket;
+/** Whether a node accepts a connection at this address in time. Sends nothing. */
+export declare function reachesNode(WebSocket: SocketConstructor, url: string): Promise<boolean>;
 /** One request of the protocol. */
 export type Request = Exclude<ClientFrame["request"], {
     case: undefined;

@@ -46,6 +46,8 @@ export declare class Timeline {
     get started(): boolean;
     /** Number of older messages that it can take without dropping them soon. */
     get room(): number;
+    /** Whether it has nothing to show, and may take older entries to change that. */
+    get lacksShown(): boolean;
     /** Lowers the limit of messages, from the next entry on. */
     limit(max: number): void;
     /** The first seq of the timeline. */

@@ -1,8 +1,8 @@
 import { Store, type StoreLimits } from "./store.js";
 export interface StoreOptions extends StoreLimits {
     /**
-     * Name of the database. Use another one for each user who signs in on this device. Without a name, the store serves one
-     * user until `client.signOut`, and the client uses it only once a token or a node has shown that this user is back.
+     * Name of the database. Use another one for each user who signs in on this device. A store serves one user until
+     * `client.signOut`. Without a name, it never opens before a token or a node has shown that this user is back.
      */
     name?: string;
     /** Seals texts and names with this key of 32 bytes. Always open the store with the same key. */

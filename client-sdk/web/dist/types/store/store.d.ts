@@ -1,3 +1,4 @@
+import type { Bearer } from "../token.js";
 import { type Message } from "../view.js";
 export interface StoreLimits {
     /** Size above which the store deletes the oldest messages. Default: 500 MB. */
@@ -9,8 +10,13 @@ export interface StoreLimits {
 export interface Owner {
     readonly cluster: string;
     readonly user: string;
-    /** The issuer and subject of the user's token. Undefined if it names no user. */
-    readonly subject?: string;
+}
+/** What lets a client tell without a connection whether its user owns the store. */
+export interface Claim {
+    /** Whom the owner's last token has named. */
+    readonly bearer?: Bearer;
+    /** Whether the last user who was seen with this store was not its owner. */
+    readonly isContested?: boolean;
 }
 /** Starts of the keys of what the user has written or decided, and no server has. Never a whole note: others write in it too. */
 export declare const UNSENT_VALUES: readonly string[];

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7WJVGWPS.js";import"./part-WMGUHRXR.js";import"./part-3MSYEVN2.js";import"./part-52BN6OSI.js";import"./part-A2UC2XCZ.js";import"./part-DM2DEIDM.js";import"./part-2T6PTDPS.js";import"./part-HOH3NJQ6.js";import"./part-2NYKQKND.js";export{r as ApproveLink,o as PasteLink};

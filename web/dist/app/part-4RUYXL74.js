@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-GZE7CX5A.js";import"./part-SVHSQVBE.js";import"./part-6KTG3RGH.js";import"./part-2T6PTDPS.js";import"./part-HOH3NJQ6.js";import"./part-2NYKQKND.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-TSYUDZUQ.js";import"./part-NNUC26SJ.js";import"./part-5OMWRKKR.js";import"./part-HOH3NJQ6.js";import"./part-2NYKQKND.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-3XIIWO6M.js";import"./part-FQJ3KTHR.js";import"./part-52BN6OSI.js";import"./part-A2UC2XCZ.js";import"./part-DM2DEIDM.js";import"./part-2T6PTDPS.js";import"./part-HOH3NJQ6.js";import"./part-2NYKQKND.js";export{o as Devices};

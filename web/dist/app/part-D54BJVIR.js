@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-ZTLTOCRA.js";import"./part-2T6PTDPS.js";import"./part-HOH3NJQ6.js";import"./part-2NYKQKND.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

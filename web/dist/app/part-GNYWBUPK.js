@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-GSRFFVFX.js";import"./part-AMPHORJU.js";import"./part-5A2A2WJP.js";import"./part-HDXU4UAW.js";import"./part-6O3SADA3.js";import"./part-2T6PTDPS.js";import"./part-HOH3NJQ6.js";import"./part-2NYKQKND.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-N7QF44J7.js";import"./part-K2UJ32TK.js";import"./part-HOH3NJQ6.js";import"./part-2NYKQKND.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

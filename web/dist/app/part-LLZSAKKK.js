@@ -1,1 +1,0 @@
-import{a as o}from"./part-LZWMUPSR.js";import"./part-6R2LAPJT.js";import"./part-Z4RTMHSH.js";import"./part-INIDPLL5.js";import"./part-MNRPAP4U.js";import"./part-DMG65ZXF.js";import"./part-ZEJNDIA6.js";import"./part-U7M55EVX.js";import"./part-IB2PCQDP.js";import"./part-WUP3SOGE.js";import"./part-HOH3NJQ6.js";import"./part-2NYKQKND.js";export{o as notebookOf};

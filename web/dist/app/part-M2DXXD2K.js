@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-ZPEV23QG.js";import"./part-2T6PTDPS.js";import"./part-HOH3NJQ6.js";import"./part-2NYKQKND.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-Y7OJFVNZ.js";import"./part-SVHSQVBE.js";import"./part-6KTG3RGH.js";import"./part-GEPHMGYM.js";import"./part-2T6PTDPS.js";import"./part-HOH3NJQ6.js";import"./part-2NYKQKND.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-2T6PTDPS.js";import"./part-HOH3NJQ6.js";import{Ud as o,Vd as r,Xd as m,Yd as p,_d as t}from"./part-2NYKQKND.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-J5IHZYNV.js";import"./part-N7QF44J7.js";import"./part-K2UJ32TK.js";import"./part-HOH3NJQ6.js";import"./part-2NYKQKND.js";export{r as beginStream,o as ending,m as streamInGroup};
