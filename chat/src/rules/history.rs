@@ -285,6 +285,7 @@ fn put_member(
         banned_until_ms: wanted.banned_until_ms,
         visible_from: wanted.visible_from.clamp(1, age.seq + 1),
         cursor_base: age.seq,
+        added_by_team: super::joins::added_by_team(group, false),
         ..MemberAuthority::default()
     };
     let before = group.member(user)?.own;

@@ -122,7 +122,7 @@ fn admit(
             .map_or(before.authority.cursor_base, |cursor| cursor.seq),
         only_added: request.only_adds(user) && !applicants::has_asked(group, user)?,
         banned_as_member: false,
-        added_by_team: request.writer.is_team,
+        added_by_team: added_by_team(group, request.writer.is_team),
         removed_by_team: false,
         // A mute and the time of the last message outlast a departure.
         ..before.authority
@@ -136,6 +136,12 @@ fn admit(
     value.member_count += 1;
     group.put_value(start.age, value)?;
     group_list::add(group, user, start.age, None)
+}
+
+/// The field `added_by_team` of a new member's row. Before version 18, the row does not say who has
+/// added the member. From then on, it does, except in a direct chat, which no team can manage.
+pub(super) fn added_by_team(group: &Group, is_team: bool) -> Option<bool> {
+    (group.supports(version::APPLY_18) && !group.id().is_direct()).then_some(is_team)
 }
 
 /// Checks that a join is allowed, and returns the group's row. Every user may join an open group,

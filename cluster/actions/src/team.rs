@@ -233,9 +233,11 @@ async fn leave(
     // A row from before apply version 18 lacks `added_by_team`, so ask the log. If the log cannot
     // tell either, remove the member: they may have left the provider's group, and must not go on
     // reading.
-    if !authority.added_by_team
-        && joined_without_team(cluster_port, group, user, joined_seq).await?
-    {
+    let stays = match authority.added_by_team {
+        Some(by_team) => !by_team,
+        None => joined_without_team(cluster_port, group, user, joined_seq).await?,
+    };
+    if stays {
         return Ok(false);
     }
     let leave = Append {

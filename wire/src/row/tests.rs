@@ -133,7 +133,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                         only_added: flags[1],
                         banned_until_ms: other / 4,
                         banned_as_member: flags[2],
-                        added_by_team: flags[1],
+                        added_by_team: flags[0].then_some(flags[1]),
                         removed_by_team: flags[2],
                         removed_from_call: other / 5,
                     }),

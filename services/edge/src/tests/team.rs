@@ -446,8 +446,8 @@ async fn a_group_follows_the_group_of_a_provider_for_those_whom_the_team_has_add
         });
         assert_eq!(groups_with(&mut bob, "sre").await, 1);
         assert_eq!(groups_with(&mut ann, "sales").await, 1, "she is the owner");
-        if member_cap == 0 {
-            // After her first message, only the log says who has added her.
+        if member_cap == 0 || joined_at == version::APPLY_18 {
+            // Her first message clears `only_added`.
             cat.say(ops, "hello").await;
             for (name, device) in [(team::OPERATOR, 0), ("script", 7)] {
                 let mut dan = Client::connect(&world, name).await;
