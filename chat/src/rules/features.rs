@@ -43,7 +43,7 @@ fn check(value: &GroupValue, feature: GroupFeature) -> Result<(), Fault> {
         return Ok(());
     }
     let name = feature.as_str_name().trim_start_matches("GROUP_FEATURE_");
-    let detail = format!("this group has no {}", name.to_lowercase());
+    let detail = format!("this group has no {}", name.to_ascii_lowercase());
     Err(Fault::new(Code::Forbidden, detail))
 }
 

@@ -41,7 +41,7 @@ use folkmoot_wire::{Code, Fault, ShardId, limits};
 
 use crate::placement::{FOUNDER, plan};
 
-pub use bots::is_long_bot;
+pub use bots::{check_new_bot, is_long_bot};
 pub use checks::{check_build, supports, voters_know_version_15};
 pub use console_passkeys::console_passkeys;
 pub use creator_roles::{has_token_ended, role_of_creator};

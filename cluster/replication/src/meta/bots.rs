@@ -1,8 +1,12 @@
 //! The bots: servers of applications that answer commands.
 
+mod letters;
+
 use folkmoot_wire::proto::{Bot, BotCommand, BotRecord, MetaState};
 use folkmoot_wire::text::Unit;
-use folkmoot_wire::{Code, Fault, limits};
+use folkmoot_wire::{Code, Fault, limits, version};
+
+use super::checks::supports;
 
 /// Whether this bot fails the checks when lengths count in bytes, as in the command `set_bot`. It
 /// then needs the newer command `set_long_bot`, which counts characters. The rule of `set_bot`
@@ -10,14 +14,29 @@ use folkmoot_wire::{Code, Fault, limits};
 #[must_use]
 pub fn is_long_bot(record: &BotRecord) -> bool {
     let bot = record.bot.as_ref();
-    bot.is_some_and(|bot| check(bot, Unit::Bytes).is_err())
+    bot.is_some_and(|bot| check(bot, Unit::Bytes, |_| true).is_err())
+}
+
+/// Validates a bot before it is proposed. Only this check knows the letters of this build's version
+/// of Unicode, on which the voters may not agree.
+///
+/// # Errors
+/// `invalid` or `too_large`.
+pub fn check_new_bot(record: &BotRecord) -> Result<(), Fault> {
+    let bot = record.bot.clone().unwrap_or_default();
+    check(&bot, Unit::Characters, letters::is_allowed)
 }
 
 /// Adds a bot, or replaces the bot with the same name, which then keeps its old secret. Returns 1
 /// if the stored bot has the secret in `new`, and otherwise 0.
 pub(super) fn set(state: &mut MetaState, new: BotRecord, unit: Unit) -> Result<u32, Fault> {
     let bot = new.bot.clone().unwrap_or_default();
-    check(&bot, unit)?;
+    // Before version 18, apply checks the letters of commands, by Unicode 17. From then on, only
+    // the proposer checks them.
+    match supports(state, version::APPLY_18) {
+        true => check(&bot, unit, |_| true)?,
+        false => check(&bot, unit, letters::is_allowed_in_unicode_17)?,
+    }
     if new.url.is_empty() || new.url.len() > limits::HOOK_URL_MAX || new.secret.is_empty() {
         let most = limits::HOOK_URL_MAX;
         let detail = format!("a bot needs a secret, and a URL of up to {most} bytes");
@@ -53,8 +72,9 @@ fn is_named(held: &BotRecord, name: &str) -> bool {
     held.bot.as_ref().is_some_and(|bot| bot.name == name)
 }
 
-/// Validates the name and the commands of a bot, and measures their lengths in `unit`.
-fn check(bot: &Bot, unit: Unit) -> Result<(), Fault> {
+/// Validates the name and the commands of a bot, and measures their lengths in `unit`. `fits`
+/// says which characters the name of a command may have.
+fn check(bot: &Bot, unit: Unit, fits: fn(char) -> bool) -> Result<(), Fault> {
     let invalid = |detail: String| Err(Fault::new(Code::Invalid, detail));
     // Log entries contain the bot's name in place of a nick, so it has the same limit.
     if !(1..=limits::NICK_MAX).contains(&unit.length(&bot.name)) {
@@ -67,9 +87,8 @@ fn check(bot: &Bot, unit: Unit) -> Result<(), Fault> {
     }
     for (at, command) in bot.commands.iter().enumerate() {
         let BotCommand { name, hint } = command;
-        let fits = |c: char| c.is_alphanumeric() || c == '-' || c == '_';
         let has_length = (1..=limits::COMMAND_NAME_MAX).contains(&unit.length(name));
-        if !has_length || !name.chars().all(fits) || *name != name.to_lowercase() {
+        if !has_length || !name.chars().all(fits) {
             let most = limits::COMMAND_NAME_MAX;
             return invalid(format!(
                 "the name of a command must have up to {most} {unit}: small letters, digits, `-` and `_`, without the slash"

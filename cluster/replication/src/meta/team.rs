@@ -70,7 +70,8 @@ fn check_supported(state: &MetaState) -> Result<(), Fault> {
 fn check_names(field: &str, names: &[String], known: &[&str]) -> Result<(), Fault> {
     for (at, name) in names.iter().enumerate() {
         if !known.contains(&name.as_str()) {
-            let (name, known) = (text::cut(name, KIND_NAME_MAX), known.join(", "));
+            let name = text::Unit::Characters.beginning(name, KIND_NAME_MAX);
+            let known = known.join(", ");
             return Err(invalid(format!("{field}: {name:?} is not one of {known}")));
         }
         if names[..at].contains(name) {

@@ -55,6 +55,25 @@ const SORTED_AFTER_WALKS: &[&str] = &[
     "cluster/replication/src/follow/recent_heads.rs",
 ];
 
+/// The code that applies commands, in which builds with different versions of Rust must agree.
+const APPLY: &[&str] = &["chat/src/", "cluster/replication/src/meta"];
+/// Their answers change with the version of Unicode.
+const UNICODE: &[&str] = &[
+    "is_alphabetic",
+    "is_alphanumeric",
+    "is_numeric",
+    "is_lowercase",
+    "is_uppercase",
+    "to_lowercase",
+    "to_uppercase",
+    "text::cut",
+    "check_reaction",
+    "search_form",
+    "sign_in_name",
+];
+/// Files whose tests compare these answers with a fixed version of Unicode.
+const FIXED_UNICODE: &[&str] = &["cluster/replication/src/meta/bots/letters.rs"];
+
 /// Of storage the cores know the port, not the engines.
 const ENGINES: &[&str] = &[
     "RocksStore",
@@ -91,7 +110,15 @@ const SIMULATED_IMPURE: &[&str] = &[
 const OUTSIDE: &[&str] = &["cluster/src/environment.rs"];
 
 pub(super) fn places() -> Vec<&'static str> {
-    [CORES, SORTED_AFTER_WALKS, SIMULATED, OUTSIDE].concat()
+    [
+        CORES,
+        SORTED_AFTER_WALKS,
+        APPLY,
+        FIXED_UNICODE,
+        SIMULATED,
+        OUTSIDE,
+    ]
+    .concat()
 }
 
 pub(super) fn check(repo: &Repo) -> Vec<Finding> {
@@ -109,6 +136,9 @@ pub(super) fn check(repo: &Repo) -> Vec<Finding> {
                 "a core, which knows the port only,",
                 &mut findings,
             );
+        }
+        if starts(file, APPLY) && !starts(file, FIXED_UNICODE) {
+            find(file, UNICODE, "code that applies commands", &mut findings);
         }
         if starts(file, SIMULATED) && !starts(file, OUTSIDE) && !starts(file, CORES) {
             let who = "code that runs in the simulator";

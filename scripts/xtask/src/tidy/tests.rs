@@ -147,6 +147,16 @@ fn replication_knows_no_engine_and_the_node_takes_time_at_its_ports() {
 }
 
 #[test]
+fn apply_does_not_depend_on_the_version_of_unicode() {
+    let repo = repo(&[
+        ("chat/src/x.rs", "fn f() { name.to_lowercase(); }"),
+        ("chat/src/y.rs", "fn f() { name.to_ascii_lowercase(); }"),
+        ("services/edge/src/x.rs", "fn f() { name.to_lowercase(); }"),
+    ]);
+    assert_eq!(lines(&cores::check(&repo)), [("chat/src/x.rs", 1)]);
+}
+
+#[test]
 fn unfinished_work_is_found() {
     let undone = format!("fn f() {{\n    {}) }}\n", concat!("to", "do!("));
     let asleep = format!("{}]\nfn f() {{}}\n", concat!("#[ig", "nore"));

@@ -1,8 +1,8 @@
 use folkmoot_wire::proto::{Bot, BotCommand, BotRecord, MetaState};
 use folkmoot_wire::text::Unit;
-use folkmoot_wire::{Code, limits};
+use folkmoot_wire::{Code, limits, version};
 
-use super::{is_long_bot, remove};
+use super::{check_new_bot, is_long_bot, letters, remove};
 
 fn set(state: &mut MetaState, new: BotRecord) -> Result<u32, folkmoot_wire::Fault> {
     super::set(state, new, Unit::Bytes)
@@ -59,6 +59,10 @@ fn names_of_commands_can_be_typed_after_a_slash() {
     ] {
         let added = set(&mut state, bot("dice", names, "a"));
         assert_eq!(code(added), Some(Code::Invalid), "{names:?}");
+        assert!(
+            check_new_bot(&bot("dice", names, "a")).is_err(),
+            "{names:?}"
+        );
     }
     assert_eq!(code(set(&mut state, bot("dice", &["würfel-2"], "a"))), None);
 }
@@ -90,4 +94,40 @@ fn texts_in_other_scripts_need_the_command_for_long_bots() {
     long.bot.as_mut().unwrap().commands = (0..limits::BOT_COMMANDS).map(command).collect();
     let refused = super::set(&mut state, long, Unit::Characters);
     assert_eq!(code(refused), Some(Code::TooLarge));
+}
+
+#[test]
+fn apply_gives_the_same_answer_in_every_version_of_unicode() {
+    // A letter that Unicode 18 has added, and a code point that is still unassigned.
+    let [new, unassigned] = ["\u{558}", "\u{50000}"].map(|name| bot("dice", &[name], "a"));
+    assert!(check_new_bot(&new).is_ok() && check_new_bot(&unassigned).is_err());
+    for (apply_version, answer) in [
+        (version::APPLY_17, Some(Code::Invalid)),
+        (version::APPLY_18, None),
+    ] {
+        let mut state = MetaState {
+            apply_version,
+            ..MetaState::default()
+        };
+        assert_eq!(code(set(&mut state, new.clone())), answer);
+        assert_eq!(code(set(&mut state, unassigned.clone())), answer);
+    }
+}
+
+/// Apply also trims white space and removes control characters, here and in the rules of the chat.
+#[test]
+fn the_classes_of_characters_in_apply_are_those_of_unicode_17() {
+    let count_and_sum = |is_in_class: fn(char) -> bool| {
+        let class = ('\0'..=char::MAX).filter(|c| is_in_class(*c));
+        class.fold((0, 0), |(count, sum), c| (count + 1, sum + u64::from(c)))
+    };
+    // Rust 1.95 gives these numbers.
+    let allowed = count_and_sum(letters::is_allowed_in_unicode_17);
+    assert_eq!(
+        allowed,
+        (147_620, 16_305_912_951),
+        "extend `AFTER_UNICODE_17`"
+    );
+    assert_eq!(count_and_sum(char::is_whitespace), (25, 141_586));
+    assert_eq!(count_and_sum(char::is_control), (65, 5_215));
 }
