@@ -43,8 +43,6 @@ struct Members {
 /// The cluster as this node sees it.
 pub struct ClusterView {
     placement: ArcSwap<Placement>,
-    /// Held while `placement` is compared and replaced. Readers do not need it.
-    replacing: Mutex<()>,
     members: RwLock<Members>,
     leaders: RwLock<BTreeMap<ShardId, NodeId>>,
     /// The resolved QUIC addresses of nodes that advertise a host name.
@@ -75,7 +73,6 @@ impl ClusterView {
         let paused_addresses = RwLock::new(paused.collect());
         Self {
             placement: ArcSwap::from_pointee(Placement::new(Arc::new(meta))),
-            replacing: Mutex::default(),
             members: RwLock::default(),
             leaders: RwLock::default(),
             resolved: RwLock::default(),
@@ -115,14 +112,18 @@ impl ClusterView {
     /// Replaces the state of the meta shard by a newer one. Returns false, and changes nothing,
     /// unless `meta` is newer.
     pub fn set_meta(&self, meta: MetaState) -> bool {
-        let _replacing = self.replacing.lock();
-        if meta.version <= self.placement.load().state().version {
-            return false;
+        let meta = Arc::new(meta);
+        let is_older = |held: &Placement| held.state().version < meta.version;
+        // `rcu` stores the result only if no other writer has replaced `held` in the meantime.
+        let before = self.placement.rcu(|held| match is_older(held) {
+            true => Arc::new(Placement::new(Arc::clone(&meta))),
+            false => Arc::clone(held),
+        });
+        let is_replaced = is_older(&before);
+        if is_replaced {
+            self.notify();
         }
-        self.placement
-            .store(Arc::new(Placement::new(Arc::new(meta))));
-        self.changed.send_modify(|n| *n += 1);
-        true
+        is_replaced
     }
 
     /// Sets the keys of the shared configuration that are paused: this node must send nothing new

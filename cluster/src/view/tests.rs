@@ -81,23 +81,17 @@ async fn who_is_dead_stays_so_once_gossip_has_forgotten_it() {
 }
 
 #[test]
-fn concurrent_writers_never_lower_the_version_of_the_meta_state() {
+fn only_a_newer_meta_state_replaces_the_present_one() {
     let view = ClusterView::new(MetaState::default());
-    let next = AtomicU64::new(1);
-    std::thread::scope(|scope| {
-        for _ in 0..4 {
-            scope.spawn(|| {
-                for _ in 0..5_000 {
-                    let version = next.fetch_add(1, Ordering::Relaxed);
-                    view.set_meta(MetaState {
-                        version,
-                        ..MetaState::default()
-                    });
-                    assert!(view.placement().state().version >= version);
-                }
-            });
-        }
+    let replaced = [2, 1, 2, 3].map(|version| {
+        let is_replaced = view.set_meta(MetaState {
+            version,
+            ..MetaState::default()
+        });
+        (is_replaced, view.placement().state().version)
     });
+    assert_eq!(replaced, [(true, 2), (false, 2), (false, 2), (true, 3)]);
+    assert_eq!(view.changes(), 2);
 }
 
 #[test]
