@@ -13,7 +13,7 @@ use folkmoot_wire::proto::{
     SetRedirect, StoredHome, outcome,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, GroupId, ShardId};
+use folkmoot_wire::{Code, GroupId, ShardId, version};
 
 use crate::answer::{Answer, Checked, answer, refuse};
 use crate::state::State;
@@ -122,7 +122,15 @@ pub(crate) fn set_redirect(state: &mut State, group: GroupId, set: SetRedirect) 
         let detail = "only the shard in which a group was created keeps redirects";
         return refuse(Code::Invalid, detail);
     }
-    let home = state.home(&group)?;
+    let mut home = state.home(&group)?;
+    // A shard that replaces a lost one knows nothing of the groups that had left. Before version
+    // 18, it refuses their redirects. From then on, it stores them.
+    if state.supports(version::APPLY_18)
+        && home.epoch == 0
+        && state.view.row(&group, RowKey::Group)?.is_none()
+    {
+        home.set_phase(HomePhase::Gone);
+    }
     let is_away = matches!(
         home.phase(),
         HomePhase::Gone | HomePhase::Arriving | HomePhase::Cancelled

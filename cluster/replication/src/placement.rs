@@ -246,6 +246,14 @@ impl Placement {
         self.state.given_up.iter().any(|lost| lost.id == shard.0)
     }
 
+    /// The latest of the lost shards that had the slot of a group. The group may have been in it, or
+    /// the only redirect to the group's home.
+    #[must_use]
+    pub fn last_loss_for(&self, group: &GroupId) -> Option<ShardId> {
+        let mut lost = self.state.given_up.iter().map(Shard::from);
+        Some(lost.rfind(|lost| lost.has_slot_of(group))?.id)
+    }
+
     /// The shard in which a group was created.
     #[must_use]
     pub fn birth_shard(&self, group: &GroupId) -> Option<&Shard> {

@@ -342,5 +342,17 @@ pub fn leftovers(record: &HomeRecord, shard: ShardId, birth: ShardId) -> Vec<(At
     steps.into_iter().map(of_group).collect()
 }
 
+/// The command with which the home `shard` tells the birth shard where a group is. `None` if `shard`
+/// is not the home, is the birth shard, or has begun to move the group away.
+#[must_use]
+pub fn announcement(record: &HomeRecord, shard: ShardId, birth: ShardId) -> Option<Command> {
+    let set = command::Op::SetRedirect(SetRedirect {
+        epoch: record.home.epoch,
+        to_shard: shard.0,
+    });
+    let is_due = record.home.phase() == HomePhase::Here && shard != birth;
+    is_due.then(|| of_group(&record.group, set))
+}
+
 #[cfg(test)]
 mod tests;

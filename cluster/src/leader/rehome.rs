@@ -1,6 +1,7 @@
 //! Moves groups out of a shard, at the shard's leader. The state machine of a move is in
 //! `folkmoot_replication::rehome`: this module reads and proposes what it asks for, and
-//! cancels a move that takes too long.
+//! cancels a move that takes too long. After the loss of a shard, it also renews the redirects to
+//! the groups that have moved into this one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -9,11 +10,12 @@ use std::sync::atomic::Ordering;
 use folkmoot_chat::{HomeRecord, home_record, home_records};
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
-use folkmoot_replication::rehome::{At, Next, Rehoming, leftovers};
+use folkmoot_replication::rehome::{At, Next, Rehoming, announcement, leftovers};
 use folkmoot_storage::{Keyspace, Store, StoreError};
 use folkmoot_wire::proto::{Command, HomePhase, HomeState, StoredHome, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, limits};
 use futures_util::stream::{FuturesUnordered, StreamExt};
+use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
@@ -38,6 +40,9 @@ pub struct Rehomer {
     pub store: Arc<dyn Store>,
     pub router: Arc<Router>,
     pub view: Arc<ClusterView>,
+    /// The groups that this replica has announced to their birth shards, each with the lost shard
+    /// that made it necessary.
+    pub announced: Mutex<BTreeMap<GroupId, ShardId>>,
 }
 
 impl Rehomer {
@@ -115,6 +120,10 @@ impl Rehomer {
             self.clean_up(&group, left).await;
             return (group, None);
         }
+        if !is_leaving(&record) {
+            self.announce(&record).await;
+            return (group, None);
+        }
         let patience = patience.filter(|patience| patience.epoch == record.home.epoch);
         let patience = patience.unwrap_or_else(|| Patience::new(&record.home));
         let left = self.drive(&record, patience).await.unwrap_or_else(|error| {
@@ -125,8 +134,34 @@ impl Rehomer {
     }
 
     fn is_to_do(&self, record: &HomeRecord) -> bool {
-        let leaves = matches!(record.home.phase(), HomePhase::Leaving | HomePhase::Fenced);
-        leaves || !self.leftovers(record).is_empty()
+        is_leaving(record)
+            || !self.leftovers(record).is_empty()
+            || self.due_announcement(record).is_some()
+    }
+
+    /// The command that tells the birth shard of a group's home, and the lost shard that makes it
+    /// necessary: that shard may have been the birth shard, or a former home that had yet to tell it.
+    fn due_announcement(&self, record: &HomeRecord) -> Option<(Command, ShardId)> {
+        let placement = self.view.placement();
+        let lost = placement.last_loss_for(&record.group)?;
+        let birth = placement.birth_shard(&record.group)?.id;
+        let command = announcement(record, self.voter.id, birth)?;
+        (self.announced.lock().get(&record.group) != Some(&lost)).then_some((command, lost))
+    }
+
+    /// Proposes a due announcement. One that fails is repeated later.
+    async fn announce(&self, record: &HomeRecord) {
+        let Some((command, lost)) = self.due_announcement(record) else {
+            return;
+        };
+        let group = record.group;
+        let birth = self.shard_at(At::Birth, &group, self.voter.id);
+        match self.propose(birth.as_ref(), &command).await {
+            Ok(_) => drop(self.announced.lock().insert(group, lost)),
+            Err(fault) => {
+                tracing::debug!(shard = self.voter.id.0, %group, %fault, "cannot renew the redirect to the group now: trying again later");
+            }
+        }
     }
 
     /// The commands that clean up after a finished move, each with the shard that must apply it.
@@ -230,6 +265,10 @@ impl Rehomer {
         let shard = shard.ok_or_else(gone)?;
         propose_step(&self.router, &self.view, shard, command.clone()).await
     }
+}
+
+fn is_leaving(record: &HomeRecord) -> bool {
+    matches!(record.home.phase(), HomePhase::Leaving | HomePhase::Fenced)
 }
 
 /// Proposes one step of a move. Returns the shard's new record of the group.

@@ -315,6 +315,7 @@ impl Reconciler {
             store: Arc::clone(&self.shared.store),
             router: Arc::clone(&self.shared.router),
             view: Arc::clone(&self.shared.view),
+            announced: Default::default(),
         };
         let splitter = Splitter {
             voter: voter.clone(),

@@ -157,6 +157,8 @@ fn a_lost_region_is_given_up_and_its_node_cannot_come_back() {
     let mut cluster = Cluster::start(&["eu", "ue"], &["--shards=1"]);
     let (lounge, lounge_id) = make_group(&cluster.nodes[0], "lounge", "eu");
     make_group(&cluster.nodes[0], "lost", "ue");
+    let (moved, moved_id) = make_group(&cluster.nodes[0], "moved", "ue");
+    cluster.nodes[0].json(&["group", "rehome", &moved_id, "eu"]);
     let runtime = runtime();
     for subject in ["bob", "cat", "dan"] {
         runtime.block_on(connect(&cluster.nodes[1], subject, Carrier::Quic));
@@ -199,6 +201,15 @@ fn a_lost_region_is_given_up_and_its_node_cannot_come_back() {
     assert_eq!(count_regions(eu), 1);
     say(eu, lounge, "without the region");
     wait_for_text(eu, &lounge_id, "without the region");
+
+    // A restart forgets the move, and only the lost shard had the redirect.
+    cluster.nodes[0].kill();
+    cluster.nodes[0].again();
+    let eu = &cluster.nodes[0];
+    until("the group that has left the lost region", || {
+        eu.ask(&["log", &moved_id]).status.success().then_some(())
+    });
+    say(eu, moved, "at the new home");
 }
 
 #[test]

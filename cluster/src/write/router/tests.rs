@@ -21,7 +21,7 @@ pub(crate) const ME: u32 = 1;
 pub(crate) const SILENT: u32 = 2;
 pub(crate) const LEADER: u32 = 3;
 /// A shard that was lost with its region.
-const LOST_SHARD: u32 = 9;
+pub(crate) const LOST_SHARD: u32 = 9;
 
 pub(crate) struct Same;
 
@@ -107,8 +107,20 @@ fn outcome_of(command: &Command) -> Outcome {
     }
 }
 
-/// Answers each command of a call with one outcome, and refuses lanes.
-async fn answer(mut stream: FramedStream) {
+/// How the node [`LEADER`] answers a call.
+pub(crate) type Replies = Arc<dyn Fn(node_request::Request) -> node_reply::Reply + Send + Sync>;
+
+/// Answers each command of a call with one outcome.
+fn outcomes_of(request: node_request::Request) -> node_reply::Reply {
+    let node_request::Request::Propose(propose) = request else {
+        panic!("only proposals arrive");
+    };
+    let outcomes = propose.commands.iter().map(outcome_of).collect();
+    node_reply::Reply::Outcomes(Outcomes { outcomes })
+}
+
+/// Answers calls, and refuses lanes.
+async fn answer(mut stream: FramedStream, replies: Replies) {
     let opening = stream.rx.recv().await.expect("no fault").expect("a frame");
     let opening = StreamOpen::decode(opening).expect("an opening");
     if matches!(opening.what, Some(stream_open::What::Lane(_))) {
@@ -116,15 +128,9 @@ async fn answer(mut stream: FramedStream) {
     }
     while let Ok(Some(frame)) = stream.rx.recv().await {
         let request = NodeRequest::decode(frame).expect("a request");
-        let Some(node_request::Request::Propose(propose)) = request.request else {
-            panic!("only proposals arrive");
-        };
-        let outcomes = propose.commands.iter().map(outcome_of);
         let reply = NodeReply {
             id: request.id,
-            reply: Some(node_reply::Reply::Outcomes(Outcomes {
-                outcomes: outcomes.collect(),
-            })),
+            reply: request.request.map(&*replies),
         };
         let frame = reply.encode_to_vec().into();
         stream
@@ -135,17 +141,18 @@ async fn answer(mut stream: FramedStream) {
     }
 }
 
-/// Accepts connections. Answers the calls only if `answers` is set.
-fn serve(host: SimHost, answers: bool) {
+/// Accepts connections. Answers the calls only if it has `replies`.
+fn serve(host: SimHost, replies: Option<Replies>) {
     let listener = host.listen(PORT).expect("the port is free");
     tokio::spawn(async move {
         let _host = host;
         while let Some(connection) = listener.accept().await {
+            let replies = replies.clone();
             tokio::spawn(async move {
                 let mut held = Vec::new();
                 while let Ok(Some(stream)) = connection.accept().await {
-                    if answers {
-                        tokio::spawn(answer(stream));
+                    if let Some(replies) = &replies {
+                        tokio::spawn(answer(stream, Arc::clone(replies)));
                     } else {
                         held.push(stream);
                     }
@@ -157,28 +164,36 @@ fn serve(host: SimHost, answers: bool) {
 
 /// The router assumes that the silent node is the leader.
 pub(crate) fn router() -> (Arc<Router>, Arc<ClusterView>) {
+    let (router, view, _) = router_with(state(), Arc::new(outcomes_of));
+    view.set_leader(SHARD, Some(NodeId(SILENT)));
+    (router, view)
+}
+
+pub(crate) fn router_with(
+    state: MetaState,
+    replies: Replies,
+) -> (Arc<Router>, Arc<ClusterView>, Arc<RpcClient>) {
     let net = SimNet::new(|_, _| Duration::from_millis(1));
     let host = |node| {
         let identity = Some((NodeId(node), REGION));
         net.host(ip(node), identity, SimOptions::default())
     };
-    serve(host(SILENT), false);
-    serve(host(LEADER), true);
-    let view = Arc::new(ClusterView::new(state()));
-    view.set_leader(SHARD, Some(NodeId(SILENT)));
-    let peers = RpcClient::new(
+    serve(host(SILENT), None);
+    serve(host(LEADER), Some(replies));
+    let view = Arc::new(ClusterView::new(state));
+    let peers = Arc::new(RpcClient::new(
         NodeId(ME),
         REGION.to_owned(),
         Arc::new(host(ME)),
         Arc::clone(&view),
-    );
+    ));
     let router = Router::new(
-        Arc::new(peers),
+        Arc::clone(&peers),
         Arc::default(),
         Arc::clone(&view),
         Arc::new(Same),
     );
-    (Arc::new(router), view)
+    (Arc::new(router), view, peers)
 }
 
 async fn propose(router: Arc<Router>, view: &ClusterView) -> Result<Vec<Outcome>, Fault> {

@@ -10,10 +10,10 @@ use folkmoot_wire::proto::{
     ImportGroup, KeepPositions, KeptPosition, Kind, SealedEntry, SetApplyVersion, command,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, UserId, version};
+use folkmoot_wire::{Code, ShardId, UserId, version};
 
 use super::world::World;
-use crate::rehome::{Next, Rehoming};
+use crate::rehome::{Next, Rehoming, announcement};
 use folkmoot_chat::events::{Position, Start, first_missing};
 use folkmoot_chat::testing::{Got, START_MS, append, command, got, group, head, user};
 use folkmoot_chat::tombstones;
@@ -436,4 +436,26 @@ fn later_homes_repeat_the_refusals_from_before_and_during_a_move() {
     }
     assert_eq!(world.say(3, 2, 101), Got::Seq(3));
     world.check_replicas();
+}
+
+#[test]
+fn the_replacement_of_a_lost_birth_shard_learns_where_a_group_is() {
+    let mut world = begun(1, 2);
+    world.drive_to_the_end(1);
+    let record = world.record(2).expect("the group has arrived");
+    let announced = announcement(&record, ShardId(2), ShardId(1)).expect("this is the home");
+    for (mut birth, version, answer) in [
+        (World::empty(), version::APPLY_17, Got::No(Code::NotFound)),
+        (World::empty(), version::APPLY_18, Got::Moved(2)),
+        // A group that is at home in its birth shard stays there.
+        (World::new(), version::APPLY_18, Got::Seq(2)),
+    ] {
+        let raise = Command {
+            group: Bytes::new(),
+            op: Some(command::Op::SetApplyVersion(SetApplyVersion { version })),
+        };
+        birth.run(1, vec![raise, announced.clone()]);
+        assert_eq!(birth.say(1, 1, 1), answer);
+        birth.check_replicas();
+    }
 }

@@ -63,8 +63,8 @@ pub(super) struct World {
 }
 
 impl World {
-    /// Creates an open group of user 1 in shard 1.
-    pub(super) fn new() -> Self {
+    /// Three shards without a group.
+    pub(super) fn empty() -> Self {
         let store = Arc::new(MemStore::new());
         let shard = |n: usize| {
             let lazy = Arc::new(MemStore::new());
@@ -78,13 +78,18 @@ impl World {
                 },
             }
         };
-        let mut world = Self {
+        Self {
             shards: (1..=3).map(shard).collect(),
             store,
             ms: START_MS,
             proposed: Vec::new(),
             group: group(1),
-        };
+        }
+    }
+
+    /// Creates an open group of user 1 in shard 1.
+    pub(super) fn new() -> Self {
+        let mut world = Self::empty();
         let create = Append {
             body: open_body().encode_to_vec().into(),
             ..append(user(1), Kind::Create, START_MS, 0)
