@@ -24,7 +24,8 @@ use tokio_util::task::AbortOnDropHandle;
 use crate::Push;
 use crate::audience::{needs_mention, wanted};
 use crate::gathered::Message;
-use crate::unseen::{MESSAGES, Unseen};
+use crate::home::Home;
+use crate::unseen::{Leadership, MESSAGES, Unseen};
 
 /// Interval between checks for shards that this node has begun to lead.
 const LOOK: Duration = Duration::from_secs(2);
@@ -89,10 +90,27 @@ impl Push {
         }
     }
 
-    /// Adds the messages that have been pending since `stored_ms` to `unseen`, unless it already
-    /// covers that time. Returns false if some of them cannot be read now.
+    /// This node's leadership of the user's home. In each new one, first waits until the local
+    /// replica has what former leaders have stored.
+    ///
+    /// # Errors
+    /// `unavailable` if this node does not lead that home.
+    pub(crate) async fn leadership(&self, user: UserId) -> Result<Leadership, Fault> {
+        let home = Home::of_slot(&*self.cluster_port, user.region(), user.slot());
+        let mut led = self.cluster.led_shards().into_iter();
+        let led = led.find(|(shard, _)| home.is_some_and(|home| home.shard == *shard));
+        let (shard, term) = led.ok_or(Code::Unavailable)?;
+        if self.confirmed_terms.lock().get(&shard) != Some(&term) {
+            self.cluster.confirm_leader(shard).await?;
+            self.confirmed_terms.lock().insert(shard, term);
+        }
+        Ok((shard, term))
+    }
+
+    /// Adds the messages that have been pending since `stored_ms` to `unseen`. Returns false if some
+    /// of them cannot be read now.
     pub(crate) async fn catch_up(&self, user: UserId, stored_ms: u64, unseen: &mut Unseen) -> bool {
-        if stored_ms == 0 || !unseen.begins_after(stored_ms) {
+        if stored_ms == 0 {
             return true;
         }
         let since_ms = stored_ms.max(self.oldest_ms());
@@ -102,13 +120,13 @@ impl Push {
             tracing::debug!(%fault, "cannot read all waiting messages of a user now: trying again");
             return false;
         }
-        unseen.waiting_since_ms = Some(stored_ms);
+        unseen.waiting_since_ms = Some(unseen.waiting_since_or_before(stored_ms));
         true
     }
 
     /// Adds the user's unread messages since `since_ms` to `unseen`. A group that fails does not
-    /// stop the others. If nothing is found, the caller clears the stored `waiting_since_ms`, so
-    /// this first confirms with the groups' homes that the replicas do not lag.
+    /// stop the others. After a success, the caller may clear the stored `waiting_since_ms`, so
+    /// this confirms with the groups' homes that the replicas do not lag.
     async fn catch_up_user(
         &self,
         user: UserId,
@@ -142,15 +160,13 @@ impl Push {
             }
         }
         result?;
-        if !unseen.is_waiting() {
-            for some in old_heads.chunks(HEADS_AT_ONCE) {
-                let mut checks = Vec::new();
-                for (group, seq) in some {
-                    checks.push(self.check_head(*group, *seq));
-                }
-                for checked in join_all(checks).await {
-                    checked?;
-                }
+        for some in old_heads.chunks(HEADS_AT_ONCE) {
+            let mut checks = Vec::new();
+            for (group, seq) in some {
+                checks.push(self.check_head(*group, *seq));
+            }
+            for checked in join_all(checks).await {
+                checked?;
             }
         }
         Ok(())

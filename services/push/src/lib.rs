@@ -30,6 +30,8 @@ mod rings;
 mod sealed;
 mod services;
 mod shown;
+#[cfg(test)]
+mod tests;
 mod token;
 mod unfinished;
 mod unseen;
@@ -49,7 +51,7 @@ use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::events::{Consumer, Consumers, Event, NotTaken, PUSH};
 use folkmoot_ports::push::{PushPort, PushService};
 use folkmoot_wire::proto::{AbsentNews, EntryHeader, Kind, PushOffer, PushTarget};
-use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId};
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
@@ -105,6 +107,8 @@ pub struct Push {
     inbox: Mutex<Inbox>,
     /// The users whom a task has taken out of `inbox`, and is currently notifying.
     looked_after: Mutex<BTreeSet<UserId>>,
+    /// For each shard, the last term in which [`Push::leadership`] has confirmed this leader.
+    confirmed_terms: Mutex<BTreeMap<ShardId, u64>>,
     /// Which notifications and badges phones show, so that they are cleared once the user has read
     /// the messages.
     shown: Mutex<Shown>,
@@ -159,6 +163,7 @@ impl Push {
             texts: Mutex::default(),
             inbox: Mutex::new(Inbox::new(bounds.users)),
             looked_after: Mutex::default(),
+            confirmed_terms: Mutex::default(),
             shown: Mutex::default(),
             rings: Rings::new(),
             telling: Arc::new(Semaphore::new(bounds.telling)),

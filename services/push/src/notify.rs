@@ -9,7 +9,7 @@ use folkmoot_ports::{ReadState, member_of};
 use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{ContactValue, NewMessage, PushDevice, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Fault, GroupId, UserId, hiding, retry};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, hiding, retry};
 use futures_util::future::join_all;
 use tokio::time::Instant;
 
@@ -80,12 +80,14 @@ impl Push {
         is_alone: bool,
     ) -> Result<Option<Instant>, Fault> {
         unseen.is_stored = false;
+        let leadership = self.leadership(user).await?;
         let stored = self.push_value(user).await?;
         if !is_alone && stored.waiting_since_ms > 0 {
             // Another task has the pending messages of this user, and may be sending them.
             return Ok(Some(Instant::now() + LOOK_AGAIN));
         }
-        let is_complete = self.catch_up(user, stored.waiting_since_ms, unseen).await;
+        let is_complete = unseen.complete_in == Some(leadership)
+            || self.catch_up(user, stored.waiting_since_ms, unseen).await;
         let now = Instant::now();
         let mut again = if unseen.latest().is_none_or(|latest| now >= latest + KEEP) {
             None
@@ -98,11 +100,20 @@ impl Push {
             *unseen = Unseen::default();
         }
         unseen.waiting_since_ms = unseen.waiting_since_ms.filter(|_| unseen.is_waiting());
-        let since_ms = unseen.waiting_since_ms.unwrap_or(0);
-        if !is_complete {
-            // Keep the stored start of the wait, which also covers all later messages.
+        let since_ms = if is_complete {
+            unseen.complete_in = Some(leadership);
+            unseen.waiting_since_ms.unwrap_or(0)
+        } else {
+            // The stored wait still stands for the messages that could not be read.
             again = again.into_iter().chain([now + CATCH_UP_AGAIN]).min();
-        } else if since_ms != stored.waiting_since_ms && !stored.devices.is_empty() {
+            unseen.waiting_since_or_before(stored.waiting_since_ms)
+        };
+        if since_ms != stored.waiting_since_ms && !stored.devices.is_empty() {
+            // The write would reach any leader, and could overwrite an earlier time that another
+            // task or a later leader has stored meanwhile.
+            if !is_alone || self.leadership(user).await? != leadership {
+                return Err(Code::Busy.into());
+            }
             self.store_wait(user, since_ms).await?;
         }
         unseen.is_stored = true;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_wire::proto::{AbsentNews, NewMessage};
-use folkmoot_wire::{GroupId, UserId};
+use folkmoot_wire::{GroupId, ShardId, UserId};
 use tokio::time::Instant;
 
 /// How long the first message for a user waits for messages from other groups, so that they share a
@@ -24,6 +24,9 @@ pub(crate) const PEOPLE: usize = 200_000;
 pub(crate) const MESSAGES: usize = 99;
 /// Maximum number of conversations kept per user. Further ones replace the oldest.
 pub(crate) const CONVERSATIONS: usize = 50;
+
+/// A shard that this node leads, and the term in which it does.
+pub(crate) type Leadership = (ShardId, u64);
 
 /// The unseen messages of a conversation.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -134,6 +137,9 @@ pub(crate) struct Unseen {
     pub waiting_since_ms: Option<u64>,
     /// Whether the user's home has stored `waiting_since_ms` since the last messages arrived.
     pub is_stored: bool,
+    /// The leadership in which this node has last had all of the user's waiting messages. In any
+    /// other, another leader may have accepted messages that only the stored wait stands for.
+    pub complete_in: Option<Leadership>,
     /// One ticket for each batch of new messages that is still being handled. As long as a ticket
     /// exists, the group's home repeats that batch to the next leader.
     pub tickets: Vec<Arc<u64>>,
@@ -162,10 +168,9 @@ impl Unseen {
         !self.failures.is_empty() || self.conversations.values().any(Conversation::has_news)
     }
 
-    /// Whether the messages in memory begin after `stored_ms`, the stored `waiting_since_ms`. If
-    /// so, this leader lacks some messages that still need a notification.
-    pub fn begins_after(&self, stored_ms: u64) -> bool {
-        self.waiting_since_ms.is_none_or(|ms| ms > stored_ms)
+    /// The time of the oldest waiting message, or `stored_ms` if that is earlier.
+    pub fn waiting_since_or_before(&self, stored_ms: u64) -> u64 {
+        self.waiting_since_ms.unwrap_or(stored_ms).min(stored_ms)
     }
 
     /// Whether messages of this group can be added without evicting another conversation.
@@ -218,6 +223,7 @@ impl Unseen {
         let times = [self.waiting_since_ms, newer.waiting_since_ms];
         self.waiting_since_ms = times.into_iter().flatten().min();
         self.is_stored &= newer.is_stored;
+        self.complete_in = self.complete_in.max(newer.complete_in);
         self.tickets.extend(newer.tickets);
     }
 }

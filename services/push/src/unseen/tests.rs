@@ -142,6 +142,5 @@ fn further_news_keep_the_start_of_the_wait_and_have_to_be_stored() {
     let (_, unseen) = inbox.take(start + GATHER).expect("news");
     assert!(unseen.is_waiting() && !unseen.is_stored);
     assert_eq!(Arc::strong_count(&ticket), 2);
-    assert!(unseen.begins_after(49) && !unseen.begins_after(50));
-    assert!(Unseen::default().begins_after(50));
+    assert_eq!(unseen.waiting_since_ms, Some(50));
 }
