@@ -2,6 +2,7 @@
 //! service use these checks.
 
 use folkmoot_ports::ClusterPort;
+use folkmoot_ports::media::WatcherId;
 use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberStatus, PersonValue, Row, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, bans};
@@ -12,6 +13,8 @@ use crate::kinds::{self, UserRight};
 /// An anonymous reader, whose token names groups to watch but no user.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Visitor {
+    /// A hash of the token. Nothing else distinguishes one visitor from another.
+    pub id: WatcherId,
     /// The groups that the token names by their ids.
     pub groups: Vec<GroupId>,
     /// The group keys that the token lists. A group key is the application's own id for a group.
@@ -25,6 +28,26 @@ pub struct Visitor {
 pub enum TokenHolder {
     User(UserId),
     Visitor(Visitor),
+}
+
+impl TokenHolder {
+    /// The user, unless the holder is a visitor.
+    #[must_use]
+    pub fn user(&self) -> Option<UserId> {
+        match self {
+            Self::User(user) => Some(*user),
+            Self::Visitor(_) => None,
+        }
+    }
+
+    /// Identifies the holder in the groups that they watch.
+    #[must_use]
+    pub fn watcher_id(&self) -> WatcherId {
+        match self {
+            Self::User(user) => *user.as_bytes(),
+            Self::Visitor(visitor) => visitor.id,
+        }
+    }
 }
 
 impl Visitor {

@@ -55,6 +55,13 @@ pub struct NewFile {
     pub bytes: FileBytes,
 }
 
+/// Identifies a watcher (a reader who has not joined) in both sessions and downloads: the id of a
+/// user, or a hash of a visitor's token.
+pub type WatcherId = [u8; 16];
+
+/// Lets a watcher download files until it is dropped. See [`MediaService::arrive`].
+pub type Arrival = Box<dyn Send + Sync>;
+
 /// The media service of this node.
 #[async_trait]
 pub trait MediaService: Debug + Send + Sync + 'static {
@@ -112,6 +119,10 @@ pub trait MediaService: Debug + Send + Sync + 'static {
         record: GroupId,
     ) -> Result<ObjectId, Fault>;
 
+    /// Notes that a session of a watcher reads the group from the seq `from` on, so that the watcher
+    /// may download the files of these messages, from any node.
+    fn arrive(&self, group: GroupId, watcher: WatcherId, from: u64) -> Arrival;
+
     /// Notes that the entry `seq` refers to these files from now on. Does not wait.
     fn named(&self, seq: u64, files: Vec<ObjectId>);
 
@@ -141,6 +152,7 @@ pub fn deadline(request: &MediaRequest) -> Duration {
         Some(What::Describe(_) | What::Name(_) | What::Unname(_) | What::Started(_)) | None => {
             limits::MEDIA_DEADLINE
         }
+        Some(What::Arrival(_)) => limits::RPC_DEADLINE,
         Some(What::Compare(ref compare)) if !compare.verify => limits::MEDIA_DEADLINE,
         Some(
             What::Read(_)

@@ -250,10 +250,15 @@ impl Auth {
         if token.len() > TOKEN_MAX {
             return malformed(format!("longer than {TOKEN_MAX} bytes"));
         }
-        let token = Jwt::parse(token)?;
-        let key = self.check_signature(&token)?;
-        let mut identity = self.check_claims(&token.claims()?, key, now_ms)?;
-        if identity.creator.is_empty() && token.kid.as_deref() == Some(creators::FORMER_KEY_ID) {
+        let jwt = Jwt::parse(token)?;
+        let key = self.check_signature(&jwt)?;
+        let mut identity = self.check_claims(&jwt.claims()?, key, now_ms)?;
+        if let Some(visitor) = &mut identity.visitor {
+            let mut hash = blake3::Hasher::new();
+            let mut hash = hash.update(token.as_bytes()).finalize_xof();
+            hash.fill(&mut visitor.id);
+        }
+        if identity.creator.is_empty() && jwt.kid.as_deref() == Some(creators::FORMER_KEY_ID) {
             identity.creator = creators::unknown_claim(identity.issued_ms);
         }
         Ok(identity)

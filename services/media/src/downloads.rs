@@ -6,7 +6,7 @@ use axum::body::Body;
 use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
-use folkmoot_actions::watching::{TokenHolder, Visitor, watching};
+use folkmoot_actions::watching::{TokenHolder, Visitor, Watching, watching};
 use folkmoot_ports::media::{FileBytes, MediaService};
 use folkmoot_ports::{member_at_home, member_of};
 use folkmoot_wire::keys::WAITING;
@@ -128,6 +128,22 @@ pub(crate) struct Pass {
     invite: String,
 }
 
+/// Where the part of the log begins whose files a reader may have.
+enum Start {
+    At(u64),
+    /// See [`crate::arrivals`].
+    AtArrival,
+}
+
+impl Start {
+    fn of_watcher(found: &Watching) -> Self {
+        match found.group.history_from_join {
+            true => Self::AtArrival,
+            false => Self::At(1),
+        }
+    }
+}
+
 pub(crate) async fn download(
     State(media): State<Arc<Media>>,
     Extension(holder): Extension<TokenHolder>,
@@ -141,11 +157,11 @@ pub(crate) async fn download(
     let is_of_other_user =
         (group.self_user()).is_some_and(|owner| holder != TokenHolder::User(owner));
     let is_user_picture = is_of_other_user && media.is_user_picture(group, file).await;
-    let (mut may_use_cdn, mut reader) = (true, None);
+    let (mut may_use_cdn, mut start) = (true, Start::At(1));
     match &holder {
         _ if is_user_picture => {}
         TokenHolder::User(user) => match media.check_viewer(group, *user).await {
-            Ok(from) => reader = Some((*user, from)),
+            Ok(found) => start = found,
             Err(fault) => {
                 if !media.is_picture(group, file, *user, &pass.invite).await {
                     return Err(fault.into());
@@ -153,15 +169,20 @@ pub(crate) async fn download(
             }
         },
         TokenHolder::Visitor(visitor) => {
-            media.check_visitor(group, visitor).await?;
+            start = media.check_visitor(group, visitor).await?;
             // A CDN URL cannot be revoked, so it must not outlast the visitor's access.
             may_use_cdn = media.cluster_port.wall_ms() + ADDRESS_MS <= visitor.ends_ms;
         }
     }
     let record = media.record_in(group, &file).await?;
-    if let Some(reader) = reader
-        && !media.is_in_history(group, file, &record, reader).await?
-    {
+    let is_readable = match start {
+        Start::At(from) => {
+            let reader = (holder.user(), from);
+            media.is_in_history(group, file, &record, reader).await?
+        }
+        Start::AtArrival => Box::pin(media.is_after_arrival(group, file, &record, &holder)).await?,
+    };
+    if !is_readable {
         return Err(missing().into());
     }
     let about = record.attachment.clone().unwrap_or_default();
@@ -290,33 +311,33 @@ impl Media {
         Ok((headers, Body::from_stream(bytes)).into_response())
     }
 
-    /// Checks that the user is a member of the group, or may watch it. Returns the first seq whose
-    /// files they may read. Asks the group's home only if the nearest replica shows the user as
-    /// neither, or as still waiting to be let in.
-    async fn check_viewer(&self, group: GroupId, user: UserId) -> Result<u64, Fault> {
+    /// Checks that the user is a member of the group, or may watch it. Asks the group's home only
+    /// if the nearest replica shows the user as neither, or as still waiting to be let in.
+    async fn check_viewer(&self, group: GroupId, user: UserId) -> Result<Start, Fault> {
         let cluster_port = &*self.cluster_port;
         let own = cluster_port.row(group, RowKey::Member(user)).await?;
         if let Ok(member) = member_of(own) {
             if visible_from(&member) != WAITING {
-                return Ok(visible_from(&member));
+                return Ok(Start::At(visible_from(&member)));
             }
             // The home may have let them in a moment ago.
             let newest = member_at_home(cluster_port, group, user).await;
-            return Ok(visible_from(&newest.unwrap_or(member)));
+            return Ok(Start::At(visible_from(&newest.unwrap_or(member))));
         }
-        // Only the connection of a watcher knows when they have arrived.
-        if watching(cluster_port, group, Some(user)).await.is_ok() {
-            return Ok(1);
+        if let Ok(found) = watching(cluster_port, group, Some(user)).await {
+            return Ok(Start::of_watcher(&found));
         }
         let member = member_at_home(cluster_port, group, user).await?;
-        Ok(visible_from(&member))
+        Ok(Start::At(visible_from(&member)))
     }
 
-    async fn check_visitor(&self, group: GroupId, visitor: &Visitor) -> Result<(), Fault> {
+    async fn check_visitor(&self, group: GroupId, visitor: &Visitor) -> Result<Start, Fault> {
         let cluster_port = &*self.cluster_port;
         let find = |key: String| async move { cluster_port.group_by_key(&key).await };
         visitor.require(group, find).await?;
-        watching(cluster_port, group, None).await.map(drop)
+        Ok(Start::of_watcher(
+            &watching(cluster_port, group, None).await?,
+        ))
     }
 
     /// Whether the file is the picture of a group that this user may join.

@@ -1,4 +1,4 @@
-//! Keeps the files of earlier messages from a member whose history begins later.
+//! Keeps the files of earlier messages from a reader whose history begins later.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -50,7 +50,8 @@ pub(crate) fn visible_from(member: &MemberValue) -> u64 {
 }
 
 impl Media {
-    /// Whether a user whose history begins at the seq `from` may have this file.
+    /// Whether a reader whose history begins at the seq `from` may have this file. `user` is `None`
+    /// for a visitor.
     ///
     /// # Errors
     /// When the log cannot tell.
@@ -59,9 +60,9 @@ impl Media {
         group: GroupId,
         file: ObjectId,
         record: &Arc<StoredObject>,
-        (user, from): (UserId, u64),
+        (user, from): (Option<UserId>, u64),
     ) -> Result<bool, Fault> {
-        if from <= 1 || record.user == user.to_bytes() {
+        if from <= 1 || user.is_some_and(|user| record.user == user.to_bytes()) {
             return Ok(true);
         }
         // The notification of its first message may still be on its way.

@@ -11,6 +11,7 @@
 pub mod address_secrets;
 mod answer;
 mod archived;
+mod arrivals;
 mod cdn;
 mod checksums;
 mod content;
@@ -61,6 +62,7 @@ pub use cdn::{Cdn, CdnSecrets};
 pub use counts::FilesAtRisk;
 pub use folkmoot_object_store::Objects;
 
+use arrivals::Arrivals;
 use daily_quota::DailyQuota;
 use history::Histories;
 use inventory::Inventory;
@@ -146,6 +148,7 @@ pub struct Media {
     /// Caches whether files are readable, so that not every download searches the log.
     log_answers: LogAnswers,
     histories: Histories,
+    arrivals: Arrivals,
     /// When a region last failed to say whether a file was reported.
     unanswered_at: std::sync::Mutex<Option<tokio::time::Instant>>,
 }
@@ -217,6 +220,7 @@ impl Media {
             pictures: Semaphore::new(1),
             log_answers: log_check::log_answers(),
             histories: Histories::new(),
+            arrivals: Arrivals::new(),
             unanswered_at: std::sync::Mutex::default(),
             telling: Arc::new(Semaphore::new(NEWS_MAX)),
             log_searches: Semaphore::new(LOG_SEARCHES_MAX),

@@ -448,7 +448,7 @@ async fn copy(
     let to: GroupId = group.parse().map_err(|_| missing())?;
     let from: GroupId = wanted.from.parse().map_err(|_| missing())?;
     check_poster(&folkmoot_ports::member(&*media.cluster_port, to, user).await?)?;
-    let reader = (user, media.check_member(from, user).await?);
+    let reader = (Some(user), media.check_member(from, user).await?);
     if from.is_encrypted() != to.is_encrypted() {
         let detail = "only one of the conversations is encrypted: upload the files again";
         return Err(invalid(detail).into());

@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_object_store::ObjectError;
 use folkmoot_ports::MediaService;
-use folkmoot_ports::media::{FileBytes, NewFile, object_name};
+use folkmoot_ports::media::{Arrival, FileBytes, NewFile, WatcherId, object_name};
 use folkmoot_wire::proto::{
     Attachment, CopyObject, Done, MediaRequest, MediaStarted, NameObject, ReplicaStates,
     StoredObject, UnnameObject, media_reply, media_request,
@@ -101,6 +101,10 @@ impl MediaService for Media {
         self.copy(file, &original, record, uploader).await
     }
 
+    fn arrive(&self, group: GroupId, watcher: WatcherId, from: u64) -> Arrival {
+        self.arrivals.add(group, watcher, from)
+    }
+
     fn named(&self, seq: u64, files: Vec<ObjectId>) {
         self.tell(files, move || {
             media_request::What::Name(NameObject { seqs: vec![seq] })
@@ -160,6 +164,7 @@ impl MediaService for Media {
                     .doubt(|entry| entry.is_lost() || entry.holders.contains(&NodeId(node)));
                 Ok(media_reply::What::Done(Done {}))
             }
+            media_request::What::Arrival(wanted) => self.arrivals.answer(&wanted),
             what => {
                 let this = self.me.upgrade().ok_or(Code::Unavailable)?;
                 this.answer_here(id(&request.object)?, what).await
@@ -181,7 +186,7 @@ impl Media {
         if record.user == user.to_bytes() {
             return Ok(());
         }
-        let reader = (user, self.check_member(group, user).await?);
+        let reader = (Some(user), self.check_member(group, user).await?);
         let is_known = self.is_in_history(group, file, &record, reader).await?;
         is_known
             .then_some(())
@@ -482,9 +487,9 @@ impl Media {
                 self.receive_replica(file, NodeId(wanted.source)).await?;
                 Ok(media_reply::What::Done(Done {}))
             }
-            media_request::What::Compare(_) | media_request::What::Started(_) => {
-                Err(invalid("this request is not about one file"))
-            }
+            media_request::What::Compare(_)
+            | media_request::What::Started(_)
+            | media_request::What::Arrival(_) => Err(invalid("this request is not about one file")),
             media_request::What::ReadUpload(wanted) => {
                 let open = self.uploads.take(&file, user(&wanted.user)?).await?;
                 Ok(media_reply::What::Upload(open.state().await?))

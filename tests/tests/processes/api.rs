@@ -184,6 +184,7 @@ fn an_application_uses_two_regions() {
         conversation::a_bot_types_and_reads_a_message_its_thread_and_its_reactions(eu, shop, there)
             .await;
         watching::two_regions_get_one_group_for_a_key(shop, there).await;
+        watching::watchers_get_only_the_files_since_their_arrival(eu, us, shop).await;
         users::a_disabled_user_is_disconnected_in_all_regions(us, shop, there).await;
     });
 }

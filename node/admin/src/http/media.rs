@@ -24,8 +24,8 @@ use super::own_export;
 
 /// Length of the signature in a URL key, in hexadecimal digits.
 const PROOF: usize = 32;
-/// The prefix of a visitor's key, by which SDKs recognise it. The ids of the visitor's groups
-/// follow, each after a `~`.
+/// The prefix of a visitor's key, by which SDKs recognise it. The visitor's id follows as a
+/// number, and then the ids of their groups, each after a `~`.
 const VISITOR: &str = "visitor";
 /// Separates the holder of a key from the creator of their token.
 const BEFORE_CREATOR: &str = "~~";
@@ -109,8 +109,10 @@ async fn holder_of(
             let (holder, ends_ms) = check_key(node, key)?;
             let (holder, creator) = holder.split_once(BEFORE_CREATOR).unwrap_or((holder, ""));
             node.edge.check_creator(creator)?;
-            if let Some(groups) = holder.strip_prefix(VISITOR) {
+            if let Some(ids) = holder.strip_prefix(VISITOR) {
+                let (id, groups) = ids.split_once('~').unwrap_or((ids, ""));
                 let visitor = Visitor {
+                    id: id.parse().map(u128::to_be_bytes).unwrap_or_default(),
                     groups: groups.split('~').filter_map(|id| id.parse().ok()).collect(),
                     keys: Vec::new(),
                     ends_ms,
@@ -150,7 +152,7 @@ async fn new_key(
         (TokenHolder::User(user), None) => user.to_string(),
         (TokenHolder::Visitor(visitor), _) => {
             until = until.min(visitor.ends_ms);
-            let mut parts = vec![VISITOR.to_owned()];
+            let mut parts = vec![format!("{VISITOR}{}", u128::from_be_bytes(visitor.id))];
             parts.extend(visitor.groups.iter().map(GroupId::to_string));
             for key in &visitor.keys {
                 let group = cluster_port.group_by_key(key).await?;

@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_actions::watching::Watching;
+use folkmoot_ports::media::Arrival;
 use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::proto::{GroupValue, Head, Kind, Row, row};
 use folkmoot_wire::{Code, GroupId, without};
@@ -69,6 +70,8 @@ pub(super) struct Subscriber {
     /// Keeps the node following the group.
     pub(super) subscription: GroupSubscription,
     pub(super) visible_from: u64,
+    /// Only for a watcher from whom earlier messages are hidden: opens the files of later ones.
+    pub(super) arrival: Option<Arrival>,
     /// The version of the last pushed row that has set `visible_from`.
     pushed_version: MemberVersion,
     member_version: MemberVersion,
@@ -184,6 +187,7 @@ impl Subscriber {
             is_hidden: true,
             subscription,
             visible_from: 0,
+            arrival: None,
             pushed_version: MemberVersion::default(),
             member_version: MemberVersion::default(),
             group_version: is_watcher.then(MemberVersion::default),

@@ -1,6 +1,7 @@
 //! Watchers: the sessions that have a group active although their user is not a member.
 
 use folkmoot_actions::kinds::{self, UserRight};
+use folkmoot_ports::media::Arrival;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::PersonValue;
 
@@ -14,6 +15,15 @@ impl Fanout {
         let stripe = self.stripe(group).lock();
         let subscriber = stripe.groups.get(group)?.active.get(&recipient.id)?;
         subscriber.is_watcher().then_some(subscriber.visible_from)
+    }
+
+    /// Keeps `arrival` for as long as the session's present activation of the group lasts.
+    pub(crate) fn keep_arrival(&self, recipient: &Recipient, group: &GroupId, arrival: Arrival) {
+        let mut stripe = self.stripe(group).lock();
+        let state = stripe.groups.get_mut(group);
+        if let Some(subscriber) = state.and_then(|state| state.active.get_mut(&recipient.id)) {
+            subscriber.arrival = Some(arrival);
+        }
     }
 
     /// Whether the session has the group active as a member.

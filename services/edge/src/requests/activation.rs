@@ -284,6 +284,7 @@ async fn read_state(
             false => head,
         };
         let visible_from = found.visible_from(head.seq);
+        session.note_arrival(group, visible_from);
         (
             GroupInfo::of_watcher(head, visible_from, &found),
             found.group,

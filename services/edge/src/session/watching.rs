@@ -138,6 +138,19 @@ impl Session {
         Ok((!is_member).then_some(followed))
     }
 
+    /// Lets this watcher download the files of the messages from the seq `from` on, until the
+    /// activation ends. Where no message is hidden, downloads need no arrival.
+    pub(crate) fn note_arrival(&self, group: GroupId, from: u64) {
+        if let Some(media) = &self.core.options.media
+            && from > 1
+        {
+            let watcher =
+                (self.visitor.as_ref()).map_or(*self.user.as_bytes(), |visitor| visitor.id);
+            let arrival = media.arrive(group, watcher, from);
+            (self.core.fanout).keep_arrival(&self.recipient, &group, arrival);
+        }
+    }
+
     /// Whether the nearest replica or the home knows the user as a member. A false "no" only makes
     /// the user a watcher, so no leader has to confirm the answer.
     async fn has_joined(&self, group: GroupId) -> bool {

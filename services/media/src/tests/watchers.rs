@@ -46,8 +46,9 @@ async fn get(node: &Node, holder: &TokenHolder, file: ObjectId) -> Result<(), Co
     answer.await.map(drop).map_err(|refusal| refusal.0.code)
 }
 
-fn visitor_of(group: GroupId) -> TokenHolder {
+fn visitor_of(group: GroupId, id: u8) -> TokenHolder {
     TokenHolder::Visitor(Visitor {
+        id: [id; 16],
         groups: vec![group],
         keys: Vec::new(),
         ends_ms: u64::MAX,
@@ -59,7 +60,7 @@ async fn watchers_and_visitors_read_files_only_while_they_may_watch() {
     let node = Node::start();
     let file = node.upload(1).await;
     let user = UserId::new(RegionId(1), Slot(9), [9; 11]);
-    let (watcher, visitor) = (TokenHolder::User(user), visitor_of(group()));
+    let (watcher, visitor) = (TokenHolder::User(user), visitor_of(group(), 1));
     for (open, watchable, answer) in [
         (true, false, Err(Code::NotFound)),
         (false, true, Err(Code::NotFound)),
@@ -69,7 +70,7 @@ async fn watchers_and_visitors_read_files_only_while_they_may_watch() {
         assert_eq!(get(&node, &watcher, file).await, answer);
         assert_eq!(get(&node, &visitor, file).await, answer);
     }
-    let stranger = visitor_of(GroupId::new(RegionId(1), Slot(1), [7; 11]));
+    let stranger = visitor_of(GroupId::new(RegionId(1), Slot(1), [7; 11]), 2);
     assert_eq!(get(&node, &stranger, file).await, Err(Code::Forbidden));
 
     let banned = MemberValue {
@@ -81,6 +82,53 @@ async fn watchers_and_visitors_read_files_only_while_they_may_watch() {
     };
     put(&node, RowKey::Member(user), row::Value::Member(banned));
     assert_eq!(get(&node, &watcher, file).await, Err(Code::Banned));
+}
+
+#[tokio::test]
+async fn a_watcher_reads_only_the_files_since_their_arrival_at_any_node() {
+    let node = Node::start();
+    let other = node.add_node(2);
+    let picture = node.upload(1).await;
+    node.post(picture).await;
+    let value = GroupValue {
+        open: true,
+        watchable: true,
+        history_from_join: true,
+        picture: picture.to_bytes(),
+        ..GroupValue::default()
+    };
+    put(&node, RowKey::Group, row::Value::Group(value));
+    let earlier = node.upload(2).await;
+    let from = node.post(earlier).await + 1;
+    let later = node.upload(3).await;
+    node.post(later).await;
+    let readable = async |holder: &TokenHolder| {
+        let mut readable = Vec::new();
+        for file in [picture, earlier, later] {
+            match get(&node, holder, file).await {
+                Ok(()) => readable.push(file),
+                Err(code) => assert_eq!(code, Code::NotFound),
+            }
+        }
+        readable
+    };
+    let user = |n| TokenHolder::User(UserId::new(RegionId(1), Slot(9), [n; 11]));
+    let visitor = |n| visitor_of(group(), n);
+    for (holder, edge) in [
+        (user(8), &node),
+        (visitor(1), &node),
+        (user(9), &other),
+        (visitor(2), &other),
+    ] {
+        let watcher = holder.watcher_id();
+        // A second session, which has arrived later, takes nothing away.
+        let _second = node.media.arrive(group(), watcher, from + 1);
+        let _first = edge.media.arrive(group(), watcher, from);
+        assert_eq!(readable(&holder).await, [picture, later]);
+        assert_eq!(readable(&visitor(3)).await, [picture]);
+    }
+    drop(node.media.arrive(group(), user(7).watcher_id(), from));
+    assert_eq!(readable(&user(7)).await, [picture], "the session has ended");
 }
 
 /// A member whose history begins with the next entry.

@@ -2,12 +2,14 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use folkmoot_client::Carrier;
 use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::groups::id;
 use super::{App, answer, refused};
 use crate::node::Node;
+use crate::people::{builder, until};
 
 async fn put(app: &App, key: &str, group: &Value) -> (u16, Value) {
     let path = format!("/v1/group-keys/{key}");
@@ -123,6 +125,59 @@ pub async fn the_token_of_a_visitor_opens_only_the_files_of_its_group(node: &Nod
     assert_eq!(closed.0, 200);
     assert_eq!(status_of(with_key(&file)).await, 404);
     assert_eq!(status_of(visitor.request(Method::GET, &file)).await, 404);
+}
+
+/// The watchers connect to `edge`, and download from `node`.
+pub async fn watchers_get_only_the_files_since_their_arrival(node: &Node, edge: &Node, shop: &App) {
+    let room =
+        json!({ "name": "stage", "open": true, "watchable": true, "history_from_join": true });
+    let group = id(shop.post("/v1/groups", room).await);
+    let post_file = async || {
+        let path = upload(shop, &group).await;
+        let message = json!({ "files": [path.rsplit('/').next()] });
+        let posted = shop
+            .post(&format!("/v1/groups/{group}/messages"), message)
+            .await;
+        (path, posted.1["seq"].as_u64().expect("a seq"))
+    };
+    let visitor_token = |seconds: u32| {
+        let wanted = json!({ "watch": [&group], "seconds": seconds });
+        let signed = node.at.http("POST /v1/client-token", &wanted.to_string());
+        let signed: Value = serde_json::from_str(&signed.expect("an answer").1).expect("JSON");
+        signed["token"].as_str().expect("a token").to_owned()
+    };
+    let (earlier, seq) = post_file().await;
+    let (mut holders, mut sessions) = (Vec::new(), Vec::new());
+    for token in [node.at.token("eve"), visitor_token(600)] {
+        let session = until("an arrival after the earlier file", || async {
+            let client = builder(edge, "eve", Carrier::Quic).token(token.clone());
+            let client = client.connect().await.expect("a session");
+            let watched = client.watch_group(group.parse().expect("an id"));
+            if watched
+                .activate()
+                .await
+                .is_ok_and(|at| at.visible_from > seq)
+            {
+                return Some((client, watched));
+            }
+            client.close().await;
+            None
+        });
+        sessions.push(session.await);
+        holders.push((token, 200));
+    }
+    holders.extend([(node.at.token("sam"), 404), (visitor_token(900), 404)]);
+    let (later, _) = post_file().await;
+    for (token, status) in holders {
+        let holder = App::with_key(node, &token);
+        let key = holder.request(Method::POST, "/v1/media/key").send().await;
+        let key = key.expect("an answer").text().await.expect("a key");
+        for (path, status) in [(&earlier, 404), (&later, status)] {
+            let with_key = holder.without_key(Method::GET, &format!("{path}?key={key}"));
+            assert_eq!(status_of(with_key).await, status);
+            assert_eq!(status_of(holder.request(Method::GET, path)).await, status);
+        }
+    }
 }
 
 pub async fn events_do_not_fill_the_first_page(shop: &App) {
