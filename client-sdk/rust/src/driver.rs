@@ -61,7 +61,7 @@ pub(crate) struct Driver {
     /// Set to the reason when the client stops.
     pub(crate) ended: Arc<OnceLock<ClientError>>,
     /// Publishes the address of the current session's edge.
-    pub(crate) edge: watch::Sender<Option<String>>,
+    pub(crate) edge: watch::Sender<Option<crate::file_requests::CurrentEdge>>,
 }
 
 enum State {
@@ -353,7 +353,10 @@ impl Run {
             carrier = connection.carrier().name(),
             "connected"
         );
-        let edge = connection.edge().to_owned();
+        let edge = crate::file_requests::CurrentEdge {
+            address: connection.edge().to_owned(),
+            visitor_token: greeting.is_visitor.then(|| self.renewal.token.clone()),
+        };
         self.driver.edge.send_replace(Some(edge));
         self.driver.engine.emit(Event::Connected {
             edge: connection.edge().to_owned(),

@@ -19,11 +19,20 @@ const CONNECT_WAIT: Duration = Duration::from_secs(10);
 /// Timeout for a read during which the edge sends nothing.
 const SILENCE: Duration = Duration::from_secs(60);
 
+/// The edge of a session.
+#[derive(Clone)]
+pub(crate) struct CurrentEdge {
+    pub(crate) address: String,
+    /// The token of the session, if it is a visitor's. Nodes recognise a visitor only by this token,
+    /// so a newer one would not open the files of the messages that the session has read.
+    pub(crate) visitor_token: Option<String>,
+}
+
 /// Sends HTTP requests for files to the current edge.
 #[derive(Clone)]
 pub(crate) struct FileRequests {
-    /// The address of the current session's edge. The channel closes with the client.
-    edge: watch::Receiver<Option<String>>,
+    /// The current session's edge. The channel closes with the client.
+    edge: watch::Receiver<Option<CurrentEdge>>,
     token: Arc<dyn TokenProvider>,
     trust: Result<Trust>,
     /// Whether to use HTTP without TLS.
@@ -42,7 +51,7 @@ struct Refused {
 
 impl FileRequests {
     pub(crate) fn new(
-        edge: watch::Receiver<Option<String>>,
+        edge: watch::Receiver<Option<CurrentEdge>>,
         token: Arc<dyn TokenProvider>,
         trust: Result<Trust>,
         plain: bool,
@@ -82,14 +91,17 @@ impl FileRequests {
         let _ = self.edge.clone().wait_for(Option::is_some).await;
     }
 
-    /// The URL of a path at the current edge. Waits for a session.
-    pub(crate) async fn url(&self, path: &str) -> Result<String> {
+    /// Waits for a session.
+    async fn current_edge(&self) -> Result<CurrentEdge> {
         let mut edge = self.edge.clone();
         let edge = edge.wait_for(Option::is_some).await;
-        let edge = edge
-            .ok()
-            .and_then(|edge| edge.clone())
-            .ok_or(ClientError::Closed)?;
+        let edge = edge.ok().and_then(|edge| edge.clone());
+        edge.ok_or(ClientError::Closed)
+    }
+
+    /// The URL of a path at the current edge. Waits for a session.
+    pub(crate) async fn url(&self, path: &str) -> Result<String> {
+        let edge = self.current_edge().await?.address;
         let scheme = if self.plain { "http" } else { "https" };
         Ok(format!("{scheme}://{edge}{path}"))
     }
@@ -97,7 +109,10 @@ impl FileRequests {
     /// A request for a file to the current edge. Waits for a session.
     pub(crate) async fn request(&self, method: Method, path: &str) -> Result<RequestBuilder> {
         let url = self.url(&format!("/v1/media{path}")).await?;
-        let token = self.token.token().await.map_err(ClientError::Token)?;
+        let token = match self.current_edge().await?.visitor_token {
+            Some(token) => token,
+            None => self.token.token().await.map_err(ClientError::Token)?,
+        };
         Ok(self.http()?.request(method, url).bearer_auth(token))
     }
 
@@ -134,3 +149,6 @@ pub(crate) fn broken(error: &reqwest::Error) -> ClientError {
     let reason = error.to_string();
     TransportError::Lost { reason }.into()
 }
+
+#[cfg(test)]
+mod tests;

@@ -22,6 +22,8 @@ const PAUSE: Duration = Duration::from_secs(5);
 
 #[derive(Default)]
 pub(super) struct Renewal {
+    /// The token of the session.
+    pub(super) token: String,
     /// When the token of the session expires, in milliseconds since 1970.
     expires_at_ms: Option<u64>,
     dialing: Option<Dialing>,
@@ -30,6 +32,7 @@ pub(super) struct Renewal {
 impl Renewal {
     pub(super) fn of(token: &str) -> Self {
         Self {
+            token: token.to_owned(),
             expires_at_ms: expires_at_ms(token),
             dialing: None,
         }

@@ -23,6 +23,7 @@ pub(crate) struct Greeting {
     pub(crate) address: Option<String>,
     /// Whether the edge has agreed to the feature "signals".
     pub(crate) has_signals: bool,
+    pub(crate) is_visitor: bool,
 }
 
 impl Engine {
@@ -126,6 +127,7 @@ impl Engine {
             user,
             address: own.map(|own| own.address.clone()),
             has_signals: welcome.features.iter().any(|it| it == version::SIGNALS),
+            is_visitor: welcome.visitor,
         });
         self.output.edges = welcome.edges;
         self.prepared.own.answer = welcome.own.map(|own| Body::Own(*own));

@@ -72,7 +72,10 @@ async fn read_twice(wrong_at: usize, wrong: String) -> usize {
         response(200, OFFER_TYPE, &offer.to_string())
     })
     .await;
-    let (_session, edge) = watch::channel(Some(edge));
+    let (_session, edge) = watch::channel(Some(crate::file_requests::CurrentEdge {
+        address: edge,
+        visitor_token: None,
+    }));
     let token = Arc::new(StaticToken("secret".to_owned()));
     let files = FileRequests::new(edge, token, Ok(Trust::Public), true);
     for _ in 0..2 {
