@@ -14,7 +14,7 @@ use folkmoot_wire::limits::retention::{
     CUT_ENTRIES, CUT_ROWS, CUT_TIMERS, HOOK_WAIT_MS, SCAN_EVERY_MS, SHORT_PERIOD_MS,
 };
 use folkmoot_wire::proto::cut_log::Step;
-use folkmoot_wire::proto::{EntryHeader, GroupValue, Head, RetentionLimits, row};
+use folkmoot_wire::proto::{EntryHeader, GroupValue, Head, RetentionLimits, Row, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{GroupId, safeguard};
 
@@ -113,10 +113,8 @@ impl<'a> Planner<'a> {
         limits: RetentionLimits,
         now_ms: u64,
     ) -> Result<Self, StoreError> {
-        let value = match log::read_row(read, &group, &RowKey::Group)?.and_then(|row| row.value) {
-            Some(row::Value::Group(value)) => value,
-            _ => GroupValue::default(),
-        };
+        let row = log::read_row(read, &group, &RowKey::Group)?;
+        let value: GroupValue = row.and_then(Row::content).unwrap_or_default();
         Ok(Self {
             read,
             group,

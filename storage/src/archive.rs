@@ -51,10 +51,7 @@ pub(crate) fn recalls_of(
     last: u64,
 ) -> Result<StalePartValue, StoreError> {
     let row = log::read_row(read, group, &RowKey::StalePart(last))?;
-    Ok(match row.and_then(|row| row.value) {
-        Some(row::Value::StalePart(stale)) => stale,
-        _ => StalePartValue::default(),
-    })
+    Ok(row.and_then(Row::content).unwrap_or_default())
 }
 
 /// The header of a stored entry, or the [`Part::position`] of an archived one. `None` also for a

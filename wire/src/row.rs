@@ -14,7 +14,7 @@ mod kinds;
 mod merges;
 mod tombstone;
 
-pub use kinds::{RowKey, RowKind};
+pub use kinds::{RowKey, RowKind, RowValue};
 pub use tombstone::{is_collected, is_tombstone, may_be_tombstone, tombstone, tombstone_of};
 
 /// Length of the id of a payment.
@@ -62,6 +62,22 @@ pub enum RowError {
     /// The profile document is invalid.
     #[error("invalid profile row: {0}")]
     Profile(#[from] ProfileError),
+}
+
+impl Row {
+    /// The row's content, such as a `GroupValue`. `None` if the row is of another kind.
+    #[must_use]
+    pub fn content<V: RowValue>(self) -> Option<V> {
+        self.value?.content()
+    }
+}
+
+impl Value {
+    /// As [`Row::content`].
+    #[must_use]
+    pub fn content<V: RowValue>(self) -> Option<V> {
+        V::from_value(self)
+    }
 }
 
 /// The value of a row. Fails if it does not match the key.

@@ -1,6 +1,6 @@
 //! The names and files of a group's custom emoji and stickers.
 
-use crate::proto::{Attachment, Row, Sticker, StickersValue, row};
+use crate::proto::{Attachment, Row, Sticker, StickersValue};
 use crate::{Code, Fault, limits};
 
 /// `Content.kind` of a message whose only attachment is a sticker.
@@ -65,8 +65,5 @@ pub fn attachment(sticker: &Sticker) -> Attachment {
 /// The stickers in a group's row of stickers; empty if the row is missing.
 #[must_use]
 pub fn of_row(row: Option<Row>) -> StickersValue {
-    match row.and_then(|row| row.value) {
-        Some(row::Value::Stickers(value)) => value,
-        _ => StickersValue::default(),
-    }
+    row.and_then(Row::content).unwrap_or_default()
 }

@@ -16,7 +16,7 @@ use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::creators::is_provider_paused;
 use folkmoot_replication::meta::{has_token_ended, is_disabling, loss_of, role_record};
 use folkmoot_wire::limits::ROLE_CLOCKS_DIFFER_MS;
-use folkmoot_wire::proto::{MetaState, PersonValue, PushDevice, Row, SessionsValue, row};
+use folkmoot_wire::proto::{MetaState, PersonValue, PushDevice, Row, SessionsValue};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId};
 
@@ -208,19 +208,13 @@ pub fn awaits_admission(state: &MetaState, user: UserId, person: &PersonValue) -
 /// Returns the person in this row, or the default for a new user, who has no row yet.
 #[must_use]
 pub fn person_of(row: Option<Row>) -> PersonValue {
-    match row.and_then(|row| row.value) {
-        Some(row::Value::Person(person)) => person,
-        _ => PersonValue::default(),
-    }
+    row.and_then(Row::content).unwrap_or_default()
 }
 
 /// The sessions in this row.
 #[must_use]
 pub fn sessions_of(row: Option<Row>) -> SessionsValue {
-    match row.and_then(|row| row.value) {
-        Some(row::Value::Sessions(sessions)) => sessions,
-        _ => SessionsValue::default(),
-    }
+    row.and_then(Row::content).unwrap_or_default()
 }
 
 /// Whether a link or an invitation that `user` made at `made_ms` is still valid, given what has

@@ -12,8 +12,8 @@ use folkmoot_wire::limits::reports::{
     EDIT_PAGES, EDITS_BYTES, EVIDENCE_FILES, EVIDENCE_WAIT, REPORT_TEXT_MAX,
 };
 use folkmoot_wire::proto::{
-    CaseId, CaseReport, CaseValue, Evidence, FileReport, GroupValue, Kind, ReportReason,
-    ReportedProfile, RuleReport, SealedEntry, StoredDue, command, outcome, row,
+    CaseCountValue, CaseId, CaseReport, CaseValue, Evidence, FileReport, GroupValue, Kind,
+    ReportReason, ReportedProfile, RuleReport, SealedEntry, StoredDue, command, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, limits, text};
@@ -84,12 +84,8 @@ pub async fn read(
     group: GroupId,
     seq: u64,
 ) -> Result<Option<CaseValue>, Fault> {
-    Ok(
-        match row_of_record(port, record, RowKey::Case(group, seq)).await? {
-            Some(row::Value::Case(case)) => Some(case),
-            _ => None,
-        },
-    )
+    let case = row_of_record(port, record, RowKey::Case(group, seq)).await?;
+    Ok(case.and_then(row::Value::content))
 }
 
 /// The number of open cases in one record.
@@ -97,12 +93,9 @@ pub async fn read(
 /// # Errors
 /// When the record does not answer.
 pub async fn count_open(port: &dyn ClusterPort, record: GroupId) -> Result<u32, Fault> {
-    Ok(
-        match row_of_record(port, record, RowKey::CaseCount).await? {
-            Some(row::Value::CaseCount(count)) => count.open,
-            _ => 0,
-        },
-    )
+    let count = row_of_record(port, record, RowKey::CaseCount).await?;
+    let count = count.and_then(row::Value::content::<CaseCountValue>);
+    Ok(count.map_or(0, |count| count.open))
 }
 
 /// Files the report of a word list or of the moderation webhook, which `task` has stored.

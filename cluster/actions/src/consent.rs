@@ -1,7 +1,7 @@
 //! What a user allows another one: to write to them, to add them to groups, and to ring them.
 
 use folkmoot_ports::ReadPort;
-use folkmoot_wire::proto::{ContactHalf, ContactValue, row};
+use folkmoot_wire::proto::{ContactHalf, ContactValue, Row, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
@@ -35,10 +35,7 @@ pub async fn contact_in(
     match cluster_port.row(own, RowKey::Contact(user)).await {
         // The self group is created a moment after its user.
         Err(fault) if fault.code == Code::NotFound => Ok(None),
-        row => Ok(match row?.and_then(|row| row.value) {
-            Some(row::Value::Contact(contact)) => Some(contact),
-            _ => None,
-        }),
+        row => Ok(row?.and_then(Row::content)),
     }
 }
 

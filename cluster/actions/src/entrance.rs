@@ -44,9 +44,7 @@ pub async fn entrance(
         read(RowKey::Member(user)),
         read(RowKey::Applicant(user)),
     )?;
-    let Some(row::Value::Group(value)) = value.and_then(|row| row.value) else {
-        return Err(Code::NotFound.into());
-    };
+    let value: GroupValue = value.and_then(Row::content).ok_or(Code::NotFound)?;
     let invites = invites_of(invites);
     let mut invite = invitation(&invites, secret, &user, cluster_port.wall_ms());
     let asked = applicant.and_then(applicant_of).is_some();
@@ -151,10 +149,7 @@ pub async fn is_accepted_by_invitation(
 /// The invitations in this row.
 #[must_use]
 pub fn invites_of(row: Option<Row>) -> InvitesValue {
-    match row.and_then(|row| row.value) {
-        Some(row::Value::Invites(value)) => value,
-        _ => InvitesValue::default(),
-    }
+    row.and_then(Row::content).unwrap_or_default()
 }
 
 /// The applicant in this row, if no admin has answered yet.

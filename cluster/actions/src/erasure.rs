@@ -7,7 +7,7 @@ use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::{check_mark, group_lists, role_record};
 use folkmoot_wire::limits::erasure::TRACE_ROWS;
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::proto::{BeginSweep, EraseUser, MarkPerson, SweepValue, SweepWait, row};
+use folkmoot_wire::proto::{BeginSweep, EraseUser, MarkPerson, Row, SweepValue, SweepWait};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId};
 use tokio::time::timeout;
@@ -96,10 +96,7 @@ pub async fn names_all_groups(port: &dyn ClusterPort, user: UserId) -> Result<bo
 /// When their home does not answer.
 pub async fn progress(port: &dyn ClusterPort, user: UserId) -> Result<Option<SweepValue>, Fault> {
     let row = port.row_at_home(user.self_group(), RowKey::Sweep).await?;
-    Ok(match row.and_then(|row| row.value) {
-        Some(row::Value::Sweep(sweep)) => Some(sweep),
-        _ => None,
-    })
+    Ok(row.and_then(Row::content))
 }
 
 /// Returns the state of the erasure that [`erase`] has just confirmed. Never fails, because the

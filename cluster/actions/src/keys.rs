@@ -131,12 +131,8 @@ pub async fn key_copies(
 /// # Errors
 /// When the home of the user does not answer.
 pub async fn devices(port: &dyn ReadPort, user: UserId) -> Result<Option<DevicesValue>, Fault> {
-    Ok(
-        match at_home(port, user.self_group(), RowKey::Devices).await? {
-            Some(Value::Devices(value)) => Some(value),
-            _ => None,
-        },
-    )
+    let devices = at_home(port, user.self_group(), RowKey::Devices).await?;
+    Ok(devices.and_then(Value::content))
 }
 
 /// Reads a user's `Devices` and `OwnKeys` rows, in versions that the same change wrote.

@@ -5,7 +5,7 @@
 //! additional entry. An entry counts only while its account still has the identity.
 
 use folkmoot_ports::ClusterPort;
-use folkmoot_wire::proto::{CredentialsValue, row};
+use folkmoot_wire::proto::{CredentialsValue, Row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits, providers};
 
@@ -86,8 +86,5 @@ async fn credentials(
         Err(fault) if fault.code == Code::NotFound => None,
         read => read?,
     };
-    Ok(match row.and_then(|row| row.value) {
-        Some(row::Value::Credentials(credentials)) => Some(credentials),
-        _ => None,
-    })
+    Ok(row.and_then(Row::content))
 }

@@ -129,10 +129,7 @@ impl Watching {
 /// The value in the row of a group.
 #[must_use]
 pub fn group_of(row: Option<Row>) -> Option<GroupValue> {
-    match row?.value? {
-        row::Value::Group(value) => Some(value),
-        _ => None,
-    }
+    row?.content()
 }
 
 /// Checks that somebody may watch a group: `user` could join it, or is `None` for a visitor. Reads

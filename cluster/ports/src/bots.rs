@@ -8,7 +8,7 @@ use folkmoot_replication::meta::creators::Credential;
 pub use folkmoot_replication::meta::creators::{creator_with_key, is_webhook_paused};
 pub use folkmoot_replication::meta::{OLD_WEBHOOK_REFUSED, has_refused_old_webhook};
 use folkmoot_wire::limits::SECRET_LEN;
-use folkmoot_wire::proto::{BotRecord, BotsValue, MetaState, Row, row};
+use folkmoot_wire::proto::{BotRecord, BotsValue, MetaState, Row};
 use folkmoot_wire::{ClientMsgId, Fault, GroupId, UserId, id_text};
 
 use crate::ClusterPort;
@@ -49,10 +49,7 @@ pub trait CommandService: Debug + Send + Sync + 'static {
 /// The webhooks and bots in this row.
 #[must_use]
 pub fn bots_of(row: Option<Row>) -> BotsValue {
-    match row.and_then(|row| row.value) {
-        Some(row::Value::Bots(value)) => value,
-        _ => BotsValue::default(),
-    }
+    row.and_then(Row::content).unwrap_or_default()
 }
 
 /// The bots that are added to a group, without those that no longer exist in the cluster.

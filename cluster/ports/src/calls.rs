@@ -7,7 +7,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 pub use folkmoot_wire::calls::{CallId, Roster};
 use folkmoot_wire::proto::{
-    CallReply, CallRequest, CallSeat, CallTraffic, GroupValue, Row, SeatEnd, call_request, row,
+    CallReply, CallRequest, CallSeat, CallTraffic, GroupValue, Row, SeatEnd, call_request,
 };
 use folkmoot_wire::{Fault, NodeId, UserId};
 
@@ -101,8 +101,5 @@ pub fn deadline(request: &CallRequest) -> Duration {
 /// The value in the row of a group. A group that does not exist has no call.
 #[must_use]
 pub fn group_of(row: Option<Row>) -> GroupValue {
-    match row.and_then(|row| row.value) {
-        Some(row::Value::Group(value)) => value,
-        _ => GroupValue::default(),
-    }
+    row.and_then(Row::content).unwrap_or_default()
 }

@@ -63,9 +63,7 @@ pub async fn member_at_home(
 /// # Errors
 /// If the user is not a member.
 pub fn member_of(row: Option<Row>) -> Result<MemberValue, Code> {
-    let Some(row::Value::Member(value)) = row.and_then(|row| row.value) else {
-        return Err(Code::NotFound);
-    };
+    let value: MemberValue = row.and_then(Row::content).ok_or(Code::NotFound)?;
     if is_member(&value) {
         return Ok(value);
     }

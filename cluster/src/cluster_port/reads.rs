@@ -6,7 +6,7 @@ use folkmoot_ports::{
 };
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::page::LogPage;
-use folkmoot_wire::proto::{ExpiryCheck, FetchLog, FetchRows, Row, node_reply, node_request, row};
+use folkmoot_wire::proto::{ExpiryCheck, FetchLog, FetchRows, Row, node_reply, node_request};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId};
 
@@ -246,14 +246,9 @@ impl NodePort {
             (Code::NotHere, _) => Ok(true),
             (Code::NotFound | Code::Banned, Some(reader)) => {
                 let key = RowKey::Member(reader);
-                match self.row_of(shard, group, key, true).await {
-                    Ok(Some(Row {
-                        value: Some(row::Value::Member(member)),
-                        ..
-                    })) => Ok(is_member(&member)),
-                    Ok(_) => Ok(false),
-                    Err(other) => Err(other),
-                }
+                let row = self.row_of(shard, group, key, true).await?;
+                let member = row.and_then(Row::content);
+                Ok(member.is_some_and(|member| is_member(&member)))
             }
             _ => Ok(false),
         }

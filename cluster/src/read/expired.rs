@@ -10,7 +10,7 @@ use folkmoot_wire::expiry::{self, Period};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    EntryHeader, ExpiryCheck, Floor, GroupPush, GroupValue, Head, SealedEntry, row,
+    EntryHeader, ExpiryCheck, Floor, GroupPush, GroupValue, Head, Row, SealedEntry,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId};
@@ -68,10 +68,7 @@ impl Hidden {
 impl LocalReads {
     fn value(&self, place: &Place) -> Result<Option<GroupValue>, Fault> {
         let row = self.row(place, &RowKey::Group)?;
-        Ok(match row.and_then(|row| row.value) {
-            Some(row::Value::Group(value)) => Some(value),
-            _ => None,
-        })
+        Ok(row.and_then(Row::content))
     }
 
     /// Returns the retention period of a group, and whether the group can contain imported

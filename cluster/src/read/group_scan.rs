@@ -5,7 +5,7 @@ use folkmoot_actions::people::{PersonName, search_form};
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::{Direction, Place, Table, account_candidates, keys};
 use folkmoot_wire::id::Class;
-use folkmoot_wire::proto::{CredentialsValue, ScanGroups, ScannedGroup, ScannedGroups, row};
+use folkmoot_wire::proto::{CredentialsValue, Row, ScanGroups, ScannedGroup, ScannedGroups, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, limits};
 
@@ -146,10 +146,7 @@ impl LocalReads {
             return Ok(CredentialsValue::default());
         }
         let row = self.row(place, &RowKey::Credentials)?;
-        Ok(match row.and_then(|row| row.value) {
-            Some(row::Value::Credentials(credentials)) => credentials,
-            _ => CredentialsValue::default(),
-        })
+        Ok(row.and_then(Row::content).unwrap_or_default())
     }
 }
 

@@ -22,7 +22,7 @@ use folkmoot_wire::proto::find_members::By;
 use folkmoot_wire::proto::{
     CountReaders, CursorValue, FetchRows, FindMembers, FindReaders, GroupHead, GroupHeads,
     GroupKeysValue, Head, HomeState, Kind, ListGroupsOnNode, MemberPage, Moved, ReaderCounts,
-    ReconcileRows, Row, RowDiff, RowPage, SealedEntry, row,
+    ReconcileRows, Row, RowDiff, RowPage, SealedEntry,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
@@ -167,10 +167,7 @@ impl LocalReads {
     /// Reads the row that says who has the keys of an encrypted conversation. Returns `None` if the
     /// row is missing here or cannot be read.
     pub(crate) fn group_keys(&self, place: &Place) -> Option<GroupKeysValue> {
-        match self.row(place, &RowKey::GroupKeys).ok()??.value? {
-            row::Value::GroupKeys(keys) => Some(keys),
-            _ => None,
-        }
+        self.row(place, &RowKey::GroupKeys).ok()??.content()
     }
 
     /// Reads up to `limit` rows whose key starts with `prefix`, after the key `after`. Also returns

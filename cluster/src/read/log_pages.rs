@@ -5,7 +5,8 @@ use folkmoot_ports::{LogRange, refusal};
 use folkmoot_storage::{Place, archive, log};
 use folkmoot_wire::page::{LogPage, Run};
 use folkmoot_wire::proto::{
-    Covers, ExpiryCheck, FetchLog, Floor, Head, LogSlice, MemberAuthority, MemberStatus, row,
+    Covers, ExpiryCheck, FetchLog, Floor, Head, LogSlice, MemberAuthority, MemberStatus,
+    MemberValue, Row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits};
@@ -259,10 +260,8 @@ impl LocalReads {
     /// The rights of a member, according to the local replica.
     fn authority(&self, place: &Place, reader: &UserId) -> Result<MemberAuthority, Fault> {
         let row = self.row(place, &RowKey::Member(*reader))?;
-        let authority = match row.and_then(|row| row.value) {
-            Some(row::Value::Member(member)) => member.authority.unwrap_or_default(),
-            _ => MemberAuthority::default(),
-        };
+        let member: MemberValue = row.and_then(Row::content).unwrap_or_default();
+        let authority = member.authority.unwrap_or_default();
         match authority.status() {
             MemberStatus::Member => Ok(authority),
             status => Err(refusal(status).into()),

@@ -10,7 +10,7 @@ use folkmoot_actions::{commands, team};
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
     self, Append, GroupDataBody, GroupFeature, GroupRules, GroupValue, Kind, ProfileBody, SetOff,
-    SettingsChange, SlowBody, command, row,
+    SettingsChange, SlowBody, command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
@@ -554,10 +554,7 @@ impl Api {
 
     pub(crate) async fn group_value(&self, group: GroupId) -> Result<GroupValue, Failure> {
         match self.cluster_port.row_at_home(group, RowKey::Group).await {
-            Ok(Some(row)) => match row.value {
-                Some(row::Value::Group(value)) => Ok(value),
-                _ => Err(Code::Internal.into()),
-            },
+            Ok(Some(row)) => Ok(row.content().ok_or(Code::Internal)?),
             Ok(None) => Err(no_group()),
             Err(fault) if fault.code == Code::NotFound => Err(no_group()),
             Err(fault) => Err(fault.into()),

@@ -16,8 +16,8 @@ use folkmoot_wire::limits::live::{
 use folkmoot_wire::proto::send_signal::Signal;
 use folkmoot_wire::proto::signal_request::What;
 use folkmoot_wire::proto::{
-    GetStreamText, MemberAuthority, MemberStatus, Row, SignalCount, SignalDelivery, SignalReply,
-    SignalRequest, SignalValue, Signals, StreamPiece, row,
+    GetStreamText, MemberAuthority, MemberStatus, MemberValue, Row, SignalCount, SignalDelivery,
+    SignalReply, SignalRequest, SignalValue, Signals, StreamPiece,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
@@ -118,10 +118,8 @@ async fn check_sender(
 }
 
 fn authority_in(found: Option<Row>) -> MemberAuthority {
-    match found.and_then(|row| row.value) {
-        Some(row::Value::Member(member)) => member.authority.unwrap_or_default(),
-        _ => MemberAuthority::default(),
-    }
+    let member: MemberValue = found.and_then(Row::content).unwrap_or_default();
+    member.authority.unwrap_or_default()
 }
 
 /// Passes a piece of a streamed message on to the viewers. The group need not be active here. This

@@ -131,10 +131,9 @@ impl Services {
     }
 
     pub(crate) fn group(&self, group: GroupId) -> Result<Option<GroupValue>, Fault> {
-        Ok(match self.row(group, RowKey::Group)? {
-            Some(row::Value::Group(value)) => Some(value),
-            _ => None,
-        })
+        Ok(self
+            .row(group, RowKey::Group)?
+            .and_then(row::Value::content))
     }
 
     /// The rows of one kind, in the order of their keys.

@@ -8,7 +8,7 @@ use folkmoot_actions::all_messages;
 use folkmoot_ports::{ClusterPort, member_of};
 use folkmoot_storage::{Place, Store, StoreError, log};
 use folkmoot_wire::proto::{
-    IndexHits, Messages, Search, SearchHit, SearchIndex, SearchedGroup, row,
+    GroupValue, IndexHits, Messages, Row, Search, SearchHit, SearchIndex, SearchedGroup,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits};
@@ -233,10 +233,8 @@ impl LocalSearch {
 
     fn name_of(&self, place: &Place) -> Result<String, StoreError> {
         let row = log::read_row(&place.keyspace(&*self.store), &place.group, &RowKey::Group)?;
-        Ok(match row.and_then(|row| row.value) {
-            Some(row::Value::Group(group)) => group.name,
-            _ => String::new(),
-        })
+        let group: GroupValue = row.and_then(Row::content).unwrap_or_default();
+        Ok(group.name)
     }
 
     /// Loads the candidates the way a history request does, and adds the hits to `answer` until the

@@ -9,7 +9,8 @@ use bytes::Bytes;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::search::{Reader, SearchService};
 use folkmoot_wire::proto::{
-    HiddenRange, IndexHits, Row, Search, SearchHit, SearchIndex, SearchResults, SearchedGroup, row,
+    HiddenRange, IndexHits, OwnValue, Row, Search, SearchHit, SearchIndex, SearchResults,
+    SearchedGroup, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId, limits};
@@ -158,10 +159,7 @@ impl ClusterSearch {
     /// Returns the groups to search: the one that the request names, or else those in the user's
     /// list. The indexing nodes check whether the user is a member.
     async fn groups(&self, user: Option<UserId>, named: &[u8]) -> Result<Groups, Fault> {
-        let hidden_of = |row: Row| match row.value {
-            Some(row::Value::Own(own)) => own.hidden,
-            _ => Vec::new(),
-        };
+        let hidden_of = |row: Row| row.content::<OwnValue>().unwrap_or_default().hidden;
         let Some(user) = user.filter(|_| named.is_empty()) else {
             let group = GroupId::from_slice(named);
             let group = group.map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;

@@ -28,10 +28,8 @@ pub fn inbox(
 ) -> Result<Option<GroupInbox>, StoreError> {
     let keyspace = place.keyspace(read);
     let value = |key| log::read_row(&keyspace, &place.group, &key).map(|row| row?.value);
-    let followed = match value(RowKey::Followed(user))? {
-        Some(row::Value::Followed(followed)) => followed,
-        _ => FollowedValue::default(),
-    };
+    let followed = value(RowKey::Followed(user))?.and_then(row::Value::content);
+    let followed: FollowedValue = followed.unwrap_or_default();
     let mut mentions = mentions::seqs(read, place, &user)?;
     mentions.extend(&archived.mentions);
     if mentions.is_empty() && followed == FollowedValue::default() {

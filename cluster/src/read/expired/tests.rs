@@ -5,7 +5,7 @@ use folkmoot_chat::rows::digest_key;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_storage::{Batch, Indexed, MemStore, Table, keys, value};
-use folkmoot_wire::proto::{FetchLog, FetchMessages, GetMessages, Kind, RetentionLimits, Row};
+use folkmoot_wire::proto::{FetchLog, FetchMessages, GetMessages, Kind, RetentionLimits, Row, row};
 use folkmoot_wire::{RegionId, Slot, entry};
 
 use super::*;

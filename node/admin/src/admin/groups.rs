@@ -16,7 +16,9 @@ use folkmoot_ops::api::groups::{
 };
 use folkmoot_ops::entry_line::EntryLine;
 use folkmoot_ports::{ClockPort, DirectoryPort, LogRange, PlacementPort, ReadPort, WritePort};
-use folkmoot_wire::proto::{Append, GroupHeads, Head, ListGroupsOnNode, LogSlice, command, row};
+use folkmoot_wire::proto::{
+    Append, GroupHeads, GroupValue, Head, ListGroupsOnNode, LogSlice, Row, command,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, Slot, UserId, limits};
 
@@ -95,16 +97,8 @@ pub(super) async fn show(
 
 async fn summary(admin: &Admin, group: GroupId, head: Head) -> Result<GroupSummary, Fault> {
     let node = &admin.running.node;
-    let value = match node
-        .cluster
-        .cluster_port
-        .row(group, RowKey::Group)
-        .await?
-        .and_then(|r| r.value)
-    {
-        Some(row::Value::Group(value)) => value,
-        _ => folkmoot_wire::proto::GroupValue::default(),
-    };
+    let row = node.cluster.cluster_port.row(group, RowKey::Group).await?;
+    let value: GroupValue = row.and_then(Row::content).unwrap_or_default();
     let placement = node.cluster.view.placement();
     let shard = node.cluster.view.home_of(&group);
     let home = shard

@@ -9,7 +9,7 @@ use folkmoot_actions::kinds;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{
     ContactState, ContactValue, Contacts, GetContacts, Row, SetCard, SetContact, UpdateContact,
-    command, row, server_frame,
+    command, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::{check_length, clean_name};
@@ -74,7 +74,9 @@ pub(super) async fn update(
     });
     session.change_own(set).await?;
     let now = cluster_port.row_at_home(own, RowKey::Contact(user)).await?;
-    let now = now.and_then(value).unwrap_or_default();
+    let now = now
+        .and_then(Row::content::<ContactValue>)
+        .unwrap_or_default();
     Ok(server_frame::Body::Contacts(Contacts {
         contacts: vec![contact(user, &now)],
         ..Contacts::default()
@@ -99,13 +101,6 @@ pub(super) fn text_line(field: &str, line: &str) -> Result<String, Fault> {
     }
 }
 
-fn value(row: Row) -> Option<ContactValue> {
-    match row.value {
-        Some(row::Value::Contact(value)) => Some(value),
-        _ => None,
-    }
-}
-
 /// Checks the limits of a user who sends or accepts a friend request.
 async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
     let cluster_port = &session.core.cluster_port;
@@ -113,7 +108,11 @@ async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
     let known = cluster_port.row(own, RowKey::Contact(user)).await;
     let known = match known {
         Err(fault) if fault.code != Code::NotFound => return Err(fault),
-        known => known.ok().flatten().and_then(value).unwrap_or_default(),
+        known => known
+            .ok()
+            .flatten()
+            .and_then(Row::content::<ContactValue>)
+            .unwrap_or_default(),
     };
     if is_friend(&known) {
         return Ok(());
@@ -175,7 +174,7 @@ async fn page(
         page => page?,
     };
     let contact = |row: Row| match RowKey::from_slice(&row.key) {
-        Ok(RowKey::Contact(user)) => Some((user, value(row)?)),
+        Ok(RowKey::Contact(user)) => Some((user, row.content()?)),
         _ => None,
     };
     let contacts = rows.into_iter().filter_map(contact).collect();

@@ -3,8 +3,8 @@
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{
-    DeleteNote, EditNote, GetNote, GetNotes, MemberAuthority, NoteState, NoteVersion, Notes,
-    RemoveNote, RestartNote, Row, WriteNote, command, row, server_frame,
+    DeleteNote, EditNote, GetNote, GetNotes, MemberAuthority, NoteState, NoteVersion,
+    NoteVersionsValue, Notes, RemoveNote, RestartNote, Row, WriteNote, command, row, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
@@ -74,10 +74,8 @@ async fn versions(session: &Session, group: GroupId, id: u64) -> Result<Vec<Note
         .core
         .cluster_port
         .row(group, RowKey::NoteVersions(id));
-    Ok(match row.await?.and_then(|row| row.value) {
-        Some(row::Value::NoteVersions(value)) => value.versions,
-        _ => Vec::new(),
-    })
+    let value: NoteVersionsValue = row.await?.and_then(Row::content).unwrap_or_default();
+    Ok(value.versions)
 }
 
 fn answer(session: &Session, group: GroupId, notes: Vec<NoteState>) -> server_frame::Body {

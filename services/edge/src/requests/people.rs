@@ -12,8 +12,8 @@ use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::media::picture_id;
 use folkmoot_wire::proto::{
-    Content, FindUser, GetDetails, GetPeople, People, Person, PersonValue, QuietTime, SetCard,
-    SetDetails, SetPerson, SetQuietTime, UpdateDetails, command, row, server_frame,
+    Content, FindUser, GetDetails, GetPeople, People, Person, PersonValue, QuietTime, Row, SetCard,
+    SetDetails, SetPerson, SetQuietTime, UpdateDetails, command, server_frame,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits, text};
@@ -38,10 +38,7 @@ pub(super) async fn person(
     user: UserId,
 ) -> Result<Option<PersonValue>, Fault> {
     match cluster_port.row(user.self_group(), RowKey::Person).await {
-        Ok(row) => Ok(match row.and_then(|row| row.value) {
-            Some(row::Value::Person(person)) => Some(person),
-            _ => None,
-        }),
+        Ok(row) => Ok(row.and_then(Row::content)),
         Err(fault) if fault.code == Code::NotFound => Ok(None),
         Err(fault) => Err(fault),
     }

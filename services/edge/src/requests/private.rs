@@ -8,7 +8,7 @@ use bytes::Bytes;
 use folkmoot_ports::Progress;
 use folkmoot_wire::proto::{
     GetOwn, HiddenRange, History, OwnStates, OwnValue, Row, SetOwn, SetThread, Tell, TellMember,
-    UpdateOwn, command, row, server_frame,
+    UpdateOwn, command, server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::check_length;
@@ -89,7 +89,7 @@ pub(super) async fn update(
         .await?;
     }
     let now = cluster_port.row_at_home(own, RowKey::Own(group)).await?;
-    let now = now.and_then(value).unwrap_or_default();
+    let now = now.and_then(Row::content::<OwnValue>).unwrap_or_default();
     Ok(server_frame::Body::Own(OwnStates {
         groups: vec![own_state(now_ms, group, &now)],
         ..OwnStates::default()
@@ -149,17 +149,10 @@ async fn entry(session: &Session, group: GroupId, seq: u64) -> Result<HiddenRang
     }
 }
 
-fn value(row: Row) -> Option<OwnValue> {
-    match row.value {
-        Some(row::Value::Own(value)) => Some(value),
-        _ => None,
-    }
-}
-
 /// Splits a row of private data into its group and its value. `None` for any other row.
 fn numbered(row: Row) -> Option<(GroupId, OwnValue)> {
     match RowKey::from_slice(&row.key) {
-        Ok(RowKey::Own(group)) => Some((group, value(row)?)),
+        Ok(RowKey::Own(group)) => Some((group, row.content()?)),
         _ => None,
     }
 }
@@ -254,7 +247,7 @@ pub(super) async fn hidden_in(session: &Session, group: GroupId) -> Vec<HiddenRa
         .core
         .cluster_port
         .row(session.user.self_group(), RowKey::Own(group));
-    let own = row.await.ok().flatten().and_then(value);
+    let own = row.await.ok().flatten().and_then(Row::content::<OwnValue>);
     own.unwrap_or_default().hidden
 }
 

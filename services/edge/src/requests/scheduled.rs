@@ -4,7 +4,7 @@ use bytes::Bytes;
 use folkmoot_wire::content::holds;
 use folkmoot_wire::proto::{
     AddScheduled, Append, EditScheduled, GetScheduled, Kind, MoveScheduled, Ok as Done,
-    ReplaceScheduled, Reschedule, Schedule, ScheduledMessage, ScheduledValue, Send, command, row,
+    ReplaceScheduled, Reschedule, Row, Schedule, ScheduledMessage, ScheduledValue, Send, command,
     server_frame,
 };
 use folkmoot_wire::row::RowKey;
@@ -30,10 +30,7 @@ pub(super) async fn get(
 async fn stored(session: &Session, group: GroupId) -> Result<ScheduledValue, Fault> {
     let (cluster_port, key) = (&session.core.cluster_port, RowKey::Scheduled(session.user));
     let row = cluster_port.row_at_home(group, key).await?;
-    Ok(match row.and_then(|row| row.value) {
-        Some(row::Value::Scheduled(value)) => value,
-        _ => ScheduledValue::default(),
-    })
+    Ok(row.and_then(Row::content).unwrap_or_default())
 }
 
 pub(super) async fn add(session: &Session, request: Schedule) -> Result<server_frame::Body, Fault> {

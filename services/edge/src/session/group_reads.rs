@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use folkmoot_wire::expiry::Period;
-use folkmoot_wire::proto::{CursorValue, GroupValue, Head, MemberValue, row};
+use folkmoot_wire::proto::{CursorValue, GroupValue, Head, MemberValue, Row, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
 use tokio::time::{Instant, sleep};
@@ -84,10 +84,7 @@ impl Session {
     pub(crate) async fn own_cursor(&self, group: GroupId) -> Result<Option<CursorValue>, Fault> {
         let key = RowKey::Cursor(self.user);
         let row = self.core.cluster_port.row(group, key).await?;
-        let stored = match row.and_then(|r| r.value) {
-            Some(row::Value::Cursor(cursor)) => Some(cursor),
-            _ => None,
-        };
+        let stored = row.and_then(Row::content::<CursorValue>);
         Ok(self.core.paced_cursor(self.user, group, stored).or(stored))
     }
 

@@ -65,10 +65,8 @@ async fn listed(lookup: &Lookup<'_>, user: UserId, person: PersonValue) -> Perso
 }
 
 async fn credentials(lookup: &Lookup<'_>, user: UserId) -> Option<CredentialsValue> {
-    match lookup.row(user.self_group(), RowKey::Credentials).await {
-        Ok(Some(row::Value::Credentials(credentials))) => Some(credentials),
-        _ => None,
-    }
+    let row = lookup.row(user.self_group(), RowKey::Credentials).await;
+    row.ok()??.content()
 }
 
 fn shown_person(
