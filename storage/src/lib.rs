@@ -50,7 +50,7 @@ pub use layer::Layer;
 pub use mem::{Crash, MemStore};
 pub use place::Place;
 pub use rocks::{FORMAT_VERSION, RocksOptions, RocksStore};
-pub use store::{Direction, Pair, Read, Store};
+pub use store::{Direction, Pair, Read, Store, scan_pages};
 pub use table::Table;
 pub use write_back::{CheckpointOptions, WriteBack};
 pub use write_hook::{Change, OnWrite, WriteHook};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::{Batch, StoreError, Table};
+use crate::{Batch, StoreError, Table, keys};
 
 /// The order of a scan.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,6 +44,24 @@ pub trait Read: Send + Sync {
         limit: usize,
         direction: Direction,
     ) -> Result<Vec<Pair>, StoreError>;
+}
+
+/// Reads all pairs with keys in `[from, to)` in ascending order, in pages of at most `size` pairs.
+/// No page is empty, and an error is the last item.
+pub fn scan_pages(
+    read: &(impl Read + ?Sized),
+    table: Table,
+    (from, to): (Bytes, Bytes),
+    size: usize,
+) -> impl Iterator<Item = Result<Vec<Pair>, StoreError>> {
+    let mut next = Some(from);
+    std::iter::from_fn(move || {
+        let page = read.scan(table, &next.take()?, &to, size, Direction::Forward);
+        if let Ok(pairs) = &page {
+            next = Some(keys::successor(&pairs.last()?.0));
+        }
+        Some(page)
+    })
 }
 
 /// A store. All calls may block on a disk, so async code makes them on dedicated threads

@@ -1,7 +1,7 @@
 //! Checks the stored log of a replica that is not running.
 
 use folkmoot_storage::keys::raft as keys;
-use folkmoot_storage::{Direction, Table};
+use folkmoot_storage::{Table, scan_pages};
 use folkmoot_wire::ShardId;
 
 use crate::codec::decode_entry;
@@ -22,17 +22,10 @@ const PAGE: usize = 256;
 pub fn check(shard: ShardId, stored: Stored<'_>) -> Result<u64, ConsensusError> {
     promise(shard, stored)?;
     check_purge_mark(shard, stored)?;
-    let (mut from, to) = keys::entries_from(shard, 0);
+    let range = keys::entries_from(shard, 0);
     let (mut entries, mut next) = (0, None);
-    loop {
-        let page = stored
-            .journal
-            .scan(Table::Raft, &from, &to, PAGE, Direction::Forward)?;
-        let Some((last, _)) = page.last() else {
-            return Ok(entries);
-        };
-        from = folkmoot_storage::keys::successor(last);
-        for (key, value) in page {
+    for page in scan_pages(stored.journal, Table::Raft, range, PAGE) {
+        for (key, value) in page? {
             let index = keys::parse(&key)?.index;
             let due = next.unwrap_or(index);
             if index != due {
@@ -46,6 +39,7 @@ pub fn check(shard: ShardId, stored: Stored<'_>) -> Result<u64, ConsensusError> 
             entries += 1;
         }
     }
+    Ok(entries)
 }
 
 /// Checks that all purged entries have been applied to the state, because they can no longer be

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_consensus::Mark;
 use folkmoot_storage::keys::node as keys;
-use folkmoot_storage::{Batch, Commit, Direction, Read, Store, StoreError, Table};
+use folkmoot_storage::{Batch, Commit, Store, StoreError, Table, scan_pages};
 use folkmoot_wire::{NodeId, ShardId, limits, proto};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
@@ -47,23 +47,6 @@ fn read_mark(value: &[u8]) -> Option<Mark> {
     })
 }
 
-fn scan_all(
-    read: &dyn Read,
-    (mut from, to): (Bytes, Bytes),
-    mut each: impl FnMut(&[u8], &[u8]) -> Result<(), StoreError>,
-) -> Result<(), StoreError> {
-    loop {
-        let pairs = read.scan(Table::Node, &from, &to, PAGE, Direction::Forward)?;
-        let Some((last, _)) = pairs.last() else {
-            return Ok(());
-        };
-        from = folkmoot_storage::keys::successor(last);
-        for (key, value) in &pairs {
-            each(key, value)?;
-        }
-    }
-}
-
 impl PeerProgress {
     /// Reads the records of earlier runs.
     ///
@@ -71,16 +54,18 @@ impl PeerProgress {
     /// When the store fails.
     pub fn open(store: Arc<dyn Store>, commit: Arc<dyn Commit>) -> Result<Self, StoreError> {
         let mut known = Known::default();
-        scan_all(&*store, keys::starts(), |key, value| {
-            let start = number(value).unwrap_or(0);
-            known.starts.insert(keys::parse_start(key)?, start);
-            Ok(())
-        })?;
-        scan_all(&*store, keys::marks(), |key, value| {
-            let mark = read_mark(value).unwrap_or_default();
-            known.marks.insert(keys::parse_mark(key)?, mark);
-            Ok(())
-        })?;
+        for page in scan_pages(&*store, Table::Node, keys::starts(), PAGE) {
+            for (key, value) in &page? {
+                let start = number(value).unwrap_or(0);
+                known.starts.insert(keys::parse_start(key)?, start);
+            }
+        }
+        for page in scan_pages(&*store, Table::Node, keys::marks(), PAGE) {
+            for (key, value) in &page? {
+                let mark = read_mark(value).unwrap_or_default();
+                known.marks.insert(keys::parse_mark(key)?, mark);
+            }
+        }
         Ok(Self {
             store,
             commit,

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use folkmoot_chat::slots_held;
 use folkmoot_consensus::{Inspector, InvalidState, Range, StateOrigin};
 use folkmoot_storage::keys::slots::Slots;
-use folkmoot_storage::{Direction, Place, Read, StoreError, Table, keys, log};
+use folkmoot_storage::{Place, Read, StoreError, Table, keys, log, scan_pages};
 use folkmoot_wire::proto::Head;
 use folkmoot_wire::{GroupId, ShardId, limits, without};
 
@@ -191,23 +191,20 @@ fn entry_of(key: &[u8]) -> Option<(Place, u64)> {
 
 fn each_head(
     state: &dyn Read,
-    mut from: Bytes,
+    from: Bytes,
     to: &[u8],
     mut each: impl FnMut(Place, &Head) -> Result<(), Wrong>,
 ) -> Result<(), Wrong> {
-    loop {
-        let heads = state.scan(Table::Heads, &from, to, PAGE, Direction::Forward)?;
-        let Some((last, _)) = heads.last() else {
-            return Ok(());
-        };
-        from = keys::successor(last);
-        for (key, _) in heads {
+    let range = (from, Bytes::copy_from_slice(to));
+    for heads in scan_pages(state, Table::Heads, range, PAGE) {
+        for (key, _) in heads? {
             let (place, _) = Place::split(&key)?;
             if let Some(head) = log::read_head(&place.keyspace(state), &place.group)? {
                 each(place, &head)?;
             }
         }
     }
+    Ok(())
 }
 
 #[cfg(test)]

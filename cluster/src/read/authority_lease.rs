@@ -14,7 +14,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_storage::{Batch, Commit, Direction, Store, StoreError, Table, keys};
+use folkmoot_storage::{Batch, Commit, Store, StoreError, Table, keys, scan_pages};
 use folkmoot_wire::{Code, Fault, ShardId, safeguard};
 use parking_lot::Mutex;
 use tokio::time::sleep_until;
@@ -59,12 +59,8 @@ impl AuthorityLeases {
     ) -> Result<Self, StoreError> {
         let (now, wall_ms) = (clock.uptime(), clock.wall_ms());
         let mut ends = BTreeMap::new();
-        let (mut from, to) = keys::node::leases();
-        loop {
-            let page = store.scan(Table::Node, &from, &to, PAGE, Direction::Forward)?;
-            let Some((last, _)) = page.last() else { break };
-            from = keys::successor(last);
-            for (key, heard) in page {
+        for page in scan_pages(&*store, Table::Node, keys::node::leases(), PAGE) {
+            for (key, heard) in page? {
                 let heard = <[u8; 8]>::try_from(&heard[..]).map(u64::from_be_bytes);
                 let ago = wall_ms.saturating_sub(heard.unwrap_or_default());
                 let left = time.saturating_sub(Duration::from_millis(ago));

@@ -1,8 +1,7 @@
 //! Lists the groups of a node, and finds one by its name.
 
 use anyhow::bail;
-use bytes::Bytes;
-use folkmoot_storage::{Direction, Place, Read, Table, keys, value};
+use folkmoot_storage::{Place, Read, Table, keys, scan_pages, value};
 use folkmoot_wire::proto::{Row, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, limits};
@@ -75,20 +74,9 @@ pub fn find_group_offline(store: &dyn Read, text: &str) -> anyhow::Result<GroupI
         return Ok(id);
     }
     let mut named = Named::new(text);
-    let (mut from, limit) = (Bytes::new(), limits::PAGE_ROWS as usize);
-    loop {
-        let heads = store.scan(
-            Table::Heads,
-            &from,
-            keys::TABLE_END,
-            limit,
-            Direction::Forward,
-        )?;
-        let Some((last, _)) = heads.last() else {
-            return named.only();
-        };
-        from = keys::successor(last);
-        for (key, _) in &heads {
+    let size = limits::PAGE_ROWS as usize;
+    for heads in scan_pages(store, Table::Heads, keys::whole_table(), size) {
+        for (key, _) in &heads? {
             let (place, _) = Place::split(key)?;
             let key = keys::rows::key(&place.group, &RowKey::Group);
             let Some(stored) = place.keyspace(store).get(Table::Rows, &key)? else {
@@ -102,6 +90,7 @@ pub fn find_group_offline(store: &dyn Read, text: &str) -> anyhow::Result<GroupI
             }
         }
     }
+    named.only()
 }
 
 /// Collects the groups that have a given name.

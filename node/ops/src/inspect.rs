@@ -2,11 +2,12 @@
 //! verifies the checksums, and then checks the chain and the head of each group, the number
 //! and the digest of its rows, and the Raft log of each replica.
 
+use bytes::Bytes;
 use folkmoot_chat::rows::{digest_key, fingerprint};
 use folkmoot_consensus::{Stored, check, has_replica};
 use folkmoot_crdt::digest::RowSetDigest;
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_storage::{Direction, Keyspace, Read, Store, StoreError, Table, keys, log};
+use folkmoot_storage::{Keyspace, Read, Store, StoreError, Table, keys, log, scan_pages};
 use folkmoot_wire::entry::{Chain, chain_from, genesis};
 use folkmoot_wire::proto::Head;
 use folkmoot_wire::{GroupId, NodeId, ShardId, Slot, limits};
@@ -102,8 +103,11 @@ impl Inspected<'_> {
     fn meta(&self) -> Found {
         let mut found = self.role(self.placement.shard(ShardId::META));
         self.raft(ShardId::META, &mut found);
-        let (from, to) = keys::shards::range(ShardId::META);
-        self.range((Table::Shards, &from, &to), &mut found);
+        self.range(
+            Table::Shards,
+            keys::shards::range(ShardId::META),
+            &mut found,
+        );
         found
     }
 
@@ -126,7 +130,7 @@ impl Inspected<'_> {
         for (table, from, to) in state_ranges(shard, slots, &directory) {
             // Skip these tables here: `Self::group` reads them, group by group.
             if !matches!(table, Table::Heads | Table::Log | Table::Rows) {
-                self.range((table, &from, &to), &mut found);
+                self.range(table, (from, to), &mut found);
             }
         }
         let (mut from, to) = keys::slots::range(shard.region, slots.0, slots.1);
@@ -150,16 +154,9 @@ impl Inspected<'_> {
     }
 
     /// Reads a range to verify its checksums.
-    fn range(&self, (table, from, to): (Table, &[u8], &[u8]), found: &mut Found) {
-        let mut from = from.to_vec();
-        loop {
-            match self.store.scan(table, &from, to, PAGE, Direction::Forward) {
-                Ok(pairs) => match pairs.last() {
-                    Some((last, _)) => from = keys::successor(last).to_vec(),
-                    None => return,
-                },
-                Err(error) => return found.problem(format!("table {table}: {}", detail(&error))),
-            }
+    fn range(&self, table: Table, range: (Bytes, Bytes), found: &mut Found) {
+        if let Some(error) = scan_pages(self.store, table, range, PAGE).find_map(Result::err) {
+            found.problem(format!("table {table}: {}", detail(&error)));
         }
     }
 

@@ -13,7 +13,7 @@ use folkmoot_consensus::{Stored, replace_lost_vote};
 use folkmoot_replication::placement::Placement;
 use folkmoot_replication::state_ranges;
 use folkmoot_storage::{
-    Batch, Direction, Journal, Read, RocksOptions, RocksStore, Store, StoreError, Table, keys,
+    Batch, Journal, Read, RocksOptions, RocksStore, Store, StoreError, Table, keys, scan_pages,
 };
 use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{NodeId, ShardId};
@@ -250,13 +250,12 @@ fn copy(
     old: &dyn Read,
     new: &dyn Store,
     table: Table,
-    (mut from, to): KeyRange,
+    range: KeyRange,
     copied: &mut u64,
     each: &mut dyn FnMut(u64),
 ) -> anyhow::Result<()> {
     let mut batch = Batch::new();
-    loop {
-        let page = old.scan(table, &from, &to, PAGE, Direction::Forward);
+    for page in scan_pages(old, table, range, PAGE) {
         let page = match page {
             Ok(page) => page,
             Err(error) if table == Table::Node => {
@@ -269,8 +268,7 @@ fn copy(
                 "cannot read table {table} outside of the damaged shards ({error}). The repair changed nothing"
             ),
         };
-        let Some((last, _)) = page.last() else { break };
-        from = keys::successor(last);
+
         *copied += page.len() as u64;
         for (key, value) in page {
             batch.put(table, key, value);

@@ -9,7 +9,7 @@ use super::related::RelatedEntries;
 use super::tombstones::{is_tombstone, may_be};
 use super::update::{Counts, put_entry, put_member_counts};
 use super::{Standing, accounts, member_of, names, place_of};
-use crate::{Batch, Direction, Pair, Store, StoreError, Table, keys};
+use crate::{Batch, Pair, Store, StoreError, Table, keys, scan_pages};
 
 /// Number of rows and entries that are processed at once.
 const PAGE: usize = 1_024;
@@ -74,16 +74,13 @@ fn pages(
     table: Table,
     mut follows: impl FnMut(&[Pair]) -> Result<Batch, StoreError>,
 ) -> Result<usize, StoreError> {
-    let (mut from, mut read) = (Bytes::new(), 0);
-    loop {
-        let page = store.scan(table, &from, keys::TABLE_END, PAGE, Direction::Forward)?;
-        let Some((last, _)) = page.last() else {
-            return Ok(read);
-        };
-        from = keys::successor(last);
+    let mut read = 0;
+    for page in scan_pages(store, table, keys::whole_table(), PAGE) {
+        let page = page?;
         read += page.len();
         store.write(follows(&page)?)?;
     }
+    Ok(read)
 }
 
 /// Returns a batch with the index keys of the group names, accounts and bans in these rows.

@@ -22,7 +22,7 @@ pub use runs::recalls;
 
 use super::cut::Cut;
 use super::outline::{Outline, entry_of, seq_at};
-use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, value};
+use crate::{Batch, Op, Place, Read, StoreError, Table, keys, scan_pages, value};
 
 /// Number of records or entries that are read at once.
 const PAGE: usize = 256;
@@ -259,16 +259,11 @@ impl<'a> Mentions<'a> {
         for (_, record) in self.records.range_mut(begin.clone()..end.clone()) {
             record.remove(&doomed);
         }
-        let mut next = begin;
-        while !self.is_cleared(&next) {
-            let page = self
-                .read
-                .scan(Table::Mentions, &next, &end, PAGE, Direction::Forward)?;
-            let Some((last, _)) = page.last() else {
-                break;
-            };
-            next = keys::successor(last);
-            for (key, stored) in &page {
+        if self.is_cleared(&begin) {
+            return Ok(());
+        }
+        for page in scan_pages(self.read, Table::Mentions, (begin, end), PAGE) {
+            for (key, stored) in &page? {
                 if !self.records.contains_key(key) {
                     let mut record = Record::stored(stored)?;
                     if record.remove(&doomed) {

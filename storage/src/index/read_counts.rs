@@ -12,7 +12,7 @@ use folkmoot_wire::proto::{Row, StoredTally, row};
 use folkmoot_wire::row::RowKey;
 
 use super::place_of;
-use crate::{Batch, Direction, Read, StoreError, Table, keys, value};
+use crate::{Batch, Read, StoreError, Table, keys, scan_pages, value};
 
 /// Number of seqs in a span.
 const SPAN: u64 = 1_024;
@@ -94,14 +94,9 @@ impl ReadCounts {
     }
 
     /// Loads the stored counts with keys in `[from, to)`.
-    fn read(&mut self, read: &dyn Read, mut from: Bytes, to: Bytes) -> Result<(), StoreError> {
-        loop {
-            let page = read.scan(Table::Index, &from, &to, PAGE, Direction::Forward)?;
-            let Some((last, _)) = page.last() else {
-                return Ok(());
-            };
-            from = keys::successor(last);
-            for (key, stored) in page {
+    fn read(&mut self, read: &dyn Read, from: Bytes, to: Bytes) -> Result<(), StoreError> {
+        for page in scan_pages(read, Table::Index, (from, to), PAGE) {
+            for (key, stored) in page? {
                 let Some((level, span)) = keys::index::span_of(&key) else {
                     continue;
                 };
@@ -111,6 +106,7 @@ impl ReadCounts {
                 }
             }
         }
+        Ok(())
     }
 
     /// The number of cursors at `seq` or after it.
@@ -196,19 +192,14 @@ pub(super) fn each_counted(
     place: &[u8],
     mut visit: impl FnMut(&Bytes, &Bytes),
 ) -> Result<(), StoreError> {
-    let (mut from, to) = keys::prefix_range(place);
-    loop {
-        let page = read.scan(Table::Rows, &from, &to, PAGE, Direction::Forward)?;
-        let Some((last, _)) = page.last() else {
-            return Ok(());
-        };
-        from = keys::successor(last);
-        for (key, stored) in &page {
+    for page in scan_pages(read, Table::Rows, keys::prefix_range(place), PAGE) {
+        for (key, stored) in &page? {
             if counts(key) {
                 visit(key, stored);
             }
         }
     }
+    Ok(())
 }
 
 /// Whether the row with this key affects the counts.

@@ -23,7 +23,9 @@ pub use recalled::{Recalled, recalled_entries, without_recalled};
 use super::cut::Cut;
 use super::outline::{Outline, entry_of, seq_at};
 use crate::keys::related::{self, Related};
-use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, archive, keys, log, value};
+use crate::{
+    Batch, Direction, Op, Place, Read, StoreError, Table, archive, keys, log, scan_pages, value,
+};
 
 /// Number of records that are read at once.
 const PAGE: usize = 256;
@@ -398,23 +400,19 @@ impl<'a> RelatedEntries<'a> {
     fn remove_in(
         &mut self,
         place: &[u8],
-        (mut next, end): (Bytes, Bytes),
+        (begin, end): (Bytes, Bytes),
         doomed: &std::ops::Range<u64>,
     ) -> Result<(), StoreError> {
-        let written = self.changed.range(next.clone()..end.clone());
+        let written = self.changed.range(begin.clone()..end.clone());
         let written = written.filter(|(_, value)| value.is_some());
         for key in written.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
             self.remove(place, key, doomed)?;
         }
-        while !self.is_cleared(&next) {
-            let page = self
-                .read
-                .scan(Table::Related, &next, &end, PAGE, Direction::Forward)?;
-            let Some((last, _)) = page.last() else {
-                break;
-            };
-            next = keys::successor(last);
-            for (key, _) in page {
+        if self.is_cleared(&begin) {
+            return Ok(());
+        }
+        for page in scan_pages(self.read, Table::Related, (begin, end), PAGE) {
+            for (key, _) in page? {
                 if !self.changed.contains_key(&key) {
                     self.remove(place, key, doomed)?;
                 }

@@ -14,8 +14,8 @@ use super::related::RelatedEntries;
 use super::sizes::Sizes;
 use super::tombstones::Tombstones;
 use super::{Entry, ROLES, Standing, accounts, deleted, member_of, place_of};
-use crate::keys;
-use crate::{Batch, Direction, Op, Read, StoreError, Table, value};
+use crate::{Batch, Op, Read, StoreError, Table, value};
+use crate::{keys, scan_pages};
 
 /// Number of rows that are read at once when a part of a group is deleted.
 const PAGE: usize = 256;
@@ -287,18 +287,11 @@ impl Pass<'_> {
         for key in doomed {
             self.row(&key, None)?;
         }
-        let mut next = from.clone();
-        loop {
-            let scan = self
-                .read
-                .scan(Table::Rows, &next, to, PAGE, Direction::Forward)?;
-            let Some((last, _)) = scan.last() else {
-                return Ok(());
-            };
-            next = keys::successor(last);
-            for (key, _) in &scan {
+        for page in scan_pages(self.read, Table::Rows, (from.clone(), to.clone()), PAGE) {
+            for (key, _) in &page? {
                 self.row(key, None)?;
             }
         }
+        Ok(())
     }
 }

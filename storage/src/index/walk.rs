@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use crate::{Direction, Read, StoreError, Table, keys};
+use crate::{Read, StoreError, Table, keys, scan_pages};
 
 /// Keys read at once.
 const PAGE: usize = 1_024;
@@ -13,15 +13,10 @@ pub(super) fn each(
     table: Table,
     mut visit: impl FnMut(&Bytes, &Bytes) -> Result<(), StoreError>,
 ) -> Result<(), StoreError> {
-    let mut from = Bytes::new();
-    loop {
-        let page = read.scan(table, &from, keys::TABLE_END, PAGE, Direction::Forward)?;
-        let Some((last, _)) = page.last() else {
-            return Ok(());
-        };
-        from = keys::successor(last);
-        for (key, value) in &page {
+    for page in scan_pages(read, table, keys::whole_table(), PAGE) {
+        for (key, value) in &page? {
             visit(key, value)?;
         }
     }
+    Ok(())
 }

@@ -45,6 +45,12 @@ use bytes::Bytes;
 /// Greater than every key of every table: the end of an unbounded scan.
 pub const TABLE_END: &[u8] = &[0xff; 32];
 
+/// All keys of a table, as `[from, to)`.
+#[must_use]
+pub fn whole_table() -> (Bytes, Bytes) {
+    (Bytes::new(), Bytes::from_static(TABLE_END))
+}
+
 /// The keys that begin with `prefix`, as `[from, to)`.
 #[must_use]
 pub fn prefix_range(prefix: &[u8]) -> (Bytes, Bytes) {

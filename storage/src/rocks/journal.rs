@@ -21,7 +21,7 @@ use super::error::from_rocks;
 use super::synced::JOURNAL_SYNCED;
 use super::{RocksStore, read, sync_wal};
 use crate::journal::{FILE_BYTES, Journal};
-use crate::{Batch, Direction, Read, Store, StoreError, Table, keys};
+use crate::{Batch, Store, StoreError, Table, keys, scan_pages};
 
 const JOURNAL: &str = "journal";
 const JOURNAL_NEW: &str = "journal.new";
@@ -100,19 +100,10 @@ impl RocksStore {
             fs::remove_dir_all(new).map_err(|error| failed("delete", new, &error))?;
         }
         let journal = Journal::create(new, FILE_BYTES)?;
-        let (mut from, mut shards) = (Bytes::new(), BTreeSet::new());
-        loop {
-            let page = self.scan(
-                Table::Raft,
-                &from,
-                keys::TABLE_END,
-                PAGE,
-                Direction::Forward,
-            )?;
-            let Some((last, _)) = page.last() else { break };
-            from = keys::successor(last);
+        let mut shards = BTreeSet::new();
+        for page in scan_pages(self, Table::Raft, keys::whole_table(), PAGE) {
             let mut batch = Batch::new();
-            for (key, value) in page {
+            for (key, value) in page? {
                 let shard = keys::raft::parse(&key)?.shard;
                 let (first, end) = keys::raft::state_range(shard);
                 if !(first..end).contains(&key) {

@@ -9,7 +9,7 @@ use super::Refers;
 use crate::index::outline::{Outline, entry_of};
 use crate::index::walk::each;
 use crate::keys::related::Related;
-use crate::{Direction, Place, Read, StoreError, Table, keys};
+use crate::{Place, Read, StoreError, Table, keys, scan_pages};
 
 /// Compares the records of a store with its entries. Returns a description of the first
 /// difference.
@@ -116,16 +116,12 @@ impl Expected {
         );
         wanted.extend(self.threads().into_iter().map(Related::Thread));
         let mut held = BTreeSet::new();
-        let (mut from, to) = keys::prefix_range(place);
-        while !place.is_empty() {
-            let page = read.scan(Table::Related, &from, &to, 1_024, Direction::Forward)?;
-            let Some((last, _)) = page.last() else {
-                break;
-            };
-            from = keys::successor(last);
-            for (key, _) in &page {
-                let (_, rest) = Place::split(key)?;
-                held.extend(Related::parse(rest));
+        if !place.is_empty() {
+            for page in scan_pages(read, Table::Related, keys::prefix_range(place), 1_024) {
+                for (key, _) in &page? {
+                    let (_, rest) = Place::split(key)?;
+                    held.extend(Related::parse(rest));
+                }
             }
         }
         let differs = wanted.symmetric_difference(&held).next();
