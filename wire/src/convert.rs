@@ -1,7 +1,9 @@
 //! Values that are derived from the messages of the protocol.
 
+use bytes::Bytes;
 use folkmoot_crdt::digest::{LEN, RowSetDigest};
 use folkmoot_crdt::hlc::Hlc;
+use prost::Message;
 
 use crate::id::GroupId;
 use crate::proto;
@@ -16,6 +18,59 @@ impl proto::GroupPush {
             moved: Some(moved),
             ..Self::default()
         }
+    }
+}
+
+impl proto::Command {
+    /// A command that is applied to a group.
+    #[must_use]
+    pub fn for_group(group: &GroupId, op: proto::command::Op) -> Self {
+        Self {
+            group: group.to_bytes(),
+            op: Some(op),
+        }
+    }
+
+    /// A command that is applied to the shard itself, and to none of its groups.
+    #[must_use]
+    pub fn for_shard(op: proto::command::Op) -> Self {
+        Self {
+            group: Bytes::new(),
+            op: Some(op),
+        }
+    }
+}
+
+impl proto::meta_command::Op {
+    /// Sets the cluster's setting `key`.
+    #[must_use]
+    pub fn set_setting(key: &str, value: String) -> Self {
+        let key = key.to_owned();
+        let setting = Some(proto::Setting { key, value });
+        Self::SetSetting(proto::SetSetting { setting })
+    }
+}
+
+impl proto::Append {
+    /// An entry with only its kind and its body.
+    #[must_use]
+    pub fn with_body(kind: i32, body: &impl Message) -> Self {
+        Self {
+            kind,
+            body: body.encode_to_vec().into(),
+            ..Self::default()
+        }
+    }
+
+    /// An entry that changes the group's settings.
+    #[must_use]
+    pub fn of_settings(change: proto::SettingsChange) -> Self {
+        let kind = change.append_kind();
+        let body = proto::ProfileBody {
+            changes: Vec::new(),
+            settings: Some(change),
+        };
+        Self::with_body(kind, &body)
     }
 }
 

@@ -6,7 +6,6 @@
 use folkmoot_wire::proto::{Append, CreateBody, GroupKind, Kind, SetAccess, command};
 use folkmoot_wire::text::{check_length, clean_name};
 use folkmoot_wire::{Code, Fault, UserId, limits};
-use prost::Message;
 
 /// The requested settings of a new ordinary group.
 #[derive(Debug, Clone, Copy, Default)]
@@ -80,11 +79,7 @@ pub fn create_direct(peer: UserId, threads_apart: bool) -> Append {
 }
 
 fn create(body: &CreateBody) -> Append {
-    Append {
-        kind: Kind::Create as i32,
-        body: body.encode_to_vec().into(),
-        ..Append::default()
-    }
+    Append::with_body(Kind::Create as i32, body)
 }
 
 /// The entry that dissolves a group.

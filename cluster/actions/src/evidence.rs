@@ -145,14 +145,7 @@ pub(crate) async fn page_of_edits(
     after: u64,
     before: u64,
 ) -> Result<(Vec<SealedEntry>, u64), Fault> {
-    let range = LogRange {
-        after,
-        before,
-        limit: limits::PAGE_ENTRIES,
-        max_bytes: limits::PAGE_BYTES,
-        backward: false,
-        reader: None,
-    };
+    let range = LogRange::between(after, before);
     let page = port.stored_log(group, range).await?;
     let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);
     let end = page.entries().last().map_or(floor, seq_of);

@@ -143,12 +143,8 @@ pub async fn copies(
     last: u64,
 ) -> Result<(Vec<HeldCopy>, u64), Fault> {
     let range = LogRange {
-        after,
-        before: last + 1,
         limit: DROPPED_COPIES,
-        max_bytes: limits::PAGE_BYTES,
-        backward: false,
-        reader: None,
+        ..LogRange::between(after, last + 1)
     };
     let page = cluster_port.stored_log(record, range).await?;
     let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_wire::proto::{ClaimGroupKey, Resolved, ScannedGroups};
-use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 
 /// Selects a page of the ordinary groups of the cluster, or of its users.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -18,6 +18,19 @@ pub struct GroupsWanted {
     /// `next` of the previous page. Empty: the first page.
     pub from: Bytes,
     pub limit: u32,
+}
+
+impl GroupsWanted {
+    /// The first full page of all ordinary groups, or with `users` of all self groups.
+    #[must_use]
+    pub fn first_page(users: bool) -> Self {
+        Self {
+            users,
+            search: String::new(),
+            from: Bytes::new(),
+            limit: limits::PAGE_ROWS,
+        }
+    }
 }
 
 /// Looks up and lists the users and groups of the whole cluster.

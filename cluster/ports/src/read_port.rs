@@ -8,7 +8,7 @@ use folkmoot_storage::{ReadersOf, Sorted};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{GetMessages, Head, MemberPage, Messages, Row, Threads};
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Fault, GroupId, UserId};
+use folkmoot_wire::{Fault, GroupId, UserId, limits};
 
 use crate::{Counts, ReadState};
 
@@ -29,6 +29,31 @@ pub struct LogRange {
     /// The user who will see the entries. The replica that answers checks their membership itself,
     /// because a replica that was asked before may have been staler.
     pub reader: Option<UserId>,
+}
+
+impl LogRange {
+    /// A full page of the first entries between two seqs, for the node's own use. `before` is 0 for
+    /// no bound.
+    #[must_use]
+    pub fn between(after: u64, before: u64) -> Self {
+        Self {
+            after,
+            before,
+            limit: limits::PAGE_ENTRIES,
+            max_bytes: limits::PAGE_BYTES,
+            backward: false,
+            reader: None,
+        }
+    }
+
+    /// Only the entry `seq`, which must not be 0.
+    #[must_use]
+    pub fn entry(seq: u64) -> Self {
+        Self {
+            limit: 1,
+            ..Self::between(seq - 1, seq + 1)
+        }
+    }
 }
 
 /// Selects a page of members, sorted by role or nick.

@@ -8,8 +8,8 @@ use bytes::Bytes;
 use folkmoot_ports::push::{Connected, PUSH_TOKEN_REALM, PushPort, PushService};
 use folkmoot_storage::{Keyspace, keys, log};
 use folkmoot_wire::proto::{
-    AbsentNews, ClaimPushToken, Command, Done, SetSetting, Setting, command, meta_command,
-    node_reply, node_request, outcome,
+    AbsentNews, ClaimPushToken, Command, Done, command, meta_command, node_reply, node_request,
+    outcome,
 };
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, UserId, limits};
 
@@ -132,14 +132,11 @@ impl PushPort for AbsentUsers {
         let placement = self.shared.view.placement();
         let shard = placement.directory_shard(PUSH_TOKEN_REALM, token_hash);
         let shard = shard.ok_or(Code::Unavailable)?;
-        let claim = Command {
-            op: Some(command::Op::ClaimPushToken(ClaimPushToken {
-                token_hash: token_hash.to_owned(),
-                user: user.to_bytes(),
-                former: former.map(|former| former.to_bytes()).unwrap_or_default(),
-            })),
-            ..Command::default()
-        };
+        let claim = Command::for_shard(command::Op::ClaimPushToken(ClaimPushToken {
+            token_hash: token_hash.to_owned(),
+            user: user.to_bytes(),
+            former: former.map(|former| former.to_bytes()).unwrap_or_default(),
+        }));
         let answer = self.shared.router.propose(shard, vec![claim]).await?.pop();
         let answer = answer.map(judged).transpose()?;
         match answer.and_then(|answer| answer.result) {
@@ -150,13 +147,7 @@ impl PushPort for AbsentUsers {
     }
 
     async fn set_setting(&self, key: &str, value: String) -> Result<(), Fault> {
-        let setting = Setting {
-            key: key.to_owned(),
-            value,
-        };
-        let op = meta_command::Op::SetSetting(SetSetting {
-            setting: Some(setting),
-        });
+        let op = meta_command::Op::set_setting(key, value);
         self.shared.change_meta(op).await.map(|_| ())
     }
 }

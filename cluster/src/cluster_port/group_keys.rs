@@ -49,10 +49,7 @@ impl NodePort {
 
     pub(super) async fn propose_group_key(&self, claim: ClaimGroupKey) -> Result<Resolved, Fault> {
         let shard = self.shard_of_key(&claim.key)?;
-        let command = Command {
-            op: Some(command::Op::ClaimGroupKey(claim)),
-            ..Command::default()
-        };
+        let command = Command::for_shard(command::Op::ClaimGroupKey(claim));
         let answer = self.router.propose(&shard, vec![command]).await?.pop();
         match answer.map(judged).transpose()?.and_then(|it| it.result) {
             Some(outcome::Result::Resolved(resolved)) => Ok(resolved),

@@ -195,14 +195,7 @@ impl NodePort {
             if seq <= head.floor_seq() || seq > head.seq {
                 return Ok(None);
             }
-            let range = LogRange {
-                after: seq - 1,
-                before: seq + 1,
-                limit: 1,
-                max_bytes: limits::PAGE_BYTES,
-                backward: false,
-                reader: None,
-            };
+            let range = LogRange::entry(seq);
             let page = self.stored_log(group, range).await?;
             let header = page.entries().find_map(|entry| entry.decode_header().ok());
             Ok::<_, Fault>(Some(header.ok_or(Code::Unavailable)?))

@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use bytes::Bytes;
 use folkmoot_actions::erasure;
 use folkmoot_actions::people::ACCOUNT_REALM;
 use folkmoot_chat::{check_token_age, directory_place};
@@ -153,15 +152,12 @@ impl NodePort {
         let shard = placement
             .directory_shard(realm, subject)
             .ok_or_else(|| Fault::new(Code::Unavailable, "the directory has no shard yet"))?;
-        let command = Command {
-            group: Bytes::new(),
-            op: Some(command::Op::ResolveUser(ResolveUser {
-                realm: realm.to_owned(),
-                subject: subject.to_owned(),
-                candidate: candidate.to_bytes(),
-                token_ms,
-            })),
-        };
+        let command = Command::for_shard(command::Op::ResolveUser(ResolveUser {
+            realm: realm.to_owned(),
+            subject: subject.to_owned(),
+            candidate: candidate.to_bytes(),
+            token_ms,
+        }));
         let outcome = self.router.propose(shard, vec![command]).await?.pop();
         match outcome.map(judged).transpose()?.and_then(|o| o.result) {
             Some(outcome::Result::Resolved(resolved)) => UserId::from_slice(&resolved.user)

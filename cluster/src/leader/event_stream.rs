@@ -16,7 +16,6 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use bytes::Bytes;
 use folkmoot_chat::events::{Position, kept_positions};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::events::{Consumer, ConsumerId, Consumers};
@@ -186,10 +185,7 @@ impl EventStream {
             positions: positions.iter().map(kept).collect(),
             removed: removed.to_vec(),
         };
-        let command = Command {
-            group: Bytes::new(),
-            op: Some(command::Op::KeepPositions(keep)),
-        };
+        let command = Command::for_shard(command::Op::KeepPositions(keep));
         let placement = self.view.placement();
         let shard = placement.shard(self.voter.id).ok_or(Code::Unavailable)?;
         let outcomes = self.router.propose(shard, vec![command]).await?;

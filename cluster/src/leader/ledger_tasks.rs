@@ -85,10 +85,7 @@ impl LedgerTasks {
         let group = GroupId::from_slice(&task.group)
             .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
         let settle = settlement(task.seq, payment, state);
-        let command = Command {
-            group: group.to_bytes(),
-            op: Some(command::Op::SettlePacket(settle)),
-        };
+        let command = Command::for_group(&group, command::Op::SettlePacket(settle));
         let (_, outcomes) = self.router.propose_of(&group, &[command]).await?;
         outcomes.into_iter().try_for_each(|o| judged(o).map(drop))
     }

@@ -34,12 +34,7 @@ const ROWS_OF_USERS: [RowKind; 4] = [
 
 /// Runs until the lists are complete.
 pub(crate) async fn run(shared: Arc<Shared>, port: Arc<NodePort>) {
-    let mut wanted = GroupsWanted {
-        users: false,
-        search: String::new(),
-        from: Bytes::new(),
-        limit: limits::PAGE_ROWS,
-    };
+    let mut wanted = GroupsWanted::first_page(false);
     while !group_lists::are_complete(port.placement().state()) {
         if supports(port.placement().state(), version::APPLY_18)
             && shared.meta.leads()
@@ -108,13 +103,9 @@ async fn authors_of_old_entries(
     let (mut users, mut after) = (BTreeSet::new(), 0);
     loop {
         let range = LogRange {
-            after,
-            before: 0,
             // Read only one entry at first: it is enough to show that a group is too new.
             limit: if after == 0 { 1 } else { limits::PAGE_ENTRIES },
-            max_bytes: limits::PAGE_BYTES,
-            backward: false,
-            reader: None,
+            ..LogRange::between(after, 0)
         };
         let (page, before) = (port.stored_log(group, range).await?, after);
         for entry in page.entries() {

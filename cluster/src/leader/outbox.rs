@@ -121,10 +121,7 @@ impl Outbox {
     }
 
     async fn acknowledge(&self, up_to: u64) -> Result<(), Fault> {
-        let ack = Command {
-            group: bytes::Bytes::new(),
-            op: Some(command::Op::OutboxAck(OutboxAck { up_to })),
-        };
+        let ack = Command::for_shard(command::Op::OutboxAck(OutboxAck { up_to }));
         let placement = self.view.placement();
         let shard = placement.shard(self.voter.id).ok_or(Code::Unavailable)?;
         self.router.propose(shard, vec![ack]).await.map(|_| ())

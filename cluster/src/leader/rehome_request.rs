@@ -46,10 +46,7 @@ impl RehomeRequests {
             epoch: 0,
             to_shard: to.id.0,
         });
-        let command = Command {
-            group: group.to_bytes(),
-            op: Some(op),
-        };
+        let command = Command::for_group(&group, op);
         let state = propose_step(&self.shared.router, &self.shared.view, &from, command).await?;
         let name = |shard: &Shard| {
             let name = placement.region_name(shard.region).unwrap_or_default();

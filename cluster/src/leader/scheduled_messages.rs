@@ -35,10 +35,7 @@ pub(super) async fn send(
         )?,
         ..task.clone()
     };
-    let command = Command {
-        group: group.to_bytes(),
-        op: Some(command::Op::SendScheduled(send)),
-    };
+    let command = Command::for_group(&group, command::Op::SendScheduled(send));
     let (_, outcomes) = router.propose_of(&group, &[command]).await?;
     outcomes.into_iter().try_for_each(|o| judged(o).map(drop))
 }

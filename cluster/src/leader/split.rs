@@ -7,7 +7,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use folkmoot_chat::applied;
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::{Placement, Shard};
@@ -225,10 +224,7 @@ impl Splitter {
     }
 
     async fn propose(&self, shard: &Shard, op: command::Op) -> Result<(), Fault> {
-        let command = Command {
-            group: Bytes::new(),
-            op: Some(op),
-        };
+        let command = Command::for_shard(op);
         let outcomes = self.router.propose(shard, vec![command]).await?;
         let outcome = outcomes.into_iter().next().ok_or(Code::Internal)?;
         judged(outcome).map(drop)

@@ -4,7 +4,6 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use folkmoot_chat::{Due, dues};
 use folkmoot_consensus::Sequencer;
 use folkmoot_storage::Store;
@@ -172,9 +171,6 @@ impl<W: Work> Tasks<W> {
                 self.now_ms() + pause.as_millis() as u64
             }
         };
-        Some(Command {
-            group: Bytes::new(),
-            op: Some(command::Op::DueDone(due.done(again_ms))),
-        })
+        Some(Command::for_shard(command::Op::DueDone(due.done(again_ms))))
     }
 }

@@ -158,14 +158,14 @@ impl TombstoneGc {
             }
             walk.seen_at = walk.seen_at.max(found.version);
             walk.rows += found.rows.len();
-            walk.found.push(Command {
-                group: place.group.to_bytes(),
-                op: Some(command::Op::Collect(CollectRows {
+            walk.found.push(Command::for_group(
+                &place.group,
+                command::Op::Collect(CollectRows {
                     rows: found.rows,
                     meta_version: state.version,
                     ..CollectRows::default()
-                })),
-            });
+                }),
+            ));
         }
         let is_last = keys.len() < limits::COLLECT_ROWS;
         walk.after = keys

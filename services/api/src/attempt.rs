@@ -13,7 +13,6 @@ use folkmoot_ports::moderation::{self, ModerationService};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{Append, Committed, ForApplication, IncomingWebhook, command, outcome};
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, limits};
-use prost::Message;
 
 use crate::{Api, Application, Failure};
 
@@ -182,13 +181,4 @@ pub(crate) async fn post(
     moderation::propose(cluster_port, service, group, "", post)
         .await
         .map(drop)
-}
-
-/// Builds an `Append` with this kind and body, for an entry that an application writes.
-pub(crate) fn with_body(kind: i32, body: &impl Message) -> Append {
-    Append {
-        kind,
-        body: body.encode_to_vec().into(),
-        ..Append::default()
-    }
 }

@@ -9,7 +9,7 @@ use folkmoot_actions::profile::profile_content;
 use folkmoot_actions::{commands, team};
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
-    self, Append, GroupDataBody, GroupFeature, GroupRules, GroupValue, Kind, ProfileBody, SetOff,
+    self, Append, GroupDataBody, GroupFeature, GroupRules, GroupValue, Kind, SetOff,
     SettingsChange, SlowBody, command,
 };
 use folkmoot_wire::row::RowKey;
@@ -22,7 +22,7 @@ use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
 use crate::arguments::{Body, DataChange, Place};
-use crate::attempt::{Attempt, with_body};
+use crate::attempt::Attempt;
 use crate::subs::user_text;
 use crate::{Api, Failure, Scope};
 
@@ -361,7 +361,7 @@ async fn change_group(
             interval_ms: u64::from(seconds) * 1_000,
             reason: String::new(),
         };
-        let change = with_body(Kind::Slow as i32, &body);
+        let change = Append::with_body(Kind::Slow as i32, &body);
         // Use another index than the settings command: with an Idempotency-Key, both would
         // otherwise get the same id.
         api.propose(group, api.command(&attempt, 1, change)?)
@@ -505,12 +505,7 @@ impl Api {
         if settings == SettingsChange::default() {
             return Ok(());
         }
-        let kind = settings.append_kind();
-        let body = ProfileBody {
-            changes: Vec::new(),
-            settings: Some(settings),
-        };
-        let change = self.command(attempt, place, with_body(kind, &body))?;
+        let change = self.command(attempt, place, Append::of_settings(settings))?;
         self.propose(group, change).await.map(drop)
     }
 
@@ -525,7 +520,7 @@ impl Api {
         if data.is_none() {
             return Ok(());
         }
-        let change = with_body(APPEND_GROUP_DATA, &GroupDataBody { data });
+        let change = Append::with_body(APPEND_GROUP_DATA, &GroupDataBody { data });
         let change = self.command(attempt, place, change)?;
         self.propose(group, change).await.map(drop)
     }

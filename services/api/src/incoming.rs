@@ -17,7 +17,7 @@ use folkmoot_ports::bots::{
 };
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::{ClusterPort, member_of};
-use folkmoot_wire::proto::{Append, IncomingWebhook, Role, SetSetting, Setting, meta_command};
+use folkmoot_wire::proto::{Append, IncomingWebhook, Role, meta_command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, UserId, limits};
 use futures_util::StreamExt;
@@ -147,11 +147,7 @@ async fn note_refused_old_webhook(cluster_port: &dyn ClusterPort, now_ms: u64) {
     if has_refused_old_webhook(cluster_port.placement().state(), now_ms) {
         return;
     }
-    let setting = Some(Setting {
-        key: OLD_WEBHOOK_REFUSED.to_owned(),
-        value: now_ms.to_string(),
-    });
-    let note = meta_command::Op::SetSetting(SetSetting { setting });
+    let note = meta_command::Op::set_setting(OLD_WEBHOOK_REFUSED, now_ms.to_string());
     let _ = timeout(CREATOR_WAIT, cluster_port.change_cluster(note)).await;
 }
 

@@ -18,7 +18,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::arguments::{Body, Params, Place, next_page, page_limit, page_start};
-use crate::attempt::{Attempt, with_body};
+use crate::attempt::Attempt;
 use crate::groups::group_id;
 use crate::{Api, Application, Failure};
 
@@ -309,7 +309,7 @@ impl Api {
             };
             let join = Append {
                 subject: user.to_bytes(),
-                ..with_body(Kind::Join as i32, &body)
+                ..Append::with_body(Kind::Join as i32, &body)
             };
             joins.push(self.command(attempt, place, join)?);
         }
@@ -338,7 +338,7 @@ impl Api {
     ) -> Result<(), Failure> {
         let append = Append {
             subject: user.to_bytes(),
-            ..with_body(kind as i32, body)
+            ..Append::with_body(kind as i32, body)
         };
         self.act(attempt, group, append).await?;
         Ok(())

@@ -125,12 +125,8 @@ impl AuditLog {
         }
         let record = GroupId::audit_log(RegionId(source));
         let range = |after, before, backward| LogRange {
-            after,
-            before,
-            limit: limits::PAGE_ENTRIES,
-            max_bytes: limits::PAGE_BYTES,
             backward,
-            reader: None,
+            ..LogRange::between(after, before)
         };
         let (slice, later) = match before {
             u64::MAX => (

@@ -4,14 +4,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use folkmoot_actions::access::{Credential, judge, with_mark};
 use folkmoot_actions::{kinds, team};
 use folkmoot_ports::{ClusterPort, GroupsWanted};
 use folkmoot_wire::limits::team::DIRECTORY;
 use folkmoot_wire::proto::{DirectoryEntry, MetaState, ScannedGroup};
 use folkmoot_wire::words::search_form;
-use folkmoot_wire::{Code, Fault, GroupId, limits};
+use folkmoot_wire::{Code, Fault, GroupId};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
@@ -74,12 +73,7 @@ impl Directory {
 /// of items read to `walked`, even if it fails.
 async fn walk(cluster_port: &dyn ClusterPort, of_groups: bool, walked: &mut usize) -> List {
     let (placement, now_ms) = (cluster_port.placement(), cluster_port.wall_ms());
-    let mut wanted = GroupsWanted {
-        users: !of_groups,
-        search: String::new(),
-        from: Bytes::new(),
-        limit: limits::PAGE_ROWS,
-    };
+    let mut wanted = GroupsWanted::first_page(!of_groups);
     let mut items = Vec::new();
     loop {
         let page = cluster_port.scan_groups(&wanted).await?;

@@ -153,12 +153,7 @@ impl Services {
         users: bool,
         mut each: impl FnMut(GroupId) -> anyhow::Result<()>,
     ) -> anyhow::Result<()> {
-        let mut wanted = GroupsWanted {
-            users,
-            search: String::new(),
-            from: Bytes::new(),
-            limit: limits::PAGE_ROWS,
-        };
+        let mut wanted = GroupsWanted::first_page(users);
         loop {
             let page = wait(patiently(|| self.cluster_port.scan_groups(&wanted)))?;
             for found in page.groups {
@@ -198,14 +193,7 @@ impl Services {
         let head = wait(patiently(|| self.cluster_port.confirmed_head(group)))?;
         let last = head.map_or(0, |head| head.seq);
         while after < last {
-            let range = LogRange {
-                after,
-                before: last + 1,
-                limit: limits::PAGE_ENTRIES,
-                max_bytes: limits::PAGE_BYTES,
-                backward: false,
-                reader: None,
-            };
+            let range = LogRange::between(after, last + 1);
             let read = || async move {
                 let page = match expired {
                     Expired::Hidden => self.cluster_port.log(group, range).await?,

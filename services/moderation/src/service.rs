@@ -17,7 +17,6 @@ use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, Cipher, Content, Kind, Outcome, Refuse, RuleReport};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use parking_lot::Mutex;
-use prost::Message;
 
 use crate::check::{Checker, Question};
 use crate::reports;
@@ -184,11 +183,7 @@ impl Moderation {
             text: "This is a test.".to_owned(),
             ..Content::default()
         };
-        let message = Append {
-            kind: Kind::Message as i32,
-            body: content.encode_to_vec().into(),
-            ..Append::default()
-        };
+        let message = Append::with_body(Kind::Message as i32, &content);
         let id = &self.question_id();
         let question = Question {
             id,

@@ -13,7 +13,6 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{
     ClientMsgId, Code, Fault, GroupId, MessageId, Slot, UserId, id_text, limits, text,
 };
-use prost::Message;
 use tokio::time::Instant;
 
 use crate::accounts::{NewAccount, Proof};
@@ -230,10 +229,8 @@ impl SignIn {
                 role: 0,
             };
             let join = Append {
-                kind: Kind::Join as i32,
-                body: body.encode_to_vec().into(),
                 pass,
-                ..Append::default()
+                ..Append::with_body(Kind::Join as i32, &body)
             };
             command::Op::Append(self.append(user, nick, join)?)
         };

@@ -1,4 +1,5 @@
 use folkmoot_wire::{RegionId, Slot};
+use prost::Message;
 
 use super::*;
 

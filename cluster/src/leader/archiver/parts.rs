@@ -244,10 +244,7 @@ impl GroupParts<'_> {
     }
 
     async fn propose(&self, op: Op) -> Result<(), Fault> {
-        let command = Command {
-            group: self.group.to_bytes(),
-            op: Some(op),
-        };
+        let command = Command::for_group(&self.group, op);
         let mut outcomes = self
             .shared
             .router

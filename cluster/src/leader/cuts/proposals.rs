@@ -40,10 +40,8 @@ impl Proposal {
         };
         self.entries += entries;
         self.bytes += bytes;
-        self.commands.push(Command {
-            group: group.to_bytes(),
-            op: Some(command::Op::CutLog(cut)),
-        });
+        self.commands
+            .push(Command::for_group(&group, command::Op::CutLog(cut)));
         full
     }
 

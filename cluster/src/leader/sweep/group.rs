@@ -228,12 +228,8 @@ impl Scope<'_> {
         packets: &mut Vec<u64>,
     ) -> Result<u64, Fault> {
         let range = LogRange {
-            after: 0,
-            before: last + 1,
-            limit: limits::PAGE_ENTRIES,
-            max_bytes: limits::PAGE_BYTES,
             backward: true,
-            reader: None,
+            ..LogRange::between(0, last + 1)
         };
         let page = self.node.port.stored_log(group, range).await?;
         let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);

@@ -357,10 +357,7 @@ impl<'a> Run<'a> {
     async fn propose_to(&self, shard: ShardId, op: Op) -> Result<Outcome, Fault> {
         let placement = self.node.shared.view.placement();
         let shard = placement.shard(shard).ok_or(Code::Unavailable)?;
-        let command = Command {
-            group: Bytes::new(),
-            op: Some(op),
-        };
+        let command = Command::for_shard(op);
         let mut outcomes = self
             .node
             .shared

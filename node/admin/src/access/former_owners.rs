@@ -53,11 +53,8 @@ async fn search_and_note(running: &Running) -> Result<(), Fault> {
     let cluster = &running.node.cluster;
     // The clock of the node that noted the upgrade may be ahead.
     let upgraded = upgraded_ms(cluster.view.placement().state()).unwrap_or(0);
-    let setting = Some(Setting {
-        key: key.to_owned(),
-        value: cluster.wall_ms().max(upgraded).to_string(),
-    });
-    let note = Op::SetSetting(SetSetting { setting });
+
+    let note = Op::set_setting(key, cluster.wall_ms().max(upgraded).to_string());
     cluster.cluster_port.change_cluster(note).await.map(drop)
 }
 

@@ -15,9 +15,7 @@ use folkmoot_ports::{ClusterPort, PlacementPort};
 use folkmoot_replication::meta::creators::OLD_TOKEN_USERS;
 use folkmoot_replication::meta::{began_before_18, supports};
 use folkmoot_wire::proto::meta_command::Op;
-use folkmoot_wire::proto::{
-    ChangePush, MetaState, PushDevice, PushTarget, SetSetting, Setting, command, row,
-};
+use folkmoot_wire::proto::{ChangePush, MetaState, PushDevice, PushTarget, command, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, ShardId, UserId, limits, version};
 use tokio::time::sleep;
@@ -93,9 +91,7 @@ async fn search_and_mark(running: &Running) -> Result<(), Fault> {
 
 /// Stores a setting in the meta state.
 async fn note(running: &Running, key: &str, value: String) -> Result<(), Fault> {
-    let key = key.to_owned();
-    let setting = Some(Setting { key, value });
-    let change = Op::SetSetting(SetSetting { setting });
+    let change = Op::set_setting(key, value);
     let cluster_port = &running.node.cluster.cluster_port;
     cluster_port.change_cluster(change).await.map(drop)
 }

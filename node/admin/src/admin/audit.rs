@@ -10,7 +10,7 @@ use folkmoot_audit::redact_webhook_path;
 use folkmoot_ops::api::audit::{AuditExport, AuditExportQuery, AuditFilter, AuditPage};
 use folkmoot_ports::LogRange;
 use folkmoot_wire::proto::LogSlice;
-use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use super::roles::{find_person, names_of};
 use super::state::{Admin, Refusal};
@@ -57,14 +57,7 @@ pub(super) async fn export(
     let placement = running.node.cluster.view.placement();
     let region = placement.region_id(&query.region);
     let record = GroupId::audit_log(region.ok_or(Code::UnknownRegion)?);
-    let range = LogRange {
-        after: query.after,
-        before: 0,
-        limit: limits::PAGE_ENTRIES,
-        max_bytes: limits::PAGE_BYTES,
-        backward: false,
-        reader: None,
-    };
+    let range = LogRange::between(query.after, 0);
     // A region that waits for its first nodes has no shard, and so no record.
     let slice = match running.node.cluster.view.home_of(&record) {
         Some(_) => running.audit.read(record, range).await?,

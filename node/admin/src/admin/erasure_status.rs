@@ -11,7 +11,7 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::people::{Erasure, ErasureCertificate, ErasureState, NodePurge};
 use folkmoot_ports::LogRange;
 use folkmoot_wire::proto::{SweepProgress, SweepWait};
-use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use serde_json::Value;
 
 use super::roles::find_person;
@@ -80,14 +80,7 @@ async fn certificate(
     seq: u64,
 ) -> Result<ErasureCertificate, Fault> {
     let record = GroupId::audit_log(user.region());
-    let range = LogRange {
-        after: seq - 1,
-        before: seq + 1,
-        limit: 1,
-        max_bytes: limits::PAGE_BYTES,
-        backward: false,
-        reader: None,
-    };
+    let range = LogRange::entry(seq);
     let slice = running.audit.read(record, range).await?;
     let found = slice.entries.first().and_then(|sealed| {
         let line = Line::of(&running.identity.cluster, record, sealed)?;

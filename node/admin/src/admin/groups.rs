@@ -261,12 +261,8 @@ async fn read_log(admin: &Admin, group: GroupId, query: &GroupLogQuery) -> Resul
     let at = find_node(admin, &query.node)?;
     if query.node.is_empty() {
         let range = LogRange {
-            after: query.after,
-            before: 0,
             limit: query.limit.max(1),
-            max_bytes: limits::PAGE_BYTES,
-            backward: false,
-            reader: None,
+            ..LogRange::between(query.after, 0)
         };
         let page = node.cluster.cluster_port.stored_log(group, range).await;
         return page.map(LogSlice::from);

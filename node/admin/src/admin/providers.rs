@@ -19,7 +19,7 @@ use folkmoot_ports::ClockPort;
 use folkmoot_replication::meta::role_record;
 use folkmoot_sign_in::oidc::{self, Addresses};
 use folkmoot_sign_in::{Arrival, PublicUrl};
-use folkmoot_wire::proto::{Provider, SetSetting, Setting, meta_command::Op};
+use folkmoot_wire::proto::{Provider, meta_command::Op};
 use folkmoot_wire::{Code, Fault, UserId, providers, version};
 use serde_json::json;
 
@@ -261,11 +261,7 @@ pub(super) async fn set_passwords(
 ) -> Result<Json<PasswordRule>, Refusal> {
     let (cluster, old) = (&admin.running.node.cluster, passwords(&admin));
     notes.old(json!({ "for": old }));
-    let set = |key: &str, value: String| {
-        let key = key.to_owned();
-        let setting = Some(Setting { key, value });
-        access::change(&admin.running, Op::SetSetting(SetSetting { setting }))
-    };
+    let set = |key: &str, value| access::change(&admin.running, Op::set_setting(key, value));
     let invalid = |detail| Err(Fault::new(Code::Invalid, detail).into());
     match people.as_str() {
         providers::OWNERS if cluster.view.placement().state().providers.is_empty() => {

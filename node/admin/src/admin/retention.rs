@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use axum::Json;
 use axum::extract::State;
-use bytes::Bytes;
 use folkmoot_archive::same_bucket;
 use folkmoot_cluster::Cluster;
 use folkmoot_ops::api::retention::{
@@ -150,10 +149,7 @@ pub(super) async fn fence(
 /// Proposes the fence `op` to one shard. Returns the shard's number if it did not confirm, and
 /// `None` on success.
 async fn fence_shard(cluster: &Cluster, shard: &Shard, op: command::Op) -> Option<String> {
-    let fence = Command {
-        group: Bytes::new(),
-        op: Some(op),
-    };
+    let fence = Command::for_shard(op);
     let end = Instant::now() + limits::PROPOSE_DEADLINE;
     loop {
         let outcomes = cluster.propose(shard, vec![fence.clone()]).await;

@@ -421,14 +421,7 @@ async fn can_resume(
 
 /// Whether the log has an entry with the client's seq and chain hash. False if it was deleted.
 async fn has_entry(session: &Session, group: GroupId, resume: &Resume) -> Result<bool, Fault> {
-    let range = LogRange {
-        after: resume.seq - 1,
-        before: resume.seq + 1,
-        limit: 1,
-        max_bytes: limits::PAGE_BYTES,
-        backward: false,
-        reader: None,
-    };
+    let range = LogRange::entry(resume.seq);
     let page = session.core.cluster_port.stored_log(group, range).await?;
     if page.slice.gone {
         return Ok(false);

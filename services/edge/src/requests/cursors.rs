@@ -132,14 +132,7 @@ async fn cursor_at(core: &Core, group: GroupId, head: &Head, seq: u64) -> Option
     if head.is_archived(seq) {
         return None;
     }
-    let range = LogRange {
-        after: seq - 1,
-        before: seq + 1,
-        limit: 1,
-        max_bytes: limits::PAGE_BYTES,
-        backward: false,
-        reader: None,
-    };
+    let range = LogRange::entry(seq);
     let page = core.cluster_port.stored_log(group, range).await.ok()?;
     let header = page.entries().next()?.decode_header().ok()?;
     Some(cursor(header.count, header.at_all))

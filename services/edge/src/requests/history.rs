@@ -129,12 +129,9 @@ fn range(request: &History, visible_from: u64) -> Option<LogRange> {
         limit => limit.min(limits::PAGE_ENTRIES),
     };
     Some(LogRange {
-        after,
-        before: request.before,
         limit,
-        max_bytes: limits::PAGE_BYTES,
         backward,
-        reader: None,
+        ..LogRange::between(after, request.before)
     })
 }
 

@@ -79,12 +79,9 @@ impl Session {
     /// expires.
     async fn created_ms(&self) -> Result<u64, Fault> {
         let range = LogRange {
-            after: 0,
-            before: 2,
             limit: 1,
             max_bytes: limits::BODY_MAX,
-            backward: false,
-            reader: None,
+            ..LogRange::between(0, 2)
         };
         let page = self
             .core

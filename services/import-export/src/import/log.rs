@@ -85,10 +85,8 @@ pub(super) struct Log<'a> {
 
 pub(super) fn by_import(kind: Kind, body: &impl prost::Message) -> Append {
     Append {
-        kind: kind as i32,
         sender_name: "Import".to_owned(),
-        body: body.encode_to_vec().into(),
-        ..Append::default()
+        ..Append::with_body(kind as i32, body)
     }
 }
 

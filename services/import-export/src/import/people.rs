@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, bail};
-use bytes::Bytes;
 use folkmoot_actions::people::{Asker, PersonName, find_person};
 use folkmoot_actions::{commands, kinds};
 use folkmoot_ports::GroupsWanted;
@@ -129,12 +128,7 @@ async fn imported_accounts(
     {
         return Ok(accounts);
     }
-    let mut wanted = GroupsWanted {
-        users: true,
-        search: String::new(),
-        from: Bytes::new(),
-        limit: limits::PAGE_ROWS,
-    };
+    let mut wanted = GroupsWanted::first_page(true);
     loop {
         let page = patiently(|| services.cluster_port.scan_groups(&wanted)).await?;
         let reads = stream::iter(page.groups).map(|found| async move {

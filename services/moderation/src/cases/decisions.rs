@@ -478,10 +478,8 @@ impl Measures<'_> {
     /// Appends an operator's entry about the author, such as a mute or a ban, to the case's group.
     async fn on_member(&self, kind: Kind, body: impl Message) -> Result<(), Fault> {
         let append = Append {
-            kind: kind as i32,
             subject: self.author()?.to_bytes(),
-            body: body.encode_to_vec().into(),
-            ..Append::default()
+            ..Append::with_body(kind as i32, &body)
         };
         match self
             .lookup

@@ -22,7 +22,6 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::future::join_all;
-use prost::Message;
 
 use super::lookup::{Lookup, next_page};
 use super::search::{self, PAGE};
@@ -236,20 +235,16 @@ pub(in crate::admin) async fn set_owner(
                 role: 0,
             };
             let join = Append {
-                kind: Kind::Join as i32,
                 subject: user.to_bytes(),
-                body: body.encode_to_vec().into(),
-                ..Append::default()
+                ..Append::with_body(Kind::Join as i32, &body)
             };
             lookup.append_as_operator(group, join).await?;
         }
     }
     let role = Role::Owner as u32;
     let append = Append {
-        kind: Kind::Role as i32,
         subject: user.to_bytes(),
-        body: RoleBody { role }.encode_to_vec().into(),
-        ..Append::default()
+        ..Append::with_body(Kind::Role as i32, &RoleBody { role })
     };
     lookup.append_as_operator(group, append).await?;
     Ok(Json(GroupOwner {

@@ -9,7 +9,7 @@ use axum::extract::State;
 use folkmoot_ops::api::common::NodeName;
 use folkmoot_ops::api::overviews::{CaKeyCopied, ClusterNow, DayFigures, Figure};
 use folkmoot_ops::api::status::Problem;
-use folkmoot_wire::proto::{SetSetting, Setting, meta_command::Op};
+use folkmoot_wire::proto::meta_command::Op;
 use serde_json::Number;
 
 use super::lookup::Lookup;
@@ -53,11 +53,7 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Clus
 pub(in crate::admin) async fn ca_key_copied(
     State(admin): State<Arc<Admin>>,
 ) -> Result<Json<CaKeyCopied>, Refusal> {
-    let setting = Some(Setting {
-        key: CA_KEY_COPIED.to_owned(),
-        value: "yes".to_owned(),
-    });
-    run(&admin, Op::SetSetting(SetSetting { setting })).await?;
+    run(&admin, Op::set_setting(CA_KEY_COPIED, "yes".to_owned())).await?;
     Ok(Json(CaKeyCopied {
         ca_key_copied: true,
     }))

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
-use bytes::Bytes;
 use folkmoot_actions::{kinds, team};
 use folkmoot_audit::Notes;
 use folkmoot_ops::api::team::{
@@ -14,10 +13,9 @@ use folkmoot_ops::api::team::{
 use folkmoot_ports::{DirectoryPort, GroupsWanted};
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
-    Append, MetaState, ProfileBody, SettingsChange, Team, TeamGroup, UserKind, UserKinds,
+    Append, MetaState, SettingsChange, Team, TeamGroup, UserKind, UserKinds,
 };
-use folkmoot_wire::{Code, Fault, GroupId, limits, text};
-use prost::Message;
+use folkmoot_wire::{Code, Fault, GroupId, text};
 
 use super::groups::parse_ordinary_group_id;
 use super::lookup::Lookup;
@@ -66,12 +64,7 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Answer<Te
 /// Lists the open groups, which a team shows to all colleagues.
 pub(in crate::admin) async fn preview(State(admin): State<Arc<Admin>>) -> Answer<TeamPreview> {
     let lookup = Lookup::new(&admin);
-    let mut wanted = GroupsWanted {
-        users: false,
-        search: String::new(),
-        from: Bytes::new(),
-        limit: limits::PAGE_ROWS,
-    };
+    let mut wanted = GroupsWanted::first_page(false);
     let mut open = Vec::new();
     for _ in 0..PREVIEW.1 {
         let page = lookup.cluster.cluster_port.scan_groups(&wanted).await?;
@@ -150,16 +143,7 @@ pub(in crate::admin) async fn add_group(
             threads_apart: true,
             ..SettingsChange::default()
         };
-        let kind = change.append_kind();
-        let body = ProfileBody {
-            changes: Vec::new(),
-            settings: Some(change),
-        };
-        let append = Append {
-            kind,
-            body: body.encode_to_vec().into(),
-            ..Append::default()
-        };
+        let append = Append::of_settings(change);
         lookup.append_as_operator(group, append).await?;
     }
     show(State(Arc::clone(&admin))).await
