@@ -189,19 +189,18 @@ impl Cluster {
         self.tasks
             .spawn(resubscriber.run(Arc::clone(&self.shared.read_router), self.stop.clone()));
         self.run(&edge_port);
-        self.tasks
-            .spawn(Arc::clone(&self.placement_driver).run(self.stop.clone()));
+        self.spawn_until_stop(Arc::clone(&self.placement_driver).run());
         if let Some(announcer) = first.announcer {
             self.tasks.spawn(announcer.run(ca, self.stop.clone()));
         }
         if let Some(resolver) = first.resolver {
-            self.tasks.spawn(resolver.run(self.stop.clone()));
+            self.spawn_until_stop(resolver.run());
         }
         if let Some(auto_rehome) = first.auto_rehome {
-            self.tasks.spawn(auto_rehome.run(self.stop.clone()));
+            self.spawn_until_stop(auto_rehome.run());
         }
         if let Some(text_purge) = first.text_purge {
-            self.tasks.spawn(text_purge.run(self.stop.clone()));
+            self.spawn_until_stop(text_purge.run());
         }
         Ok(server)
     }
@@ -235,18 +234,14 @@ impl Cluster {
             Arc::clone(&self.view),
             Weak::clone(edge_port),
         );
-        self.tasks
-            .spawn(self.stop.clone().run_until_cancelled_owned(faces));
+        self.spawn_until_stop(faces);
         let copies = held_copies::run(Arc::clone(&self.shared), Arc::clone(&self.cluster_port));
-        self.tasks
-            .spawn(self.stop.clone().run_until_cancelled_owned(copies));
+        self.spawn_until_stop(copies);
         let (shared, port) = (Arc::clone(&self.shared), Arc::clone(&self.cluster_port));
         let files = reports::copy_awaited_files(shared, port);
-        self.tasks
-            .spawn(self.stop.clone().run_until_cancelled_owned(files));
+        self.spawn_until_stop(files);
         let lists = list_completion::run(Arc::clone(&self.shared), Arc::clone(&self.cluster_port));
-        self.tasks
-            .spawn(self.stop.clone().run_until_cancelled_owned(lists));
+        self.spawn_until_stop(lists);
         let renewal = LeaseRenewal {
             shared: Arc::clone(&self.shared),
             edge_port: Weak::clone(edge_port),
@@ -264,16 +259,15 @@ impl Cluster {
         self.tasks
             .spawn(meta.run(Arc::clone(&self.peers), self.stop.clone()));
         if let Some(gossip) = &self.gossip {
-            let outages = outage_log::run(self.shared.me, Arc::clone(&self.view));
-            let outages = self.stop.clone().run_until_cancelled_owned(outages);
-            self.tasks.spawn(outages);
-            let (view, members, stop) = (Arc::clone(&self.view), gossip.watch(), self.stop.clone());
-            self.tasks.spawn(async move {
-                let _ = stop
-                    .run_until_cancelled(watch_members(&view, members))
-                    .await;
-            });
+            self.spawn_until_stop(outage_log::run(self.shared.me, Arc::clone(&self.view)));
+            self.spawn_until_stop(watch_members(Arc::clone(&self.view), gossip.watch()));
         }
+    }
+
+    /// Runs a task until the node stops.
+    fn spawn_until_stop(&self, task: impl Future<Output = ()> + Send + 'static) {
+        self.tasks
+            .spawn(self.stop.clone().run_until_cancelled_owned(task));
     }
 
     /// Lets `sessions` answer the requests that other nodes forward. Only the first call counts.
@@ -298,7 +292,7 @@ impl Cluster {
 }
 
 /// Copies the members that gossip knows into the view.
-async fn watch_members(view: &ClusterView, mut members: watch::Receiver<Arc<Vec<Member>>>) {
+async fn watch_members(view: Arc<ClusterView>, mut members: watch::Receiver<Arc<Vec<Member>>>) {
     let mut told = pin!(sleep(FIRST_REPORT));
     loop {
         let now = Arc::clone(&members.borrow_and_update());

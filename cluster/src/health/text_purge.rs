@@ -26,7 +26,6 @@ use futures_util::stream::{self, StreamExt};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
-use tokio_util::sync::CancellationToken;
 
 use crate::deps::node_number;
 use crate::environment::Blocking;
@@ -65,11 +64,7 @@ pub struct TextPurge {
 
 impl TextPurge {
     /// Runs until the node stops.
-    pub async fn run(self, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(self.work()).await;
-    }
-
-    async fn work(&self) {
+    pub async fn run(self) {
         let mut pause = self.every / FIRST;
         let mut walk = LogWalk::resume(&*self.shared.store, keys::node::UPDATED);
         loop {

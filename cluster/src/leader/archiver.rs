@@ -15,7 +15,6 @@ use folkmoot_wire::proto::ArchiveSetting;
 use folkmoot_wire::{Fault, expiry};
 use futures_util::{StreamExt, stream};
 use tokio::time::{sleep, timeout};
-use tokio_util::sync::CancellationToken;
 
 use super::cuts::{Cuts, HEADS};
 use crate::read::local_reads::storage;
@@ -41,11 +40,7 @@ impl Archiver {
     }
 
     /// Runs until the replica ends.
-    pub(crate) async fn run(self, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(self.work()).await;
-    }
-
-    async fn work(&self) {
+    pub(crate) async fn run(self) {
         let mut retry = self.cuts.progress.every;
         loop {
             self.wait_for_other_setting(None).await;

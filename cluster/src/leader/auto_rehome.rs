@@ -12,7 +12,6 @@ use folkmoot_wire::proto::Head;
 use folkmoot_wire::{GroupId, MessageId, RegionId, UserId, limits};
 use tokio::task::yield_now;
 use tokio::time::sleep;
-use tokio_util::sync::CancellationToken;
 
 use crate::leader::rehome_request::RehomeRequests;
 use crate::shared::Shared;
@@ -28,14 +27,11 @@ pub struct AutoRehome {
 
 impl AutoRehome {
     /// Runs until the node stops.
-    pub async fn run(self, stop: CancellationToken) {
-        let work = async {
-            loop {
-                sleep(limits::FOLLOW_PEOPLE_EVERY).await;
-                self.look().await;
-            }
-        };
-        let _ = stop.run_until_cancelled(work).await;
+    pub async fn run(self) {
+        loop {
+            sleep(limits::FOLLOW_PEOPLE_EVERY).await;
+            self.look().await;
+        }
     }
 
     /// Starts a move for each group that has a better home, in the shards that this node leads.

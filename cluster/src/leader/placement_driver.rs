@@ -17,7 +17,6 @@ use folkmoot_wire::{Fault, NodeId, ShardId, limits, version};
 use futures_util::future::join_all;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep_until};
-use tokio_util::sync::CancellationToken;
 
 use crate::deps::StatusSource;
 use crate::peers::rpc_client::Class;
@@ -91,21 +90,18 @@ pub struct PlacementDriver {
 
 impl PlacementDriver {
     /// Runs until the node stops.
-    pub async fn run(self: Arc<Self>, stop: CancellationToken) {
-        let work = async {
-            loop {
-                let placement = self.shared.view.placement();
-                self.look(&placement);
-                if self.shared.meta.leads() {
-                    self.take_steps(&placement).await;
-                    if let Err(fault) = self.raise_apply_version(&placement).await {
-                        tracing::debug!(%fault, "cannot raise the apply version of the meta shard now: trying again");
-                    }
+    pub async fn run(self: Arc<Self>) {
+        loop {
+            let placement = self.shared.view.placement();
+            self.look(&placement);
+            if self.shared.meta.leads() {
+                self.take_steps(&placement).await;
+                if let Err(fault) = self.raise_apply_version(&placement).await {
+                    tracing::debug!(%fault, "cannot raise the apply version of the meta shard now: trying again");
                 }
-                sleep_until(self.shared.view.next_beat(limits::PLACEMENT_EVERY)).await;
             }
-        };
-        let _ = stop.run_until_cancelled(work).await;
+            sleep_until(self.shared.view.next_beat(limits::PLACEMENT_EVERY)).await;
+        }
     }
 
     /// Records which nodes are up now. An operator's command calls this too, because a node may

@@ -18,7 +18,6 @@ use futures_util::stream::{FuturesUnordered, StreamExt};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, sleep_until};
-use tokio_util::sync::CancellationToken;
 
 use crate::replica::local_replica::LocalReplica;
 use crate::view::ClusterView;
@@ -47,11 +46,7 @@ pub struct Rehomer {
 
 impl Rehomer {
     /// Runs until the replica ends.
-    pub async fn run(self, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(self.work()).await;
-    }
-
-    async fn work(&self) {
+    pub async fn run(self) {
         let mut after = None;
         let mut moving = BTreeSet::new();
         let mut moves = FuturesUnordered::new();

@@ -18,7 +18,6 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot};
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout_at};
-use tokio_util::sync::CancellationToken;
 
 use crate::environment::Stamps;
 use crate::replica::local_replica::{LocalReplica, LocalReplicas};
@@ -64,11 +63,7 @@ pub struct Splitter {
 
 impl Splitter {
     /// Runs until the replica ends.
-    pub async fn run(self, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(self.work()).await;
-    }
-
-    async fn work(&self) {
+    pub async fn run(self) {
         let mut changed = self.view.watch();
         let mut done = Done::default();
         loop {

@@ -23,7 +23,6 @@ use futures_util::future::{AbortHandle, abortable};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, sleep_until};
-use tokio_util::sync::CancellationToken;
 
 use crate::cluster_port::NodePort;
 use crate::replica::local_replica::LocalReplica;
@@ -61,19 +60,11 @@ impl Sweeper {
     }
 
     /// Runs until the replica ends. `added` changes when the shard may have new tasks.
-    pub(crate) async fn run(
-        self: Arc<Self>,
-        voter: LocalReplica,
-        mut added: watch::Receiver<u64>,
-        stop: CancellationToken,
-    ) {
-        let work = async {
-            loop {
-                voter.raft.wait_until_leading().await;
-                self.lead(&voter, &mut added).await;
-            }
-        };
-        let _: Option<()> = stop.run_until_cancelled(work).await;
+    pub(crate) async fn run(self: Arc<Self>, voter: LocalReplica, mut added: watch::Receiver<u64>) {
+        loop {
+            voter.raft.wait_until_leading().await;
+            self.lead(&voter, &mut added).await;
+        }
     }
 
     /// Keeps one run going for each task, for as long as this node leads.

@@ -12,7 +12,6 @@ use folkmoot_wire::{Code, Fault, retry};
 use futures_util::future::join_all;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
-use tokio_util::sync::CancellationToken;
 
 use crate::environment::Stamps;
 use crate::replica::local_replica::LocalReplica;
@@ -67,17 +66,13 @@ pub(crate) struct Tasks<W> {
 }
 
 impl<W: Work> Tasks<W> {
-    /// Runs until the replica ends.
-    pub async fn run(self, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(self.follow_leadership()).await;
-    }
-
     /// The current time on the scale of the stored tasks, which includes [`Work::FIRST_MS`].
     fn now_ms(&self) -> u64 {
         W::FIRST_MS + self.stamps.wall_ms()
     }
 
-    async fn follow_leadership(mut self) {
+    /// Runs until the replica ends.
+    pub async fn run(mut self) {
         loop {
             self.voter.raft.wait_until_leading().await;
             self.lead().await;

@@ -16,7 +16,6 @@ use folkmoot_wire::proto::{CollectRows, Command, HomePhase, Retention, command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, NodeId, limits};
 use tokio::time::sleep_until;
-use tokio_util::sync::CancellationToken;
 
 use crate::peers::rpc_client::RpcClient;
 use crate::replica::local_replica::LocalReplica;
@@ -49,11 +48,7 @@ struct Walk {
 
 impl TombstoneGc {
     /// Runs until the replica ends.
-    pub async fn run(self, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(self.work()).await;
-    }
-
-    async fn work(&self) {
+    pub async fn run(self) {
         let mut walk = Walk::default();
         loop {
             sleep_until(self.view.next_beat(limits::COLLECT_EVERY)).await;

@@ -12,7 +12,6 @@ use folkmoot_chat::applied;
 use folkmoot_storage::Store;
 use folkmoot_wire::{Code, Fault, limits, version};
 use tokio::time::sleep_until;
-use tokio_util::sync::CancellationToken;
 
 use crate::read::local_reads::storage;
 use crate::replica::local_replica::LocalReplica;
@@ -29,11 +28,7 @@ pub struct VersionRaiser {
 
 impl VersionRaiser {
     /// Runs until the shard has the newest version, or the replica ends.
-    pub async fn run(self, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(self.work()).await;
-    }
-
-    async fn work(&self) {
+    pub async fn run(self) {
         loop {
             self.voter.raft.wait_until_leading().await;
             let Err(fault) = self.raise().await else {

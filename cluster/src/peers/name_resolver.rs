@@ -11,7 +11,6 @@ use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::NodeRecord;
 use futures_util::stream::{self, StreamExt};
 use tokio::time::{Instant, timeout_at};
-use tokio_util::sync::CancellationToken;
 
 use crate::environment::Names;
 use crate::view::ClusterView;
@@ -39,11 +38,7 @@ pub struct NameResolver {
 
 impl NameResolver {
     /// Runs until the node stops.
-    pub async fn run(self, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(self.keep()).await;
-    }
-
-    async fn keep(&self) {
+    pub async fn run(self) {
         let mut changed = self.view.watch();
         let mut known: BTreeMap<String, Vec<SocketAddr>> = BTreeMap::new();
         let mut starts = Starts::new();

@@ -14,6 +14,7 @@ use folkmoot_wire::proto::DirectoryRange;
 use folkmoot_wire::version;
 use folkmoot_wire::{ShardId, safeguard};
 use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
 
 use super::Reconciler;
 use crate::deps::{StartError, node_number};
@@ -146,6 +147,16 @@ impl Reconciler {
         self.ending.run_until_cancelled(handed).await;
     }
 
+    /// Runs a task of a replica until `stop` ends the replica.
+    fn spawn_until(
+        &self,
+        stop: &CancellationToken,
+        task: impl Future<Output = ()> + Send + 'static,
+    ) {
+        self.tasks
+            .spawn(stop.clone().run_until_cancelled_owned(task));
+    }
+
     pub(super) fn write_durably(&self, batch: Batch) -> Result<(), StoreError> {
         self.shared.store.write(batch)?;
         self.shared.store.sync()
@@ -272,7 +283,7 @@ impl Reconciler {
         let port = Arc::clone(&self.sweeper.port);
         let reports = self.tasks_of(&voter, work.dues.subscribe(), RuleReports { port });
         let sweeper = Arc::clone(&self.sweeper);
-        let sweeps = sweeper.run(voter.clone(), work.dues.subscribe(), stop.clone());
+        let sweeps = sweeper.run(voter.clone(), work.dues.subscribe());
         let events = EventStream {
             voter: voter.clone(),
             region: shard.region,
@@ -328,17 +339,16 @@ impl Reconciler {
             stamps: Arc::clone(&self.shared.stamps),
         };
         self.shared.local_replicas.insert(voter);
-        self.tasks.spawn(splitter.run(stop.clone()));
-        self.tasks.spawn(collector.run(stop.clone()));
-        self.tasks
-            .spawn(Archiver::new(&cuts, &self.shared).run(stop.clone()));
+        self.spawn_until(&stop, splitter.run());
+        self.spawn_until(&stop, collector.run());
+        self.spawn_until(&stop, Archiver::new(&cuts, &self.shared).run());
         self.tasks.spawn(cuts.run(stop.clone()));
-        self.tasks.spawn(raiser.run(stop.clone()));
-        self.tasks.spawn(rehomer.run(stop.clone()));
+        self.spawn_until(&stop, raiser.run());
+        self.spawn_until(&stop, rehomer.run());
         self.tasks.spawn(outbox.run(stop.clone()));
-        self.tasks.spawn(ledger_tasks.run(stop.clone()));
-        self.tasks.spawn(reports.run(stop.clone()));
-        self.tasks.spawn(sweeps);
+        self.spawn_until(&stop, ledger_tasks.run());
+        self.spawn_until(&stop, reports.run());
+        self.spawn_until(&stop, sweeps);
         self.tasks.spawn(events.run(stop.clone()));
         match is_upgraded {
             true => self.tasks.spawn(mover.run_after_upgrade(stop)),

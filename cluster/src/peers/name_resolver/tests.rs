@@ -8,7 +8,6 @@ use folkmoot_transport::sim::{SimNet, SimOptions};
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::{MetaState, NodeRecord};
 use tokio::time::Instant;
-use tokio_util::sync::CancellationToken;
 
 use super::NameResolver;
 use crate::environment::Names;
@@ -85,7 +84,7 @@ async fn reach_after(cached: Duration, wait: Duration) {
         view,
         gossip: None,
     };
-    tokio::spawn(resolver.run(CancellationToken::new()));
+    tokio::spawn(resolver.run());
     tokio::time::sleep(wait).await;
     dialer
         .get(NodeId(2))
