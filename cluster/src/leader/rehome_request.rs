@@ -6,13 +6,12 @@ use folkmoot_ports::ReadPort;
 use folkmoot_replication::placement::plan::takes_votes;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::id::Class;
-use folkmoot_wire::proto::{
-    BeginMove, Command, FetchHead, HomeState, command, node_reply, node_request,
-};
+use folkmoot_wire::proto::{BeginMove, Command, HomeState, command, node_reply};
 use folkmoot_wire::{Code, Fault, GroupId, RegionId};
 
 use crate::cluster_port::NodePort;
 use crate::leader::rehome::propose_step;
+use crate::read::read_router::head_request;
 use crate::shared::Shared;
 
 /// A move that has started.
@@ -132,11 +131,7 @@ impl RehomeRequests {
             let state = self.shared.reads.home(&shard, &group)?;
             return Ok((shard, state));
         }
-        let request = node_request::Request::FetchHead(FetchHead {
-            group: group.to_bytes(),
-            shard: shard.id.0,
-            as_voter: true,
-        });
+        let request = head_request(&shard, &group);
         match self.shared.read_router.ask(&shard, &group, request).await? {
             node_reply::Reply::Head(head) => Ok((shard, head.home.unwrap_or_default())),
             _ => Err(Code::Internal.into()),

@@ -314,6 +314,15 @@ impl ReadRouter {
     }
 }
 
+/// Asks a voter of `shard` for the head of a group.
+pub(crate) fn head_request(shard: &Shard, group: &GroupId) -> node_request::Request {
+    node_request::Request::FetchHead(FetchHead {
+        group: group.to_bytes(),
+        shard: shard.id.0,
+        as_voter: true,
+    })
+}
+
 fn row_request(shard: &Shard, group: &GroupId, key: &RowKey) -> node_request::Request {
     node_request::Request::FetchRows(FetchRows {
         group: group.to_bytes(),
@@ -339,11 +348,7 @@ impl ReadRouter {
         if self.local_replicas.leader(shard.id) == Some(self.peers.me()) {
             return self.local_head(shard, &group);
         }
-        let request = node_request::Request::FetchHead(FetchHead {
-            group: group.to_bytes(),
-            shard: shard.id.0,
-            as_voter: true,
-        });
+        let request = head_request(shard, &group);
         match self.ask(shard, &group, request).await {
             Ok(node_reply::Reply::Head(there)) => Ok(there.head),
             Ok(_) => Err(Code::Internal.into()),
@@ -372,11 +377,7 @@ impl ReadRouter {
             let head = self.local_head(shard, &group)?;
             (head, self.reads.home(shard, &group)?)
         } else {
-            let request = node_request::Request::FetchHead(FetchHead {
-                group: group.to_bytes(),
-                shard: shard.id.0,
-                as_voter: true,
-            });
+            let request = head_request(shard, &group);
             let peers = &self.peers;
             let reply = peers.call_living(voter, Class::Bulk, request, limits::RPC_DEADLINE);
             match self.check_moved(shard, &group, reply.await?)? {

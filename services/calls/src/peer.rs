@@ -402,22 +402,19 @@ impl Peer {
 
     /// Whether the data channel is open, and has less than [`UNSENT_BYTES`] buffered.
     pub fn is_listening(&mut self) -> bool {
-        let Some(id) = self.channel else { return false };
-        self.with(|rtc| {
-            Ok(rtc
-                .channel(id)
-                .is_some_and(|mut channel| channel.buffered_amount() < UNSENT_BYTES))
-        }) == Some(true)
+        self.buffered_bytes()
+            .is_some_and(|bytes| bytes < UNSENT_BYTES)
     }
 
     /// Whether the data channel has messages that the client has not yet acknowledged.
     pub fn has_unconfirmed(&mut self) -> bool {
-        let Some(id) = self.channel else { return false };
-        self.with(|rtc| {
-            Ok(rtc
-                .channel(id)
-                .is_some_and(|mut channel| channel.buffered_amount() > 0))
-        }) == Some(true)
+        self.buffered_bytes().is_some_and(|bytes| bytes > 0)
+    }
+
+    /// `None` unless the data channel is open.
+    fn buffered_bytes(&mut self) -> Option<usize> {
+        let id = self.channel?;
+        self.with(|rtc| Ok(rtc.channel(id).map(|mut channel| channel.buffered_amount())))?
     }
 
     /// Sends a message through the data channel. Returns false if the channel cannot take it now.

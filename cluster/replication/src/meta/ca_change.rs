@@ -4,7 +4,7 @@
 use folkmoot_wire::proto::{CaChange, CaStep, MetaState, TakeCaStep};
 use folkmoot_wire::{Code, Fault, limits, version};
 
-use super::checks::{invalid, supports};
+use super::checks::{check_supported, invalid, supports};
 
 /// The rotation of the CA that is under way, if any.
 #[must_use]
@@ -52,9 +52,7 @@ pub(super) fn begin(state: &mut MetaState, last: u32) -> Result<u32, Fault> {
 
 /// Records that a node has taken the current step. Ignores a step that is repeated or late.
 pub(super) fn take_step(state: &mut MetaState, taken: TakeCaStep) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_17) {
-        return Err(Code::UnknownRequest.into());
-    }
+    check_supported(state, version::APPLY_17)?;
     let is_awaited = awaited(state).contains(&taken.node);
     let Some(change) = &mut state.ca_change else {
         return Ok(0);

@@ -41,6 +41,11 @@ pub fn supports(state: &MetaState, version: u32) -> bool {
     state.apply_version >= version
 }
 
+/// Refuses a command that is newer than the rules of the meta shard, as a build without it would.
+pub(super) fn check_supported(state: &MetaState, version: u32) -> Result<(), Fault> {
+    supports(state, version).ok_or_else(|| Code::UnknownRequest.into())
+}
+
 /// Checks that this build has the rules of a state. Without them, it would refuse commands that the
 /// other voters apply, and drop the fields that it does not know.
 ///

@@ -7,7 +7,7 @@
 use folkmoot_wire::proto::{AllowPasskey, MetaState, PasskeyHolder};
 use folkmoot_wire::{Code, Fault, limits, version};
 
-use super::checks::supports;
+use super::checks::check_supported;
 use super::roles::role_record;
 
 /// The hashes of the passkeys that open the console for this person.
@@ -17,17 +17,10 @@ pub fn console_passkeys<'a>(state: &'a MetaState, user: &[u8]) -> &'a [bytes::By
     holder.map_or(&[], |holder| &holder.passkeys)
 }
 
-fn check_supported(state: &MetaState) -> Result<(), Fault> {
-    match supports(state, version::APPLY_16) {
-        true => Ok(()),
-        false => Err(Code::UnknownRequest.into()),
-    }
-}
-
 /// Sets whether the console requires a passkey. Turning this on revokes the API keys with which
 /// people are signed in on their laptops, because a password alone may have confirmed them.
 pub(super) fn require(state: &mut MetaState, is_on: bool) -> Result<u32, Fault> {
-    check_supported(state)?;
+    check_supported(state, version::APPLY_16)?;
     if is_on && !state.role_passkey {
         state.api_keys.retain(|key| key.user.is_empty());
     }
@@ -38,7 +31,7 @@ pub(super) fn require(state: &mut MetaState, is_on: bool) -> Result<u32, Fault> 
 /// Approves a passkey for the console. If it is approved through an owner's link, it replaces the
 /// person's other passkeys, which may be lost.
 pub(super) fn allow(state: &mut MetaState, allow: AllowPasskey) -> Result<u32, Fault> {
-    check_supported(state)?;
+    check_supported(state, version::APPLY_16)?;
     let refuse = |detail: &str| Err(Fault::new(Code::Forbidden, detail));
     if allow.passkey.is_empty() || role_record(state, &allow.user).is_none() {
         return refuse("only the passkey of a person with a role opens the console");

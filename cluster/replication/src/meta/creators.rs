@@ -11,7 +11,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 
-use super::checks::supports;
+use super::checks::{check_supported, supports};
 use super::{setting_creators, times};
 
 /// The key of the setting that lists the users for whom an owner or an API key has asked for a
@@ -363,9 +363,7 @@ pub(super) fn adopt(
     now: u64,
     adopt: &AdoptCredentials,
 ) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_18) {
-        return Err(Code::UnknownRequest.into());
-    }
+    check_supported(state, version::APPLY_18)?;
     let by = adopt.by.clone().unwrap_or_default();
     let missing = |kind: &str, name: &dyn fmt::Display| {
         Fault::new(

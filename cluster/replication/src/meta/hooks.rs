@@ -4,7 +4,7 @@ use folkmoot_wire::limits::retention::HOOK_WAIT_MS;
 use folkmoot_wire::proto::{ChangeHook, Hook, MetaState, SkipEvent};
 use folkmoot_wire::{Code, Fault, GroupId, limits, version};
 
-use super::checks::supports;
+use super::checks::{check_supported, supports};
 use super::creators::{Credential, named_groups};
 
 /// Adds a hook, and returns its id. If a hook with the same secret exists, only returns its id.
@@ -58,9 +58,7 @@ pub(super) fn change(state: &mut MetaState, change: ChangeHook) -> Result<u32, F
 
 /// Records that a hook must skip an event.
 pub(super) fn skip(state: &mut MetaState, skip: SkipEvent) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_16) {
-        return Err(Code::UnknownRequest.into());
-    }
+    check_supported(state, version::APPLY_16)?;
     let event = skip.event.ok_or(Code::Invalid)?;
     let mut hooks = state.hooks.iter_mut().flat_map(|all| &mut all.hooks);
     let hook = hooks.find(|hook| hook.id == skip.hook);

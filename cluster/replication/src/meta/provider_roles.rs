@@ -4,7 +4,7 @@
 use folkmoot_wire::proto::{ClaimRole, ClaimedRole, MetaState, RoleRecord};
 use folkmoot_wire::{Code, Fault, providers, version};
 
-use super::checks::{invalid, supports};
+use super::checks::{check_supported, invalid};
 use super::creator_roles::end_owner;
 use super::creators::{OWNER, role_of_person};
 use super::setting_creators;
@@ -17,9 +17,7 @@ const CLAIMED_MAX: usize = 400;
 
 /// Records a person's groups at a provider, and recomputes the roles.
 pub(super) fn claim(state: &mut MetaState, now: u64, claim: ClaimRole) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_16) {
-        return Err(Code::UnknownRequest.into());
-    }
+    check_supported(state, version::APPLY_16)?;
     if claim.user.is_empty() {
         return Err(invalid("the command names no user"));
     }

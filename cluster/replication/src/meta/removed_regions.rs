@@ -8,7 +8,7 @@ mod tests;
 use folkmoot_wire::proto::{MetaState, RemoveRegion, ShardRecord};
 use folkmoot_wire::{Code, Fault, limits, version};
 
-use super::checks::{invalid, supports};
+use super::checks::{check_supported, invalid};
 use super::lost_users;
 use crate::placement::plan::takes_votes;
 
@@ -18,9 +18,7 @@ const GIVEN_UP_MAX: usize = 4 * limits::SHARDS_PER_REGION_MAX as usize;
 /// Gives the shards of a region to its heir, drains its nodes, and replaces the lost shards in
 /// `remove.give_up` with empty ones. A repetition changes nothing.
 pub(super) fn remove(state: &mut MetaState, now: u64, remove: &RemoveRegion) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_17) {
-        return Err(Code::UnknownRequest.into());
-    }
+    check_supported(state, version::APPLY_17)?;
     let named = |name: &str| state.regions.iter().find(|region| region.name == name);
     let id = named(&remove.region).ok_or(Code::UnknownRegion)?.id;
     let node = state.nodes.iter().find(|node| node.id == remove.heir_node);

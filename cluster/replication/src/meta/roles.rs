@@ -5,7 +5,7 @@ use bytes::Bytes;
 use folkmoot_wire::proto::{Creator, MarkPerson, MarkSessions, MetaState, RoleRecord, SetRole};
 use folkmoot_wire::{Code, Fault, limits, providers, version};
 
-use super::checks::supports;
+use super::checks::{check_supported, supports};
 use super::creator_roles::{end_owner, note_owner_left};
 use super::creators::OWNER;
 use super::setting_creators::record_role;
@@ -119,7 +119,7 @@ pub fn check_mark(state: &MetaState, mark: &MarkPerson) -> Result<(), Fault> {
 /// of their laptops. A disabled person also loses their join tokens and the owner's link, and the
 /// keys, hooks and bots that they have created are paused.
 pub(super) fn mark(state: &mut MetaState, now: u64, mark: &MarkPerson) -> Result<u32, Fault> {
-    check_supported(state)?;
+    check_supported(state, version::APPLY_16)?;
     if mark.user.is_empty() {
         return Err(Fault::new(Code::Invalid, "the command names no user"));
     }
@@ -173,7 +173,7 @@ pub fn is_disabling(state: &MetaState, user: &[u8]) -> bool {
 
 /// Notes that the home of this person has confirmed their disabling.
 pub(super) fn settle_disabling(state: &mut MetaState, user: &Bytes) -> Result<u32, Fault> {
-    check_supported(state)?;
+    check_supported(state, version::APPLY_16)?;
     state.disabling.retain(|held| held != user);
     Ok(0)
 }
@@ -181,7 +181,7 @@ pub(super) fn settle_disabling(state: &mut MetaState, user: &Bytes) -> Result<u3
 /// Records ended sessions on the role of their person. Keeps only as many as a person can have at
 /// once.
 pub(super) fn mark_sessions(state: &mut MetaState, mark: &MarkSessions) -> Result<u32, Fault> {
-    check_supported(state)?;
+    check_supported(state, version::APPLY_16)?;
     if let Some(record) = state.roles.iter_mut().find(|held| held.user == mark.user) {
         let ended = &mut record.ended_sessions;
         ended.retain(|id| !mark.ids.contains(id));
@@ -189,13 +189,6 @@ pub(super) fn mark_sessions(state: &mut MetaState, mark: &MarkSessions) -> Resul
         ended.drain(..ended.len().saturating_sub(limits::ACCOUNT_SESSIONS));
     }
     Ok(0)
-}
-
-fn check_supported(state: &MetaState) -> Result<(), Fault> {
-    match supports(state, version::APPLY_16) {
-        true => Ok(()),
-        false => Err(Code::UnknownRequest.into()),
-    }
 }
 
 /// Checks that `by`, the person who sent the command, is still an enabled owner. An empty `by`

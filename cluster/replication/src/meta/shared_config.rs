@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use folkmoot_wire::proto::{ChangeConfig, MetaState, Setting};
 use folkmoot_wire::{Code, Fault, limits, version};
 
-use super::checks::supports;
+use super::checks::check_supported;
 use super::setting_creators;
 
 const PREFIX: &str = "config.";
@@ -48,9 +48,7 @@ pub fn add(state: &mut MetaState, values: Values) {
 }
 
 pub(super) fn change(state: &mut MetaState, change: ChangeConfig) -> Result<u32, Fault> {
-    if !supports(state, version::APPLY_16) {
-        return Err(Code::UnknownRequest.into());
-    }
+    check_supported(state, version::APPLY_16)?;
     let new = values_after(state, &change.values);
     // Refuse if the state has changed, because the proposer has validated the change against the
     // values that it read.

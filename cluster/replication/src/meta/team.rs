@@ -4,7 +4,7 @@ use folkmoot_wire::limits::team::{KIND_NAME_MAX, KINDS, TEAM_GROUPS};
 use folkmoot_wire::proto::{MetaState, Team, UserKinds};
 use folkmoot_wire::{Code, Fault, GroupId, limits, text, version};
 
-use super::checks::{invalid, supports};
+use super::checks::{check_supported, invalid};
 
 /// The kind of user that has all rights, unless the settings say otherwise.
 pub const MEMBER: &str = "member";
@@ -59,13 +59,6 @@ impl UserRight {
     }
 }
 
-fn check_supported(state: &MetaState) -> Result<(), Fault> {
-    match supports(state, version::APPLY_16) {
-        true => Ok(()),
-        false => Err(Code::UnknownRequest.into()),
-    }
-}
-
 /// Requires that each name is one of `known`, and occurs once.
 fn check_names(field: &str, names: &[String], known: &[&str]) -> Result<(), Fault> {
     for (at, name) in names.iter().enumerate() {
@@ -83,7 +76,7 @@ fn check_names(field: &str, names: &[String], known: &[&str]) -> Result<(), Faul
 
 /// Validates and replaces the settings of the team.
 pub(super) fn set_team(state: &mut MetaState, team: Team) -> Result<u32, Fault> {
-    check_supported(state)?;
+    check_supported(state, version::APPLY_16)?;
     text::check_length("name", &team.name, limits::NAME_MAX)?;
     check_names("off", &team.off, &[PACKETS, NEARBY])?;
     if team.groups.len() > TEAM_GROUPS {
@@ -100,7 +93,7 @@ pub(super) fn set_team(state: &mut MetaState, team: Team) -> Result<u32, Fault> 
 
 /// Validates and replaces all kinds of users.
 pub(super) fn set_kinds(state: &mut MetaState, all: UserKinds) -> Result<u32, Fault> {
-    check_supported(state)?;
+    check_supported(state, version::APPLY_16)?;
     if all.kinds.len() > KINDS {
         let detail = format!("a cluster can have {KINDS} kinds of users");
         return Err(Fault::new(Code::TooLarge, detail));
