@@ -237,9 +237,7 @@ impl LocalReads {
             Some(reader) => self.authority(place, reader)?,
             None => MemberAuthority::default(),
         };
-        let Some(head) = head else {
-            return Err(Code::NotHere.into());
-        };
+        let head = head.ok_or(Code::NotHere)?;
         let hidden = self.hidden(place, &head, check)?;
         let floor = hidden.last().max(head.floor_seq());
         let (page, gone) = bounded(&head, floor, range, authority.visible_from, before)?;

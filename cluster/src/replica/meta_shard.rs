@@ -188,9 +188,7 @@ impl MetaShard {
         if upgrade::must_wait(self.view.placement().state(), command.op.as_ref()) {
             return Err(Fault::new(Code::Unavailable, self.upgrade_obstacle()));
         }
-        let Some(raft) = self.raft() else {
-            return Err(Code::NotLeader.into());
-        };
+        let raft = self.raft().ok_or(Code::NotLeader)?;
         let proposed = raft
             .propose(command.encode_to_vec().into())
             .await

@@ -241,9 +241,7 @@ impl RpcServer {
     }
 
     async fn answer(&self, from: NodeId, request: NodeRequest) -> Result<node_reply::Reply, Fault> {
-        let Some(what) = request.request else {
-            return Err(Code::UnknownRequest.into());
-        };
+        let what = request.request.ok_or(Code::UnknownRequest)?;
         let changes = matches!(
             what,
             node_request::Request::MetaCommand(_) | node_request::Request::Join(_)

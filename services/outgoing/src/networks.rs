@@ -95,10 +95,8 @@ impl Networks {
         if self.is_own(target) {
             return Err(CallError::OwnSocket(host.to_owned()));
         }
-        match self.allow(target.ip()) {
-            true => Ok(()),
-            false => Err(CallError::Refused(host.to_owned())),
-        }
+        self.allow(target.ip())
+            .ok_or_else(|| CallError::Refused(host.to_owned()))
     }
 
     /// Checks the host and the port of a URL, if the host is an IP address.

@@ -10,10 +10,7 @@ use crate::{StoreError, Table};
 /// The key of one record.
 #[must_use]
 pub fn key(group: &GroupId, source: ShardId) -> Bytes {
-    let mut key = Vec::with_capacity(20);
-    key.extend_from_slice(group.as_bytes());
-    key.extend_from_slice(&source.0.to_be_bytes());
-    Bytes::from(key)
+    Bytes::from([&group.as_bytes()[..], &source.0.to_be_bytes()].concat())
 }
 
 /// The keys of all records of a group.

@@ -36,11 +36,7 @@ fn key(place: &[u8], parts: &[&[u8]]) -> Bytes {
 #[must_use]
 pub fn fold(nick: &str) -> String {
     let mut folded = search_form(nick).replace('\0', "");
-    let mut end = folded.len().min(FOLDED);
-    while !folded.is_char_boundary(end) {
-        end -= 1;
-    }
-    folded.truncate(end);
+    folded.truncate(folded.floor_char_boundary(FOLDED));
     folded
 }
 

@@ -63,27 +63,21 @@ fn after_name<'a, const N: usize>(
 /// The key of this node's progress as a follower of a shard: a `StoredFollow`.
 #[must_use]
 pub fn follow(shard: ShardId) -> Bytes {
-    let mut key = FOLLOW.to_vec();
-    key.extend_from_slice(&shard.0.to_be_bytes());
-    Bytes::from(key)
+    Bytes::from([FOLLOW, &shard.0.to_be_bytes()].concat())
 }
 
 /// The key that stores which change of voters (`Shard::change`) gave this node its replica of a
 /// shard: u64.
 #[must_use]
 pub fn replica(shard: ShardId) -> Bytes {
-    let mut key = REPLICA.to_vec();
-    key.extend_from_slice(&shard.0.to_be_bytes());
-    Bytes::from(key)
+    Bytes::from([REPLICA, &shard.0.to_be_bytes()].concat())
 }
 
 /// The key of the time when the home of a shard last answered this node, in milliseconds since
 /// 1970: u64.
 #[must_use]
 pub fn lease(shard: ShardId) -> Bytes {
-    let mut key = LEASE.to_vec();
-    key.extend_from_slice(&shard.0.to_be_bytes());
-    Bytes::from(key)
+    Bytes::from([LEASE, &shard.0.to_be_bytes()].concat())
 }
 
 /// The key that exists if the group with the key prefix `place` has a name with this checksum. With
@@ -208,19 +202,14 @@ pub fn copies_of(region: RegionId, first: Slot, last: Slot) -> (Bytes, Bytes) {
 /// The key of this node's progress in replicating a group as a follower: a `StoredCopy`.
 #[must_use]
 pub fn copy(group: &GroupId) -> Bytes {
-    let mut key = COPY.to_vec();
-    key.extend_from_slice(group.as_bytes());
-    Bytes::from(key)
+    Bytes::from([COPY, group.as_bytes()].concat())
 }
 
 /// The key of a tentative message, which this node keeps until the home of its group has answered:
 /// a `Command` with an append.
 #[must_use]
 pub fn tentative(group: &GroupId, id: &MessageId) -> Bytes {
-    let mut key = TENTATIVE.to_vec();
-    key.extend_from_slice(group.as_bytes());
-    key.extend_from_slice(&id.to_array());
-    Bytes::from(key)
+    Bytes::from([TENTATIVE, group.as_bytes(), &id.to_array()].concat())
 }
 
 /// The keys of all tentative messages.

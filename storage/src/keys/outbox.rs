@@ -16,10 +16,7 @@ use crate::{StoreError, Table};
 /// The key of one delivery.
 #[must_use]
 pub fn key(shard: ShardId, number: u64) -> Bytes {
-    let mut key = Vec::with_capacity(12);
-    key.extend_from_slice(&shard.0.to_be_bytes());
-    key.extend_from_slice(&number.to_be_bytes());
-    Bytes::from(key)
+    Bytes::from([&shard.0.to_be_bytes()[..], &number.to_be_bytes()].concat())
 }
 
 /// The keys of the deliveries `from..to`.

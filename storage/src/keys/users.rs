@@ -9,10 +9,7 @@ use crate::{StoreError, Table};
 /// The key of one user.
 #[must_use]
 pub fn key(slot: u16, hash: &[u8; 16]) -> Bytes {
-    let mut key = Vec::with_capacity(18);
-    key.extend_from_slice(&slot.to_be_bytes());
-    key.extend_from_slice(hash);
-    Bytes::from(key)
+    Bytes::from([&slot.to_be_bytes()[..], hash].concat())
 }
 
 /// The key that stores the time of the latest erasure among all users whose keys begin like this

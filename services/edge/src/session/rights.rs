@@ -49,10 +49,7 @@ impl Session {
     /// # Errors
     /// `forbidden` without the right.
     pub(crate) async fn require(&self, right: UserRight) -> Result<(), Fault> {
-        match self.may(right).await? {
-            true => Ok(()),
-            false => Err(refusal(right)),
-        }
+        self.may(right).await?.ok_or_else(|| refusal(right))
     }
 
     /// Whether the user can find, write to, add and befriend another one.
@@ -76,10 +73,7 @@ impl Session {
     /// # Errors
     /// The same error as for a missing user, if `other` is out of reach.
     pub(crate) async fn require_reach(&self, other: UserId) -> Result<(), Fault> {
-        match self.reaches(other).await? {
-            true => Ok(()),
-            false => Err(no_such_user()),
-        }
+        self.reaches(other).await?.ok_or_else(no_such_user)
     }
 
     /// Whether the groups that the user creates belong to a team.

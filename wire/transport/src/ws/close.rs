@@ -22,11 +22,7 @@ pub(super) fn encode(code: u32, reason: &str) -> (u16, String) {
         .and_then(|code| BASE.checked_add(code))
         .map_or(LAST, |close| close.min(LAST));
     let mut text = format!("{code} {reason}");
-    let mut end = text.len().min(REASON_MAX);
-    while !text.is_char_boundary(end) {
-        end -= 1;
-    }
-    text.truncate(end);
+    text.truncate(text.floor_char_boundary(REASON_MAX));
     (close, text)
 }
 
