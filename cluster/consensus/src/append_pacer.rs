@@ -11,13 +11,14 @@
 #[cfg(test)]
 mod tests;
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_wire::NodeId;
 use futures_util::stream::{self, BoxStream};
 use futures_util::{Stream, StreamExt};
 use openraft::raft::AppendEntriesRequest;
+use parking_lot::Mutex;
 use tokio::time::{Instant, timeout_at};
 
 use crate::codec::entry_len;
@@ -59,14 +60,10 @@ impl SpareFollower {
         }
     }
 
-    fn choice(&self) -> MutexGuard<'_, Choice> {
-        self.choice.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Notes that a follower has acknowledged new entries up to `last`, which it was sent at `sent`.
     pub(crate) fn acknowledged(&self, follower: NodeId, last: LogId, sent: Instant) {
         let now = Instant::now();
-        let mut choice = self.choice();
+        let mut choice = self.choice.lock();
         match choice.quick {
             Some((entry, first)) if entry >= last && first != follower => {
                 let may_choose = choice.paused_until.is_none_or(|until| until <= now);
@@ -78,12 +75,12 @@ impl SpareFollower {
     }
 
     fn is(&self, follower: NodeId) -> bool {
-        self.choice().spare == Some(follower)
+        self.choice.lock().spare == Some(follower)
     }
 
     /// Clears the choice, so that no follower is spare for `SPARE_PAUSE`.
     pub(crate) fn dismiss(&self) {
-        let mut choice = self.choice();
+        let mut choice = self.choice.lock();
         choice.spare = None;
         choice.paused_until = Some(Instant::now() + SPARE_PAUSE);
     }

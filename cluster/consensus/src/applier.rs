@@ -3,8 +3,8 @@
 
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
 
 use bytes::Bytes;
 use folkmoot_storage::{Batch, Commit, Read};
@@ -13,6 +13,7 @@ use futures_util::{Stream, TryStreamExt};
 use openraft::alias::SnapshotOf;
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{OptionalSend, RaftSnapshotBuilder};
+use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use crate::codec::damaged;
@@ -123,10 +124,7 @@ impl Applier {
     }
 
     fn machine(&mut self) -> &mut dyn Machine {
-        &mut **self
-            .machine
-            .get_mut()
-            .unwrap_or_else(PoisonError::into_inner)
+        &mut **self.machine.get_mut()
     }
 
     /// Calls the machine, and turns a panic into an error, which stops the shard. Otherwise its

@@ -6,12 +6,12 @@
 
 use std::collections::BTreeSet;
 use std::sync::atomic::AtomicBool;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use folkmoot_wire::{NodeId, ShardId};
 use openraft::async_runtime::WatchReceiver;
 use openraft::{Instant as _, Raft, RaftMetrics, ReadPolicy};
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
@@ -57,6 +57,7 @@ pub(crate) struct Liveness {
     pub(crate) lease: Duration,
     /// Notified when the shard wakes up, and when a transfer of the leadership begins.
     pub(crate) woken: Notify,
+    /// Lock order: borrow the metrics before this state.
     state: Mutex<State>,
 }
 
@@ -81,26 +82,21 @@ impl Liveness {
         }
     }
 
-    /// Lock order: borrow the metrics before this state.
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// When this replica last accepted a message of its leader.
     pub(crate) fn heard(&self) -> Option<Instant> {
-        self.state().heard
+        self.state.lock().heard
     }
 
     /// Notes that the engine has accepted a message of the leader. The engine keeps the lease
     /// itself again, so the shared heartbeat's lease is dropped.
     pub(crate) fn note_append(&self, arrived: Instant) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         (state.heard, state.shared) = (Some(arrived), None);
     }
 
     /// The time of the last confirmed shared heartbeat. `None`: there is none for the current term.
     pub(crate) fn shared_heartbeat(&self, metrics: &RaftMetrics<Types>) -> Option<Instant> {
-        let (term, at) = self.state().shared?;
+        let (term, at) = self.state.lock().shared?;
         (term == metrics.current_term).then_some(at)
     }
 
@@ -112,14 +108,14 @@ impl Liveness {
 
     /// Whether all followers have confirmed a shared heartbeat within the lease.
     pub(crate) fn have_all_confirmed(&self) -> bool {
-        let last = self.state().confirmed_by_all;
+        let last = self.state.lock().confirmed_by_all;
         last.is_some_and(|at| at.elapsed() < self.lease)
     }
 
     /// How long a follower stays loyal to the leader of `term` after that leader's last message.
     /// Zero if that leader has begun a transfer.
     pub(crate) fn lease_in(&self, term: u64) -> Duration {
-        match self.state().transferred_term == Some(term) {
+        match self.state.lock().transferred_term == Some(term) {
             true => Duration::ZERO,
             false => self.lease,
         }
@@ -127,7 +123,7 @@ impl Liveness {
 
     /// Notes that the leader of `term` is handing the leadership to another voter.
     pub(crate) fn note_transfer(&self, term: u64) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.transferred_term = state.transferred_term.max(Some(term));
         self.woken.notify_one();
     }
@@ -172,7 +168,7 @@ impl Liveness {
     }
 
     pub(crate) fn is_asleep(&self) -> bool {
-        self.state().asleep_at.is_some()
+        self.state.lock().asleep_at.is_some()
     }
 
     /// Lets the shard of this leader sleep, if all followers have answered and have had the whole
@@ -186,7 +182,7 @@ impl Liveness {
             && answered.all(|(node, at)| {
                 *node == metrics.id || at.as_ref().is_some_and(|at| at.elapsed() < self.lease)
             });
-        let mut state = self.state();
+        let mut state = self.state.lock();
         match self.log_end(&metrics, metrics.id).filter(|_| all_follow) {
             Some(end) if state.busy.elapsed() >= idle => state.asleep_at = Some(end),
             Some(_) => {}
@@ -199,7 +195,7 @@ impl Liveness {
     /// confirm, and those followers. `None`: the shard is awake, or its log or its leader has
     /// changed, in which case this call wakes it.
     pub(crate) fn next_heartbeat(&self) -> Option<(LogEnd, Vec<NodeId>)> {
-        let end = self.state().asleep_at?;
+        let end = self.state.lock().asleep_at?;
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         if self.log_end(&metrics, metrics.id) != Some(end) {
@@ -215,7 +211,7 @@ impl Liveness {
     /// leader, so that an append of the engine would change nothing here.
     pub(crate) fn confirm(&self, leader: NodeId, end: LogEnd) -> bool {
         let own = self.log_end(&self.raft.metrics().borrow_watched(), leader.0);
-        let mut state = self.state();
+        let mut state = self.state.lock();
         // After a start, the engine first has to learn how far the leader has committed.
         let agrees = own == Some(end) && state.heard.is_some();
         if agrees {
@@ -239,10 +235,10 @@ impl Liveness {
         // learn of the renewal.
         let renews = sets.iter().all(has_majority) && self.leads(&metrics, self.lease);
         if renews {
-            self.state().shared = Some((end.term, sent));
+            self.state.lock().shared = Some((end.term, sent));
         }
         match renews && missing.is_empty() {
-            true => self.state().confirmed_by_all = Some(sent),
+            true => self.state.lock().confirmed_by_all = Some(sent),
             false => self.wake(),
         }
     }
@@ -250,7 +246,7 @@ impl Liveness {
     /// Wakes the shard: the engine sends its own heartbeats, at least until the shard has been idle
     /// again.
     pub(crate) fn wake(&self) {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         state.busy = Instant::now();
         if state.asleep_at.take().is_some() {
             self.woken.notify_one();

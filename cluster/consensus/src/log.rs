@@ -6,7 +6,7 @@
 use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, RangeBounds};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_storage::keys::raft as keys;
@@ -15,6 +15,7 @@ use folkmoot_wire::{ShardId, without};
 use futures_util::{Stream, stream};
 use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::{LogState, OptionalSend, RaftLogReader};
+use parking_lot::Mutex;
 use tokio::sync::watch;
 
 use crate::codec::{damaged, decode_entry, encode_entry, encode_record, entry_len};
@@ -47,11 +48,6 @@ struct Inner {
     durable: watch::Sender<Result<u64, StoreError>>,
     /// The last log id of an earlier replica on this node that left the group.
     retired: Option<LogId>,
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // Ignore poisoning: no panic can leave a change half done here.
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl ShardLog {
@@ -88,36 +84,38 @@ impl ShardLog {
     /// Whether this log lacks entries that an earlier replica on this node acknowledged before it
     /// left the group.
     pub(crate) fn lacks_acknowledged(&self) -> bool {
-        self.is_short(lock(&self.0.cache).last().as_ref())
+        self.is_short(self.0.cache.lock().last().as_ref())
     }
 
     /// The index up to which the log is on disk, if the vote of `term` is on disk
     /// too; else 0.
     pub(crate) fn held_in(&self, term: u64) -> u64 {
-        let vote = *lock(&self.0.vote);
+        let vote = *self.0.vote.lock();
         let voted = vote.filter(|vote| vote.leader_id.term == term);
-        voted.map_or(0, |_| lock(&self.0.cache).held())
+        voted.map_or(0, |_| self.0.cache.lock().held())
     }
 
     /// The vote on disk, and the last entry that this node ever appended.
     pub(crate) fn promise(&self) -> Promise {
-        let term = lock(&self.0.vote).map_or(0, |vote| vote.leader_id.term);
-        Promise::new(term, lock(&self.0.cache).last().max(self.0.retired))
+        let term = self.0.vote.lock().map_or(0, |vote| vote.leader_id.term);
+        Promise::new(term, self.0.cache.lock().last().max(self.0.retired))
     }
 
     /// Whether this node never stored a vote or an entry of this shard.
     pub(crate) fn is_pristine(&self) -> bool {
-        lock(&self.0.vote).is_none() && self.is_empty()
+        self.0.vote.lock().is_none() && self.is_empty()
     }
 
     /// Whether the log never had an entry and no snapshot was installed.
     pub(crate) fn is_empty(&self) -> bool {
-        lock(&self.0.cache).last().is_none()
+        self.0.cache.lock().last().is_none()
     }
 
     /// Index of the last purged entry; 0 if no entry was purged.
     pub(crate) fn purged(&self) -> u64 {
-        lock(&self.0.cache)
+        self.0
+            .cache
+            .lock()
             .purged()
             .map_or(0, |purged| purged.index)
     }
@@ -129,7 +127,7 @@ impl ShardLog {
 
     /// Returns when the entry at `index` is durable.
     pub(crate) async fn durable(&self, index: u64) -> io::Result<()> {
-        let Some(number) = lock(&self.0.cache).awaits(index) else {
+        let Some(number) = self.0.cache.lock().awaits(index) else {
             return Ok(());
         };
         let mut durable = self.0.durable.subscribe();
@@ -158,7 +156,7 @@ impl ShardLog {
     /// Entries of `[from, to)`, at most `max_bytes` of them. Returns at least one
     /// entry if there is one, however large it is.
     fn read(&self, from: u64, to: u64, max_bytes: usize) -> io::Result<Vec<Entry>> {
-        let to = match lock(&self.0.cache).read(from, to, max_bytes) {
+        let to = match self.0.cache.lock().read(from, to, max_bytes) {
             Found::Nothing => return Ok(Vec::new()),
             Found::Entries(entries) => return Ok(entries),
             Found::InStore(to) => to,
@@ -186,7 +184,7 @@ impl ShardLog {
     }
 
     fn read_all(&self, mut from: u64, to: u64) -> io::Result<Vec<Entry>> {
-        from = from.max(lock(&self.0.cache).first());
+        from = from.max(self.0.cache.lock().first());
         let mut entries = Vec::new();
         while from < to {
             let page = self.read(from, to, usize::MAX)?;
@@ -287,7 +285,7 @@ impl RaftLogReader<Types> for ShardLog {
     }
 
     async fn read_vote(&mut self) -> Result<Option<Vote>, io::Error> {
-        Ok(*lock(&self.0.vote))
+        Ok(*self.0.vote.lock())
     }
 
     async fn limited_get_log_entries(
@@ -303,7 +301,7 @@ impl RaftLogStorage<Types> for ShardLog {
     type LogReader = Self;
 
     async fn get_log_state(&mut self) -> Result<LogState<Types>, io::Error> {
-        let cache = lock(&self.0.cache);
+        let cache = self.0.cache.lock();
         Ok(LogState {
             last_purged_log_id: cache.purged(),
             last_log_id: cache.last(),
@@ -316,25 +314,25 @@ impl RaftLogStorage<Types> for ShardLog {
 
     async fn save_vote(&mut self, vote: &Vote) -> Result<(), io::Error> {
         without!(VoteOnDisk => {
-            *lock(&self.0.vote) = Some(*vote);
+            *self.0.vote.lock() = Some(*vote);
             return Ok(());
         });
         let mut batch = Batch::new();
         batch.put(Table::Raft, keys::vote(self.0.shard), encode_record(vote)?);
         make_durable(&*self.0.commit, batch).await?;
-        *lock(&self.0.vote) = Some(*vote);
+        *self.0.vote.lock() = Some(*vote);
         Ok(())
     }
 
     async fn save_committed(&mut self, committed: Option<LogId>) -> Result<(), io::Error> {
         // Written with the next append. Losing the commit mark only costs a replay, so it is not
         // worth an fsync.
-        lock(&self.0.cache).set_committed(committed);
+        self.0.cache.lock().set_committed(committed);
         Ok(())
     }
 
     async fn read_committed(&mut self) -> Result<Option<LogId>, io::Error> {
-        Ok(lock(&self.0.cache).committed())
+        Ok(self.0.cache.lock().committed())
     }
 
     async fn append<I>(&mut self, entries: I, callback: IOFlushed<Types>) -> Result<(), io::Error>
@@ -350,7 +348,7 @@ impl RaftLogStorage<Types> for ShardLog {
         }
         let last = entries.last().map_or(0, |entry| entry.log_id.index);
         let number = {
-            let mut cache = lock(&self.0.cache);
+            let mut cache = self.0.cache.lock();
             if let Some(committed) = cache.take_committed() {
                 let key = keys::committed(self.0.shard);
                 batch.put(Table::Raft, key, encode_record(&committed)?);
@@ -363,7 +361,7 @@ impl RaftLogStorage<Types> for ShardLog {
             callback.io_completed(Ok(()));
             let written = move |result: Result<(), StoreError>| {
                 if result.is_ok() {
-                    lock(&log.cache).stored(number);
+                    log.cache.lock().stored(number);
                 }
             };
             self.0.commit.submit(batch, Box::new(written));
@@ -373,7 +371,7 @@ impl RaftLogStorage<Types> for ShardLog {
             batch,
             Box::new(move |result| {
                 if result.is_ok() {
-                    let mut cache = lock(&log.cache);
+                    let mut cache = log.cache.lock();
                     cache.stored(number);
                     cache.hold(last);
                 }
@@ -387,7 +385,7 @@ impl RaftLogStorage<Types> for ShardLog {
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<(), io::Error> {
         let (from, to) = keys::entries_from(self.0.shard, last.map_or(0, |last| last.index + 1));
-        lock(&self.0.cache).truncate(last);
+        self.0.cache.lock().truncate(last);
         let mut batch = Batch::new();
         batch.delete_range(Table::Raft, from, to);
         self.submit(batch);
@@ -397,7 +395,7 @@ impl RaftLogStorage<Types> for ShardLog {
     /// Deletes the entries up to `upto`. This is safe, because the engine purges only up to its
     /// last snapshot, and the applier makes each snapshot durable.
     async fn purge(&mut self, upto: LogId) -> Result<(), io::Error> {
-        let first = lock(&self.0.cache).purge(upto);
+        let first = self.0.cache.lock().purge(upto);
         let (from, to) = keys::entries(self.0.shard, first, upto.index + 1);
         let mut batch = Batch::new();
         batch.delete_range(Table::Raft, from, to);

@@ -7,13 +7,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::beat::next_beat;
 use folkmoot_wire::{NodeId, ShardId, proto};
 use futures_util::future::join_all;
+use parking_lot::Mutex;
 use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::RaftLink;
@@ -49,20 +50,16 @@ impl SharedHeartbeat {
         Arc::new(Self { link, state })
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Adds a replica, in place of an earlier one of its shard.
     pub(crate) fn add(&self, replica: &Arc<Liveness>) {
-        let replicas = &mut self.state().replicas;
+        let replicas = &mut self.state.lock().replicas;
         replicas.retain(|_, replica| replica.strong_count() > 0);
         replicas.insert(replica.shard, Arc::downgrade(replica));
     }
 
     /// Sends a heartbeat at each multiple of `interval` since `started`, until no shard sleeps.
     pub(crate) fn start(self: &Arc<Self>, started: Instant, interval: Duration) {
-        if std::mem::replace(&mut self.state().is_running, true) {
+        if std::mem::replace(&mut self.state.lock().is_running, true) {
             return;
         }
         let this = Arc::clone(self);
@@ -82,7 +79,7 @@ impl SharedHeartbeat {
     /// The sleeping shards that this node leads. If there are none, the sending task counts as
     /// stopped, and must end.
     fn sleepers(&self) -> Vec<Sleeper> {
-        let mut state = self.state();
+        let mut state = self.state.lock();
         let sleepers = state.replicas.values().filter_map(|replica| {
             let leader = replica.upgrade()?;
             let (end, followers) = leader.next_heartbeat()?;
@@ -141,7 +138,7 @@ impl SharedHeartbeat {
         if ends.first().is_none_or(|end| end.shard != shard.0) {
             return Err(damaged("the heartbeat does not begin with this shard"));
         }
-        let state = self.state();
+        let state = self.state.lock();
         let unconfirmed = ends.into_iter().filter(|end| {
             let replica = state.replicas.get(&ShardId(end.shard));
             let replica = replica.and_then(Weak::upgrade);

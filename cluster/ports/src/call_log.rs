@@ -3,7 +3,8 @@
 mod providers;
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use parking_lot::Mutex;
 
 pub use providers::{LastGroups, ProviderLog};
 
@@ -34,7 +35,7 @@ impl<K: Ord + Clone> CallLog<K> {
     /// Records the result of a call. `error` says why it failed, and must contain no secrets; it is
     /// `None` after a success.
     pub fn note(&self, system: K, now_ms: u64, error: Option<&str>) {
-        let mut all = self.lock();
+        let mut all = self.0.lock();
         if all.len() >= SYSTEMS_MAX && !all.contains_key(&system) {
             all.pop_first();
         }
@@ -52,15 +53,11 @@ impl<K: Ord + Clone> CallLog<K> {
 
     /// The systems in this range of keys.
     pub fn range(&self, keys: impl std::ops::RangeBounds<K>) -> Vec<(K, LastCalls)> {
-        let all = self.lock();
+        let all = self.0.lock();
         let found = all.range(keys);
         found
             .map(|(system, calls)| (system.clone(), calls.clone()))
             .collect()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<K, LastCalls>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Weak};
+
+use parking_lot::Mutex;
 
 use crate::port::{Carrier, ConnectionStats, PeerKind};
 
@@ -96,7 +98,7 @@ impl Counters {
             total: ConnectionStats::default(),
         };
         {
-            let book = self.lock();
+            let book = self.book.lock();
             for (label, (made, total)) in &book.gone {
                 let entry = rows.entry(label.clone()).or_insert_with(|| row(label));
                 entry.made += made;
@@ -118,7 +120,7 @@ impl Counters {
 
     /// Adds a connection and returns its number for [`Self::retire`].
     pub(crate) fn register(&self, label: Label, source: Weak<dyn Measured>) -> u64 {
-        let mut book = self.lock();
+        let mut book = self.book.lock();
         book.next += 1;
         let id = book.next;
         book.live.insert(id, (label, source));
@@ -127,16 +129,12 @@ impl Counters {
 
     /// Removes the closed connection `id` and keeps its final traffic.
     pub(crate) fn retire(&self, id: u64, last: &ConnectionStats) {
-        let mut book = self.lock();
+        let mut book = self.book.lock();
         if let Some((label, _)) = book.live.remove(&id) {
             let (made, total) = book.gone.entry(label).or_default();
             *made += 1;
             total.add(last);
         }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Book> {
-        self.book.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

@@ -8,9 +8,10 @@ mod stream;
 mod tickets;
 mod verify;
 
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::RwLock;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 use rustls::sign::CertifiedKey;
@@ -92,16 +93,13 @@ impl EdgeCertificate {
     }
 
     pub(crate) fn certified(&self) -> Arc<CertifiedKey> {
-        let held = self.certified.read();
-        // No operation under this lock can panic, so the value is always valid.
-        Arc::clone(&held.unwrap_or_else(PoisonError::into_inner))
+        Arc::clone(&self.certified.read())
     }
 
     /// Uses `other` from now on. Existing connections continue.
     pub fn replace(&self, other: &Self) {
         let certified = other.certified();
-        let held = self.certified.write();
-        *held.unwrap_or_else(PoisonError::into_inner) = certified;
+        *self.certified.write() = certified;
     }
 
     /// The fingerprint of the certificate, which a client can pin.

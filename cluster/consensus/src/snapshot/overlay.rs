@@ -2,12 +2,13 @@
 //! chunks hide what the store has.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_storage::keys::{raft as keys, successor};
 use folkmoot_storage::{Direction, Pair, Read, Store, StoreError, Table};
 use folkmoot_wire::ShardId;
+use parking_lot::Mutex;
 
 use crate::port::Range;
 use crate::snapshot::pages::staged_pairs;
@@ -96,7 +97,7 @@ impl Overlay {
     }
 
     fn pairs(&self, table: Table, number: u64) -> Result<Arc<Vec<Pair>>, StoreError> {
-        let mut last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut last = self.last.lock();
         if let Some((_, pairs)) = last.get(&table).filter(|(held, _)| *held == number) {
             return Ok(Arc::clone(pairs));
         }

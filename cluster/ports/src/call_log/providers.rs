@@ -1,7 +1,8 @@
 //! Remembers how the last sign-ins at each provider have ended, for operators.
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use parking_lot::Mutex;
 
 use super::{CallLog, LastCalls};
 
@@ -36,7 +37,7 @@ impl ProviderLog {
     /// groups allow the sign-in.
     pub fn vouched(&self, name: &str, now_ms: u64, groups: Option<&[String]>, is_allowed: bool) {
         let cut = |group: &String| group[..group.floor_char_boundary(GROUP_BYTES_MAX)].to_owned();
-        let mut all = self.lock();
+        let mut all = self.groups.lock();
         if all.len() >= PROVIDERS_MAX && !all.contains_key(name) {
             all.pop_first();
         }
@@ -66,11 +67,7 @@ impl ProviderLog {
 
     #[must_use]
     pub fn last_groups(&self) -> BTreeMap<String, LastGroups> {
-        self.lock().clone()
-    }
-
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<String, LastGroups>> {
-        self.groups.lock().unwrap_or_else(PoisonError::into_inner)
+        self.groups.lock().clone()
     }
 }
 
