@@ -218,7 +218,7 @@ impl TextPurge {
         written.await.unwrap_or(Err(StoreError::Closed))?;
         let journal = Arc::clone(&self.journal);
         self.blocking
-            .on_store(move || journal.rewrite(Table::Raft, &[whole_table()]))
+            .on_store(move || journal.rewrite(Table::Raft, &[keys::whole_table()]))
             .await
     }
 
@@ -305,17 +305,13 @@ async fn visit_logs<F: Future<Output = ()>>(
     }
 }
 
-fn whole_table() -> (Bytes, Bytes) {
-    (Bytes::new(), Bytes::from_static(keys::TABLE_END))
-}
-
 /// Rewrites the files that contain the former texts of these recalled entries, then removes the
 /// entries from the list of pending purges.
 fn rewrite(store: &dyn Store, entries: &[Recalled]) -> Result<(), StoreError> {
     let range = |key: &Bytes| (key.clone(), keys::successor(key));
     // These two tables have texts under keys that are already deleted, so rewrite them as a whole.
     for table in [Table::Raft, Table::Node] {
-        store.rewrite(table, &[whole_table()])?;
+        store.rewrite(table, &[keys::whole_table()])?;
     }
     let entries_of_log: Vec<_> = entries.iter().map(|entry| range(&entry.log)).collect();
     store.rewrite(Table::Log, &entries_of_log)?;

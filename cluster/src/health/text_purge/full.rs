@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_consensus::Sequencer;
-use folkmoot_storage::{StoreError, Table};
+use folkmoot_storage::{StoreError, Table, keys};
 use folkmoot_wire::Fault;
 use tokio::time::sleep;
 
 use super::catch_up::{self, not_yet, store_fault};
-use super::{TextPurge, purge_raft_log, whole_table};
+use super::{TextPurge, purge_raft_log};
 
 /// The tables that can contain personal data, besides those that every purge rewrites.
 const TABLES: [Table; 5] = [
@@ -49,7 +49,7 @@ impl TextPurge {
     async fn rewrite_all(&self) -> Result<(), StoreError> {
         for table in TABLES {
             let store = Arc::clone(&self.shared.store);
-            let rewrite = move || store.rewrite(table, &[whole_table()]);
+            let rewrite = move || store.rewrite(table, &[keys::whole_table()]);
             self.blocking.on_store(rewrite).await?;
         }
         // The purges below also clear the list of recalls that were applied in the meantime. Record

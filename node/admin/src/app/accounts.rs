@@ -26,21 +26,9 @@ pub(super) const NO_STORE: (HeaderName, &str) = (header::CACHE_CONTROL, "no-stor
 #[derive(Debug)]
 pub struct Refused(pub Refusal);
 
-impl From<Refusal> for Refused {
-    fn from(refusal: Refusal) -> Self {
-        Self(refusal)
-    }
-}
-
-impl From<Fault> for Refused {
-    fn from(fault: Fault) -> Self {
-        Self(fault.into())
-    }
-}
-
-impl From<Code> for Refused {
-    fn from(code: Code) -> Self {
-        Self(code.into())
+impl<T: Into<Refusal>> From<T> for Refused {
+    fn from(refusal: T) -> Self {
+        Self(refusal.into())
     }
 }
 
