@@ -12,7 +12,7 @@ use folkmoot_ports::restored::setting;
 use folkmoot_replication::meta::{
     OWNER, OWNER_LEFT, OWNERS_SEARCHED, began_before_18, role_of_creator, supports, upgraded_ms,
 };
-use folkmoot_wire::proto::{Creator, MetaState, SetSetting, Setting, meta_command::Op};
+use folkmoot_wire::proto::{Creator, MetaState, meta_command::Op};
 use folkmoot_wire::{Fault, ShardId, UserId, limits, version};
 use tokio::time::sleep;
 

@@ -1,7 +1,7 @@
 use folkmoot_audit::Way;
 use folkmoot_replication::meta::apply;
 use folkmoot_replication::meta::creators::{Credential, Pause};
-use folkmoot_wire::proto::{ApiKey, MetaCommand, RoleRecord};
+use folkmoot_wire::proto::{ApiKey, MetaCommand, RoleRecord, SetSetting, Setting};
 use folkmoot_wire::{RegionId, Slot};
 use serde_json::json;
 
