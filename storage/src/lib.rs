@@ -37,11 +37,13 @@ pub use batch::{Batch, Op};
 pub use commit::TaskCommit;
 pub use commit::{Commit, CommitOptions, Done, ThreadCommit};
 pub use error::StoreError;
+#[cfg(any(test, feature = "testing"))]
+pub use index::check_index;
 pub use index::{
     ArchivedUnread, DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, account_candidates,
-    archived_unread, check_index, deleted_ranges, find_readers, find_tombstones, heads_named,
-    inbox, member_counts, members, mentions, messages, messages_from, readers, recalled_entries,
-    recalls, threads, without_recalled,
+    archived_unread, deleted_ranges, find_readers, find_tombstones, heads_named, inbox,
+    member_counts, members, mentions, messages, messages_from, readers, recalled_entries, recalls,
+    threads, without_recalled,
 };
 pub use journal::Journal;
 pub use keyspace::Keyspace;

@@ -3,7 +3,9 @@
 //! the log is. Recalled messages, which unread counts leave out, are indexed in the same way.
 
 mod archived;
-mod check;
+#[cfg(any(test, feature = "testing"))]
+#[path = "../../tests/support/index_check/mentions.rs"]
+pub(super) mod check;
 mod record;
 mod runs;
 #[cfg(test)]
@@ -16,7 +18,6 @@ use folkmoot_wire::proto::{Kind, Recalls};
 use folkmoot_wire::{MentionHeader, UserId};
 
 pub use archived::{ArchivedUnread, archived_unread};
-pub(super) use check::check;
 use record::Record;
 pub use runs::recalls;
 

@@ -5,6 +5,10 @@
 //! A join may put a new member's cursor at the head. This is not reading, so the counts
 //! exclude such cursors until they move.
 
+#[cfg(any(test, feature = "testing"))]
+#[path = "../../tests/support/index_check/read_counts.rs"]
+mod check;
+
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
@@ -85,14 +89,6 @@ impl ReadCounts {
         Ok(counts)
     }
 
-    /// Reads all stored counts.
-    pub(super) fn stored_all(read: &dyn Read, place: &[u8]) -> Result<Self, StoreError> {
-        let mut counts = Self::default();
-        let (from, to) = keys::index::read_counts(place);
-        counts.read(read, from, to)?;
-        Ok(counts)
-    }
-
     /// Loads the stored counts with keys in `[from, to)`.
     fn read(&mut self, read: &dyn Read, from: Bytes, to: Bytes) -> Result<(), StoreError> {
         for page in scan_pages(read, Table::Index, (from, to), PAGE) {
@@ -149,17 +145,6 @@ impl ReadCounts {
             }
         }
         Ok(())
-    }
-
-    /// The number of keys that these counts take when stored, including the `MARK` key.
-    pub(super) fn keys(&self) -> u64 {
-        1 + self.0.len() as u64
-    }
-
-    /// Removes counts of zero.
-    pub(super) fn without_zeros(mut self) -> Self {
-        self.0.retain(|_, cursors| *cursors != 0);
-        self
     }
 }
 

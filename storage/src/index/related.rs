@@ -2,7 +2,9 @@
 //! Every write of an entry updates them, so that a client can ask for a thread, or for a single
 //! message with its current text, without the entries in between.
 
-mod check;
+#[cfg(any(test, feature = "testing"))]
+#[path = "../../tests/support/index_check/related.rs"]
+pub(super) mod check;
 mod messages;
 mod recalled;
 #[cfg(test)]
@@ -15,7 +17,6 @@ use folkmoot_wire::limits::threads::{REPLIERS, REPLIERS_SEARCHED};
 use folkmoot_wire::proto::{Head, Kind, StoredThread, Thread};
 use folkmoot_wire::{limits, without};
 
-pub(super) use check::check;
 pub use messages::{messages, messages_from};
 use recalled::After;
 pub use recalled::{Recalled, recalled_entries, without_recalled};

@@ -7,7 +7,6 @@ use bytes::Bytes;
 use folkmoot_wire::row;
 
 use super::place_of;
-use super::walk::each;
 use crate::{Batch, Direction, Op, Read, StoreError, Table, value};
 
 /// The keys of tombstones in table Rows, in `[from, to)` and at most `limit`. A tombstone says that
@@ -108,29 +107,4 @@ impl<'a> Tombstones<'a> {
         }
         Ok(self.read.get(Table::Gone, key)?.is_some())
     }
-}
-
-/// Compares the tombstones with the rows of a store. Returns a description of the first
-/// difference.
-pub(super) fn check(read: &dyn Read) -> Result<Option<String>, StoreError> {
-    let (mut wanted, mut held, mut wrong) = (0, 0, None);
-    each(read, Table::Rows, |key, stored| {
-        if may_be(key) && is_tombstone(stored) {
-            wanted += 1;
-            if read.get(Table::Gone, key)?.is_none() {
-                wrong.get_or_insert_with(|| format!("the index lacks the tombstone {key:02x?}"));
-            }
-        }
-        Ok(())
-    })?;
-    each(read, Table::Gone, |_, _| {
-        held += 1;
-        Ok(())
-    })?;
-    if wrong.is_none() && held != wanted {
-        wrong = Some(format!(
-            "the index has {held} tombstones, the rows give {wanted}"
-        ));
-    }
-    Ok(wrong)
 }

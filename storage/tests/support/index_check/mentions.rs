@@ -8,8 +8,8 @@ use folkmoot_wire::{UserId, limits};
 
 use super::record::Record;
 use super::{mentioned, users};
+use crate::index::check::each;
 use crate::index::outline::{Outline, entry_of};
-use crate::index::walk::each;
 use crate::{Place, Read, StoreError, Table, keys};
 
 /// Compares the records of a store with its entries. Returns a description of the first

@@ -3,10 +3,10 @@
 use bytes::Bytes;
 
 use super::read_counts::ReadCounts;
+use super::tombstones::{is_tombstone, may_be};
 use super::update::{Counts, read_member_counts};
-use super::walk::each;
-use super::{Standing, member_of, mentions, read_counts, related, tombstones};
-use crate::{Place, Read, StoreError, Table, keys};
+use super::{Standing, member_of, mentions, read_counts, related};
+use crate::{Place, Read, StoreError, Table, keys, scan_pages};
 
 /// Compares the indexes of a store with its rows and entries. Returns the number of
 /// members, or a description of the first difference.
@@ -70,13 +70,13 @@ pub fn check_index(read: &dyn Read) -> Result<Result<u64, String>, StoreError> {
         ));
     }
     if wrong.is_none() {
-        wrong = mentions::check(read)?;
+        wrong = mentions::check::check(read)?;
     }
     if wrong.is_none() {
-        wrong = related::check(read)?;
+        wrong = related::check::check(read)?;
     }
     if wrong.is_none() {
-        wrong = tombstones::check(read)?;
+        wrong = check_tombstones(read)?;
     }
     Ok(wrong.map_or(Ok(members), Err))
 }
@@ -114,4 +114,43 @@ fn wrong_read_counts(
     Ok((stored != wanted).then(|| {
         format!("{place:02x?} has the read counts {wanted:?}, but the index has {stored:?}")
     }))
+}
+
+/// Compares the tombstones with the rows of a store. Returns a description of the first
+/// difference.
+fn check_tombstones(read: &dyn Read) -> Result<Option<String>, StoreError> {
+    let (mut wanted, mut held, mut wrong) = (0, 0, None);
+    each(read, Table::Rows, |key, stored| {
+        if may_be(key) && is_tombstone(stored) {
+            wanted += 1;
+            if read.get(Table::Gone, key)?.is_none() {
+                wrong.get_or_insert_with(|| format!("the index lacks the tombstone {key:02x?}"));
+            }
+        }
+        Ok(())
+    })?;
+    each(read, Table::Gone, |_, _| {
+        held += 1;
+        Ok(())
+    })?;
+    if wrong.is_none() && held != wanted {
+        wrong = Some(format!(
+            "the index has {held} tombstones, the rows give {wanted}"
+        ));
+    }
+    Ok(wrong)
+}
+
+/// Calls `visit` with each key and value of the table, in order.
+pub(super) fn each(
+    read: &dyn Read,
+    table: Table,
+    mut visit: impl FnMut(&Bytes, &Bytes) -> Result<(), StoreError>,
+) -> Result<(), StoreError> {
+    for page in scan_pages(read, table, keys::whole_table(), 1_024) {
+        for (key, value) in &page? {
+            visit(key, value)?;
+        }
+    }
+    Ok(())
 }

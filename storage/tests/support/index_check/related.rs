@@ -6,8 +6,8 @@ use bytes::Bytes;
 use folkmoot_wire::proto::Kind;
 
 use super::Refers;
+use crate::index::check::each;
 use crate::index::outline::{Outline, entry_of};
-use crate::index::walk::each;
 use crate::keys::related::Related;
 use crate::{Place, Read, StoreError, Table, keys, scan_pages};
 
