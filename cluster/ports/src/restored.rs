@@ -1,7 +1,7 @@
 //! What the services must know about a cluster that was restored from a backup.
 
 pub use folkmoot_replication::meta::PAUSED;
-use folkmoot_replication::meta::UPGRADED_TO_18;
+use folkmoot_replication::meta::{LIVE_SINCE, UPGRADED_TO_18};
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault, NodeId};
@@ -28,6 +28,12 @@ pub fn setting<'a>(state: &'a MetaState, key: &str) -> &'a str {
 #[must_use]
 pub fn is_paused(state: &MetaState) -> bool {
     !setting(state, PAUSED).is_empty()
+}
+
+/// When the cluster went live after its last restore; 0: never. This is its fencing token.
+#[must_use]
+pub fn live_since_ms(state: &MetaState) -> u64 {
+    setting(state, LIVE_SINCE).parse().unwrap_or(0)
 }
 
 /// Checks that the cluster may call other systems.

@@ -248,7 +248,7 @@ pub(crate) fn brief(running: &Running) -> NodeReport {
             failure: running.backups.failure().map(|(why, _)| why),
             age_ms: backup.age_ms,
             checked_age_ms: backup.checked_age_ms,
-            is_replaced: running.backups.is_replaced(),
+            is_replaced: running.backups.is_replaced() || running.node.is_replaced(),
         },
         archive_failures: cluster.archive_failures(),
         archive_loss: (running.archive.as_ref())

@@ -482,6 +482,7 @@ async fn open(
     tasks.extend(renewals.flatten());
     let bucket = Arc::new(BucketWatch::default());
     tasks.extend(media::watch_bucket(&node, &bucket));
+    tasks.extend(media::watch_owner(&node));
     tasks.push(peer_search.start(Arc::clone(&node)));
     if let (Some((udp, tcp)), Some(zone)) = (dns, config.zone()?) {
         let answers = folkmoot_dns::serve(udp, tcp, zone, Arc::clone(&steering));

@@ -3,11 +3,10 @@
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use async_trait::async_trait;
 use folkmoot_backup::host::Serving;
-use folkmoot_backup::settings::Settings;
 use folkmoot_cluster::deps::{Parts, StartError};
 use folkmoot_cluster::join::Joining;
 use folkmoot_cluster::server::RpcServer;
@@ -18,15 +17,12 @@ use folkmoot_media::{Media, MediaOptions};
 use folkmoot_moderation::Moderation;
 use folkmoot_ports::moderation::ModerationService;
 use folkmoot_ports::push::{PushPort, PushService};
-use folkmoot_ports::restored::is_paused;
 use folkmoot_ports::signals::SignalPort;
-use folkmoot_ports::{ClockPort, ClusterPort, MediaService, PlacementPort};
+use folkmoot_ports::{ClusterPort, MediaService};
 use folkmoot_push::{Push, PushOptions};
-use folkmoot_replication::meta::creators::Credential;
 use folkmoot_search::{NodeSearch, SearchOptions};
 use folkmoot_storage::StoreError;
 use folkmoot_transport::{Listener, PeerKind};
-use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault, NodeId, UserId};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
@@ -61,28 +57,6 @@ pub struct Removed;
 /// The message that explains why a node of a replaced cluster serves nobody.
 pub const REPLACED: &str = "a restored cluster has replaced this one, so no backup would have what is written here: `folkmoot doctor` says what to do";
 
-/// How long a response from the backup storage counts as proof that no restored cluster has
-/// replaced this one.
-const PROOF_MS: u64 = 60_000;
-
-/// Whether no restored cluster can have taken over the bucket: the backup has shown that recently,
-/// or the cluster writes no backup.
-fn is_bucket_owned(state: &MetaState, confirmed_ms: u64, now_ms: u64) -> bool {
-    now_ms.abs_diff(confirmed_ms) < PROOF_MS
-        || Settings::of(state).is_none_or(|backup| backup.series.is_none())
-}
-
-/// Whether the node must delete nothing in the bucket until the backup shows that no restored
-/// cluster has replaced this one. It last showed that at `confirmed_ms`. False if the backup is
-/// paused, because it may never be read again, and in a restored cluster that is not live yet,
-/// whose deletions are blocked separately.
-fn awaits_proof(state: &MetaState, confirmed_ms: u64, now_ms: u64) -> bool {
-    let backup = Credential::Backup(state.backup_by.as_ref());
-    !is_bucket_owned(state, confirmed_ms, now_ms)
-        && !is_paused(state)
-        && backup.check(state, now_ms).is_ok()
-}
-
 /// A running node.
 pub struct Node {
     /// Works with the other nodes.
@@ -103,8 +77,6 @@ pub struct Node {
     removed: CancellationToken,
     replaced: CancellationToken,
     is_unconfirmed: Arc<AtomicBool>,
-    /// When the backup last showed that this cluster is not replaced.
-    confirmed_ms: Arc<AtomicU64>,
     stop: CancellationToken,
     tasks: TaskTracker,
 }
@@ -154,25 +126,6 @@ impl Node {
         let edge = Edge::new(cluster_port, parts.auth, options);
         let edge_port = Arc::downgrade(&edge);
         let server = cluster.start(edge_port, parts.joining).await?;
-        let confirmed_ms = Arc::new(AtomicU64::new(0));
-        let (port, proof) = (Arc::clone(&cluster.cluster_port), Arc::clone(&confirmed_ms));
-        let owns_bucket = move || {
-            let proof_ms = proof.load(Ordering::Relaxed);
-            is_bucket_owned(port.placement().state(), proof_ms, port.wall_ms())
-        };
-        if let Some((media, _)) = &media
-            && media.objects().is_shared()
-        {
-            // The reference is weak, because the cluster owns the archive, which shares this fence.
-            let port = Arc::downgrade(&cluster.cluster_port);
-            let proof = Arc::clone(&confirmed_ms);
-            media.objects().fence().keep_all_while(move || {
-                port.upgrade().is_none_or(|port| {
-                    let (placement, proof_ms) = (port.placement(), proof.load(Ordering::Relaxed));
-                    awaits_proof(placement.state(), proof_ms, port.wall_ms())
-                })
-            });
-        }
         let node = Arc::new(Self {
             pushing: push.as_ref().map(|push| push.run(&cluster.consumers)),
             push,
@@ -180,7 +133,7 @@ impl Node {
             edge: Opaque::new(edge),
             clean_media: media
                 .as_ref()
-                .map(|(media, _)| media.keep_clean(purge_every, owns_bucket)),
+                .map(|(media, _)| media.keep_clean(purge_every)),
             media,
             search,
             moderation: Opaque::new(moderation),
@@ -188,7 +141,6 @@ impl Node {
             removed: CancellationToken::new(),
             replaced: CancellationToken::new(),
             is_unconfirmed: Arc::new(AtomicBool::new(parts.is_unconfirmed)),
-            confirmed_ms,
             stop: CancellationToken::new(),
             tasks: TaskTracker::new(),
         });
@@ -277,18 +229,6 @@ impl Node {
 
 #[async_trait]
 impl Serving for Node {
-    fn confirm(&self, at_ms: u64) {
-        let former_ms = self.confirmed_ms.swap(at_ms, Ordering::Relaxed);
-        // Compare with the current time: the former proof may have expired during a slow read.
-        if self.cluster.wall_ms().abs_diff(former_ms) >= PROOF_MS
-            && let Some((media, _)) = &self.media
-            && media.objects().is_shared()
-        {
-            let media = Arc::clone(media);
-            self.spawn(async move { media.store_withdrawals().await });
-        }
-    }
-
     fn set_lease(&self, end_ms: u64) {
         self.edge.set_lease(end_ms);
         if let Some(push) = &self.push {
@@ -301,6 +241,9 @@ impl Serving for Node {
             return;
         }
         self.replaced.cancel();
+        tracing::error!(
+            "a restored cluster has replaced this one, so this node sends its users away"
+        );
         if let Some((media, _)) = &self.media {
             media.objects().fence().close();
         }

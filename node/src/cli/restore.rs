@@ -114,7 +114,7 @@ pub(super) async fn go_live(api: &AdminClient, flags: &Flags) -> anyhow::Result<
     let accepts_loss = flags.accept_loss;
     match accepts_loss {
         true => note!("Giving the original cluster 10 seconds to send its users away"),
-        false => note!("Checking that the original cluster has stopped. This can take 85 seconds"),
+        false => note!("Checking that the original cluster has stopped. This can take 90 seconds"),
     }
     let request = GoLiveRequest {
         accept_loss: accepts_loss,

@@ -3,9 +3,8 @@
 //! others from deleting objects that it may need.
 
 use folkmoot_backup::calendar::DAY_MS;
-use folkmoot_backup::settings::live_since_ms;
 use folkmoot_object_store::{Listed, ObjectError};
-use folkmoot_ports::restored::{PAUSED, setting};
+use folkmoot_ports::restored::{PAUSED, live_since_ms, setting};
 use folkmoot_wire::proto::MetaState;
 use futures_util::TryStreamExt;
 

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use folkmoot_backup::archive::{Copies, PartCopy};
 use folkmoot_backup::calendar::format_rfc3339;
-use folkmoot_backup::settings::{Settings, live_since_ms};
+use folkmoot_backup::settings::Settings;
 use folkmoot_cluster::Cluster;
 use folkmoot_object_store::ObjectError;
 use folkmoot_ports::archive::PartName;
-use folkmoot_ports::restored::check_live;
+use folkmoot_ports::restored::{check_live, live_since_ms};
 use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault};
 use tokio::time::{Instant, sleep};
@@ -21,7 +21,7 @@ use super::same_bucket::no_bucket;
 /// Maximum number of groups that the error message lists as examples.
 const NAMED_GROUPS: usize = 10;
 /// How long a purge waits for the fence to allow deletions. A node that has just started must first
-/// read its backup and check for a copy.
+/// check for a copy of the cluster.
 const FENCE_WAIT: Duration = Duration::from_secs(6);
 /// Interval between checks of the fence during that wait.
 const FENCE_PAUSE: Duration = Duration::from_millis(100);

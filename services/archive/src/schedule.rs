@@ -7,11 +7,11 @@ use std::time::Duration;
 
 use folkmoot_backup::calendar::WEEK_MS;
 use folkmoot_backup::catalog::Catalog;
-use folkmoot_backup::settings::{Settings, live_since_ms};
+use folkmoot_backup::settings::Settings;
 use folkmoot_cluster::Cluster;
 use folkmoot_data_folder::Folder;
 use folkmoot_ports::archive::setting_of;
-use folkmoot_ports::restored::is_paused;
+use folkmoot_ports::restored::{is_paused, live_since_ms};
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::MetaState;
 use serde::{Deserialize, Serialize};

@@ -23,7 +23,7 @@ use folkmoot_cluster::questions;
 use folkmoot_consensus::Sequencer;
 use folkmoot_data_folder::Folder;
 use folkmoot_media::Media;
-use folkmoot_ports::restored::{is_paused, setting};
+use folkmoot_ports::restored::{is_paused, live_since_ms, setting};
 use folkmoot_replication::meta::creators::Credential;
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, UserId};
@@ -211,7 +211,7 @@ impl Backups {
     /// Opens the backup to write it.
     async fn open(&self, settings: &Settings) -> anyhow::Result<Repository> {
         let repository = settings.open().await?;
-        let since_ms = settings::live_since_ms(self.node.cluster.view.placement().state());
+        let since_ms = live_since_ms(self.node.cluster.view.placement().state());
         live::claim(&repository, since_ms).await?;
         self.check_copies(settings, &repository, since_ms).await?;
         Ok(repository)

@@ -5,14 +5,15 @@ use std::time::Duration;
 
 use folkmoot_cluster::Cluster;
 use folkmoot_media::Media;
-use folkmoot_object_store::Listed;
+use folkmoot_object_store::{Listed, ObjectError};
+use folkmoot_ports::restored::live_since_ms;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep_until};
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::calendar::{DAY_MS, format_rfc3339};
+use crate::file_owner::claim_if_unused;
 use crate::folder_copies::{FOLDER, Place, Runs};
-use crate::settings::live_since_ms;
 
 const RENEW_EVERY: Duration = Duration::from_secs(60);
 /// Delay before a failed renewal is retried.
@@ -59,8 +60,8 @@ impl CopyWatch {
             let mut has_kept = true;
             loop {
                 if due <= Instant::now() && may_write() {
-                    // Include the time of going live in the folder name: a restored cluster and its
-                    // original are kept apart by other guards.
+                    // Include the time of going live in the folder name: the fencing tokens keep a
+                    // restored cluster and its original apart.
                     let since_ms = live_since_ms(cluster.view.placement().state());
                     let place = Place {
                         objects: &objects,
@@ -68,12 +69,8 @@ impl CopyWatch {
                         silence: SILENCE,
                         now_ms: cluster.wall_ms(),
                     };
-                    match runs.renew(&place).await {
-                        Ok(copies) => {
-                            for ended in &copies.stopped {
-                                let _ = objects.delete(&ended.name).await;
-                            }
-                            let copy = copies.running.into_iter().min_by_key(|it| it.changed_ms);
+                    match find_copy(&runs, &place, (&cluster_id, since_ms)).await {
+                        Ok(copy) => {
                             let keeps = copy.is_some();
                             fence.keep_all(keeps);
                             self.note(copy);
@@ -110,4 +107,21 @@ impl CopyWatch {
             _ => {}
         }
     }
+}
+
+/// Renews this node's run, and returns an object that reveals another running cluster which no
+/// fencing token keeps out. `cluster` is this cluster's id and its token.
+async fn find_copy(
+    runs: &Arc<Runs>,
+    place: &Place<'_>,
+    cluster: (&str, u64),
+) -> Result<Option<Listed>, ObjectError> {
+    let copies = runs.renew(place).await?;
+    for ended in &copies.stopped {
+        let _ = place.objects.delete(&ended.name).await;
+    }
+    let rival =
+        claim_if_unused(place.objects, cluster, place.now_ms.saturating_sub(DAY_MS)).await?;
+    let running = copies.running.into_iter().chain(rival);
+    Ok(running.min_by_key(|it| it.changed_ms))
 }

@@ -41,9 +41,6 @@ pub trait Archive: Send + Sync {
 /// replaced its own. Times are in milliseconds since 1970.
 #[async_trait]
 pub trait Serving: Send + Sync {
-    /// Records that at `at_ms`, the backup showed that no restored cluster has replaced this one.
-    fn confirm(&self, at_ms: u64);
-
     /// Lets the edge serve until `end_ms`. With 0, it does not serve, and pushes wait too.
     fn set_lease(&self, end_ms: u64);
 

@@ -15,6 +15,7 @@ mod contents;
 pub mod copy_watch;
 pub mod ended_access;
 pub mod erased;
+pub mod file_owner;
 pub mod files;
 pub mod folder_copies;
 pub mod host;

@@ -35,7 +35,7 @@ struct Live {
 /// A restored cluster has taken over the backup, at this time.
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "a cluster that was restored from this backup went live at {}, so this older one no longer saves into it. Stop its nodes, and let them join the restored cluster with empty data folders; first export what users have written here since. If this cluster is the real one, stop the other, begin a backup at an empty place with `folkmoot backup URL`, and restart these nodes",
+    "a cluster that was restored from this backup went live at {}, so this older one no longer saves into it. Stop its nodes, and let them join the restored cluster with empty data folders; first export what users have written here since. If this cluster is the real one, `folkmoot doctor` says what to do",
     format_rfc3339(*.0)
 )]
 pub struct Replaced(pub u64);

@@ -78,11 +78,6 @@ impl Settings {
     }
 }
 
-/// When the cluster went live after its last restore; 0: never.
-pub fn live_since_ms(state: &MetaState) -> u64 {
-    setting(state, LIVE_SINCE).parse().unwrap_or(0)
-}
-
 /// Changes a setting of the cluster, and waits until this node has it.
 pub async fn set(cluster: &Cluster, key: &str, value: String) -> Result<(), Fault> {
     let key = key.to_owned();

@@ -49,9 +49,11 @@ use std::path::PathBuf;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
+use folkmoot_object_store::ClusterState;
 use folkmoot_ports::ClusterPort;
-use folkmoot_ports::restored::{is_paused, shares_files};
+use folkmoot_ports::restored::{is_paused, live_since_ms, shares_files};
 use folkmoot_replication::meta::setting_creators::BUCKET_KEYS;
+use folkmoot_wire::proto::MetaState;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, UserId};
 use moka::future::Cache;
 use tokio::sync::Semaphore;
@@ -159,6 +161,19 @@ impl fmt::Debug for Media {
     }
 }
 
+/// What the fence of the store must know about a cluster with this meta state.
+fn cluster_state(state: &MetaState, now_ms: u64) -> ClusterState {
+    match is_paused(state) {
+        true => ClusterState::Restored {
+            shares_store: shares_files(state),
+        },
+        false => ClusterState::Live {
+            token: live_since_ms(state),
+            now_ms,
+        },
+    }
+}
+
 impl Media {
     /// Opens the service.
     ///
@@ -182,11 +197,9 @@ impl Media {
             Arc::clone(options.objects.fence()),
             Arc::downgrade(&cluster_port),
         );
-        fence.close_while(move || {
-            port.upgrade().is_none_or(|port| {
-                let placement = port.placement();
-                is_paused(placement.state()) && shares_files(placement.state())
-            })
+        fence.follow(move || match port.upgrade() {
+            Some(port) => cluster_state(port.placement().state(), port.wall_ms()),
+            None => ClusterState::Restored { shares_store: true },
         });
         let records_in = |objects: Objects| {
             let listed = (!objects.is_shared()).then(|| Arc::clone(&inventory));
@@ -235,32 +248,17 @@ impl Media {
     }
 
     /// Repairs the replicas of files and deletes unused files, until the handle is dropped.
-    /// Searches for unused files hourly, or at the interval `every` if that is shorter. Leaves a
-    /// bucket alone unless `owns_bucket`, because it may hold the files of a restored cluster.
-    /// While the backup is paused, it still deletes recalled files there.
-    pub fn keep_clean(
-        self: &Arc<Self>,
-        every: Duration,
-        owns_bucket: impl Fn() -> bool + Send + Sync + 'static,
-    ) -> AbortOnDropHandle<()> {
+    /// Searches for unused files hourly, or at the interval `every` if that is shorter.
+    pub fn keep_clean(self: &Arc<Self>, every: Duration) -> AbortOnDropHandle<()> {
         let media = Arc::clone(self);
         AbortOnDropHandle::new(tokio::spawn(async move {
             let searches = async {
                 loop {
                     tokio::time::sleep(every.min(SEARCH_INTERVAL)).await;
-                    let now_ms = media.cluster_port.wall_ms();
-                    if media.records.objects.is_shared() && !owns_bucket() {
-                        media.delete_abandoned_uploads(now_ms);
-                        Box::pin(media.delete_recalled_if_backup_is_paused(now_ms)).await;
-                    } else {
-                        media.delete_unused(now_ms).await;
-                    }
+                    media.delete_unused(media.cluster_port.wall_ms()).await;
                 }
             };
-            tokio::join!(
-                Box::pin(searches),
-                Box::pin(media.repair_forever(&owns_bucket))
-            );
+            tokio::join!(Box::pin(searches), Box::pin(media.repair_forever()));
         }))
     }
 

@@ -113,8 +113,8 @@ impl Records {
         checked.map_err(|error| failed(&error))
     }
 
-    /// Whether all files must be kept, because a copied or restored cluster may need them. Recalled
-    /// files then stay in the store, but cannot be read.
+    /// Whether all files must be kept, because a copy of the cluster may need them. Recalled files
+    /// then stay in the store, but cannot be read.
     pub(crate) fn is_keeping_all(&self) -> bool {
         self.objects.fence().keeps_all()
     }

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::time::Duration;
 
 use folkmoot_ports::media::{RECORD, file_of_object};
+use folkmoot_ports::restored::is_paused;
 use folkmoot_wire::proto::{MediaStarted, ReplicaState, media_request};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, ShardId};
 use futures_util::future::{FutureExt, join_all};
@@ -67,7 +68,7 @@ async fn paced(step: impl Future<Output = ()>) {
 
 impl Media {
     /// Runs the loop that repairs the replicas of this node's files. Never returns.
-    pub(crate) async fn repair_forever(&self, owns_bucket: &(impl Fn() -> bool + Sync)) {
+    pub(crate) async fn repair_forever(&self) {
         let port = &self.cluster_port;
         let other_nodes = || {
             let mut nodes: Vec<NodeId> = port.placement().nodes().map(|(id, _)| id).collect();
@@ -94,7 +95,9 @@ impl Media {
                 self.find_moved_groups().await;
                 homes_at = Instant::now() + HOMES_EVERY;
             }
-            if !self.inventory.is_empty() && (self.before_bucket.is_none() || owns_bucket()) {
+            // Until a restored cluster is live, the files in its folder may be those of its original.
+            let waits = self.before_bucket.is_some() && is_paused(port.placement().state());
+            if !self.inventory.is_empty() && !waits {
                 self.repair().await;
                 if scans {
                     self.scrub(port.wall_ms() / 3_600_000).await;

@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use folkmoot_ports::restored;
-use folkmoot_replication::meta::creators::Credential;
 use folkmoot_wire::proto::{Head, MetaState, NodeRecord, StoredObject};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ObjectId, limits};
@@ -53,19 +52,15 @@ fn unused_before(now_ms: u64) -> u64 {
 }
 
 impl Media {
-    pub(crate) fn delete_abandoned_uploads(&self, now_ms: u64) {
-        if let Err(error) = self.uploads.delete_untouched(unused_before(now_ms)) {
-            tracing::warn!(%error, "cannot delete abandoned uploads");
-        }
-    }
-
     /// Runs one search for unused files of this node, and deletes them. With S3, also covers the
     /// files of nodes that have left the cluster. `now_ms` is in milliseconds since 1970.
     pub async fn delete_unused(&self, now_ms: u64) {
         if self.records.check_writable().is_err() {
             return;
         }
-        self.delete_abandoned_uploads(now_ms);
+        if let Err(error) = self.uploads.delete_untouched(unused_before(now_ms)) {
+            tracing::warn!(%error, "cannot delete abandoned uploads");
+        }
         let placement = self.cluster_port.placement();
         let state = placement.state();
         // A trial restore or a copy may share its bucket with the real cluster.
@@ -80,24 +75,6 @@ impl Media {
         }
         if let Err(fault) = self.drop_orphaned_withdrawals().await {
             tracing::warn!(%fault, "cannot check the records of withdrawn files");
-        }
-    }
-
-    /// The search for a bucket that a restored cluster may use too. A paused backup may never
-    /// answer again, so the files of recalled and deleted messages do not wait for it. Files that
-    /// no message names stay, because they may belong to the restored cluster.
-    pub(crate) async fn delete_recalled_if_backup_is_paused(&self, now_ms: u64) {
-        let placement = self.cluster_port.placement();
-        let state = placement.state();
-        let backup = Credential::Backup(state.backup_by.as_ref());
-        if backup.check(state, now_ms).is_ok()
-            || restored::is_paused(state)
-            || self.records.check_deletable().is_err()
-        {
-            return;
-        }
-        for owner in self.searched_owners(state, now_ms) {
-            self.search_owner(owner, 0).await;
         }
     }
 

@@ -86,7 +86,7 @@ impl Media {
     }
 
     /// Asks the node that received the upload (the owner) for a file's record, and returns it if
-    /// the file is withdrawn. An owner that must keep all files for a copied or restored cluster
+    /// the file is withdrawn. An owner that must keep all files for a copy of the cluster
     /// records withdrawals only locally. So this node asks if it must keep all files too. It always
     /// asks about the files of a self group: no log shows that a profile picture was removed, and
     /// the owner may be the only node that keeps all files.

@@ -1,11 +1,19 @@
 //! Decides whether this node may change a folder or bucket that another cluster may use too. Every
-//! write and every deletion of [`Objects`](crate::Objects) asks the fence, which sends no request.
+//! write and every deletion of [`Objects`](crate::Objects) must pass the fence. A cluster that finds
+//! a higher [fencing token](crate::Tokens) than its own changes nothing any more.
+
+#[cfg(test)]
+mod tests;
 
 use std::fmt;
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::time::Duration;
 
-use crate::{ObjectError, Result};
+use crate::{ObjectError, Result, Tokens};
+
+/// How long one read of the tokens lets changes pass, counted from the start of that read.
+const LEASE_MS: u64 = 3_000;
 
 /// Why a [`Fence`] refuses a change. Users may see these texts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -18,31 +26,61 @@ pub enum Fenced {
     Replaced,
     #[error("the server deletes no file while a copy of it may use the same files")]
     Copied,
-    #[error(
-        "the server deletes no file until it can read its backup, which shows whether a restored server uses the same files"
-    )]
-    MayBeReplaced,
+}
+
+/// What a [`Fence`] must know about its own cluster.
+#[derive(Debug, Clone, Copy)]
+pub enum ClusterState {
+    /// The cluster was restored, and is not live yet. With `shares_store`, its original may still
+    /// use the folder or bucket.
+    Restored { shares_store: bool },
+    /// The cluster has this fencing token. `now_ms` is the wall clock: a monotonic clock would not
+    /// end a lease while the machine is suspended.
+    Live { token: u64, now_ms: u64 },
 }
 
 /// Refuses writes and deletions of objects that could harm another cluster. A node has one fence
-/// for its uploaded files and its archive. A new fence allows everything.
+/// for its uploaded files and its archive. The default fence allows everything.
 #[derive(Default)]
 pub struct Fence {
-    is_not_live: OnceLock<Box<dyn Fn() -> bool + Send + Sync>>,
-    may_be_replaced: OnceLock<Box<dyn Fn() -> bool + Send + Sync>>,
-    is_replaced: AtomicBool,
+    tokens: Vec<Tokens>,
+    cluster: OnceLock<Box<dyn Fn() -> ClusterState + Send + Sync>>,
+    /// The highest token that this node has found.
+    highest: AtomicU64,
+    /// When the last successful read of the tokens began, in milliseconds since 1970.
+    read_ms: AtomicU64,
+    is_closed: AtomicBool,
     keeps_all: AtomicBool,
 }
 
 impl Fence {
-    /// Refuses all changes whenever `is_not_live` returns true. Only the first call counts.
-    pub fn close_while(&self, is_not_live: impl Fn() -> bool + Send + Sync + 'static) {
-        self.is_not_live.get_or_init(|| Box::new(is_not_live));
+    /// Creates a fence that obeys the tokens of all stores in which the node has files.
+    #[must_use]
+    pub fn new(tokens: Vec<Tokens>) -> Self {
+        Self {
+            tokens,
+            ..Self::default()
+        }
+    }
+
+    /// The tokens of each store.
+    #[must_use]
+    pub fn tokens(&self) -> &[Tokens] {
+        &self.tokens
+    }
+
+    /// Makes the fence ask `cluster` for the cluster's current state. Only the first call counts.
+    pub fn follow(&self, cluster: impl Fn() -> ClusterState + Send + Sync + 'static) {
+        self.cluster.get_or_init(|| Box::new(cluster));
+    }
+
+    fn cluster_state(&self) -> Option<ClusterState> {
+        self.cluster.get().map(|cluster| cluster())
     }
 
     /// Refuses all changes from now on, because a restored cluster has replaced this one.
     pub fn close(&self) {
-        self.is_replaced.store(true, Ordering::Relaxed);
+        self.is_closed.store(true, Ordering::Relaxed);
     }
 
     /// Refuses deletions while `keeps` is true, because a copy of the cluster may need any object.
@@ -50,51 +88,89 @@ impl Fence {
         self.keeps_all.store(keeps, Ordering::Relaxed);
     }
 
-    /// Refuses deletions whenever `may_be_replaced` returns true, because a restored cluster may
-    /// need any object. Only the first call counts.
-    pub fn keep_all_while(&self, may_be_replaced: impl Fn() -> bool + Send + Sync + 'static) {
-        self.may_be_replaced
-            .get_or_init(|| Box::new(may_be_replaced));
-    }
-
-    /// Whether [`keep_all`](Self::keep_all) or [`keep_all_while`](Self::keep_all_while) refuses
-    /// deletions now.
+    /// Whether [`keep_all`](Self::keep_all) refuses deletions now.
     #[must_use]
     pub fn keeps_all(&self) -> bool {
-        self.reason_to_keep().is_some()
+        self.keeps_all.load(Ordering::Relaxed)
     }
 
-    fn reason_to_keep(&self) -> Option<Fenced> {
-        if self.keeps_all.load(Ordering::Relaxed) {
-            return Some(Fenced::Copied);
+    /// Reads the highest token of all stores; 0 if there is none.
+    ///
+    /// # Errors
+    /// When a store fails.
+    pub async fn highest_token(&self) -> Result<u64> {
+        let mut highest = 0;
+        for tokens in &self.tokens {
+            highest = highest.max(tokens.highest().await?);
         }
-        let may_be_replaced = self.may_be_replaced.get()?;
-        may_be_replaced().then_some(Fenced::MayBeReplaced)
+        Ok(highest)
     }
 
-    /// Checks that a write would pass.
+    /// Writes `token` into all stores, and waits until the fences of all clusters with a lower
+    /// token refuse changes.
+    ///
+    /// # Errors
+    /// When a store fails.
+    pub async fn take_over(&self, token: u64) -> Result<()> {
+        for tokens in &self.tokens {
+            tokens.add(token).await?;
+        }
+        tokio::time::sleep(Duration::from_millis(LEASE_MS)).await;
+        Ok(())
+    }
+
+    /// Reads the tokens, unless the lease of the last read still holds.
+    ///
+    /// # Errors
+    /// When a store fails.
+    pub async fn renew_lease(&self) -> Result<()> {
+        let Some(ClusterState::Live { now_ms, .. }) = self.cluster_state() else {
+            return Ok(());
+        };
+        let age_ms = now_ms.checked_sub(self.read_ms.load(Ordering::Acquire));
+        if age_ms.is_some_and(|age_ms| age_ms < LEASE_MS) {
+            return Ok(());
+        }
+        let highest = self.highest_token().await?;
+        self.highest.fetch_max(highest, Ordering::Relaxed);
+        self.read_ms.store(now_ms, Ordering::Release);
+        Ok(())
+    }
+
+    /// Checks that a write would pass, as far as this node knows. Sends no request.
     ///
     /// # Errors
     /// [`ObjectError::Fenced`] if it would not.
     pub fn check_write(&self) -> Result<()> {
-        if self.is_replaced.load(Ordering::Relaxed) {
-            return Err(ObjectError::Fenced(Fenced::Replaced));
-        }
-        match self.is_not_live.get() {
-            Some(is_not_live) if is_not_live() => Err(ObjectError::Fenced(Fenced::NotLive)),
-            _ => Ok(()),
+        let why = match self.cluster_state() {
+            _ if self.is_closed.load(Ordering::Relaxed) => Fenced::Replaced,
+            Some(ClusterState::Restored { shares_store: true }) => Fenced::NotLive,
+            Some(ClusterState::Live { token, .. })
+                if token < self.highest.load(Ordering::Relaxed) =>
+            {
+                Fenced::Replaced
+            }
+            _ => return Ok(()),
+        };
+        Err(ObjectError::Fenced(why))
+    }
+
+    /// Like [`check_write`](Self::check_write), for a deletion.
+    ///
+    /// # Errors
+    /// [`ObjectError::Fenced`] if it would not pass.
+    pub fn check_delete(&self) -> Result<()> {
+        match self.keeps_all() {
+            true => Err(ObjectError::Fenced(Fenced::Copied)),
+            false => self.check_write(),
         }
     }
 
-    /// Checks that a deletion would pass.
-    ///
-    /// # Errors
-    /// [`ObjectError::Fenced`] if it would not.
-    pub fn check_delete(&self) -> Result<()> {
-        match self.reason_to_keep() {
-            Some(why) => Err(ObjectError::Fenced(why)),
-            None => self.check_write(),
-        }
+    /// Lets a change pass if `check` allows it with a valid lease.
+    pub(crate) async fn pass(&self, check: fn(&Self) -> Result<()>) -> Result<()> {
+        check(self)?;
+        self.renew_lease().await?;
+        check(self)
     }
 }
 

@@ -4,6 +4,7 @@ mod deadlines;
 mod fence;
 #[cfg(test)]
 mod tests;
+mod tokens;
 mod transfer;
 
 use std::error::Error;
@@ -22,7 +23,8 @@ use object_store::{ObjectStore, ObjectStoreExt, RetryConfig};
 // Without its feature for TLS, object_store does not compile.
 use reqwest as _;
 
-pub use fence::{Fence, Fenced};
+pub use fence::{ClusterState, Fence, Fenced};
+pub use tokens::Tokens;
 use transfer::Transfers;
 
 /// Maximum number of retries of a request to S3.
@@ -320,7 +322,7 @@ impl Objects {
     /// # Errors
     /// When the folder or the server fails.
     pub async fn put(&self, name: &str, bytes: impl Into<Bytes>) -> Result<()> {
-        self.fence.check_write()?;
+        self.fence.pass(Fence::check_write).await?;
         match self.store.put(&Name::from(name), bytes.into().into()).await {
             Ok(_) => Ok(()),
             // For a write, "not found" means that the bucket is missing, not an object.
@@ -337,7 +339,7 @@ impl Objects {
     /// # Errors
     /// When the folder or the server fails. The file then still exists.
     pub async fn put_file(&self, name: &str, file: &Path) -> Result<()> {
-        self.fence.check_write()?;
+        self.fence.pass(Fence::check_write).await?;
         match &self.folder {
             Some(folder) => self.take_file(folder, name, file).await,
             None => self.send_file(name, file).await,
@@ -413,7 +415,7 @@ impl Objects {
     /// # Errors
     /// As [`Objects::get`].
     pub async fn copy(&self, from: &str, to: &str, size: u64) -> Result<()> {
-        self.fence.check_write()?;
+        self.fence.pass(Fence::check_write).await?;
         let to = Name::from(to);
         if self.is_shared() && size > S3_COPY_MAX {
             let read = |range| self.read(from, range);
@@ -427,7 +429,7 @@ impl Objects {
     /// # Errors
     /// When the folder or the server fails.
     pub async fn delete(&self, name: &str) -> Result<()> {
-        self.fence.check_delete()?;
+        self.fence.pass(Fence::check_delete).await?;
         match self
             .store
             .delete(&Name::from(name))

@@ -1,6 +1,4 @@
 use std::ops::Range;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -14,7 +12,7 @@ use object_store::memory::InMemory;
 
 use super::deadlines::WithDeadlines;
 use super::transfer::{PART, Transfers, part_size};
-use super::{Bucket, Fenced, Name, ObjectError, Objects, ROLE_VARIABLES, builder_with_role};
+use super::{Bucket, Name, ObjectError, Objects, ROLE_VARIABLES, builder_with_role};
 
 #[tokio::test]
 async fn a_folder_keeps_objects() -> Result<(), ObjectError> {
@@ -44,48 +42,6 @@ async fn a_folder_keeps_objects() -> Result<(), ObjectError> {
     names.sort();
     assert_eq!(names, ["7/copy", "7/small"]);
     Ok(())
-}
-
-#[tokio::test]
-async fn every_change_must_pass_the_fence() -> Result<(), ObjectError> {
-    let folder = tempfile::tempdir()?;
-    let objects = Objects::in_folder(folder.path())?;
-    objects.put("kept", "tea").await?;
-    let changes = async || {
-        let file = folder.path().join("upload");
-        std::fs::write(&file, "gin").unwrap();
-        [
-            objects.put("small", "gin").await,
-            objects.put_file("large", &file).await,
-            objects.copy("kept", "copy", 3).await,
-            objects.delete("kept").await,
-        ]
-    };
-    let refused = |why| Err(ObjectError::Fenced(why));
-    let (fence, is_live) = (objects.fence(), Arc::new(AtomicBool::new(false)));
-    let seen = Arc::clone(&is_live);
-    fence.close_while(move || !seen.load(Ordering::Relaxed));
-    assert_eq!(changes().await, [Fenced::NotLive; 4].map(refused));
-    assert_eq!(objects.get("small").await, Err(ObjectError::NotFound));
-
-    is_live.store(true, Ordering::Relaxed);
-    fence.keep_all(true);
-    let only_writes = [Ok(()), Ok(()), Ok(()), refused(Fenced::Copied)];
-    assert_eq!(changes().await, only_writes);
-
-    fence.keep_all(false);
-    let has_proof = Arc::new(AtomicBool::new(false));
-    let seen = Arc::clone(&has_proof);
-    fence.keep_all_while(move || !seen.load(Ordering::Relaxed));
-    let only_writes = [Ok(()), Ok(()), Ok(()), refused(Fenced::MayBeReplaced)];
-    assert_eq!(changes().await, only_writes);
-
-    has_proof.store(true, Ordering::Relaxed);
-    objects.delete("small").await?;
-    fence.close();
-    assert_eq!(changes().await, [Fenced::Replaced; 4].map(refused));
-    assert_eq!(objects.get("kept").await?, "tea");
-    objects.unfenced().delete("kept").await
 }
 
 /// A server that answers after so many seconds.

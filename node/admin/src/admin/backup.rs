@@ -21,7 +21,7 @@ use folkmoot_ops::api::backup::{
     BackupCheck, BackupPeriods, BackupPlace, BackupRound, BackupStatus, GoLiveRequest,
     IfBackupKnown, LiveCluster, NewBackup, NotedBackupCheck, RecoveryKeyCheck, StoppedBackup,
 };
-use folkmoot_ports::restored::{PAUSED, is_paused, setting, shares_files};
+use folkmoot_ports::restored::{PAUSED, is_paused, live_since_ms, setting, shares_files};
 use folkmoot_wire::{Code, Fault};
 use futures_util::future::join_all;
 
@@ -107,7 +107,7 @@ pub(super) async fn set(
     let key = PublicKey::parse(&public_key).map_err(refused)?;
     let created = create(&mut location, key, id).await;
     let repository = created.map_err(refused)?;
-    let since_ms = settings::live_since_ms(cluster.view.placement().state());
+    let since_ms = live_since_ms(cluster.view.placement().state());
     let unclaimed = original::check_unclaimed(&repository, since_ms, cluster.wall_ms());
     unclaimed.await.map_err(refused)?;
     let keeps_versions = repository.keeps_versions().await.map_err(refused)?;
@@ -347,40 +347,76 @@ async fn note_check(cluster: &Cluster) -> Result<(), Fault> {
     settings::set(cluster, CHECKED, cluster.wall_ms().to_string()).await
 }
 
-/// Returns the time to record if the cluster goes live now. It is always later than the previous
-/// time of going live.
-fn next_live_ms(cluster: &Cluster) -> u64 {
-    let former_ms = settings::live_since_ms(cluster.view.placement().state());
-    cluster.wall_ms().max(former_ms + 1)
-}
-
-/// Claims the backup for this cluster. Fails if another cluster may still be running, unless
-/// `accepts_loss` is set. Returns the time of the claim, if one was made.
-async fn take_over_backup(cluster: &Cluster, accepts_loss: bool) -> Result<Option<u64>, Fault> {
-    let Some(settings) = current(cluster).ok().filter(|it| it.series.is_some()) else {
-        return Ok(None);
+/// Fails if the original cluster may still be running. `backup` is the backup that it would write.
+async fn check_original_stopped(
+    admin: &Admin,
+    backup: Option<&Settings>,
+    (restored_ms, shares_files): (u64, bool),
+) -> Result<(), Fault> {
+    let node = &admin.running.node;
+    let (id, now_ms) = (&admin.running.identity.cluster, node.cluster.wall_ms());
+    let in_backup = async {
+        let Some(backup) = backup else { return Ok(()) };
+        original::check_stopped(backup, shares_files, restored_ms, now_ms).await
     };
-    let restored_ms: u64 = setting(cluster.view.placement().state(), PAUSED)
-        .parse()
-        .unwrap_or(0);
-    let shares_files = shares_files(cluster.view.placement().state());
-    let mut checked = Ok(());
-    if !accepts_loss {
-        checked =
-            original::check_stopped(&settings, shares_files, restored_ms, cluster.wall_ms()).await;
-    }
-    // The check is slow, so a second request may have succeeded meanwhile.
-    if !is_paused(cluster.view.placement().state()) {
-        return Err(conflict("this cluster is live already"));
-    }
-    checked.map_err(|error| {
+    let in_files = async {
+        let Some((media, _)) = &node.media else {
+            return Ok(());
+        };
+        original::check_files_unused(media.objects().fence(), id, restored_ms, now_ms).await
+    };
+    tokio::try_join!(in_backup, in_files).map(drop).map_err(|error| {
         conflict(format!(
             "{error:#}. Going live replaces that cluster: it loses its backup and sends its users away, what they have written since the restore is missing here, and this one deletes files in their common `media` or `s3_bucket`. A drill ends here. Otherwise stop that cluster and restore again, or repeat the command with --accept-loss"
         ))
-    })?;
-    let times = (restored_ms, next_live_ms(cluster));
-    let claimed = original::take_over(&settings, shares_files, accepts_loss, times);
-    claimed.await.map_err(refused)
+    })
+}
+
+/// Takes the backup and the file storage from the original cluster. Fails if that cluster may still
+/// be running, unless `accepts_loss` is set. Returns this cluster's fencing token, which is the time
+/// of going live, and whether the backup has it.
+async fn take_over(admin: &Admin, accepts_loss: bool) -> Result<(u64, bool), Fault> {
+    let node = &admin.running.node;
+    let placement = node.cluster.view.placement();
+    let state = placement.state();
+    let backup = Settings::of(state).filter(|settings| settings.series.is_some());
+    let fence = node
+        .media
+        .as_ref()
+        .map(|(media, _)| media.objects().fence());
+    let (restored_ms, shares_files) = (setting(state, PAUSED).parse(), shares_files(state));
+    let restored_ms = restored_ms.unwrap_or(0);
+    if !accepts_loss {
+        check_original_stopped(admin, backup.as_ref(), (restored_ms, shares_files)).await?;
+    }
+    // The check is slow, so a request to another node may have succeeded meanwhile.
+    if !is_paused(node.cluster.view.placement().state()) {
+        return Err(conflict("this cluster is live already"));
+    }
+    // Even `accepts_loss` does not skip the file storage: a token that is not the highest there
+    // would make this cluster stop as soon as the storage answers.
+    let unusable = |error| {
+        conflict(format!(
+            "cannot take over `media` or `s3_bucket`: {error}. Repair it, or restart this node with another one, and repeat the command"
+        ))
+    };
+    let mut former_ms = live_since_ms(state);
+    if let Some(fence) = fence {
+        former_ms = former_ms.max(fence.highest_token().await.map_err(unusable)?);
+    }
+    let since_ms = node.cluster.wall_ms().max(former_ms.saturating_add(1));
+    let mut claimed_ms = None;
+    if let Some(backup) = &backup {
+        let claim =
+            original::take_over(backup, shares_files, accepts_loss, (restored_ms, since_ms));
+        claimed_ms = claim.await.map_err(refused)?;
+    }
+    // Write to the file storage last: of two restores, only the one that has won the backup may.
+    let since_ms = claimed_ms.unwrap_or(since_ms);
+    if let Some(fence) = fence {
+        fence.take_over(since_ms).await.map_err(unusable)?;
+    }
+    Ok((since_ms, claimed_ms.is_some()))
 }
 
 pub(super) async fn go_live(
@@ -397,11 +433,10 @@ pub(super) async fn go_live(
         let detail = "this node is a copy from `restore --beside`, and cannot go live";
         return Err(conflict(detail).into());
     }
-    let claimed_ms = take_over_backup(cluster, request.accept_loss).await?;
-    let since_ms = claimed_ms.unwrap_or_else(|| next_live_ms(cluster));
+    let (since_ms, is_claimed) = take_over(&admin, request.accept_loss).await?;
     // This time is after the original cluster's last lease on the backup, and before the new backup
     // series.
-    let original_until = claimed_ms.map(|_| format_rfc3339(cluster.wall_ms().saturating_sub(1)));
+    let original_until = is_claimed.then(|| format_rfc3339(cluster.wall_ms().saturating_sub(1)));
     let settings = current(cluster)
         .ok()
         .filter(|settings| settings.series.is_some());

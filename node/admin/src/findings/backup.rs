@@ -19,13 +19,6 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
         let paused = finding("restore_paused", text, meaning).in_readyz(line);
         return Some(paused.next("folkmoot restore --go-live"));
     }
-    if !survey.has_backup {
-        let meaning =
-            "Without one, a lost disk or a wrong command can lose all messages and files.";
-        let missing = finding("no_backup", "Set up a backup", meaning).advice();
-        let missing = missing.next("folkmoot backup URL --new-key recovery.txt");
-        return (!survey.is_development).then_some(missing);
-    }
     let parts = || (survey.reports.iter()).map(|(id, report)| (*id, &report.backup));
     let failures = parts().filter_map(|(id, part)| {
         let why = part.failure.as_ref()?;
@@ -34,11 +27,18 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
     let failures = Vec::from_iter(failures);
     if parts().any(|(_, part)| part.is_replaced) {
         let text = "A restored cluster has replaced this one";
-        let meaning = "It has taken over the backup, so these nodes serve no users. It lacks what was written here since the time of the restore: save those groups with `folkmoot group export`. Then stop these nodes, and let them join it with empty data folders. If this cluster is the real one, stop the other, begin a backup at an empty place, and restart these nodes.";
+        let meaning = "It has taken over the backup or the uploaded files, so these nodes serve no users. It lacks what was written here since the time of the restore: save those groups with `folkmoot group export`. Then stop these nodes, and let them join it with empty data folders. If this cluster is the real one, stop the other for good, begin a backup at an empty place, delete `runs/owner/` in `media` and `s3_bucket`, and restart these nodes.";
         let line = "a restored cluster has replaced this one, and the backup no longer saves it: see `folkmoot doctor` before you delete any data";
         let replaced = finding("cluster_replaced", text, meaning).in_readyz(line);
         let replaced = replaced.because(&failures.join("; "));
         return Some(replaced.critical().next("folkmoot backup ls"));
+    }
+    if !survey.has_backup {
+        let meaning =
+            "Without one, a lost disk or a wrong command can lose all messages and files.";
+        let missing = finding("no_backup", "Set up a backup", meaning).advice();
+        let missing = missing.next("folkmoot backup URL --new-key recovery.txt");
+        return (!survey.is_development).then_some(missing);
     }
     let age_ms = parts().map(|(_, part)| part.age_ms).max()?;
     let trouble = if !failures.is_empty() {

@@ -147,7 +147,7 @@ pub(crate) struct BackupPart {
     pub age_ms: u64,
     /// The time since the last successful check of the backup, or since the backup began.
     pub checked_age_ms: u64,
-    /// A restored cluster has taken over the backup.
+    /// A restored cluster has taken over the backup or the uploaded files.
     pub is_replaced: bool,
 }
 

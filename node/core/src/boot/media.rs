@@ -6,11 +6,12 @@ use std::time::Duration;
 
 use anyhow::Context;
 use folkmoot_backup::copy_watch::CopyWatch;
+use folkmoot_backup::file_owner;
 use folkmoot_backup::folder_copies::Runs;
 use folkmoot_backup::restored_folder::WAITING_FILES;
 use folkmoot_media::address_secrets::AddressSecrets;
 use folkmoot_media::{Cdn, MediaOptions, Objects};
-use folkmoot_object_store::Bucket;
+use folkmoot_object_store::{Bucket, Fence, Tokens};
 use folkmoot_ops::{Folder, Identity};
 use tokio_util::task::AbortOnDropHandle;
 
@@ -50,6 +51,13 @@ pub(super) fn parts(
         let _ = std::fs::remove_dir_all(&cache);
     }
     let (objects, folder) = objects(config, folder)?;
+    let mut tokens = vec![Tokens::new(&objects, &identity.cluster)];
+    if objects.is_shared() {
+        // The node still deletes files in its folder, after it has moved them into the bucket.
+        let before_bucket = Objects::in_folder(&folder)?;
+        tokens.push(Tokens::new(&before_bucket, &identity.cluster));
+    }
+    let objects = objects.behind(Arc::new(Fence::new(tokens)));
     let megabytes = |key| Ok::<_, anyhow::Error>(u64::from(config.number(key)?) * 1_000_000);
     let purge_every = u64::from(config.number("purge_every")?);
     let url = config.optional("media_url");
@@ -102,6 +110,13 @@ pub(super) fn watch_copies(
     let may_write = move || bucket_watch::writer(&node).is_some();
     let (watch, runs) = (Arc::clone(watch), Arc::clone(runs));
     Some(watch.start(runs, cluster, cluster_id, media, may_write))
+}
+
+/// Starts the task that stops the node from serving once a restored cluster owns its files.
+pub(super) fn watch_owner(node: &Arc<Node>) -> Option<AbortOnDropHandle<()>> {
+    let fence = Arc::clone(node.media.as_ref()?.0.objects().fence());
+    let watch = file_owner::give_way_when_replaced(Arc::clone(&node.cluster), fence, node.clone());
+    Some(AbortOnDropHandle::new(tokio::spawn(watch)))
 }
 
 /// Starts the task that probes the bucket. Returns `None` if the files are in a folder.

@@ -6,6 +6,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use folkmoot_ports::ClockPort;
+use folkmoot_ports::restored::live_since_ms;
 use futures_util::future::join_all;
 use tokio::sync::OnceCell;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
@@ -13,7 +14,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use super::Backups;
 use crate::live::{HANDOVER, LEASE_MS, claimed_ms};
 use crate::repository::Repository;
-use crate::settings::{Settings, live_since_ms};
+use crate::settings::Settings;
 
 /// Interval between checks of the claim, which take one request each. Together with [`LOOK_WAIT`],
 /// it is shorter than the lease.
@@ -34,7 +35,7 @@ impl Backups {
         let own_ms = || live_since_ms(node.cluster.view.placement().state());
         let now_ms = || node.cluster.cluster_port.wall_ms();
         let look = || async move {
-            let (began_ms, was_replaced) = (now_ms(), self.served.lock().is_replaced);
+            let was_replaced = self.served.lock().is_replaced;
             let read = async {
                 let repository = opened.get_or_try_init(|| settings.open()).await.ok()?;
                 // Ignore errors here: the backup rounds report them.
@@ -50,7 +51,6 @@ impl Backups {
                 return Some(found_ms);
             }
             self.served.lock().is_replaced = false;
-            node.serving.confirm(began_ms);
             None
         };
         let mut has_served = false;
@@ -71,9 +71,6 @@ impl Backups {
         };
         self.served.lock().is_replaced = true;
         node.serving.give_way_to_restored();
-        tracing::error!(
-            "a restored cluster has replaced this one, so this node sends its users away"
-        );
         if has_served
             && self.check_creator().is_ok()
             && now_ms().saturating_sub(found_ms) < FRESH_CLAIM_MS

@@ -1,12 +1,14 @@
-//! Finds out whether the original of a restored cluster still runs. Its backup is the only place
-//! that both are sure to reach.
+//! Finds out whether the original of a restored cluster still runs. It leaves traces in its backup,
+//! and in the storage for uploaded files.
 
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use folkmoot_object_store::Fence;
 use tokio::time::sleep;
 
 use crate::calendar::format_rfc3339;
+use crate::file_owner::last_use_ms;
 use crate::live::{Unclaimed, claimed_ms, compete, last_write_ms};
 use crate::repository::Repository;
 use crate::settings::Settings;
@@ -37,6 +39,20 @@ pub async fn check_stopped(
         Err(error) if !shares_files && is_gone(&error) => Ok(()),
         checked => checked,
     }
+}
+
+/// Like [`check_stopped`], for the storage of uploaded files. It also reveals an original whose
+/// backup is unreachable, paused or turned off.
+///
+/// # Errors
+/// When a live cluster has used the storage since the restore began, or it cannot be read.
+pub async fn check_files_unused(
+    fence: &Fence,
+    cluster_id: &str,
+    restored_ms: u64,
+    now_ms: u64,
+) -> anyhow::Result<()> {
+    check_silence(|| last_use_ms(fence, cluster_id), restored_ms, now_ms).await
 }
 
 /// Claims the backup before the cluster goes live at `since_ms`, and waits until the original
@@ -134,7 +150,7 @@ async fn check_silence<F: Future<Output = anyhow::Result<u64>>>(
     // The clock of the original may be behind, so any new write counts.
     ensure!(
         last_ms <= restored_ms && last_ms <= first_ms,
-        "another cluster wrote the backup at {}, after this restore began, and may still run",
+        "another cluster used the backup or the uploaded files at {}, after this restore began, and may still run",
         format_rfc3339(last_ms)
     );
     Ok(())

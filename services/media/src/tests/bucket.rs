@@ -71,19 +71,6 @@ async fn a_node_is_listed_as_moved_only_while_it_has_a_bucket_and_an_empty_folde
 }
 
 #[tokio::test]
-async fn the_search_for_unused_files_asks_the_bucket_only_once_the_cluster_owns_it() {
-    let folder = tempfile::tempdir().unwrap();
-    let (media, server) = with_bucket(Arc::default(), folder.path()).await;
-    let rounds = Arc::new(AtomicUsize::new(0));
-    let counted = Arc::clone(&rounds);
-    let owns_bucket = move || counted.fetch_add(1, Ordering::Relaxed) >= 3;
-    let _cleaning = media.keep_clean(Duration::from_millis(1), owns_bucket);
-    // The search waits for the answer to its first request, so no further round begins.
-    let _request = server.accept().await.unwrap();
-    assert_eq!(rounds.load(Ordering::Relaxed), 4);
-}
-
-#[tokio::test]
 async fn a_paused_bucket_takes_no_upload_and_no_replica() {
     let node = Node::start();
     let (media, _server) = with_bucket(Arc::clone(&node.cluster), node.folder.path()).await;

@@ -1,8 +1,6 @@
 //! When a file can no longer be read, and when its bytes are deleted.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use folkmoot_ports::MediaService;
 use folkmoot_ports::media::{RECORD, object_name};
@@ -56,28 +54,6 @@ async fn a_recalled_file_stays_unreadable_while_a_copy_may_need_it() {
     node.media.objects().fence().keep_all(false);
     node.media.store_withdrawals().await;
     assert!(record() == shared);
-    node.search().await;
-    assert!(!node.path(file).exists());
-}
-
-#[tokio::test]
-async fn a_recalled_file_stays_unreadable_until_the_backup_shows_that_nobody_else_needs_it() {
-    let node = Node::start();
-    let has_proof = Arc::new(AtomicBool::new(false));
-    let (fence, seen) = (node.media.objects().fence(), Arc::clone(&has_proof));
-    fence.keep_all_while(move || !seen.load(Ordering::Relaxed));
-    let file = node.upload(1).await;
-    let seq = node.post(file).await;
-    let record = || std::fs::read(node.path(file).with_extension("about")).unwrap();
-    let shared = record();
-    node.recall(seq);
-    node.media.recalled(vec![seq], vec![file]);
-    node.wait_for_news().await;
-    node.search().await;
-    assert_eq!(node.read(file).await, Err(Code::NotFound));
-    assert!(node.path(file).exists() && record() == shared);
-
-    has_proof.store(true, Ordering::Relaxed);
     node.search().await;
     assert!(!node.path(file).exists());
 }
