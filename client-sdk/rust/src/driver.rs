@@ -26,8 +26,8 @@ use crate::engine::{End, Engine};
 use crate::error::{ClientError, Result};
 use crate::event::Event;
 use crate::feed::Wakers;
+use crate::store::LocalStore;
 use crate::store::owner::Ownership;
-use crate::store::{LocalStore, Record};
 use crate::token::TokenProvider;
 use dial::{Dialed, Dialers};
 use edge_connection::EdgeConnection;
@@ -159,8 +159,7 @@ impl Run {
     async fn flush(&mut self) -> Result<()> {
         let now = self.now();
         let mut output = self.driver.engine.take_output(now);
-        let claim = self.driver.ownership.take_change();
-        output.records.extend(claim.map(Record::Claim));
+        self.driver.ownership.complete(&mut output.records);
         if !output.records.is_empty() {
             self.driver.store.append(output.records).await?;
         }

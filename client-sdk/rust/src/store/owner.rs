@@ -9,7 +9,8 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-use super::{Claim, Subject};
+use super::{Claim, Record, Subject};
+use crate::core::outbox::LocalId;
 use crate::token::subject_of;
 
 /// How long the client waits for a token before it checks whether it is offline.
@@ -39,6 +40,8 @@ struct State {
     stored: Claim,
     /// The subject of the latest token.
     presented: Option<Subject>,
+    /// The messages that were queued while the user was only assumed to be the owner.
+    unproven: Vec<LocalId>,
 }
 
 /// What the client knows about whether its user owns the store.
@@ -52,6 +55,7 @@ impl Ownership {
             claim,
             stored: claim,
             presented: None,
+            unproven: Vec::new(),
         }))
     }
 
@@ -96,14 +100,33 @@ impl Ownership {
         self.0.send_modify(|state| state.claim.is_contested = true);
     }
 
-    /// Returns the claim if the store does not have it yet. The caller stores it.
-    pub(crate) fn take_change(&self) -> Option<Claim> {
-        let claim = {
-            let state = self.0.borrow();
-            (state.claim != state.stored).then_some(state.claim)?
-        };
-        self.0.send_modify(|state| state.stored = claim);
-        Some(claim)
+    /// Completes the records that the client is about to store. Adds the claim if it has changed.
+    /// If the user has turned out not to be the owner, also takes back their messages, which the
+    /// owner's next client would send in the owner's name.
+    pub(crate) fn complete(&self, records: &mut Vec<Record>) {
+        // Nobody waits for these changes, so wake nobody.
+        self.0.send_if_modified(|state| {
+            if state.stage == Stage::Assumed {
+                state
+                    .unproven
+                    .extend(records.iter().filter_map(|record| match record {
+                        Record::Queued { local, .. } => Some(*local),
+                        _ => None,
+                    }));
+                if state.claim.is_contested {
+                    records.extend(
+                        state
+                            .unproven
+                            .drain(..)
+                            .map(|local| Record::Refused { local }),
+                    );
+                }
+            }
+            if std::mem::replace(&mut state.stored, state.claim) != state.claim {
+                records.push(Record::Claim(state.claim));
+            }
+            false
+        });
     }
 
     /// Waits until the store may be shown, and returns true. Returns false if that is not so after

@@ -86,14 +86,21 @@ async fn a_client_that_reaches_an_edge_shows_nothing_without_a_token() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_late_token_of_another_user_ends_the_client() {
-    let device = Device::of_ann().await;
+async fn a_late_token_of_another_user_ends_the_client_and_takes_back_their_messages() {
+    let mut device = Device::of_ann().await;
     let builder = device.offline().token_with(|| async {
         sleep(Duration::from_secs(20)).await;
         Ok(jwt("bob", 1))
     });
     let client = builder.connect().await.expect("it cannot tell yet");
+    let _receipt = client
+        .group(group())
+        .submit(SendOptions::text("of bob"))
+        .await;
+    client.stored().await.expect("stored");
+    assert_eq!(device.store.load().await.expect("loaded").outbox.len(), 1);
     sleep(Duration::from_secs(30)).await;
+    assert_eq!(device.store.load().await.expect("loaded").outbox.len(), 0);
     assert_matches!(client.stored().await, Err(ClientError::WrongStore { .. }));
     assert!(client.group(group()).view().await.is_err());
 }
