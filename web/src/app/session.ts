@@ -187,7 +187,7 @@ export class Session {
       const hasUnsent = (keepsKeys || keepsUnsent) && (await this.#clearStore(keepsUnsent));
       if (!keepsKeys && !hasUnsent) await this.#deleteStore();
     };
-    await Promise.all([this.#close(keepsUnsent), clear(), keepsUnsent || deleteSetAside(this.#account, sparesKeys).catch(reportError)]);
+    await Promise.all([this.#close(keepsUnsent), clear(), keepsUnsent || deleteSetAside(this.#account, ending !== "deleted").catch(reportError)]);
     if (key !== undefined) await encryptStore(this.store.name, key).catch(reportError);
   }
 
