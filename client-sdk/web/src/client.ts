@@ -147,7 +147,8 @@ export class Folkmoot extends ClientRequests {
     });
     this.#media = new MediaKeys({
       base: () => (this.#session === undefined || this.#url === undefined ? undefined : mediaBase(this.#url)),
-      token: async (renew) => (renew ? undefined : this.#lastToken) ?? this.#token(),
+      // Nodes recognise a visitor only by the token of the session.
+      token: async (renew) => (this.#isVisitor && (this.#tabs?.visitorToken ?? this.#session?.token)) || ((renew ? undefined : this.#lastToken) ?? this.#token()),
       random: this.#random,
     });
     this.#background = new Background({
@@ -452,7 +453,9 @@ export class Folkmoot extends ClientRequests {
 
   /** As `group.flush`, for all that this client has to send. Without a connection, that can take long. */
   async flush(): Promise<void> {
-    await this.#background.flush();
+    // A store that the latest attempt has not unlocked has nothing that this client may send.
+    if (this.#owner.isAwaited) await Promise.race([this.#storeOpened, this.#unlocking.catch(() => {})]);
+    if (!this.#owner.isAwaited || this.#outbox.groups.length > 0) await this.#background.flush();
   }
 
   /**
@@ -461,7 +464,7 @@ export class Folkmoot extends ClientRequests {
    * store. The store of another user stays.
    */
   async signOut(): Promise<void> {
-    await atMost(SIGN_OUT_FLUSH_MS, this.flush());
+    await atMost(SIGN_OUT_FLUSH_MS, this.#background.flush());
     const { isAwaited, isForeign } = this.#owner;
     if (isForeign && this.#error?.name === "wrong_store") return this.close();
     if (isAwaited || isForeign) throw disconnected("the client cannot tell whose store this is, so it has deleted nothing; `store.delete()` deletes it anyway");
@@ -638,7 +641,7 @@ export class Folkmoot extends ClientRequests {
   /** Finds out whether the locked store is this user's: by the token, or else in a short visit to a node. Returns the token. */
   async #unlockStore(failures: number): Promise<string> {
     const assumeIfOffline = (): Promise<void> =>
-      this.#owner.assumeIfOffline(async () => reachesNode((await this.#carriers(0))[0] as SocketConstructor, this.#edges.first)).catch(() => {});
+      this.#owner.assumeIfOffline(async () => reachesNode(await this.#carriers(Infinity), this.#edges.all)).catch(() => {});
     const late = setTimeout(assumeIfOffline, TOKEN_PATIENCE_MS);
     try {
       const token = await this.#token();

@@ -40,6 +40,11 @@ export class EdgeList {
     return this.#order[0] as string;
   }
 
+  /** All addresses, in their order. */
+  get all(): readonly string[] {
+    return this.#order;
+  }
+
   /** Number of addresses. */
   get count(): number {
     return this.#order.length;

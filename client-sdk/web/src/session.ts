@@ -28,8 +28,13 @@ export interface Socket {
 /** A WebSocket class, such as the browser's. */
 export type SocketConstructor = new (url: string) => Socket;
 
-/** Whether a node accepts a connection at this address in time. Sends nothing. */
-export async function reachesNode(WebSocket: SocketConstructor, url: string): Promise<boolean> {
+/** Whether a node accepts a connection in time, over any of these carriers and at any of these addresses. Sends nothing. */
+export async function reachesNode(Sockets: readonly SocketConstructor[], urls: readonly string[]): Promise<boolean> {
+  const attempts = Sockets.flatMap((Socket) => urls.map((url) => opens(Socket, url).catch(() => false)));
+  return (await Promise.all(attempts)).includes(true);
+}
+
+async function opens(WebSocket: SocketConstructor, url: string): Promise<boolean> {
   let isOpen = false;
   let socket: Socket | undefined;
   const attempt = new Promise<void>((resolve) => {

@@ -16,12 +16,12 @@ import type { PushBody, Session, Socket, SocketConstructor } from "./session.ts"
 type Note =
   | { readonly kind: "open" | "close"; readonly tab: string }
   /** A tab that was opened before an update may not send the outbox of the others. */
-  | { readonly kind: "opened"; readonly tab: string; readonly sendsOutbox?: boolean }
+  | { readonly kind: "opened"; readonly tab: string; readonly sendsOutbox?: boolean; readonly visitorToken?: string | undefined }
   /** The answer to `open` of a leading tab that has no session. */
   | { readonly kind: "wait"; readonly tab: string }
   | { readonly kind: "frame"; readonly tab: string; readonly to: "leader" | "tab"; readonly data: Uint8Array }
   /** The leading tab has a session. `continues`: it replaces one without a pause, so the other tabs stay connected. */
-  | { readonly kind: "online"; readonly continues?: boolean }
+  | { readonly kind: "online"; readonly continues?: boolean; readonly visitorToken?: string | undefined }
   /** The leading tab has no session any more. */
   | { readonly kind: "offline" }
   | { readonly kind: "signedOut" };
@@ -53,6 +53,7 @@ export class Tabs {
   readonly #sockets = new Map<string, TabSocket>();
   readonly #lead: Lead;
   #isLeaderOlder = false;
+  #leaderToken: string | undefined;
   #isClosed = false;
   #replaced: (() => void) | undefined;
 
@@ -80,6 +81,13 @@ export class Tabs {
     return this.#lead.leads;
   }
 
+  /** The token of the session that the tabs share, if that is a visitor's. */
+  get visitorToken(): string | undefined {
+    if (!this.leads) return this.#leaderToken;
+    const session = this.#hooks.session();
+    return session?.welcome.visitor ? session.token : undefined;
+  }
+
   /** Whether this tab has to send what waits in the outbox. */
   get sendsOutbox(): boolean {
     return this.leads || this.#isLeaderOlder;
@@ -97,7 +105,7 @@ export class Tabs {
 
   /** The session of this tab began. */
   online(): void {
-    if (this.leads) this.#tell({ kind: "online", continues: this.#others.size > 0 });
+    if (this.leads) this.#tell({ kind: "online", continues: this.#others.size > 0, visitorToken: this.visitorToken });
   }
 
   /** Resolves when the leading tab has replaced its session. The groups of this tab are not active in the new one. */
@@ -166,6 +174,7 @@ export class Tabs {
 
   #hear(note: Note): void {
     if (note.kind === "signedOut") return this.#hooks.signedOut();
+    if (note.kind === "online" || note.kind === "opened") this.#leaderToken = note.visitorToken;
     if (note.kind === "online") {
       if (note.continues && this.#hooks.session() !== undefined) return this.#replaced?.();
       this.#end("the leading tab has another session");
@@ -178,7 +187,7 @@ export class Tabs {
       case "open":
         if (this.#hooks.session() === undefined) return this.#tell({ kind: "wait", tab: note.tab });
         this.#others.set(note.tab, { groups: new Set() });
-        return this.#tell({ kind: "opened", tab: note.tab, sendsOutbox: true });
+        return this.#tell({ kind: "opened", tab: note.tab, sendsOutbox: true, visitorToken: this.visitorToken });
       case "close":
         return this.#gone(note.tab);
       case "frame":

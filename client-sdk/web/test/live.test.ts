@@ -249,6 +249,21 @@ test("a watcher who has lost access has no viewers, and asks again after growing
   assert.equal(await attemptsAfter(40_000), 0);
 });
 
+test("all tabs of a visitor download with the token of the session that they share", async (t) => {
+  const { connect, edge } = room(t);
+  browser(t);
+  const fetched = t.mock.method(globalThis, "fetch", async () => new Response("visitor.key"));
+  for (const token of ["leading", "following"]) {
+    edge.users.set(token, CY);
+    edge.visitors.add(token);
+    const client = connect({ token, store: new BrowserStore({ name: "visitor" }) });
+    await client.ready;
+    await client.media(GROUP).url("picture");
+  }
+  const tokens = fetched.mock.calls.map(({ arguments: [, init] }) => new Headers(init?.headers).get("authorization"));
+  assert.deepEqual(tokens, ["Bearer leading", "Bearer leading"]);
+});
+
 test("a visitor finds and watches a group, and asks for nothing of a user", async (t) => {
   const pass = mockTime(t);
   const { connect, edge, log, network } = room(t);

@@ -101,6 +101,21 @@ test("a client that reaches a node shows nothing without a token", async (t) => 
   await assertLocked(start(failing));
 });
 
+test("a client whose first node is down shows nothing without a token while another node answers", async (t) => {
+  const { connect, network } = await afterAnn(t, named);
+  network.down.clear();
+  network.down.add("ws://b");
+  await assertLocked(connect({ urls: ["ws://b", "ws://a"], token: failing, store: named(), random: () => 0.01 }));
+});
+
+test("a client whose store stays locked has nothing to flush", async (t) => {
+  const { network, start } = await afterAnn(t, named);
+  network.down.clear();
+  const client = start(failing);
+  await client.flush();
+  assert.ok(client.store?.isLocked);
+});
+
 for (const [why, token] of Object.entries({ expired: jwt("ann", 1), opaque: "opaque", failing, hanging })) {
   test(`offline, the owner's store opens although the token is ${why}`, async (t) => {
     const { start } = await afterAnn(t, named);
