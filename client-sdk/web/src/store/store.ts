@@ -209,11 +209,15 @@ export abstract class Store {
 
   /** @internal */
   async claim(): Promise<Claim> {
-    return (await this.#database.readDespiteLock((db) => db.value<Claim>("claim"), undefined)) ?? {};
+    const claim = await this.#database.readDespiteLock((db) => db.value<Claim>("claim"), undefined);
+    if (claim !== undefined) this.#database.holds(this.#claimWrite(claim), true);
+    return claim ?? {};
   }
   /** @internal Writes also while the store is locked. If that fails, the next client finds the earlier claim. */
   rememberClaim(claim: Claim): Promise<void> {
-    return this.#database.readDespiteLock((db) => db.setValue("claim", claim), undefined);
+    const write = this.#claimWrite(claim);
+    this.#database.holds(write, true);
+    return this.#database.readDespiteLock(write.run, undefined);
   }
 
   /** @internal Keeps entries of a group. If one of them recalls a message, the store deletes its text. After a gap, it deletes the earlier ones. */
@@ -588,6 +592,10 @@ export abstract class Store {
 
   #deviceWrite(device: bigint): Write {
     return { name: "device", isOnlyCopy: true, run: (db) => db.setValue("device", device) };
+  }
+
+  #claimWrite(claim: Claim): Write {
+    return { name: "claim", isOnlyCopy: true, run: (db) => db.setValue("claim", claim) };
   }
 
   #ownerWrite(owner: Owner): Write {
