@@ -422,8 +422,8 @@ impl ClientBuilder {
     /// user, this also returns a client when no edge is reachable. Messages then wait in the
     /// outbox. If that store also caches what the user has seen, this returns as soon as a token
     /// names that user. It returns no client while the token names somebody else. Without a token
-    /// that tells, it returns one only if no edge is reachable and the store's last user was its
-    /// owner.
+    /// that tells, it returns one only if the store's last user was its owner, and the token
+    /// provider fails or no edge is reachable.
     ///
     /// # Errors
     /// When the configuration is invalid, the store cannot be used, the token

@@ -648,7 +648,9 @@ export class Folkmoot extends ClientRequests {
       if (this.#owner.isAwaited) (await this.#open(this.#edges.first, await this.#carriers(failures), token))?.goodbye();
       return token;
     } catch (error) {
-      if (asError(error).temporary) await assumeIfOffline();
+      const { name, temporary } = asError(error);
+      // Without a token, no node is of any use.
+      if (temporary) await (name === "no_token" ? this.#owner.assumeIfOffline(async () => false) : assumeIfOffline());
       throw error;
     } finally {
       clearTimeout(late);

@@ -95,10 +95,18 @@ test("offline, a store without a name shows and takes nothing without a token", 
   await hasOnlyAnnsWork();
 });
 
-test("a client that reaches a node shows nothing without a token", async (t) => {
+test("a client that reaches a node shows nothing while it waits for a slow token", async (t) => {
   const { network, start } = await afterAnn(t, named);
   network.down.clear();
-  await assertLocked(start(failing));
+  const dialled = network.dialled.length;
+  let answer!: (token: string) => void;
+  const bob = start(() => new Promise((resolve) => (answer = resolve)));
+  let changes = 0;
+  bob.group(GROUP).on("entries", () => changes++);
+  await eventually(() => network.dialled.length > dialled && network.sockets.size === 0, "the check for a node");
+  answer(jwt("bob"));
+  await assert.rejects(bob.ready, { name: "wrong_store" });
+  assert.equal(changes, 0);
 });
 
 test("a client whose first node is down shows nothing without a token while another node answers", async (t) => {
@@ -172,7 +180,7 @@ test("the option `user` opens the store of that user only, without a token", asy
   await assertLocked(connect({ user: "bob", token: failing, store: named(), random: () => 0.01 }));
   network.down.clear();
   for (const user of ["ann", ANN]) {
-    const ann = connect({ user, token: failing, store: named() });
+    const ann = connect({ user, token: hanging, store: named() });
     await eventually(() => texts(ann).length === 1, "the stored message");
     await end(ann);
   }

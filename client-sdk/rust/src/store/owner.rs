@@ -1,8 +1,8 @@
 //! Decides whether a client may show its store before an edge has said who the user is.
 //!
 //! It may if its token names the store's owner, and never if the token names somebody else. If
-//! there is no token, or it does not tell, an edge decides. If no edge can be reached either, the
-//! user is taken to be the one who was last seen with this store.
+//! there is no token, or it does not tell, an edge decides. If the token provider fails or no
+//! edge can be reached, the user is taken to be the one who was last seen with this store.
 
 use std::time::Duration;
 
@@ -24,7 +24,9 @@ const REACH_DEADLINE: Duration = Duration::from_secs(2);
 enum Stage {
     /// The token provider has not answered yet.
     Asking,
-    /// It has failed, or its token is not known to be the owner's.
+    /// It has failed, so no edge is of any use.
+    Tokenless,
+    /// Its token is not known to be the owner's.
     Unproven,
     /// The store is shown without proof, because the client is offline.
     Assumed,
@@ -65,8 +67,8 @@ impl Ownership {
         let mut is_accepted = true;
         self.0.send_modify(|state| {
             state.presented = token.map(subject_of).or(state.presented);
-            if state.stage == Stage::Asking {
-                state.stage = Stage::Unproven;
+            if matches!(state.stage, Stage::Asking | Stage::Tokenless) {
+                state.stage = token.map_or(Stage::Tokenless, |_| Stage::Unproven);
             }
             match (state.claim.subject, state.presented) {
                 _ if state.stage == Stage::Proven => {}
@@ -141,10 +143,12 @@ impl Ownership {
             let _ = timeout(TOKEN_PATIENCE, answered).await;
             let (mut pause, mut left) = (TOKEN_PATIENCE, deadline);
             loop {
+                let is_tokenless = self.0.borrow().stage == Stage::Tokenless;
                 let is_offline = !self.is_contested()
-                    && !timeout(REACH_DEADLINE, reaches_edge())
-                        .await
-                        .unwrap_or(false);
+                    && (is_tokenless
+                        || !timeout(REACH_DEADLINE, reaches_edge())
+                            .await
+                            .unwrap_or(false));
                 if is_offline && self.assume() {
                     return true;
                 }

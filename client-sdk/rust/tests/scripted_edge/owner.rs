@@ -66,6 +66,7 @@ async fn the_owner_starts_offline_with_any_token_or_none() {
     assert_eq!(shown(device.offline().token(jwt("ann", 1))).await, Some(1));
     assert_eq!(shown(device.offline().token("opaque")).await, Some(1));
     assert_eq!(shown(failing(device.offline())).await, Some(1));
+    assert_eq!(shown(failing(device.online())).await, Some(1));
     assert_eq!(shown(hanging(device.offline())).await, Some(1));
 }
 
@@ -79,9 +80,8 @@ async fn after_the_token_of_another_user_the_store_opens_only_with_proof() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_client_that_reaches_an_edge_shows_nothing_without_a_token() {
+async fn a_client_that_reaches_an_edge_waits_for_a_slow_token() {
     let device = Device::of_ann().await;
-    assert_eq!(shown(failing(device.online())).await, None);
     assert_eq!(shown(hanging(device.online())).await, None);
 }
 

@@ -49,7 +49,7 @@ export function signIn(name: string): Chat {
   const fileIsFree = storeClosed;
   const file = `chat-${hex(new TextEncoder().encode(name))}.db`;
   const store = new SqliteStore(() => fileIsFree.then(() => openDatabaseAsync(file)), { keychain });
-  const client = Folkmoot.connect({ urls: [`ws://${NODE}/v1/ws`], token: () => fetchToken(name), store, platform });
+  const client = Folkmoot.connect({ urls: [`ws://${NODE}/v1/ws`], token: () => fetchToken(name), user: name, store, platform });
   return {
     name,
     client,
