@@ -97,7 +97,7 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await ada.press("Save", "dialog");
     if (pausedKey !== undefined) {
       await ada.reads(`would pause: key ${pausedKey}`, "dialog");
-      await ada.click("dialog [name=accept_loss]");
+      await ada.click("dialog [value=pause]");
       await ada.press("Save", "dialog");
     }
     await ada.lacks("dialog");
@@ -182,7 +182,7 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
   });
 
   await step("an owner adopts the key that has paused with Bob's role", async () => {
-    await ada.reads("Its creator could no longer create it");
+    await ada.reads("Paused", ".paused");
     await ada.press("Adopt");
     await ada.press("Adopt", "dialog");
     await ada.reads("It works again", ".notes");

@@ -2,7 +2,7 @@
 import type { AddedHook, Connections, NewHook, RecentRequests } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { duration, itemsOf, number, UNKNOWN } from "../format.ts";
-import { Paused, UnconfirmedSettings } from "../parts/adoption.tsx";
+import { Paused, PausedScriptKeys, UnconfirmedSettings } from "../parts/adoption.tsx";
 import { ActionButton, Copyable, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { MakerLink } from "../parts/names.tsx";
@@ -22,7 +22,7 @@ function stateOf(calls: RecentRequests) {
 
 function stateOfHook(hook: Connections["hooks"][number]) {
   if (hook.state === "on") return stateOf(hook);
-  if (hook.state.startsWith("paused")) return <Paused name={hook.url} request={{ hooks: [hook.hook] }} />;
+  if (hook.state.startsWith("paused")) return <Paused name={hook.url} why={hook.state.replace(/^paused:? ?/, "")} request={{ hooks: [hook.hook] }} />;
   return <><Tag tone="critical">{words.off}</Tag><small lang="en">{hook.state.replace(/^off: /, "")}</small></>;
 }
 
@@ -82,7 +82,7 @@ function CheckCalls({ check }: { check: NonNullable<Connections["check"]> }) {
     <Card title={filters.check} help={`${filters.onFailure}: ${filters.failures[check.on_failure]}`} actions={useMay()("operate_cluster") && <TestButton route="/check/test" />}>
       <Table rows={[check]} keyOf={({ url }) => url} empty="" columns={[
         { title: t.address, cell: ({ url }) => url },
-        { title: t.state, cell: (row) => (row.paused === null ? stateOf(row) : <Paused name={row.url} request={{ check: true }} />) },
+        { title: t.state, cell: (row) => (row.paused === null ? stateOf(row) : <Paused name={row.url} why={row.paused} request={{ check: true }} />) },
         ...CALL_COLUMNS,
         { title: filters.unanswered, kind: "number", cell: ({ unanswered }) => number(unanswered) },
       ]} />
@@ -114,7 +114,7 @@ export function ConnectionsPage() {
             <Card title={words.bots}>
               <Table rows={connections.bots} keyOf={(bot) => bot.name} empty={words.noBots} columns={[
                 { title: t.name, cell: (bot) => <>{bot.name}<small>{bot.url}</small></> },
-                { title: t.state, cell: (bot) => (bot.paused === null ? stateOf(bot) : <Paused name={bot.name} request={{ bots: [bot.name] }} />) },
+                { title: t.state, cell: (bot) => (bot.paused === null ? stateOf(bot) : <Paused name={bot.name} why={bot.paused} request={{ bots: [bot.name] }} />) },
                 ...CALL_COLUMNS,
                 may("operate_cluster") && { title: t.actions, kind: "buttons", cell: (bot) => <TestButton route={path`/bots/${bot.name}/test`} /> },
               ]} />
@@ -122,10 +122,11 @@ export function ConnectionsPage() {
             <Card title={words.keys} actions={may("manage_access") && <a className="button is-quiet" href={addressOf("rules")}>{words.manageKeys}</a>}>
               <Table rows={connections.keys} keyOf={(key) => key.name} empty={words.noKeys} columns={[
                 { title: t.name, cell: (key) => <>{key.name}<small>{key.scopes.join(", ")}</small></> },
-                { title: t.state, cell: (key) => (key.paused === null ? stateOf(key) : <Paused name={key.name} request={{ keys: [key.name] }} />) },
+                { title: t.state, cell: (key) => (key.paused === null ? stateOf(key) : <Paused name={key.name} why={key.paused} request={{ keys: [key.name] }} />) },
                 ...CALL_COLUMNS,
               ]} />
             </Card>
+            <PausedScriptKeys />
           </>
         )}
       </Loaded>

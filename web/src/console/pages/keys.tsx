@@ -56,7 +56,7 @@ export function Keys() {
       <Loaded answer={answer}>
         {({ keys }) => (
           <Table rows={keys} keyOf={(key) => key.name} empty={words.none} columns={[
-            { title: t.name, cell: (key) => <>{key.name} {key.paused !== null && !key.expired && <Paused name={key.name} request={{ keys: [key.name] }} />}</> },
+            { title: t.name, cell: (key) => <>{key.name} {key.paused !== null && !key.expired && <Paused name={key.name} why={key.paused} request={{ keys: [key.name] }} />}</> },
             { title: words.may, cell: ({ role, scopes, groups }) => (role === null ? <>{scopes.join(", ")}{groups.length > 0 && <small>{words.inGroups(groups.length)}</small>}</> : t.roles[role]) },
             { title: words.created, cell: (key) => <>{date(key.created_ms)}<MakerLink maker={key.made_by} /></> },
             { title: words.ends, cell: (key) => (key.expired ? <Tag tone="warning">{words.expired}</Tag> : key.expires_ms === null ? t.never : date(key.expires_ms)) },

@@ -5,6 +5,7 @@ import { moment, number, UNKNOWN } from "../format.ts";
 import { Holds } from "../moderation/holds.tsx";
 import { DecidedCases } from "../moderation/queue.tsx";
 import { EraseButton, SweepButton, SweepStatus } from "../moderation/sweep.tsx";
+import { useSettingNames } from "../parts/adoption.tsx";
 import { ActionButton, Choice, Copyable, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Avatar, GroupLink, nameOf } from "../parts/names.tsx";
@@ -48,6 +49,7 @@ function Notifications({ person }: { person: PersonDetails }) {
 }
 
 function LeftBehind({ left }: { left: PersonDetails["leaves_behind"] }) {
+  const [may, inWords] = [useMay(), useSettingNames()];
   if (left === null) return null;
   const pausing = [...left.keys, ...left.hooks.map((hook) => hook.url), ...left.bots, ...(left.settings ?? []), ...(left.check ? [words.check] : []), ...(left.backup ? [words.backup] : []), ...(left.old_webhooks ? [words.oldWebhooks] : [])];
   const { keys, hooks, backup, settings = [], join_tokens, owner_link } = left.without_maker;
@@ -56,9 +58,9 @@ function LeftBehind({ left }: { left: PersonDetails["leaves_behind"] }) {
     <>
       {left.revoked_keys.length > 0 && <Notice tone="warning" title={words.keysRevoked}><p>{left.revoked_keys.join(", ")}</p></Notice>}
       {pausing.length > 0 && <Notice tone="warning" title={words.willPause}><p>{pausing.join(", ")}</p></Notice>}
-      {pausing.length > 0 && <Choice type="checkbox" name="adopt" label={adoption.instead} help={adoption.insteadHelp} />}
+      {pausing.length > 0 && may("manage_access") && <Choice type="checkbox" name="adopt" label={adoption.instead} help={adoption.insteadHelp} />}
       {unknown.length > 0 && <Notice tone="warning" title={words.withoutMaker}><p>{unknown.join(", ")}</p></Notice>}
-      {settings.length > 0 && <Notice tone="warning" title={words.settingsInDoubt}><p>{settings.join(", ")}</p></Notice>}
+      {settings.length > 0 && <Notice tone="warning" title={words.settingsInDoubt}><p>{settings.map(inWords).join(", ")}</p></Notice>}
       {backup !== null && <Notice tone="warning" title={words.backupInDoubt}><p>{backup}</p></Notice>}
     </>
   );

@@ -14,7 +14,7 @@ import { t } from "../texts/common.ts";
 import { people } from "../texts/people.ts";
 
 async function save(user: string, form: FormData): Promise<string> {
-  const request: Body<NewRole> = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.has("accept_loss") || undefined, adopt: form.has("adopt") || undefined };
+  const request: Body<NewRole> = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.get("credentials") === "pause" || undefined, adopt: form.get("credentials") === "adopt" || undefined };
   const { returns } = await change<ChangedRole>("/roles", request);
   return returns ? words.returns(t.roles[returns.role], returns.group, returns.provider) : words.saved;
 }
@@ -29,10 +29,11 @@ function RoleFields({ present }: { present?: Role | "none" }) {
         {present !== undefined && <Choice type="radio" name="role" value="none" label={words.noRole} defaultChecked={present === "none"} />}
       </fieldset>
       {(present === "owner" || present === "operator") && (
-        <>
-          <Choice type="checkbox" name="accept_loss" label={words.pauseCredentials} />
-          <Choice type="checkbox" name="adopt" label={adoption.instead} help={adoption.insteadHelp} />
-        </>
+        <fieldset className="stack">
+          <legend>{words.credentials}</legend>
+          <Choice type="radio" name="credentials" value="pause" label={words.pauseCredentials} />
+          <Choice type="radio" name="credentials" value="adopt" label={adoption.instead} help={adoption.insteadHelp} />
+        </fieldset>
       )}
       <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
     </>

@@ -6,7 +6,11 @@ import { inOwnWords } from "../texts/findings.ts";
 import { Copyable } from "./controls.tsx";
 import { Notice } from "./page.tsx";
 
-function destination({ action: { page, id }, subject = "" }: Problem): [string, string] {
+/** The problems that the buttons for adopting end. Their command stays, because the backup has no such button. */
+const ADOPTABLE = ["credentials_paused", "settings_in_doubt"];
+
+function destination({ action: { page, id }, kind, subject = "" }: Problem): [string, string] {
+  if (ADOPTABLE.includes(kind)) return [addressOf("connections"), t.lookAt(t.pages.connections)];
   if (page === "node" || page === "region") return [addressOf(`${page}s`, id), t.lookAt(subject || id)];
   return [addressOf(page), t.lookAt(t.pages[page as keyof typeof t.pages] ?? page)];
 }
@@ -16,7 +20,7 @@ export function ProblemNotice({ problem }: { problem: Problem }) {
   const [address, label] = destination(problem);
   // What has no page of its own needs a command.
   const hasPage = problem.action.page !== "now";
-  const action = hasPage && address !== location.hash && <a className="button is-quiet" href={address}>{label}</a>;
+  const action = (hasPage || ADOPTABLE.includes(problem.kind)) && address !== location.hash && <a className="button is-quiet" href={address}>{label}</a>;
   return (
     <Notice tone={problem.severity} title={title} action={action}>
       <p>{meaning}</p>

@@ -22,7 +22,8 @@ export const roles = {
   ruleSaved: text("The rule is saved. It applies at once.", "规则已保存，立即生效。"),
   allowPasskey: text("Allow another passkey", "允许另一个通行密钥"),
   passkeyAllowed: text("This passkey opens the console too.", "此通行密钥现在也能打开控制台。"),
-  pauseCredentials: text("Pause the keys, hooks and bots that this person could no longer create", "暂停此人不再有权创建的密钥、钩子和机器人"),
+  credentials: text("Keys, hooks and bots that this person could no longer create", "此人不再有权创建的密钥、钩子和机器人"),
+  pauseCredentials: text("Pause them until an owner adopts them", "暂停这些项，直到有所有者接管"),
   noRole: text("No role", "无角色"),
   saved: text("The role is saved. It applies at once.", "角色已保存，立即生效。"),
   returns: text(
@@ -94,7 +95,10 @@ export const providers = {
 
 export const adoption = {
   paused: text("Paused", "已暂停"),
-  pausedHelp: text("Its creator could no longer create it. An owner can adopt it.", "其创建者已无权创建它。所有者可以接管。"),
+  scriptKeys: text("Paused keys of scripts", "已暂停的脚本密钥"),
+  roleOf: text((name: string, role: string) => `${name}’s role: ${role}`, (name, role) => `${name} 的角色：${role}`),
+  roleHelp: text("The role stays in force, and counts as given by you. If you do not trust this person, change their role under Rules.", "该角色继续有效，并视为由你授予。如果你不信任此人，请在“规则”中更改其角色。"),
+  roleAdopted: text("The role now counts as given by you.", "该角色现已视为由你授予。"),
   adopt: text("Adopt", "接管"),
   title: text((name: string) => `Adopt ${name}?`, (name) => `接管 ${name}？`),
   help: text("It works again at once, with you as its creator. Its secret and its address stay the same, so replace it if the former creator may still know or control them.", "它会立即恢复工作，并以你为创建者。其机密和地址不变；如果原创建者可能仍然知道或控制它们，请更换。"),
