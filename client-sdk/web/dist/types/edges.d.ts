@@ -13,6 +13,8 @@ export declare class EdgeList {
     constructor(urls: readonly string[], cluster: ClusterName | undefined, platform: Platform);
     /** The address to try next. */
     get first(): string;
+    /** All addresses, in their order. */
+    get all(): readonly string[];
     /** Number of addresses. */
     get count(): number;
     /** Tries another address next. */

@@ -16,8 +16,8 @@ export interface Socket {
 }
 /** A WebSocket class, such as the browser's. */
 export type SocketConstructor = new (url: string) => Socket;
-/** Whether a node accepts a connection at this address in time. Sends nothing. */
-export declare function reachesNode(WebSocket: SocketConstructor, url: string): Promise<boolean>;
+/** Whether a node accepts a connection in time, over any of these carriers and at any of these addresses. Sends nothing. */
+export declare function reachesNode(Sockets: readonly SocketConstructor[], urls: readonly string[]): Promise<boolean>;
 /** One request of the protocol. */
 export type Request = Exclude<ClientFrame["request"], {
     case: undefined;

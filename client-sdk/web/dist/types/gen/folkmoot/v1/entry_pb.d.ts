@@ -1346,12 +1346,12 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
      */
     bannedAsMember: boolean;
     /**
-     * True if the team added the member; it removes them when they leave the identity provider's
-     * group. This field and `removed_by_team` exist from apply version 18 on.
+     * Whether the team added the member; if so, it removes them when they leave the identity
+     * provider's group. Unset in direct chats, and if the member joined before apply version 18.
      *
-     * @generated from field: bool added_by_team = 187;
+     * @generated from field: optional bool added_by_team = 187;
      */
-    addedByTeam: boolean;
+    addedByTeam?: boolean | undefined;
     /**
      * True if the team ended the membership; it adds the user again when they return to the identity
      * provider's group.

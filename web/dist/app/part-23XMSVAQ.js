@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-PTTBTZ64.js";import"./part-3BI3KN2Z.js";import"./part-VPCQFOAG.js";import"./part-MPNKPRAJ.js";import"./part-K33LW5ZD.js";import"./part-N5VCCGCS.js";import"./part-G5F4RMEQ.js";import"./part-A7AG635J.js";export{r as EncryptionPanel,o as EncryptionSummary};

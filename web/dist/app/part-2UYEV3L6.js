@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-II2APJP4.js";import"./part-O4NLFFXV.js";import"./part-Y4CAGNKX.js";import"./part-G5F4RMEQ.js";import"./part-A7AG635J.js";export{o as NAMED_MOST,r as membersFor,m as search};

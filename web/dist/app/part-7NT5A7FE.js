@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-BWEU7NDT.js";import"./part-N5VCCGCS.js";import"./part-G5F4RMEQ.js";import"./part-A7AG635J.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-WFLATF4Z.js";import"./part-27TUVPPA.js";import"./part-TNO7UOVE.js";import"./part-BV57O5AM.js";import"./part-2L2TVO4P.js";import"./part-N5VCCGCS.js";import"./part-G5F4RMEQ.js";import"./part-A7AG635J.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-XNHCB5DJ.js";import"./part-VOUU7EFJ.js";import"./part-I3SAWXFU.js";import"./part-N5VCCGCS.js";import"./part-G5F4RMEQ.js";import"./part-A7AG635J.js";export{o as Report,r as ReportMessage};

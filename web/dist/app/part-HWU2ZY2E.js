@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-KNYWACVS.js";import"./part-5WVH2IIY.js";import"./part-Y5LROPTR.js";import"./part-G5F4RMEQ.js";import"./part-A7AG635J.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-HJNZCSJY.js";import"./part-SDBRHTSS.js";import"./part-T6T7KYAJ.js";import"./part-TRJ4VYPK.js";import"./part-J2OMN6GL.js";import"./part-TXQ46OIV.js";import"./part-IRHZHNAD.js";import"./part-D2H4JV2L.js";import"./part-I5BC2KGS.js";import"./part-INIDPLL5.js";import"./part-G5F4RMEQ.js";import"./part-A7AG635J.js";export{o as notebookOf};

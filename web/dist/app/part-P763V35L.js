@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-6MSHN4UP.js";import"./part-E7MKUC2R.js";import"./part-3MSYEVN2.js";import"./part-TNO7UOVE.js";import"./part-BV57O5AM.js";import"./part-2L2TVO4P.js";import"./part-N5VCCGCS.js";import"./part-G5F4RMEQ.js";import"./part-A7AG635J.js";export{r as ApproveLink,o as PasteLink};

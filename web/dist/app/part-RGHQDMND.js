@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-5WVH2IIY.js";import"./part-Y5LROPTR.js";import"./part-G5F4RMEQ.js";import"./part-A7AG635J.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

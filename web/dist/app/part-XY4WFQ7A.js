@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-HV5YNDYN.js";import"./part-N5VCCGCS.js";import"./part-G5F4RMEQ.js";import"./part-A7AG635J.js";export{r as setNotifications,o as showNotification,m as useNotifications};
