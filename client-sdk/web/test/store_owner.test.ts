@@ -95,31 +95,27 @@ test("offline, a store without a name shows and takes nothing without a token", 
   await hasOnlyAnnsWork();
 });
 
-test("a client that reaches a node shows nothing while it waits for a slow token", async (t) => {
-  const { network, start } = await afterAnn(t, named);
+test("a client shows nothing while it waits for a slow token and any node answers", async (t) => {
+  const { connect, network, end } = await afterAnn(t, named);
   network.down.clear();
+  network.down.add("ws://b");
   const dialled = network.dialled.length;
   let answer!: (token: string) => void;
-  const bob = start(() => new Promise((resolve) => (answer = resolve)));
+  const token = new Promise<string>((resolve) => (answer = resolve));
+  const bob = connect({ urls: ["ws://b", "ws://a"], token: () => token, store: named(), random: () => 0.01 });
+  t.after(() => end(bob));
   let changes = 0;
   bob.group(GROUP).on("entries", () => changes++);
   await eventually(() => network.dialled.length > dialled && network.sockets.size === 0, "the check for a node");
+  assert.ok(bob.store?.isLocked);
   answer(jwt("bob"));
   await assert.rejects(bob.ready, { name: "wrong_store" });
   assert.equal(changes, 0);
 });
 
-test("a client whose first node is down shows nothing without a token while another node answers", async (t) => {
-  const { connect, network } = await afterAnn(t, named);
-  network.down.clear();
-  network.down.add("ws://b");
-  await assertLocked(connect({ urls: ["ws://b", "ws://a"], token: failing, store: named(), random: () => 0.01 }));
-});
-
 test("a client whose store stays locked has nothing to flush", async (t) => {
-  const { network, start } = await afterAnn(t, named);
-  network.down.clear();
-  const client = start(failing);
+  const { start } = await afterAnn(t, named);
+  const client = start(jwt("bob"));
   await client.flush();
   assert.ok(client.store?.isLocked);
 });
