@@ -67,7 +67,7 @@ impl Ownership {
         let mut is_accepted = true;
         self.0.send_modify(|state| {
             state.presented = token.map(subject_of).or(state.presented);
-            if matches!(state.stage, Stage::Asking | Stage::Tokenless) {
+            if !matches!(state.stage, Stage::Assumed | Stage::Proven) {
                 state.stage = token.map_or(Stage::Tokenless, |_| Stage::Unproven);
             }
             match (state.claim.subject, state.presented) {
