@@ -102,7 +102,7 @@ test("an owner adopts the keys, hooks and bots of a disabled owner", { timeout: 
     await ada.press("Look at Connections");
     await ada.reads("Cy’s role: Moderator");
     await ada.sees(`${count(".paused")} === 5`, "the check, the hook, the bot and both keys");
-    await ada.reads("Because its creator is disabled", ".paused");
+    await ada.reads("because its creator is disabled", ".paused");
     await look("connections");
     await ada.press("Adopt", "main");
     await ada.reads("The role stays in force", "dialog");

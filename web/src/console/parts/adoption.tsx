@@ -71,16 +71,12 @@ export function PausedScriptKeys() {
   );
 }
 
-/** The node's text also names the credential and a command, which the row and its button make needless. */
-const reasonIn = (text: string): string =>
-  text.replace(/^.* is paused, because (.*?\.) An owner can .*$/, "Because $1");
-
 /** `why` is the node's text about the pause, in English. */
 export function Paused({ name, why, request }: { name: string; why: string | null; request: Adoption }) {
   return (
     <div className="paused">
       <Tag tone="warning">{words.paused}</Tag>
-      <small lang="en">{why && reasonIn(why)}</small>
+      <small lang="en">{why}</small>
       <Adopt name={name} request={request} />
     </div>
   );
