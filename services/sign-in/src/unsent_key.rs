@@ -1,5 +1,6 @@
-//! The key with which a browser encrypts its user's unsent messages when a new password ends the
-//! session. The account stores the key, so the next sign-in gets it back, even after a restore.
+//! The key with which a browser encrypts what it keeps after a session has ended: the keys of
+//! encrypted conversations, and unsent messages. The account stores the key, so the next sign-in
+//! gets it back, even after a restore.
 
 use std::time::Duration;
 

@@ -28,7 +28,7 @@ enum Stage {
     Tokenless,
     /// Its token is not known to be the owner's.
     Unproven,
-    /// The store is shown without proof, because the client is offline.
+    /// The store is shown without proof, because there is no token or no edge to ask.
     Assumed,
     /// A token or an edge has shown that the user is the owner.
     Proven,

@@ -1,6 +1,7 @@
 /**
  * Keeps a store locked until the client's user is known to own it: from the subject of a token, or else from a node.
- * If neither can tell because the token function fails or no node answers, a store with a name opens unless its last user was somebody else.
+ * If neither can tell because the token function fails or no node answers, a store with a name opens unless its last
+ * user was somebody else.
  */
 import { atMost } from "../backoff.ts";
 import { FolkmootError, LocalCode } from "../errors.ts";
