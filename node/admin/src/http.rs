@@ -14,6 +14,7 @@ mod media;
 mod new_cluster;
 mod own_export;
 mod relay;
+mod replaced;
 mod routes;
 
 use std::io;
@@ -60,6 +61,7 @@ pub fn serve(
         Some(app) => routes.clone().merge(app::routes(app, reach, pages)),
         None => routes.clone(),
     };
+    let with_app = |reach| replaced::guarded(with_app(reach), &running.node);
     let with_app = |reach| new_cluster::guarded(admin::beside(with_app(reach), admin), admin);
     let tls = TlsAcceptor::new(&running.certificate, limits::HANDSHAKE_TIME)?;
     let tls = tls.with_challenges(running.challenge_answers());

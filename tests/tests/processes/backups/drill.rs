@@ -11,6 +11,7 @@ use tokio::time::timeout;
 
 use super::bad_input::assert_fails;
 use super::{Backup, texts_in};
+use crate::environment::https;
 use crate::node::{Cluster, Node, Running, json, until};
 use crate::people::{connect, make_group, runtime};
 
@@ -113,6 +114,13 @@ fn the_files_alone_tell_a_cluster_without_a_backup_that_it_was_replaced() {
         (String::from_utf8_lossy(&status).contains("has replaced this one")).then_some(())
     });
     assert!(!real.at.ready());
+    for path in ["/v1/sign-in/methods", "/v1/media/export"] {
+        let (head, body) = https(real, path);
+        assert!(
+            head.contains(" 503 ") && body.contains("has replaced this one"),
+            "{head} {body}"
+        );
+    }
     runtime.block_on(async {
         let group = connect(&restored, "ann", Carrier::Quic).await.group(lounge);
         let download = group.download(&file.object).await.expect("a member");
