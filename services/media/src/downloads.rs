@@ -27,9 +27,9 @@ use crate::user_pictures::PICTURE_BYTES;
 /// The Content Security Policy for downloads: a file that a browser opens as a page may do nothing.
 const POLICY: &str =
     "default-src 'none'; style-src 'unsafe-inline'; media-src 'self'; img-src 'self'; sandbox";
-/// `Cache-Control` for files. A file never changes, but browsers ask again after a day, because it
-/// may have been recalled.
-const CACHING: &str = "private, max-age=86400, immutable";
+/// `Cache-Control` for files. A browser's HTTP cache would keep them after a recall and after a
+/// sign-out, and show them to its next user. The app keeps previews in a cache that it can delete.
+const CACHING: &str = "private, no-store";
 /// `Cache-Control` for the pictures of users. Clients stop showing a picture once it is replaced or
 /// removed, so they never have to ask again.
 const USER_PICTURE_CACHING: &str = "private, max-age=31536000, immutable";

@@ -442,6 +442,7 @@ fn files_that_lie_are_only_downloaded(node: &Node) {
             };
             assert_eq!(header("content-type"), sent);
             assert_eq!(header("x-content-type-options"), "nosniff");
+            assert_eq!(header("cache-control"), "private, no-store");
             assert!(header("content-security-policy").contains("sandbox"));
         }
         let size = [("upload-length", "20000001")];
