@@ -248,8 +248,14 @@ impl Media {
         file: &ObjectId,
     ) -> Result<Arc<StoredObject>, Fault> {
         let record = self.record(file, Some(group)).await?;
-        let is_listed = record.group == group.to_bytes() && record.withdrawn_ms == 0;
-        is_listed.then_some(record).ok_or_else(missing)
+        if record.group != group.to_bytes() {
+            return Err(missing());
+        }
+        if record.withdrawn_ms == 0 {
+            return Ok(record);
+        }
+        let restored = Box::pin(self.as_before_withdrawal(group, *file, &record)).await?;
+        restored.ok_or_else(missing)
     }
 
     /// Like `record_in`, but bypasses the cached answer of the log, because a recall a moment ago

@@ -10,6 +10,7 @@ use std::sync::{Arc, PoisonError};
 use std::time::Duration;
 
 use folkmoot_actions::cases::awaited_files;
+use folkmoot_ports::restored;
 use folkmoot_wire::limits::reports::{CASE_KEEP_MS, SILENT_REGION_MS};
 use folkmoot_wire::proto::{DescribeObject, StoredObject, media_reply, media_request};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
@@ -22,6 +23,9 @@ use crate::objects::UNDATED;
 const PAUSE: Duration = Duration::from_secs(10);
 /// Timeout for asking the owner of a file in S3 whether it has withdrawn the file.
 const OWNER_WAIT: Duration = Duration::from_secs(1);
+/// For this long after a restored cluster has chosen its fencing token, its original may still
+/// withdraw files.
+const HANDOVER_MS: u64 = 60_000;
 
 impl Media {
     /// Updates the record of a file with `is_named`, and withdraws the file if that returns false.
@@ -83,6 +87,37 @@ impl Media {
                 self.records.change(&file, is_named).await
             }
         }
+    }
+
+    /// Returns the record of a withdrawn file as it was before, if a restore has undone the reason:
+    /// the original cluster has withdrawn the file, and this cluster's log or rows name it. The
+    /// stored record changes only with the next search, and not before the cluster is live.
+    ///
+    /// # Errors
+    /// When the log cannot tell.
+    pub(crate) async fn as_before_withdrawal(
+        &self,
+        group: GroupId,
+        file: ObjectId,
+        record: &StoredObject,
+    ) -> Result<Option<Arc<StoredObject>>, Fault> {
+        let placement = self.cluster_port.placement();
+        let state = placement.state();
+        let is_by_original = restored::is_paused(state)
+            || record.withdrawn_ms < restored::live_since_ms(state).saturating_add(HANDOVER_MS);
+        if !is_by_original || !restored::is_restored_after(state, record.made_ms) {
+            return Ok(None);
+        }
+        let before = StoredObject {
+            withdrawn_ms: 0,
+            unneeded_ms: 0,
+            ..record.clone()
+        };
+        let mut files = [(file, Arc::new(before))];
+        self.drop_undone_entries(group, &mut files).await?;
+        let [(_, before)] = files;
+        let is_named = !before.seqs.is_empty() || self.has_nearby_use(group, file, &before).await?;
+        Ok(is_named.then_some(before))
     }
 
     /// Asks the node that received the upload (the owner) for a file's record, and returns it if

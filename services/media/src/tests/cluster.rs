@@ -66,6 +66,8 @@ pub(super) struct State {
     /// Whether some node still runs the release before.
     pub(super) is_upgrading: bool,
     pub(super) setting: Option<Setting>,
+    /// Whether the cluster was restored, and is not live yet.
+    pub(super) is_paused: bool,
     /// The shared configuration keys that a former owner has set.
     pub(super) paused_keys: Vec<&'static str>,
     pub(super) requests: Vec<media_request::What>,
@@ -149,6 +151,10 @@ impl PlacementPort for Cluster {
             }),
         };
         let state = self.0.lock();
+        let paused = state.is_paused.then(|| Setting {
+            key: folkmoot_ports::restored::PAUSED.to_owned(),
+            value: "1".to_owned(),
+        });
         Arc::new(Placement::new(Arc::new(MetaState {
             apply_version: match state.is_upgrading {
                 true => version::APPLY_18 - 1,
@@ -157,7 +163,7 @@ impl PlacementPort for Cluster {
             nodes: state.nodes.keys().map(node).collect(),
             next_node: state.nodes.keys().last().map_or(0, |last| last + 1),
             regions: vec![region(1), region(2)],
-            settings: Vec::from_iter(state.setting.clone()),
+            settings: state.setting.clone().into_iter().chain(paused).collect(),
             setting_creators: state.paused_keys.iter().map(of_former_owner).collect(),
             ..MetaState::default()
         })))

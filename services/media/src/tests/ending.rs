@@ -546,6 +546,43 @@ async fn a_restored_backup_brings_a_withdrawn_file_back_but_a_lagging_copy_does_
 }
 
 #[tokio::test]
+async fn a_restore_that_undoes_a_recall_makes_the_file_readable_before_any_search() {
+    let node = Node::start();
+    let (mut files, mut seqs) = (Vec::new(), Vec::new());
+    for number in 1..=3 {
+        let file = node.upload(number).await;
+        seqs.push(node.post(file).await);
+        node.set_awaited(group(), file, true);
+        files.push(file);
+    }
+    // At the restored time, the first file is recalled, the second is not, and the third is not
+    // posted yet.
+    node.recall(seqs[0]);
+    let mut restored_log = node.state().log.clone();
+    restored_log.truncate(2);
+    node.recall(seqs[1]);
+    node.recall(seqs[2]);
+    node.search().await;
+    for file in &files {
+        assert!(node.is_withdrawn(*file).await);
+    }
+
+    node.state().log = restored_log;
+    node.state().rows.clear();
+    let restored_at = node.state().now_ms + 1;
+    node.state().setting = Some(Setting {
+        key: RESTORED_AT.to_owned(),
+        value: restored_at.to_string(),
+    });
+    node.state().is_paused = true;
+    let mut reads = Vec::new();
+    for file in files {
+        reads.push(node.read(file).await);
+    }
+    assert_eq!(reads, [Err(Code::NotFound), Ok(()), Err(Code::NotFound)]);
+}
+
+#[tokio::test]
 async fn a_file_stays_if_a_restored_log_names_it_below_the_seq_of_its_upload() {
     let node = Node::start();
     let other = node.upload(1).await;
