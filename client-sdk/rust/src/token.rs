@@ -9,8 +9,6 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use tokio::time::timeout;
 
-use crate::store::Subject;
-
 /// Timeout for the application's token function. A server that hangs must not block the client
 /// forever.
 const TOKEN_WAIT: Duration = Duration::from_mins(1);
@@ -108,7 +106,7 @@ where
 }
 
 /// Returns the claims of a JWT. Does not verify the token: only edges do that.
-fn claims_of(token: &str) -> Option<serde_json::Value> {
+pub(crate) fn claims_of(token: &str) -> Option<serde_json::Value> {
     let claims = URL_SAFE_NO_PAD.decode(token.split('.').nth(1)?).ok()?;
     serde_json::from_slice(&claims).ok()
 }
@@ -116,13 +114,4 @@ fn claims_of(token: &str) -> Option<serde_json::Value> {
 /// Returns the claim `exp` of a JWT, in milliseconds since 1970.
 pub(crate) fn expires_at_ms(token: &str) -> Option<u64> {
     Some((claims_of(token)?.get("exp")?.as_f64()? * 1_000.0) as u64)
-}
-
-/// Returns whom a token names.
-pub(crate) fn subject_of(token: &str) -> Subject {
-    let hash = |text: &str| *blake3::hash(text.as_bytes()).as_bytes();
-    match claims_of(token).filter(|claims| !claims["sub"].is_null()) {
-        Some(claims) => Subject::Named(hash(&format!("{} {}", claims["iss"], claims["sub"]))),
-        None => Subject::Opaque(hash(token)),
-    }
 }

@@ -20344,32 +20344,10 @@ init_session();
 
 // src/store/owner.ts
 init_backoff();
-init_errors();
-init_ids();
-init_limits();
 
-// src/token.ts
+// src/claims.ts
 init_blake3();
-init_errors();
 init_ids();
-init_limits();
-async function newToken(source) {
-  if (typeof source === "string") return source;
-  let timer;
-  const late = new Promise((_, reject) => {
-    timer = setTimeout(() => reject(deadlineError()), TOKEN_DEADLINE_MS);
-  });
-  try {
-    const token = await Promise.race([source(), late]);
-    if (token !== null) return token;
-  } catch (cause) {
-    const message = `cannot get a token: ${asError(cause).message}`;
-    throw new FolkmootError(LocalCode.Disconnected, "no_token", message, true, 0, { cause });
-  } finally {
-    clearTimeout(timer);
-  }
-  throw new FolkmootError(Code.Forbidden, "no_token", "the application gives this user no token", false);
-}
 function claimsOf(token) {
   try {
     const binary = atob((token.split(".")[1] ?? "").replace(/-/g, "+").replace(/_/g, "/"));
@@ -20378,7 +20356,6 @@ function claimsOf(token) {
     return {};
   }
 }
-var expiryOf = (token) => Number(claimsOf(token).exp) * 1e3;
 function bearerOf(token) {
   const { iss = "", sub } = claimsOf(token);
   if (sub) return { issuer: String(iss), subject: String(sub) };
@@ -20389,29 +20366,11 @@ function compareBearers(one, other) {
   if (one.issuer === other.issuer && one.subject === other.subject && one.hash === other.hash) return "same";
   return one.subject === void 0 || other.subject === void 0 ? "unknown" : "other";
 }
-function laterTokens(session, getToken, random) {
-  const expiry = expiryOf(session.token);
-  const end2 = expiry - hlcMillis(session.stamp) + Date.now();
-  const lead = TOKEN_LEAD_MS * (1 - random() / 2);
-  return async () => {
-    while (session.alive && expiry > 0) {
-      const left = end2 - Date.now();
-      const wait = Math.max(left - lead, left / 2, TOKEN_PAUSE_MS);
-      await session.pause(Math.min(wait, STAY_MS));
-      if (!session.alive || wait > STAY_MS) continue;
-      try {
-        const token = await getToken();
-        if (expiryOf(token) > expiry) return token;
-      } catch (error) {
-        if (!asError(error).temporary) break;
-      }
-    }
-    return new Promise(() => {
-    });
-  };
-}
 
 // src/store/owner.ts
+init_errors();
+init_ids();
+init_limits();
 var OtherClusterError = class extends FolkmootError {
   /** The id of the cluster that has filled the store, and of the one that has answered. */
   clusters;
@@ -20849,6 +20808,52 @@ var TabSocket = class {
 
 // src/client.ts
 init_thread_marks();
+
+// src/token.ts
+init_errors();
+init_ids();
+init_limits();
+async function newToken(source) {
+  if (typeof source === "string") return source;
+  let timer;
+  const late = new Promise((_, reject) => {
+    timer = setTimeout(() => reject(deadlineError()), TOKEN_DEADLINE_MS);
+  });
+  try {
+    const token = await Promise.race([source(), late]);
+    if (token !== null) return token;
+  } catch (cause) {
+    const message = `cannot get a token: ${asError(cause).message}`;
+    throw new FolkmootError(LocalCode.Disconnected, "no_token", message, true, 0, { cause });
+  } finally {
+    clearTimeout(timer);
+  }
+  throw new FolkmootError(Code.Forbidden, "no_token", "the application gives this user no token", false);
+}
+var expiryOf = (token) => Number(claimsOf(token).exp) * 1e3;
+function laterTokens(session, getToken, random) {
+  const expiry = expiryOf(session.token);
+  const end2 = expiry - hlcMillis(session.stamp) + Date.now();
+  const lead = TOKEN_LEAD_MS * (1 - random() / 2);
+  return async () => {
+    while (session.alive && expiry > 0) {
+      const left = end2 - Date.now();
+      const wait = Math.max(left - lead, left / 2, TOKEN_PAUSE_MS);
+      await session.pause(Math.min(wait, STAY_MS));
+      if (!session.alive || wait > STAY_MS) continue;
+      try {
+        const token = await getToken();
+        if (expiryOf(token) > expiry) return token;
+      } catch (error) {
+        if (!asError(error).temporary) break;
+      }
+    }
+    return new Promise(() => {
+    });
+  };
+}
+
+// src/client.ts
 var SETTLED_MS = 5e3;
 var TOKEN_TRIES = 5;
 var BOT_DEVICE = 0x626f74n;

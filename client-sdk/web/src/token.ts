@@ -1,8 +1,8 @@
 /** Gets a token from the application, and the next one before it expires. */
-import { blake3 } from "@noble/hashes/blake3.js";
+import { claimsOf } from "./claims.ts";
 import type { ConnectOptions } from "./client_types.ts";
 import { asError, Code, deadlineError, FolkmootError, LocalCode } from "./errors.ts";
-import { hex, hlcMillis } from "./ids.ts";
+import { hlcMillis } from "./ids.ts";
 import { STAY_MS, TOKEN_DEADLINE_MS, TOKEN_LEAD_MS, TOKEN_PAUSE_MS } from "./limits.ts";
 import type { Session } from "./session.ts";
 
@@ -25,37 +25,8 @@ export async function newToken(source: ConnectOptions["token"]): Promise<string>
   throw new FolkmootError(Code.Forbidden, "no_token", "the application gives this user no token", false);
 }
 
-function claimsOf(token: string): { exp?: unknown; iss?: unknown; sub?: unknown } {
-  try {
-    const binary = atob((token.split(".")[1] ?? "").replace(/-/g, "+").replace(/_/g, "/"));
-    return { ...JSON.parse(new TextDecoder().decode(Uint8Array.from(binary, (sign) => sign.charCodeAt(0)))) };
-  } catch {
-    return {};
-  }
-}
-
 /** Returns when a token expires, in milliseconds since 1970. NaN if the token does not tell. */
 const expiryOf = (token: string): number => Number(claimsOf(token).exp) * 1000;
-
-/** Whom a token names: its claims `iss` and `sub`, or a hash of the token if it has no subject. */
-export interface Bearer {
-  readonly issuer?: string;
-  readonly subject?: string;
-  readonly hash?: string;
-}
-
-export function bearerOf(token: string): Bearer {
-  const { iss = "", sub } = claimsOf(token);
-  if (sub) return { issuer: String(iss), subject: String(sub) };
-  return { hash: hex(blake3(new TextEncoder().encode(token))) };
-}
-
-/** Two different tokens can belong to one user, so they only tell users apart if both have a subject. */
-export function compareBearers(one: Bearer | undefined, other: Bearer): "same" | "other" | "unknown" {
-  if (one === undefined) return "unknown";
-  if (one.issuer === other.issuer && one.subject === other.subject && one.hash === other.hash) return "same";
-  return one.subject === undefined || other.subject === undefined ? "unknown" : "other";
-}
 
 /**
  * Returns a function that waits until the token of a session is about to expire, and then gets one that lasts longer.

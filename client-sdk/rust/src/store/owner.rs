@@ -11,7 +11,7 @@ use tokio::time::timeout;
 
 use super::{Claim, Record, Subject};
 use crate::core::outbox::LocalId;
-use crate::token::subject_of;
+use crate::token::claims_of;
 
 /// How long the client waits for a token before it checks whether it is offline.
 const TOKEN_PATIENCE: Duration = Duration::from_secs(1);
@@ -185,5 +185,14 @@ impl Ownership {
         let mut states = self.0.subscribe();
         // This cannot fail, because `self` has the sender.
         let _ = states.wait_for(|state| is_reached(state.stage)).await;
+    }
+}
+
+/// Returns whom a token names.
+fn subject_of(token: &str) -> Subject {
+    let hash = |text: &str| *blake3::hash(text.as_bytes()).as_bytes();
+    match claims_of(token).filter(|claims| !claims["sub"].is_null()) {
+        Some(claims) => Subject::Named(hash(&format!("{} {}", claims["iss"], claims["sub"]))),
+        None => Subject::Opaque(hash(token)),
     }
 }

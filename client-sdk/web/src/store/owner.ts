@@ -4,11 +4,11 @@
  * user was somebody else.
  */
 import { atMost } from "../backoff.ts";
+import { bearerOf, compareBearers } from "../claims.ts";
 import { FolkmootError, LocalCode } from "../errors.ts";
 import { userIdText } from "../ids.ts";
 import { REACH_DEADLINE_MS, TOKEN_PATIENCE_MS } from "../limits.ts";
 import type { Session } from "../session.ts";
-import { bearerOf, compareBearers } from "../token.ts";
 import type { Claim, Owner, Store } from "./store.ts";
 
 /**

@@ -12,7 +12,7 @@ import { HANDOVERS_MAX, STORE_AGE_MS, STORE_BYTES, STORE_CHECK_EVERY, STORE_SCAN
 import { CHANGE, HANDED_OVER, decode, encode, type Waiting } from "../outbox_records.ts";
 import { isHidden, type Kept } from "../own_values.ts";
 import { contains, searchForm } from "../search.ts";
-import type { Bearer } from "../token.ts";
+import type { Bearer } from "../claims.ts";
 import { View, type Message } from "../view.ts";
 import { Database, type Write } from "./database.ts";
 import { ALL_TABS, SECRET, Unusable, type Driver, type EntryRow, type Tables } from "./tables.ts";

@@ -1,4 +1,4 @@
-import type { Bearer } from "../token.js";
+import type { Bearer } from "../claims.js";
 import { type Message } from "../view.js";
 export interface StoreLimits {
     /** Size above which the store deletes the oldest messages. Default: 500 MB. */

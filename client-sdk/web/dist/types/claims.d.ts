@@ -1,0 +1,14 @@
+export declare function claimsOf(token: string): {
+    exp?: unknown;
+    iss?: unknown;
+    sub?: unknown;
+};
+/** Whom a token names: its claims `iss` and `sub`, or a hash of the token if it has no subject. */
+export interface Bearer {
+    readonly issuer?: string;
+    readonly subject?: string;
+    readonly hash?: string;
+}
+export declare function bearerOf(token: string): Bearer;
+/** Two different tokens can belong to one user, so they only tell users apart if both have a subject. */
+export declare function compareBearers(one: Bearer | undefined, other: Bearer): "same" | "other" | "unknown";

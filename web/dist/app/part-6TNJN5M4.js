@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-TEJQXIIE.js";import"./part-G4V3ASNV.js";import"./part-HRBCNTYQ.js";import"./part-EH5KDO3S.js";import"./part-AQ64BLSU.js";export{o as NAMED_MOST,r as membersFor,m as search};

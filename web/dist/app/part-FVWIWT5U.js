@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-Z3M4TM5E.js";import"./part-IF7Z2YJI.js";import"./part-EH5KDO3S.js";import"./part-AQ64BLSU.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-2RVRLEUP.js";import"./part-QTWB5YIC.js";import"./part-LQP4PZUK.js";import"./part-BS2ZFV52.js";import"./part-AK3YV4TQ.js";import"./part-NANFEZXK.js";import"./part-WG33MUWP.js";import"./part-HKRNNVJN.js";import"./part-ID25DRO5.js";import"./part-INIDPLL5.js";import"./part-EH5KDO3S.js";import"./part-AQ64BLSU.js";export{o as notebookOf};

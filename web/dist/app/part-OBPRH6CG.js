@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-MSUHROGU.js";import"./part-2QJ3TKPC.js";import"./part-EH5KDO3S.js";import"./part-AQ64BLSU.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

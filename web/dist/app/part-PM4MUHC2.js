@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-WQ5XYGBE.js";import"./part-DY2V576F.js";import"./part-3MSYEVN2.js";import"./part-4CW6RCEB.js";import"./part-LVOIVMOZ.js";import"./part-QO3OKTGC.js";import"./part-2QJ3TKPC.js";import"./part-EH5KDO3S.js";import"./part-AQ64BLSU.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-QJRQLXU5.js";import"./part-Z3M4TM5E.js";import"./part-IF7Z2YJI.js";import"./part-EH5KDO3S.js";import"./part-AQ64BLSU.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ERI74F2A.js";import"./part-HFLUMCGQ.js";import"./part-DDAUMBAR.js";import"./part-XN7AKRJK.js";import"./part-HRL6CIT7.js";import"./part-2QJ3TKPC.js";import"./part-EH5KDO3S.js";import"./part-AQ64BLSU.js";export{r as EncryptionPanel,o as EncryptionSummary};

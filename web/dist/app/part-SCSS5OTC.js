@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-ECEHHYFD.js";import"./part-ERSG7JSQ.js";import"./part-IESLKOEL.js";import"./part-NYLNJFG3.js";import"./part-2QJ3TKPC.js";import"./part-EH5KDO3S.js";import"./part-AQ64BLSU.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-F4BZEO3C.js";import"./part-P5377JX5.js";import"./part-4CW6RCEB.js";import"./part-LVOIVMOZ.js";import"./part-QO3OKTGC.js";import"./part-2QJ3TKPC.js";import"./part-EH5KDO3S.js";import"./part-AQ64BLSU.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-O2OJO33G.js";import"./part-2QJ3TKPC.js";import"./part-EH5KDO3S.js";import"./part-AQ64BLSU.js";export{r as setNotifications,o as showNotification,m as useNotifications};
