@@ -424,6 +424,12 @@ impl Media {
             let made_ms = self.records.read(&file).await?.made_ms;
             if self.cluster_port.wall_ms().abs_diff(made_ms) >= SURPLUS_AGE_MS {
                 self.delete_surplus(file, &storage_nodes).await?;
+                // If the placement has changed back meanwhile, the storage nodes may have found
+                // this replica again just before its deletion.
+                let (me, current) = (self.cluster_port.node(), self.storage_nodes(group));
+                if current.contains(&me) {
+                    self.announce_start(storage_nodes.clone()).await;
+                }
             }
         }
         if receivers.is_empty() {

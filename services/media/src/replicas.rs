@@ -191,12 +191,15 @@ impl Media {
     }
 
     /// The state that this node reports for a file in a comparison. With `verify`, it reads the
-    /// whole file first.
+    /// whole file first, and expects the asking node to delete its replica.
     pub(crate) async fn state_here(
         &self,
         file: &ObjectId,
         verify: bool,
     ) -> Result<ReplicaState, Fault> {
+        if verify {
+            self.expect_deletion(file);
+        }
         // A restore or a mount may have brought it back.
         let is_broken = (self.inventory.get(file)).is_some_and(|entry| entry.is_broken());
         if is_broken && self.folder_records().verify(file).await.is_ok() {
@@ -219,7 +222,22 @@ impl Media {
         })
     }
 
-    /// Deletes this node's replica, if each of the `storage_nodes` has just verified its own.
+    /// Stops relying on a surplus replica that another node is about to delete. Otherwise that node
+    /// would still count as a holder when it becomes a storage node again.
+    ///
+    /// The request does not name that node, so this one forgets all holders of surplus replicas.
+    /// The two nodes may disagree about the placement, so the next repair also compares the file.
+    fn expect_deletion(&self, file: &ObjectId) {
+        let group = self.inventory.get(file).and_then(|entry| entry.group);
+        let storage_nodes = group.map_or_default(|group| self.storage_nodes(group));
+        self.inventory.update(file, |entry| {
+            entry.holders.retain(|node| storage_nodes.contains(node));
+            entry.is_compared = false;
+        });
+    }
+
+    /// Deletes this node's replica, if each of the `storage_nodes` has just verified its own. The
+    /// request to verify also tells them to [expect the deletion](Self::expect_deletion).
     ///
     /// Meanwhile a marker file makes this node report its replica as missing. So two nodes that
     /// disagree about the placement, or share a folder, cannot both delete the file, each relying

@@ -161,6 +161,34 @@ async fn files_follow_the_voters_and_a_surplus_replica_waits_for_intact_ones() {
 }
 
 #[tokio::test]
+async fn former_voters_that_return_get_their_deleted_replicas_again_without_a_scan() {
+    let [a, b, c] = cluster(&[1, 2, 3]);
+    let all = [&a, &b, &c];
+    let (file, _) = send(&a, &all).await;
+    // The remaining voter runs no repair before the others return.
+    a.state().voters = vec![1];
+    b.media.repair().await;
+    c.media.repair().await;
+    assert_eq!(stored(all, file), [true, false, false]);
+    assert_eq!(on_one_node(&a), 1);
+
+    a.state().voters = vec![1, 2, 3];
+    a.media.repair().await;
+    assert_eq!(stored(all, file), [true; 3]);
+    assert_eq!(on_one_node(&a), 0);
+}
+
+#[tokio::test]
+async fn a_replica_that_a_voter_deletes_under_an_outdated_placement_is_replaced_without_a_scan() {
+    let [a, b] = cluster(&[1, 2]);
+    let (file, _) = send(&a, &[&a, &b]).await;
+    b.media.delete_surplus(file, &[NodeId(1)]).await.unwrap();
+    assert_eq!(stored([&a, &b], file), [true, false]);
+    a.media.repair().await;
+    assert_eq!(stored([&a, &b], file), [true; 2]);
+}
+
+#[tokio::test]
 async fn a_node_that_is_deleting_its_replica_does_not_count_as_having_it() {
     let [a, b] = cluster(&[1, 2]);
     let (file, _) = send(&a, &[&a, &b]).await;
