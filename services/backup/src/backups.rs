@@ -34,6 +34,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::calendar::DAY_MS;
+use crate::file_owner;
 use crate::files::{self, losses};
 use crate::folder_copies::Runs;
 use crate::host::Host;
@@ -259,6 +260,9 @@ impl Backups {
 
     /// Runs the backup tasks, and restarts them whenever the backup's settings change.
     async fn follow_settings(&self) {
+        if let Some(media) = &self.node.media {
+            file_owner::check_at_start(media.objects().fence()).await;
+        }
         let mut changes = self.node.cluster.view.watch();
         loop {
             let active = self.active_settings();

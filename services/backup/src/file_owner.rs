@@ -11,7 +11,7 @@ use anyhow::Context;
 use folkmoot_cluster::Cluster;
 use folkmoot_object_store::{Fence, Fenced, Listed, ObjectError, Objects, Tokens};
 use futures_util::TryStreamExt;
-use tokio::time::{sleep, sleep_until};
+use tokio::time::{sleep, sleep_until, timeout};
 
 use crate::folder_copies::FOLDER;
 use crate::host::Serving;
@@ -20,6 +20,22 @@ use crate::host::Serving;
 const READ_EVERY: Duration = Duration::from_secs(30);
 /// Interval between checks of what the fence has found.
 const CHECK_EVERY: Duration = Duration::from_secs(2);
+/// After this time without a response from the file storage, a node that has just started serves
+/// anyway: a broken bucket must not stop the chat.
+const FIRST_READ_WAIT: Duration = Duration::from_secs(3);
+
+fn is_replaced(fence: &Fence) -> bool {
+    fence.check_write() == Err(ObjectError::Fenced(Fenced::Replaced))
+}
+
+/// Reads the tokens before a node begins to serve. If one is higher than this cluster's, waits until
+/// [`give_way_when_replaced`] has had the time to act.
+pub(crate) async fn check_at_start(fence: &Fence) {
+    let _ = timeout(FIRST_READ_WAIT, fence.renew_lease()).await;
+    if is_replaced(fence) {
+        sleep(CHECK_EVERY * 3).await;
+    }
+}
 
 /// Stops serving clients once the file storage has a higher token than this cluster.
 pub async fn give_way_when_replaced(
@@ -40,8 +56,7 @@ pub async fn give_way_when_replaced(
         let mut checks = 0;
         while checks < 2 {
             sleep_until(cluster.view.next_beat(CHECK_EVERY)).await;
-            let is_replaced = fence.check_write() == Err(ObjectError::Fenced(Fenced::Replaced));
-            checks = if is_replaced { checks + 1 } else { 0 };
+            checks = if is_replaced(&fence) { checks + 1 } else { 0 };
         }
     };
     tokio::select! {

@@ -415,6 +415,11 @@ async fn take_over(admin: &Admin, accepts_loss: bool) -> Result<(u64, bool), Fau
     let since_ms = claimed_ms.unwrap_or(since_ms);
     if let Some(fence) = fence {
         fence.take_over(since_ms).await.map_err(unusable)?;
+        if fence.highest_token().await.map_err(unusable)? != since_ms {
+            return Err(conflict(
+                "another node or another restored cluster is going live with the same `media` or `s3_bucket`",
+            ));
+        }
     }
     Ok((since_ms, claimed_ms.is_some()))
 }

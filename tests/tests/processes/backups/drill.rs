@@ -109,18 +109,18 @@ fn the_files_alone_tell_a_cluster_without_a_backup_that_it_was_replaced() {
         real.log().contains("sends its users away").then_some(())
     });
     restart(real);
-    until("the finding", || {
-        let status = real.ask(&["status"]).stdout;
-        (String::from_utf8_lossy(&status).contains("has replaced this one")).then_some(())
-    });
-    assert!(!real.at.ready());
-    for path in ["/v1/sign-in/methods", "/v1/media/export"] {
+    until("the admin API", || real.at.get("/v1/status"));
+    for path in ["/v1/sign-in/sessions", "/v1/media/export"] {
         let (head, body) = https(real, path);
         assert!(
             head.contains(" 503 ") && body.contains("has replaced this one"),
             "{head} {body}"
         );
     }
+    assert!(!https(real, "/v1/sign-in/methods").0.contains(" 503 "));
+    let status = real.ask(&["status"]).stdout;
+    assert!(String::from_utf8_lossy(&status).contains("has replaced this one"));
+    assert!(!real.at.ready());
     runtime.block_on(async {
         let group = connect(&restored, "ann", Carrier::Quic).await.group(lounge);
         let download = group.download(&file.object).await.expect("a member");
