@@ -14,7 +14,7 @@ use serde_json::Value;
 
 use super::full_size;
 use super::http_server::serve;
-use super::node::{Cluster, Node, Running, command, until};
+use super::node::{Cluster, Node, command, until};
 use super::people::{connect, make_group, runtime};
 
 fn in_repository(path: &str) -> PathBuf {
@@ -246,8 +246,7 @@ fn pods_join_with_one_secret_and_an_empty_founder_creates_no_second_cluster() {
 /// the process.
 struct Prometheus {
     _process: Process,
-    /// Only its address for HTTP is set.
-    at: Running,
+    address: String,
 }
 
 impl Prometheus {
@@ -264,28 +263,37 @@ impl Prometheus {
             "scrape_configs": [{ "job_name": "folkmoot", "static_configs": [{ "targets": targets }] }],
         });
         fs::write(folder.join("prometheus.yml"), config.to_string()).expect("written");
-        let admin = ports::free().expect("a port").to_string();
+        let address = ports::free().expect("a port").to_string();
         let found = Command::new(in_repository("scripts/ensure-prometheus.sh")).output();
         let programs = String::from_utf8(found.expect("the script runs").stdout).expect("UTF-8");
         let process = Command::new(Path::new(programs.trim()).join("prometheus"))
             .current_dir(folder)
             .args(["--config.file=prometheus.yml", "--storage.tsdb.path=data"])
-            .arg(format!("--web.listen-address={admin}"))
+            .arg(format!("--web.listen-address={address}"))
             .stderr(Stdio::null())
             .spawn()
             .expect("Prometheus is installed");
-        let at = Running {
-            admin,
-            ..Running::anywhere()
-        };
         Self {
             _process: process.into(),
-            at,
+            address,
         }
     }
 
+    /// Asks in HTTP/1.0, because Prometheus would otherwise send a long answer in chunks.
+    fn get(&self, path: &str) -> Option<Value> {
+        use std::io::{Read, Write};
+        let mut stream = std::net::TcpStream::connect(&self.address).ok()?;
+        let request = format!("GET {path} HTTP/1.0\r\n\r\n");
+        stream.write_all(request.as_bytes()).ok()?;
+        let mut answer = String::new();
+        stream.read_to_string(&mut answer).ok()?;
+        let (head, body) = answer.split_once("\r\n\r\n")?;
+        let is_ok = head.split(' ').nth(1) == Some("200");
+        is_ok.then(|| serde_json::from_str(body).expect("JSON"))
+    }
+
     fn firing(&self) -> Vec<Value> {
-        let answer = self.at.get("/api/v1/alerts").expect("an answer");
+        let answer = self.get("/api/v1/alerts").expect("an answer");
         let alerts = answer["data"]["alerts"].as_array().expect("a list").iter();
         alerts
             .filter(|alert| alert["state"] == "firing")
@@ -308,9 +316,7 @@ fn prometheus_answers_each_panel_and_raises_an_alert_for_a_stopped_node() {
             .flat_map(|byte| ["%".to_owned(), hex::encode([byte])])
             .collect();
         until(&query, || {
-            let answer = prometheus
-                .at
-                .get(&format!("/api/v1/query?query={escaped}"))?;
+            let answer = prometheus.get(&format!("/api/v1/query?query={escaped}"))?;
             answer["data"]["result"].get(0).map(drop)
         });
     }
