@@ -4,6 +4,7 @@
 //! majority overlaps each new one. Each step can be repeated.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use folkmoot_wire::NodeId;
 use openraft::async_runtime::WatchReceiver;
@@ -11,10 +12,17 @@ use openraft::errors::ChangeMembershipError;
 use openraft::errors::{ClientWriteError, RaftError};
 use openraft::impls::EmptyNode;
 use openraft::{ChangeMembers, RaftMetrics};
+use tokio::time::{Instant, sleep};
 
 use crate::shard::RaftShard;
 use crate::types::Types;
 use crate::{ProposeError, Sequencer};
+
+/// How long new voters wait for the backup. A backup that fails must not keep a shard from getting
+/// its voters.
+const BACKUP_PATIENCE: Duration = Duration::from_secs(10);
+/// Interval between checks during that wait.
+const BACKUP_POLL: Duration = Duration::from_millis(50);
 
 /// The members of a shard, as one replica knows them.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -91,6 +99,9 @@ impl RaftShard {
         for node in wanted.difference(&before.voters) {
             self.caught_up(*node).await?;
         }
+        if !wanted.is_subset(&before.voters) {
+            self.wait_for_backup().await;
+        }
         if !before.settled || before.voters != wanted {
             let numbers: BTreeSet<u32> = wanted.iter().map(|node| node.0).collect();
             let changed = self.raft.change_membership(numbers, false).await;
@@ -105,6 +116,17 @@ impl RaftShard {
             changed.map_err(|error| self.change_error(error))?;
         }
         Ok(())
+    }
+
+    /// Waits until the backup has the entries that are applied now. A new voter that began with a
+    /// snapshot lacks them, so it could not continue the backup's log if it became the leader.
+    async fn wait_for_backup(&self) {
+        let (applied, began) = (self.status().last_applied, Instant::now());
+        while self.log_kept_after().is_some_and(|saved| saved < applied)
+            && began.elapsed() < BACKUP_PATIENCE
+        {
+            sleep(BACKUP_POLL).await;
+        }
     }
 
     /// Waits until `node` has all that the leader has now. openraft's own wait ends

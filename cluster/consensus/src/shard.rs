@@ -367,12 +367,18 @@ impl RaftShard {
             .leads(&self.raft.metrics().borrow_watched(), self.election_max)
     }
 
-    /// Makes [`purge`](Self::purge) keep the entries after `index`, because a backup still has to
-    /// read them. `None` lifts this restriction. The regular limit on the log's length still
-    /// applies.
+    /// Makes [`purge`](Self::purge) and [`set_voters`](Self::set_voters) wait for the entries after
+    /// `index`, because a backup still has to read them. `None` lifts this restriction. The regular
+    /// limit on the log's length still applies.
     pub fn keep_log_after(&self, index: Option<u64>) {
         let index = index.unwrap_or(u64::MAX);
         self.kept_after.store(index, Ordering::Relaxed);
+    }
+
+    /// The index that [`keep_log_after`](Self::keep_log_after) has set.
+    #[must_use]
+    pub fn log_kept_after(&self) -> Option<u64> {
+        Some(self.kept_after.load(Ordering::Relaxed)).filter(|index| *index != u64::MAX)
     }
 
     /// Whether [`keep_log_after`](Self::keep_log_after) delays a requested purge.

@@ -43,7 +43,11 @@ impl Reconciler {
             (true, Some(raft)) if self.is_mistimed(&raft, shard.id) => {
                 self.hand_over(shard.id, &raft).await;
                 self.end_meta().await;
-                self.start_meta(&shard.voters, false).await
+                self.start_meta(&shard.voters, false).await?;
+                if let Some(restarted) = self.shared.meta.raft() {
+                    restarted.keep_log_after(raft.log_kept_after());
+                }
+                Ok(())
             }
             (false, _) => self.leave_meta().await,
             _ => Ok(()),

@@ -58,6 +58,26 @@ async fn a_new_voter_votes_only_once_it_has_everything() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_new_voter_waits_for_the_backup_but_not_for_ever() {
+    for does_backup_work in [true, false] {
+        let (cluster, leader) = with_a_spare().await;
+        let (shard, more) = (cluster.shard(leader), list(&[1, 2, 3, 4]));
+        shard.keep_log_after(Some(50));
+        let mut change = std::pin::pin!(shard.set_voters(&more));
+        let early = tokio::time::timeout(Duration::from_secs(5), &mut change).await;
+        assert!(early.is_err());
+        assert_eq!(shard.membership().learners, nodes(&[4]));
+        if does_backup_work {
+            shard.keep_log_after(Some(shard.status().last_applied));
+        }
+        let patience = Duration::from_secs(if does_backup_work { 1 } else { 10 });
+        let changed = tokio::time::timeout(patience, change).await;
+        changed.unwrap().unwrap();
+        assert_eq!(shard.membership().voters, nodes(&[1, 2, 3, 4]));
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_cancelled_change_leaves_no_learner() {
     let (cluster, leader) = with_a_spare().await;
     cluster.hub.isolate(4);
