@@ -4,7 +4,7 @@ use std::fmt::Debug;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use folkmoot_wire::proto::{AbsentNews, PushOffer, PushTarget};
+use folkmoot_wire::proto::{AbsentNews, Command, PushOffer, PushTarget};
 use folkmoot_wire::{Fault, ShardId, UserId};
 
 pub use folkmoot_chat::PUSH_TOKEN_REALM;
@@ -66,6 +66,13 @@ pub trait PushPort: Send + Sync + 'static {
     /// # Errors
     /// When the shard has no leader.
     async fn confirm_leader(&self, shard: ShardId) -> Result<(), Fault>;
+
+    /// Proposes a command only if this node leads `shard`, and only once. So it cannot take effect
+    /// after a later leader has read the shard's state.
+    ///
+    /// # Errors
+    /// `unavailable` when another node leads. Otherwise the shard's refusal.
+    async fn propose_as_leader(&self, shard: ShardId, command: Command) -> Result<(), Fault>;
 
     /// Lists a page of the users of a shard that this node leads. Pass an empty `from` for the
     /// first page. Also returns the `from` for the next page, which is empty after the last one.

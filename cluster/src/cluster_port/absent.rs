@@ -16,10 +16,11 @@ use folkmoot_wire::{Code, Fault, NodeId, ShardId, UserId, limits};
 use crate::peers::rpc_client::Class;
 use crate::presence::PresenceTracker;
 use crate::read::local_reads::storage;
+use crate::replica::encoded_commands::EncodedCommands;
 use crate::replica::leader_search::{ask_leader, leading_term};
 use crate::replica::proposal_batcher::NotDone;
 use crate::shared::Shared;
-use crate::write::outcome::judged;
+use crate::write::outcome::{judged, unsettled};
 
 /// Number of group heads that are read for one page of users.
 const HEADS: usize = 500;
@@ -101,6 +102,19 @@ impl PushPort for AbsentUsers {
         let placement = self.shared.view.placement();
         let shard = placement.shard(shard).ok_or(Code::Unavailable)?;
         self.shared.router.confirm_leader(shard).await.map(drop)
+    }
+
+    async fn propose_as_leader(&self, shard: ShardId, command: Command) -> Result<(), Fault> {
+        let commands = EncodedCommands::new(&[command]);
+        match self.shared.local_replicas.propose(shard, commands).await {
+            // A redirect means that a split has given the user to another shard.
+            Ok(mut outcomes) => match outcomes.pop().filter(|it| unsettled(it).is_none()) {
+                Some(outcome) => judged(outcome).map(drop),
+                None => Err(Code::Unavailable.into()),
+            },
+            Err(NotDone::NotLeader(_)) => Err(Code::Unavailable.into()),
+            Err(NotDone::Fault(fault)) => Err(fault),
+        }
     }
 
     fn users(&self, shard: ShardId, from: Bytes) -> Result<(Vec<UserId>, Bytes), Fault> {

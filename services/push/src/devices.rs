@@ -10,9 +10,11 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use folkmoot_actions::access::notified_devices;
 use folkmoot_ports::push::PUSH_TOKEN_REALM;
 use folkmoot_wire::proto::push_target::Service;
-use folkmoot_wire::proto::{ChangePush, PushDevice, PushTarget, PushValue, Row, command, row};
+use folkmoot_wire::proto::{
+    ChangePush, Command, PushDevice, PushTarget, PushValue, Row, command, row,
+};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId, limits};
+use folkmoot_wire::{Code, Fault, ShardId, UserId, limits};
 use ring::digest::{SHA256, digest};
 use tokio::time::timeout;
 
@@ -119,7 +121,12 @@ impl Push {
 
     /// Stores the time of the oldest message of which a device may not have been notified; 0 if
     /// there is none.
-    pub(crate) async fn store_wait(&self, user: UserId, since_ms: u64) -> Result<(), Fault> {
+    pub(crate) async fn store_wait(
+        &self,
+        home: ShardId,
+        user: UserId,
+        since_ms: u64,
+    ) -> Result<(), Fault> {
         // A shard before apply version 18 finds no device with this target, and changes nothing.
         let change = command::Op::ChangePush(ChangePush {
             target: Some(PushTarget::default()),
@@ -127,8 +134,11 @@ impl Push {
             waiting_since_ms: Some(since_ms),
             ..ChangePush::default()
         });
-        self.cluster_port.propose(user.self_group(), change).await?;
-        Ok(())
+        let command = Command {
+            group: user.self_group().to_bytes(),
+            op: Some(change),
+        };
+        self.cluster.propose_as_leader(home, command).await
     }
 
     /// Removes a device, unless it has registered another target since.

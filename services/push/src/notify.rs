@@ -109,12 +109,13 @@ impl Push {
             unseen.waiting_since_or_before(stored.waiting_since_ms)
         };
         if since_ms != stored.waiting_since_ms && !stored.devices.is_empty() {
-            // The write would reach any leader, and could overwrite an earlier time that another
-            // task or a later leader has stored meanwhile.
+            // The write could overwrite an earlier time that another task or another leader has
+            // stored meanwhile.
             if !is_alone || self.leadership(user).await? != leadership {
                 return Err(Code::Busy.into());
             }
-            self.store_wait(user, since_ms).await?;
+            let (home, _) = leadership;
+            self.store_wait(home, user, since_ms).await?;
         }
         unseen.is_stored = true;
         unseen.tickets.clear();

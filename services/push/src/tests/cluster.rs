@@ -16,9 +16,9 @@ use folkmoot_ports::{
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    AbsentNews, EntryHeader, GetMessages, Head, Kind, ListedValue, MemberAuthority, MemberStatus,
-    MemberValue, Messages, MetaOutcome, MetaState, Outcome, PushDevice, PushValue, Row,
-    SealedEntry, ShardRecord, Threads, command, meta_command, row,
+    AbsentNews, Command, EntryHeader, GetMessages, Head, Kind, ListedValue, MemberAuthority,
+    MemberStatus, MemberValue, Messages, MetaOutcome, MetaState, Outcome, PushDevice, PushValue,
+    Row, SealedEntry, ShardRecord, Threads, command, meta_command, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, GroupId, NodeId, RegionId, ShardId, Slot, UserId};
@@ -82,6 +82,16 @@ impl PushPort for Cluster {
 
     async fn confirm_leader(&self, _: ShardId) -> Result<(), Fault> {
         let state = &mut *self.0.lock();
+        state.applied_ms = state.stored_ms;
+        Ok(())
+    }
+
+    async fn propose_as_leader(&self, _: ShardId, command: Command) -> Result<(), Fault> {
+        let Some(command::Op::ChangePush(change)) = command.op else {
+            unreachable!()
+        };
+        let state = &mut *self.0.lock();
+        state.stored_ms = change.waiting_since_ms();
         state.applied_ms = state.stored_ms;
         Ok(())
     }
@@ -211,16 +221,10 @@ impl WritePort for Cluster {
     async fn propose_many(
         &self,
         _: GroupId,
-        ops: Vec<command::Op>,
+        _: Vec<command::Op>,
         _: bool,
     ) -> Vec<Result<Outcome, Fault>> {
-        let [command::Op::ChangePush(change)] = &ops[..] else {
-            unreachable!()
-        };
-        let state = &mut *self.0.lock();
-        state.stored_ms = change.waiting_since_ms();
-        state.applied_ms = state.stored_ms;
-        vec![Ok(Outcome::default())]
+        unreachable!("such a proposal could reach a later leader")
     }
 
     fn tentative(&self, _: &GroupId) -> Vec<SealedEntry> {
