@@ -22,6 +22,7 @@ pub(crate) fn deliver(group: &mut Group, delivery: OutboxDelivery) -> Answer {
         let Some(Effect::Block(block)) = &delivery.effect else {
             return refuse(Code::Invalid, "only self groups can receive deliveries");
         };
+        group.require_existence()?;
         contacts::receive_block(group, block)?;
         return done();
     };

@@ -215,7 +215,7 @@ impl Cluster {
         self.tasks.spawn(Arc::clone(&self.reconciler).run());
         self.tasks.spawn(Arc::clone(&self.cluster_port.cursors).run(
             Arc::clone(&self.shared.router),
-            Arc::clone(&self.view),
+            Arc::clone(&self.shared.read_router),
             self.stop.clone(),
         ));
         let store_and_forward = &self.cluster_port.store_and_forward;

@@ -448,7 +448,7 @@ impl ClusterView {
     /// which the caller tries the new home, or `not_found` if the new home was lost with its
     /// region. Only the shard in which the group was created can confirm such a loss: the redirect
     /// of any other former home is out of date once the group moves again. Even that shard lags
-    /// until the new home has announced itself, so a caller that would drop a user's message must
+    /// until the new home has announced itself, so a caller that would drop a queued command must
     /// ask all shards first.
     pub fn moved(&self, group: &GroupId, asked: ShardId, mut moved: Moved) -> Fault {
         tracing::debug!(%group, asked = asked.0, shard = moved.shard, epoch = moved.epoch, "the group has another home");

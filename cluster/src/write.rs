@@ -3,7 +3,7 @@
 pub mod apply_version;
 pub mod cursor_batcher;
 pub mod handover;
-mod home_search;
+pub(crate) mod home_search;
 mod lanes;
 pub mod offline_authorization;
 pub mod outcome;

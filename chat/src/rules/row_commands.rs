@@ -18,6 +18,9 @@ use crate::state::sequence::cursor_at;
 /// the edge that sent it saw an older head.
 pub(crate) fn move_cursors(group: &mut Group, batch: CursorBatch) -> Answer {
     let seqs = 1..=group.last_seq()?;
+    if seqs.is_empty() {
+        group.require_existence()?;
+    }
     // Before version 15, delivery receipts are ignored. From then on, they are stored.
     let has_receipts = group.supports(version::APPLY_15);
     for change in batch.changes.iter().take(limits::BATCH_COMMANDS) {

@@ -246,6 +246,15 @@ impl Placement {
         self.state.given_up.iter().any(|lost| lost.id == shard.0)
     }
 
+    /// Whether `shard` has taken over the slot of a group from a lost shard, and so began without
+    /// that group or its redirect.
+    #[must_use]
+    pub fn replaces_lost_shard(&self, shard: ShardId, group: &GroupId) -> bool {
+        let region = self.shard(shard).map(|shard| shard.region);
+        let mut lost = self.state.given_up.iter().map(Shard::from);
+        lost.any(|lost| Some(lost.region) == region && lost.has_slot_of(group))
+    }
+
     /// The latest of the lost shards that had the slot of a group. The group may have been in it, or
     /// the only redirect to the group's home.
     #[must_use]

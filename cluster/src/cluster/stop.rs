@@ -39,7 +39,7 @@ impl Cluster {
     pub async fn leave(&self, goodbye: bool) {
         self.cluster_port
             .cursors
-            .finish(&self.shared.router, &self.view)
+            .finish(&self.shared.router, &self.shared.read_router)
             .await;
         if goodbye {
             // An election may have chosen this node while its clients left.

@@ -19,9 +19,9 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 use tokio_util::sync::CancellationToken;
 
+use crate::read::read_router::ReadRouter;
 use crate::replica::local_replica::LocalReplica;
-use crate::view::ClusterView;
-use crate::write::outcome::{Unsettled, is_unknown, unsettled};
+use crate::write::home_search::final_results;
 use crate::write::router::Router;
 
 /// Maximum number of deliveries in one round: as many as a payload can hold.
@@ -44,7 +44,7 @@ pub struct Outbox {
     /// Sends commands to other shards.
     pub router: Arc<Router>,
     /// Used to find the shard of each target group.
-    pub view: Arc<ClusterView>,
+    pub reader: Arc<ReadRouter>,
 }
 
 impl Outbox {
@@ -75,7 +75,7 @@ impl Outbox {
             target, command, ..
         } in waiting
         {
-            let shard = self.view.home_of(&target).ok_or_else(|| {
+            let shard = self.reader.view.home_of(&target).ok_or_else(|| {
                 Fault::new(Code::Unavailable, format!("no shard holds {target} yet"))
             })?;
             by_shard
@@ -83,7 +83,7 @@ impl Outbox {
                 .or_default()
                 .push((target, command));
         }
-        let placement = self.view.placement();
+        let placement = self.reader.view.placement();
         let shards = by_shard.into_iter().filter_map(|(id, deliveries)| {
             let shard = placement.shard(id)?;
             Some(self.deliver_to(shard, deliveries))
@@ -101,28 +101,20 @@ impl Outbox {
     ) -> Result<(), Fault> {
         let (targets, commands): (Vec<_>, Vec<_>) = deliveries.into_iter().unzip();
         let outcomes = self.router.propose(shard, commands).await?;
-        let mut all = Ok(());
-        for (target, outcome) in targets.iter().zip(&outcomes) {
-            match unsettled(outcome) {
-                // An older node does not know this kind of effect yet.
-                None if is_unknown(outcome) => all = Err(Code::Unavailable.into()),
-                None => {}
-                Some(Unsettled::Moved(moved)) => {
-                    let fault = self.view.moved(target, shard.id, moved);
-                    // Nobody will ever take a delivery to a lost group.
-                    if fault.code != Code::NotFound {
-                        all = Err(fault);
-                    }
-                }
-                Some(Unsettled::Fenced) => all = Err(Code::Unavailable.into()),
-            }
-        }
-        all
+        let outcomes = targets.into_iter().zip(outcomes);
+        let results = final_results(&self.router, &self.reader, shard.id, outcomes).await;
+        let is_accepted = |result: &Option<Result<_, Fault>>| match result {
+            Some(Ok(_)) => true,
+            // An older node does not know this kind of effect yet. Other refusals are final.
+            Some(Err(fault)) => fault.code != Code::UnknownRequest,
+            None => false,
+        };
+        (results.iter().all(is_accepted)).ok_or_else(|| Code::Unavailable.into())
     }
 
     async fn acknowledge(&self, up_to: u64) -> Result<(), Fault> {
         let ack = Command::for_shard(command::Op::OutboxAck(OutboxAck { up_to }));
-        let placement = self.view.placement();
+        let placement = self.reader.view.placement();
         let shard = placement.shard(self.voter.id).ok_or(Code::Unavailable)?;
         self.router.propose(shard, vec![ack]).await.map(|_| ())
     }

@@ -127,6 +127,9 @@ impl Reconciler {
             self.shared.local_replicas.remove(voter.id);
             voter.end().await;
             self.start_voter(shard).await?;
+            if let Some(restarted) = self.shared.local_replicas.get(shard.id) {
+                restarted.raft.keep_log_after(voter.raft.log_kept_after());
+            }
             tracing::info!(
                 shard = shard.id.0,
                 across_regions = placement.is_across_regions(shard),
@@ -270,7 +273,7 @@ impl Reconciler {
             awaited: Arc::default(),
             store: Arc::clone(&self.shared.store),
             router: Arc::clone(&self.shared.router),
-            view: Arc::clone(&self.shared.view),
+            reader: Arc::clone(&self.shared.read_router),
         };
         let ledger_tasks = LedgerTasks {
             read_router: Arc::clone(&self.shared.read_router),

@@ -21,8 +21,9 @@ use tokio::sync::Notify;
 use tokio::time::{sleep, timeout, timeout_at};
 use tokio_util::sync::CancellationToken;
 
+use crate::read::read_router::ReadRouter;
 use crate::view::ClusterView;
-use crate::write::outcome::final_result;
+use crate::write::home_search::final_results;
 use crate::write::router::Router;
 
 /// A group, a user, and the user's read and delivery positions in the group.
@@ -31,7 +32,7 @@ type Change = (GroupId, UserId, Progress);
 /// Queues changes of read cursors and delivery positions until their home acknowledges them.
 #[derive(Default)]
 pub struct CursorBatcher {
-    waiting: Mutex<BTreeMap<(GroupId, UserId), Progress>>,
+    pub(super) waiting: Mutex<BTreeMap<(GroupId, UserId), Progress>>,
     /// Triggers an early flush when a full batch is waiting.
     many: Notify,
     /// The number of sessions for which the queue has room.
@@ -73,12 +74,13 @@ impl CursorBatcher {
     pub async fn run(
         self: Arc<Self>,
         router: Arc<Router>,
-        view: Arc<ClusterView>,
+        reader: Arc<ReadRouter>,
         stop: CancellationToken,
     ) {
+        let view = &*reader.view;
         let mut sending = FuturesUnordered::new();
         let mut busy = BTreeSet::new();
-        let mut due = pin!(self.due(&view));
+        let mut due = pin!(self.due(view));
         loop {
             tokio::select! {
                 biased;
@@ -87,20 +89,20 @@ impl CursorBatcher {
                     busy.remove(&shard);
                 }
                 () = &mut due => {
-                    for (shard, changes) in self.by_home(&view, &busy) {
+                    for (shard, changes) in self.by_home(view, &busy) {
                         busy.insert(shard.id);
-                        sending.push(self.send(&router, &view, shard, changes));
+                        sending.push(self.send(&router, &reader, shard, changes));
                     }
-                    due.set(self.due(&view));
+                    due.set(self.due(view));
                 }
             }
         }
     }
 
     /// Sends all waiting changes once, because the node stops.
-    pub async fn finish(&self, router: &Router, view: &ClusterView) {
-        let homes = self.by_home(view, &BTreeSet::new()).into_iter();
-        let sending = homes.map(|(shard, changes)| self.send(router, view, shard, changes));
+    pub async fn finish(&self, router: &Router, reader: &ReadRouter) {
+        let homes = self.by_home(&reader.view, &BTreeSet::new()).into_iter();
+        let sending = homes.map(|(shard, changes)| self.send(router, reader, shard, changes));
         let _ = timeout(limits::CURSOR_FLUSH, join_all(sending)).await;
     }
 
@@ -138,7 +140,7 @@ impl CursorBatcher {
     async fn send(
         &self,
         router: &Router,
-        view: &ClusterView,
+        reader: &ReadRouter,
         shard: Shard,
         changes: Vec<Change>,
     ) -> ShardId {
@@ -148,8 +150,11 @@ impl CursorBatcher {
             let Ok(outcomes) = router.propose(&shard, commands).await else {
                 break;
             };
-            for (changes, outcome) in groups.into_iter().zip(outcomes) {
-                if final_result(view, &changes[0].0, shard.id, outcome).is_some() {
+            let ids: Vec<GroupId> = groups.iter().map(|changes| changes[0].0).collect();
+            let outcomes = ids.into_iter().zip(outcomes);
+            let results = final_results(router, reader, shard.id, outcomes).await;
+            for (changes, result) in groups.into_iter().zip(results) {
+                if result.is_some() {
                     self.acknowledge(changes);
                 }
             }

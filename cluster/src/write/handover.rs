@@ -8,8 +8,7 @@ use std::time::Duration;
 use folkmoot_replication::relay::rendezvous;
 use folkmoot_replication::tentative::Tentative;
 use folkmoot_wire::proto::{
-    Committed, Moved, Outcome, Settled, TentativeNews, TentativeSettled, node_reply, node_request,
-    outcome,
+    Committed, Outcome, Settled, TentativeNews, TentativeSettled, node_reply, node_request, outcome,
 };
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, limits};
 use futures_util::future::join_all;
@@ -18,8 +17,7 @@ use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use crate::peers::rpc_client::Class;
-use crate::write::home_search::find_home;
-use crate::write::outcome::{final_result, unsettled};
+use crate::write::home_search::final_results;
 use crate::write::store_and_forward::{PAGE, StoreAndForward, command_of};
 
 /// Pause between two rounds while messages wait.
@@ -230,28 +228,13 @@ impl StoreAndForward {
     ) -> BTreeSet<GroupId> {
         let mut on_their_way = BTreeSet::new();
         let mut settled: Vec<(GroupId, Settled)> = Vec::with_capacity(kept.len());
-        // The groups that `shard` has not found, each with whether it answered with a redirect.
-        let mut not_found = BTreeMap::new();
-        for (tentative, outcome) in kept.iter().zip(outcomes) {
-            let (group, is_redirect) = (tentative.group, unsettled(&outcome).is_some());
-            let Some(result) = final_result(&self.parts.read_router.view, &group, shard, outcome)
-            else {
-                on_their_way.insert(group);
-                continue;
-            };
-            if matches!(&result, Err(fault) if fault.code == Code::NotFound) {
-                not_found.insert(group, is_redirect);
-            }
-            settled.push((group, settled_by(tentative, result)));
-        }
-        let mut searches = Vec::new();
-        for (group, is_redirect) in &not_found {
-            searches.push(self.may_have_other_home(*group, shard, *is_redirect));
-        }
-        for (group, may_have) in not_found.keys().zip(join_all(searches).await) {
-            if may_have {
-                settled.retain(|(of, settled)| of != group || settled.error.is_none());
-                on_their_way.insert(*group);
+        let (router, reader) = (&self.parts.router, &self.parts.read_router);
+        let outcomes = kept.iter().map(|one| one.group).zip(outcomes);
+        let results = final_results(router, reader, shard, outcomes).await;
+        for (tentative, result) in kept.iter().zip(results) {
+            match result {
+                Some(result) => settled.push((tentative.group, settled_by(tentative, result))),
+                None => on_their_way.extend([tentative.group]),
             }
         }
         let news = TentativeNews {
@@ -267,28 +250,6 @@ impl StoreAndForward {
         self.settle(settled);
         self.send_to_all(&news).await;
         on_their_way
-    }
-
-    /// Whether a group that the shard `asked` has not found may still exist, because the loss of a
-    /// shard has only hidden its home. If the home is found, the next round goes there.
-    async fn may_have_other_home(&self, group: GroupId, asked: ShardId, is_redirect: bool) -> bool {
-        let (router, reader) = (&self.parts.router, &self.parts.read_router);
-        if reader.view.placement().last_loss_for(&group).is_none() {
-            return false;
-        }
-        match Box::pin(find_home(router, reader, group)).await {
-            Ok(None) => false,
-            // The home itself has refused, for example because the sender is no member.
-            Ok(Some(home)) if home == asked => is_redirect,
-            Ok(Some(ShardId(shard))) => {
-                drop(reader.view.moved(&group, asked, Moved { shard, epoch: 0 }));
-                true
-            }
-            Err(fault) => {
-                tracing::debug!(%group, %fault, "cannot tell whether the group was lost: its accepted messages wait");
-                true
-            }
-        }
     }
 }
 

@@ -53,7 +53,7 @@ pub(crate) fn unsettled(outcome: &Outcome) -> Option<Unsettled> {
 /// The final result of a command that the shard `asked` has answered, or `None` if it must be
 /// proposed again. Records a new home in `view`. If that home was lost with its region, the result
 /// is `not_found`.
-pub(crate) fn final_result(
+pub(super) fn final_result(
     view: &ClusterView,
     group: &GroupId,
     asked: ShardId,
@@ -67,12 +67,6 @@ pub(crate) fn final_result(
             (fault.code == Code::NotFound).then_some(Err(fault))
         }
     }
-}
-
-/// Whether the shard does not know the command.
-pub(crate) fn is_unknown(outcome: &Outcome) -> bool {
-    let unknown = Code::UnknownRequest as u32;
-    matches!(&outcome.result, Some(outcome::Result::Rejected(why)) if why.code == unknown)
 }
 
 /// Turns a refusal into an error.

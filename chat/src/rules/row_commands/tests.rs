@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{
     command, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{UserId, limits, version};
+use folkmoot_wire::{Code, UserId, limits, version};
 
 use crate::testing::{Got, Home, check_laws, got, group, user};
 
@@ -275,4 +275,16 @@ fn settings_with_a_timestamp_far_in_the_future_are_ignored() {
     };
     write(&mut home, user(2), far);
     assert_eq!(own(&home), before);
+}
+
+#[test]
+fn cursors_of_an_unknown_group_are_refused_from_version_18() {
+    for (apply_version, expected) in [
+        (version::APPLY_17, Got::Done),
+        (version::APPLY_18, Got::No(Code::NotFound)),
+    ] {
+        let cursors = command::Op::Cursors(CursorBatch::default());
+        let outcome = Home::at(apply_version).quiet(Some(group(1)), cursors);
+        assert_eq!(got(&outcome), expected);
+    }
 }

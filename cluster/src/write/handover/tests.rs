@@ -1,20 +1,14 @@
-//! The handover after a shard was lost with its region.
+//! Tentative messages and read cursors after a shard was lost with its region.
 
-use folkmoot_chat::rows::digest_key;
-use folkmoot_replication::reconcile::RowSums;
-use folkmoot_storage::{Commit, CommitOptions, MemStore, TaskCommit};
+use folkmoot_ports::Progress;
 use folkmoot_wire::proto::node_reply::Reply;
 use folkmoot_wire::proto::node_request::Request;
-use folkmoot_wire::proto::{Append, GroupHead, Head, Kind, Outcomes, Rejected, ShardRecord};
+use folkmoot_wire::proto::{Append, GroupHead, Head, Kind, Moved, Outcomes, Rejected, ShardRecord};
 use folkmoot_wire::{RegionId, Slot, UserId};
 
 use super::*;
-use crate::environment::SystemClock;
-use crate::read::authority_lease::AuthorityLeases;
-use crate::read::local_reads::LocalReads;
-use crate::read::read_router::{HistoryFetches, ReadRouter};
-use crate::replica::change_feed::ChangeFeeds;
-use crate::write::router::tests::{LEADER, LOST_SHARD, router_with, state};
+use crate::write::cursor_batcher::CursorBatcher;
+use crate::write::router::tests::{LEADER, LOST_SHARD, reader_with, router_with, state};
 use crate::write::store_and_forward::StoreAndForwardParts;
 
 /// How a shard answers about the group.
@@ -71,23 +65,10 @@ fn relay(shards: [Shard; 3]) -> StoreAndForward {
     };
     state.shards = Vec::from([1, 2, 3].map(shard));
     state.given_up[0].slot_to = first.slot_to;
+    // Shard 1 replaces a lost one too.
+    state.given_up.push(ShardRecord { id: 8, ..first });
     let (router, view, peers) = router_with(state, Arc::new(move |asked| reply(shards, asked)));
-    let (store, sums) = RowSums::over(Arc::new(MemStore::new()), digest_key(&[0; 16]));
-    let commit = TaskCommit::start(Arc::clone(&store), CommitOptions::default(), GATHER);
-    let commit: Arc<dyn Commit> = Arc::new(commit);
-    let clock = Arc::new(SystemClock);
-    let leases = AuthorityLeases::open(IDLE, Arc::clone(&store), Arc::clone(&commit), clock);
-    let feeds = ChangeFeeds::new(Arc::clone(&store), Arc::default(), CancellationToken::new());
-    let read_router = Arc::new(ReadRouter {
-        peers,
-        view,
-        local_replicas: Arc::default(),
-        feeds: Arc::new(feeds),
-        followers: Arc::default(),
-        reads: Arc::new(LocalReads::new(Arc::clone(&store), sums, [0; 16])),
-        leases: Arc::new(leases.unwrap()),
-        history_fetches: HistoryFetches::default(),
-    });
+    let (read_router, store, commit) = reader_with(view, peers);
     let parts = StoreAndForwardParts {
         store,
         commit,
@@ -143,4 +124,26 @@ async fn a_message_is_refused_only_once_every_shard_denies_having_its_group() {
 async fn a_refusal_by_the_home_needs_no_other_shard() {
     let shards = [Refuses, Unavailable, Unavailable];
     assert_eq!(hand_over(shards).await, REFUSED);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_cursor_is_dropped_only_once_every_shard_denies_having_its_group() {
+    let lost = To(LOST_SHARD, 1);
+    // How many cursors wait after the first and the second flush, and the group's home by then.
+    for (shards, waiting, home) in [
+        ([lost, Empty, Home], [1, 0], 3),
+        ([Empty, Empty, Home], [1, 0], 3),
+        ([lost, Empty, Unavailable], [1, 1], 1),
+        ([lost, Empty, Empty], [0, 0], 1),
+    ] {
+        let (parts, cursors) = (relay(shards).parts, CursorBatcher::default());
+        let group = GroupId::new(RegionId(1), Slot(5), [2; 11]);
+        let user = UserId::new(RegionId(1), Slot(1), [1; 11]);
+        assert!(cursors.put(group, user, Progress::default()));
+        for expected in waiting {
+            cursors.finish(&parts.router, &parts.read_router).await;
+            assert_eq!(cursors.waiting.lock().len(), expected);
+        }
+        assert!(parts.read_router.view.is_home(&group, ShardId(home)));
+    }
 }

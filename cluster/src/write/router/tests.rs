@@ -2,7 +2,10 @@
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
+use folkmoot_chat::rows::digest_key;
 use folkmoot_gossip::{Member, MemberState};
+use folkmoot_replication::reconcile::RowSums;
+use folkmoot_storage::{Commit, CommitOptions, MemStore, Store, TaskCommit};
 use folkmoot_transport::sim::{SimHost, SimNet, SimOptions};
 use folkmoot_transport::{FramedStream, Listener};
 use folkmoot_wire::proto::{
@@ -11,8 +14,14 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{RegionId, Slot};
 use prost::Message;
+use tokio_util::sync::CancellationToken;
 
 use super::*;
+use crate::environment::SystemClock;
+use crate::read::authority_lease::AuthorityLeases;
+use crate::read::local_reads::LocalReads;
+use crate::read::read_router::{HistoryFetches, ReadRouter};
+use crate::replica::change_feed::ChangeFeeds;
 
 pub(crate) const REGION: &str = "here";
 pub(crate) const PORT: u16 = 7400;
@@ -194,6 +203,37 @@ pub(crate) fn router_with(
         Arc::new(Same),
     );
     (Arc::new(router), view, peers)
+}
+
+/// The reader of a node without replicas, and its empty store.
+pub(crate) fn reader_with(
+    view: Arc<ClusterView>,
+    peers: Arc<RpcClient>,
+) -> (Arc<ReadRouter>, Arc<dyn Store>, Arc<dyn Commit>) {
+    let (store, sums) = RowSums::over(Arc::new(MemStore::new()), digest_key(&[0; 16]));
+    let commit = TaskCommit::start(Arc::clone(&store), CommitOptions::default(), PAUSE.0);
+    let commit: Arc<dyn Commit> = Arc::new(commit);
+    let clock = Arc::new(SystemClock);
+    let leases = AuthorityLeases::open(META_TRY, Arc::clone(&store), Arc::clone(&commit), clock);
+    let feeds = ChangeFeeds::new(Arc::clone(&store), Arc::default(), CancellationToken::new());
+    let reader = Arc::new(ReadRouter {
+        peers,
+        view,
+        local_replicas: Arc::default(),
+        feeds: Arc::new(feeds),
+        followers: Arc::default(),
+        reads: Arc::new(LocalReads::new(Arc::clone(&store), sums, [0; 16])),
+        leases: Arc::new(leases.unwrap()),
+        history_fetches: HistoryFetches::default(),
+    });
+    (reader, store, commit)
+}
+
+/// As [`router`], with a reader.
+pub(crate) fn router_and_reader() -> (Arc<Router>, Arc<ReadRouter>) {
+    let (router, view) = router();
+    let (reader, ..) = reader_with(view, Arc::clone(&router.peers));
+    (router, reader)
 }
 
 async fn propose(router: Arc<Router>, view: &ClusterView) -> Result<Vec<Outcome>, Fault> {
