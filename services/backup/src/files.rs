@@ -16,8 +16,10 @@ use anyhow::Context;
 use bytes::Bytes;
 use folkmoot_object_store::{Listed, ObjectError, Objects};
 use folkmoot_ports::media::{DELETION_NOTES, RECORD, file_of_object};
+use folkmoot_wire::proto::StoredObject;
 use folkmoot_wire::{ObjectId, safeguard, without};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
+use prost::Message;
 use tokio::io::AsyncWriteExt;
 use tokio::time::Instant;
 
@@ -375,16 +377,32 @@ pub async fn restore(
     named: &NamedFiles,
     at_ms: u64,
 ) -> anyhow::Result<RestoredFiles> {
-    restore_aside(reader, media.0, media, owners, named, at_ms).await
+    restore_absent(reader, (media.0, u64::MAX), media, owners, named, at_ms).await
 }
 
-/// As [`restore`], but only reads `media`, and writes what it lacks to `target`.
+/// As [`restore`], but only reads `media`, and writes what it lacks to `target`. That includes the
+/// `named` files that the original cluster has withdrawn since `at_ms`, and would delete if it still
+/// runs.
 ///
 /// # Errors
 /// As [`restore`].
 pub async fn restore_aside(
     reader: &Reader,
     media: &Objects,
+    target: (&Objects, &Path),
+    owners: impl IntoIterator<Item = u32>,
+    named: &NamedFiles,
+    at_ms: u64,
+) -> anyhow::Result<RestoredFiles> {
+    let changed_ms = at_ms.saturating_sub(CLOCKS_DIFFER_MS);
+    restore_absent(reader, (media, changed_ms), target, owners, named, at_ms).await
+}
+
+/// Writes to `target` what `media` lacks, and the `named` files that were withdrawn in `media` after
+/// `changed_ms`.
+async fn restore_absent(
+    reader: &Reader,
+    (media, changed_ms): (&Objects, u64),
     (target, scratch): (&Objects, &Path),
     owners: impl IntoIterator<Item = u32>,
     named: &NamedFiles,
@@ -397,7 +415,17 @@ pub async fn restore_aside(
         let storage = &reader.repository.storage;
         let mut copies = copies(storage.list(&format!("{FILES}/{owner}")).await?);
         let present = list(media, &owner.to_string()).await?;
-        handled.extend(present.into_iter().map(|object| object.name));
+        handled.extend(present.iter().map(|object| object.name.clone()));
+        for Listed { name, .. } in present.iter().filter(|it| it.changed_ms > changed_ms) {
+            let Some(file) = name.strip_suffix(RECORD).filter(|_| named.needs(name)) else {
+                continue;
+            };
+            let is_saved = |name| copies.get(name).is_some_and(FileCopy::is_complete);
+            if is_saved(file) && is_saved(name) && is_withdrawn(media, name).await? {
+                handled.remove(file);
+                handled.remove(name);
+            }
+        }
         let notes = list(media, &format!("{DELETION_NOTES}/{owner}")).await?;
         let notes: BTreeSet<String> = notes.into_iter().map(|note| note.name).collect();
         copies.retain(|name, copy| {
@@ -420,6 +448,15 @@ pub async fn restore_aside(
         .problems
         .extend(lacking(named, |name| handled.contains(name)));
     Ok(restored)
+}
+
+/// Whether the record with this name is withdrawn, or has just been deleted.
+async fn is_withdrawn(media: &Objects, record: &str) -> anyhow::Result<bool> {
+    match media.get(record).await {
+        Ok(bytes) => Ok(StoredObject::decode(bytes).map_or(true, |it| it.withdrawn_ms > 0)),
+        Err(ObjectError::NotFound) => Ok(true),
+        Err(error) => Err(error).with_context(|| format!("cannot read {record}")),
+    }
 }
 
 /// Restores one file from its copy. Returns what is wrong with the copy, if it cannot be restored.

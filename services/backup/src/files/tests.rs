@@ -8,7 +8,6 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{NodeId, ObjectId, RegionId, Slot, UserId};
-use prost::Message;
 
 use super::*;
 use crate::tests::backup_in;
@@ -262,6 +261,28 @@ async fn a_named_file_is_restored_although_it_is_marked_as_deleted() {
     let problems = compare(&saved.reader.repository, &named, 3 * DAY_MS).await;
     assert!(problems.unwrap()[0].contains("will erase it"));
     assert_eq!(saved.restore_to(3, &named).await.count, 2);
+}
+
+#[tokio::test]
+async fn a_file_that_the_original_has_recalled_is_put_aside() {
+    let (saved, named) = (Saved::new().await, naming(file(1), file(1)));
+    let folder = saved.folder.path().join("aside");
+    let aside = Objects::in_folder(&folder).unwrap();
+    let restore = async |at_ms| {
+        let target = (&aside, folder.as_path());
+        let restored = restore_aside(&saved.reader, &saved.media, target, [1], &named, at_ms);
+        restored.await.unwrap().count
+    };
+    for (withdrawn_ms, objects) in [(0, 0), (2 * DAY_MS, 2)] {
+        let record = StoredObject {
+            withdrawn_ms,
+            ..StoredObject::default()
+        };
+        let record = record.encode_to_vec();
+        saved.media.put(&saved.record, record).await.unwrap();
+        assert_eq!(restore(DAY_MS).await, objects);
+    }
+    assert_eq!(aside.get(&saved.photo).await.unwrap(), "pixels");
 }
 
 #[tokio::test]
