@@ -133,8 +133,9 @@ impl Media {
         self.look_for_lost(&self.lost()).await;
     }
 
-    /// Stops reporting the files that are lost now.
+    /// Stops reporting the files that are lost now, and accepts a folder that replaces a lost one.
     pub async fn accept_losses(&self) {
+        self.accept_folder();
         // In steps, so that a repetition continues an interrupted call.
         for files in self.lost().chunks(COMPARED_MAX) {
             self.look_for_lost(files).await;

@@ -66,6 +66,7 @@ impl Media {
         };
         self.records.check_writable()?;
         self.check_bucket_not_paused()?;
+        self.check_mounted(group)?;
         self.uploads.create(&file, &record)?;
         let store = async {
             let open = self.uploads.take(&file, application).await?;

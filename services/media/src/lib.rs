@@ -27,6 +27,7 @@ mod kept_by_rows;
 mod log_check;
 mod lookup;
 mod missing_files;
+mod mount_check;
 mod moved_nodes;
 mod naming_entries;
 mod objects;
@@ -43,7 +44,7 @@ mod uploads;
 mod user_pictures;
 mod withdrawal;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock, Weak};
@@ -128,6 +129,8 @@ pub struct Media {
     inventory: Arc<Inventory>,
     /// Set once the inventory has all files of `folder`.
     scanned: OnceLock<()>,
+    /// The groups whose surplus replicas this node has deleted recently, each with the last time.
+    left_groups: parking_lot::Mutex<BTreeMap<GroupId, tokio::time::Instant>>,
     /// Caches on which other node each file was found.
     locations: Locations,
     /// The files that are arriving, or moving into the bucket.
@@ -190,7 +193,9 @@ impl Media {
                 options.cache,
             )?,
         );
+        let record = options.inventory.with_extension("marked");
         let inventory = Arc::new(Inventory::open(options.inventory)?);
+        mount_check::mark_at_first_start(&options.folder, &record, &inventory);
         // The reference to the cluster is weak to avoid a cycle: the cluster owns the archive,
         // which shares this fence.
         let (fence, port) = (
@@ -222,6 +227,7 @@ impl Media {
             folder: options.folder,
             inventory,
             scanned: OnceLock::new(),
+            left_groups: parking_lot::Mutex::default(),
             locations: lookup::locations(),
             transfers: Cache::builder().build(),
             sending: Semaphore::new(SENDING_MAX),

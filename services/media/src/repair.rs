@@ -80,7 +80,11 @@ impl Media {
         let mut was_draining = false;
         loop {
             if self.inventory.take_restore_mark() {
+                self.accept_folder();
                 (uninformed, scan_at) = (other_nodes(), Instant::now());
+            }
+            if self.has_returned_to_a_group() {
+                uninformed = other_nodes();
             }
             uninformed = self.announce_start(uninformed).await;
             let is_draining = (port.placement().node(port.node())).is_some_and(|me| me.draining);
@@ -106,6 +110,17 @@ impl Media {
             self.update_moved_nodes().await;
             sleep_until(port.next_beat(REPAIR_EVERY)).await;
         }
+    }
+
+    /// Whether this node has become a storage node of a group again, since it deleted surplus
+    /// replicas of its files. The other storage nodes may have found such a replica just before its
+    /// deletion, and would count it until their next scan.
+    pub(crate) fn has_returned_to_a_group(&self) -> bool {
+        let (mut left, me) = (self.left_groups.lock(), self.cluster_port.node());
+        left.retain(|_, deleted| deleted.elapsed() < 2 * SCAN_EVERY);
+        let before = left.len();
+        left.retain(|group, _| !self.storage_nodes(*group).contains(&me));
+        left.len() < before
     }
 
     /// Tells nodes that this one may have lost or regained files. Returns those that do not know it yet.
@@ -424,12 +439,7 @@ impl Media {
             let made_ms = self.records.read(&file).await?.made_ms;
             if self.cluster_port.wall_ms().abs_diff(made_ms) >= SURPLUS_AGE_MS {
                 self.delete_surplus(file, &storage_nodes).await?;
-                // If the placement has changed back meanwhile, the storage nodes may have found
-                // this replica again just before its deletion.
-                let (me, current) = (self.cluster_port.node(), self.storage_nodes(group));
-                if current.contains(&me) {
-                    self.announce_start(storage_nodes.clone()).await;
-                }
+                self.left_groups.lock().insert(group, Instant::now());
             }
         }
         if receivers.is_empty() {

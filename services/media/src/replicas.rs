@@ -106,6 +106,7 @@ impl Media {
             if is_unneeded(&record) {
                 return Err(missing());
             }
+            self.check_mounted(group_of(&record).ok_or_else(missing)?)?;
             let (scratch, checksums) = self.fetch_file(&file, &record, Some(source), &file).await?;
             let stored = self
                 .records

@@ -193,6 +193,7 @@ async fn create(
     media.check_size(size)?;
     media.records.check_writable()?;
     media.check_bucket_not_paused()?;
+    media.check_mounted(group)?;
     media.quota.take(user, size, Instant::now())?;
     let file = media.new_id();
     let mut record = StoredUpload {

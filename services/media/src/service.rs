@@ -319,6 +319,7 @@ impl Media {
         wanted: CopyObject,
     ) -> Result<StoredObject, Fault> {
         let group = GroupId::from_slice(&wanted.group).map_err(|e| invalid(e.to_string()))?;
+        self.check_mounted(group)?;
         let id = self.new_id();
         let checksums = self.copy_bytes(&file, original, &id).await?;
         let start = self.new_record(group).await;

@@ -179,6 +179,26 @@ async fn former_voters_that_return_get_their_deleted_replicas_again_without_a_sc
 }
 
 #[tokio::test]
+async fn a_former_voter_that_learns_late_of_its_return_asks_for_a_comparison() {
+    let [a, b] = cluster(&[1, 2]);
+    let (file, _) = send(&a, &[&a, &b]).await;
+    a.state().voters = vec![1];
+    b.media.repair().await;
+    assert!(!b.media.has_returned_to_a_group());
+    // The voter had found the replica just before its deletion.
+    a.media.inventory.update(&file, |entry| {
+        entry.holders.insert(NodeId(2));
+        entry.is_compared = true;
+    });
+
+    a.state().voters = vec![1, 2];
+    assert!(b.media.has_returned_to_a_group() && !b.media.has_returned_to_a_group());
+    assert_eq!(b.media.announce_start(vec![NodeId(1)]).await, []);
+    a.media.repair().await;
+    assert_eq!(stored([&a, &b], file), [true; 2]);
+}
+
+#[tokio::test]
 async fn a_replica_that_a_voter_deletes_under_an_outdated_placement_is_replaced_without_a_scan() {
     let [a, b] = cluster(&[1, 2]);
     let (file, _) = send(&a, &[&a, &b]).await;
@@ -306,6 +326,40 @@ async fn a_file_is_lost_only_when_all_nodes_have_denied_it() {
     .unwrap();
     repair(&[&b, &a]).await;
     assert_eq!((a.media.lost_files(), stored([&a], file)), (0, [true]));
+}
+
+#[tokio::test]
+async fn a_folder_that_is_not_mounted_takes_no_file_that_would_have_one_replica() {
+    let [a] = cluster(&[1]);
+    let (folder, disk) = (a.folder.path().join("media"), a.folder.path().join("disk"));
+    let accepts = |node: &Node| node.media.check_mounted(group()).is_ok();
+    assert!(accepts(&a));
+    std::fs::rename(&folder, &disk).unwrap();
+    let a = a.restart().restart();
+    assert!(!accepts(&a));
+    a.state().voters = vec![1, 2];
+    assert!(accepts(&a));
+    a.state().voters = vec![1];
+
+    std::fs::remove_dir_all(&folder).unwrap();
+    std::fs::rename(&disk, &folder).unwrap();
+    assert!(accepts(&a));
+
+    std::fs::remove_dir_all(&folder).unwrap();
+    let a = a.restart();
+    a.media.accept_losses().await;
+    upload(&a, b"after the loss").await;
+    std::fs::remove_file(folder.join(".folkmoot")).unwrap();
+    assert!(accepts(&a), "the folder has the node's files");
+}
+
+#[tokio::test]
+async fn a_file_stays_where_it_was_uploaded_while_its_only_voter_is_not_mounted() {
+    let [a, b] = cluster(&[1]);
+    std::fs::remove_dir_all(a.folder.path().join("media")).unwrap();
+    let a = a.restart();
+    let (file, _) = send(&b, &[&a, &b]).await;
+    assert_eq!(stored([&a, &b], file), [false, true]);
 }
 
 #[tokio::test]
