@@ -256,7 +256,7 @@ export class Folkmoot extends ClientRequests {
     const session = await whenOpen(this.need());
     const [{ readInbox }] = await Promise.all([import("./inbox.ts"), this.conversations.whenLoaded()]);
     const isEmpty = (id: string) => (cached ? this.openingOf(id)?.hasEmptyInbox() : undefined);
-    return readInbox({ session, marks: this.#threadMarks, own: this.#kept, isEmpty }, this.conversations.list);
+    return readInbox({ session, marks: this.#threadMarks, own: this.#kept, isEmpty, conversations: this.conversations });
   }
 
   /** The keys of this user, their devices, and who can read a conversation. Rejects without the option `encryption`. */

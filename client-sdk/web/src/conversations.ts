@@ -233,6 +233,11 @@ export class Conversations extends Emitter<ConversationsEvents> {
     if (left?.mentions || left?.mentionsAll) this.#recount(group);
   }
 
+  /** @internal The seq up to which the list counts a group as read. A server can be behind. */
+  readTo(group: string): number {
+    return Math.max(this.#read.get(group)?.seq ?? 0, this.#groups.get(group)?.readTo ?? 0);
+  }
+
   /** @internal How many messages of a group the user has read, as far as the list knows. */
   countRead(group: string): number | undefined {
     const known = this.#groups.get(group);

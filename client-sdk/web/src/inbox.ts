@@ -1,6 +1,6 @@
 /** The user's mentions, answers and followed threads in all groups. The inbox has no read position of its own. */
 import { create } from "@bufbuild/protobuf";
-import type { Conversation } from "./conversations.ts";
+import type { Conversation, Conversations } from "./conversations.ts";
 import { asError } from "./errors.ts";
 import { GetInboxSchema, type GroupInbox } from "./gen/folkmoot/v1/threads_pb.ts";
 import { groupIdBytes, groupIdText, userIdText } from "./ids.ts";
@@ -48,6 +48,7 @@ interface Sources {
   readonly session: Session;
   readonly marks: ThreadMarks;
   readonly own: Own;
+  readonly conversations: Conversations;
   /** Whether a server has just said that the group has nothing for the user. */
   isEmpty(group: string): Promise<boolean> | undefined;
 }
@@ -68,17 +69,20 @@ function groupsToAsk(conversations: readonly Conversation[]): Conversation[] {
   return [...unread, ...recent];
 }
 
-async function itemsOf({ session, marks, own }: Sources, inbox: GroupInbox): Promise<InboxItem[]> {
+async function itemsOf({ session, marks, own, conversations }: Sources, inbox: GroupInbox): Promise<InboxItem[]> {
   const group = groupIdText(inbox.group);
   const threads = inbox.threads
     .map((state) => marks.apply(group, state))
     .filter(({ isFollowed, lastReply }) => isFollowed && lastReply !== undefined)
     .map(({ root, unread, mention, lastReply = 0 }) => ({ seq: mention ?? lastReply, thread: root, unread }));
-  const mentions = inbox.mentions.map((seq, at) => ({
-    seq: Number(seq),
-    thread: undefined,
-    unread: Number(at >= inbox.mentions.length - inbox.unreadMentions || inbox.unreadEdits.includes(seq)),
-  }));
+  // Nodes pass read positions on in batches, so the answer can count what the user has read already.
+  const readTo = conversations.readTo(group);
+  const hasReadAll = readTo >= (conversations.list.find((one) => one.group === group)?.headSeq ?? Infinity);
+  const mentions = inbox.mentions.map((seq, at) => {
+    const isUnread = at >= inbox.mentions.length - inbox.unreadMentions && seq > readTo;
+    const hasUnreadEdit = inbox.unreadEdits.includes(seq) && !hasReadAll;
+    return { seq: Number(seq), thread: undefined, unread: Number(isUnread || hasUnreadEdit) };
+  });
   const all = [...mentions, ...threads].sort((a, b) => b.seq - a.seq);
   const wanted = [
     ...all.filter(({ unread }) => unread > 0),
@@ -105,10 +109,10 @@ async function itemsOf({ session, marks, own }: Sources, inbox: GroupInbox): Pro
   });
 }
 
-export async function readInbox(sources: Sources, conversations: readonly Conversation[]): Promise<InboxPage> {
+export async function readInbox(sources: Sources): Promise<InboxPage> {
   const items: InboxItem[] = [];
   const unknown: string[] = [];
-  const wanted = groupsToAsk(conversations);
+  const wanted = groupsToAsk(sources.conversations.list);
   const areEmpty = await Promise.all(wanted.map((one) => !hasItems(one) && sources.isEmpty(one.group)));
   const asked = wanted.filter((_, at) => !areEmpty[at]).map(({ group }) => group);
   for (const groups of inParts(asked, INBOX_GROUPS)) {

@@ -247,6 +247,8 @@ test("the inbox has a mention, an answer and a thread, until each is read or the
   await anns.threads.markRead(question, reply);
   await eventually(() => shown() === "thread but 0,answer yes 1,mention hello 1", "the read thread");
   await anns.markRead(answer);
+  const unread = (await ann.inbox()).items.map((item) => item.unread);
+  assert.deepEqual(unread, [0, 0, 0], "the node accepts a read position before the group's home has it");
   await eventually(() => shown() === "thread but 0,answer yes 0,mention hello 0", "the read messages");
 
   const root = await bobs.send("mine").done;
