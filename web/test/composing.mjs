@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import { appModule, require } from "./bundle.mjs";
+import { appModule, require, sdkModule } from "./bundle.mjs";
 
 const { toggleMark } = await appModule("composer/marks.ts");
 const { isInCodeBlock } = await appModule("composer/code_block.ts");
@@ -11,6 +11,7 @@ const { starsToBold, parse } = await appModule("markup_parser.ts");
 const { Frame } = await appModule("media/zoom.ts");
 const { Uploads } = await appModule("media/uploads.ts");
 const { KeptMessages } = await appModule("media/kept.ts");
+const { BrowserStore } = await sdkModule("store/browser.ts");
 
 /** ‹ and › stand around the selection. */
 function toggled(marked, mark) {
@@ -122,7 +123,7 @@ function queue() {
     return {};
   };
   const group = { id: "g", media: { upload }, post };
-  const uploads = new Uploads(undefined, () => group);
+  const uploads = new Uploads(() => group);
   const send = async (text, more = {}) => {
     if (text.endsWith(".bin")) uploads.add(group, undefined, [new File(["x"], text)]);
     uploads.send(group, { text, ...more }, uploads.chosen(group, more.thread));
@@ -180,7 +181,7 @@ test("a message whose emoji still load shows at once, keeps its place, and can b
 test("signing out sends nothing that waited", async () => {
   const { uploads, posted, send } = queue();
   for (const text of ["large.bin", "behind"]) await send(text);
-  await uploads.close();
+  uploads.close();
   await turn();
   assert.deepEqual(posted, []);
 });
@@ -188,31 +189,35 @@ test("signing out sends nothing that waited", async () => {
 test("a message that another open page holds does not hide those of a closed page", async (context) => {
   require("fake-indexeddb/auto");
   const held = [];
-  const request = (name, work) => void (held.some((lock) => lock.name === name) || work());
+  const request = async (name, ...more) => void (held.some((lock) => lock.name === name) || more.at(-1)());
   const locks = { request, query: async () => ({ held }) };
   Object.defineProperty(globalThis, "navigator", { value: { locks }, configurable: true });
   context.after(() => delete globalThis.navigator);
-  const before = new KeptMessages("ann");
+  const page = (store = new BrowserStore({ name: "ann" })) => new KeptMessages(store, store.filesName);
+  const before = page();
   for (const id of ["1", "2", "3"]) await before.keep({ id, group: "g", post: {}, time: Number(id), files: [] });
   held.push({ name: "ann files 1", clientId: "open page" });
 
   const resumed = [];
-  await new Promise((resolve) => new KeptMessages("ann").adopt(({ id }) => resumed.push(id) === 2 && resolve()));
+  await new Promise((resolve) => page().adopt(({ id }) => resumed.push(id) === 2 && resolve()));
   assert.deepEqual(resumed, ["2", "3"]);
 });
 
 test("a page that closes while a message goes to the outbox neither loses nor repeats it", async (context) => {
   require("fake-indexeddb/auto");
   globalThis.addEventListener ??= () => {};
-  const locks = { request: (_, work) => void work(), query: async () => ({}) };
+  const locks = { request: async (...all) => void all.at(-1)(), query: async () => ({}) };
   Object.defineProperty(globalThis, "navigator", { value: { locks }, configurable: true });
   context.after(() => delete globalThis.navigator);
   /** Opens a page whose outbox never confirms a write. */
   const page = (name, taken, findMentions) => {
     const posted = [];
     const group = { id: "g", post: (post) => posted.push(post) };
-    const store = { written: new Promise(() => {}), hasTaken: async (id) => taken.includes(id) };
-    return { posted, group, uploads: new Uploads(name, () => group, store, findMentions) };
+    const store = Object.defineProperties(new BrowserStore({ name }), {
+      written: { value: new Promise(() => {}) },
+      hasTaken: { value: async (id) => taken.includes(id) },
+    });
+    return { posted, group, uploads: new Uploads(() => group, store, findMentions) };
   };
   const first = page("bob", []);
   for (const text of ["in the outbox", "not yet"]) {

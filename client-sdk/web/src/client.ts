@@ -662,6 +662,7 @@ export class Folkmoot extends ClientRequests {
     await this.#owner.saved;
     if (this.#owner.isAwaited) this.store?.abandon();
     this.#kept.leaveStore();
+    this.store?.onForeign?.();
     await this.#outbox.abandon(error);
     await this.store?.close();
     for (const part of [this.#conversations, this.people.contacts, ...this.#groups.values()]) part?.forget();

@@ -35,7 +35,7 @@ interface Admission {
 export interface ChatOptions {
   /** The name with which the user signs in, if the page knows it. */
   readonly subject?: string;
-  /** Under this name, the browser keeps names, drafts, previews and unsent files. Without one, it keeps nothing. */
+  /** Under this name, the browser keeps names, drafts and previews. Without one, it keeps only what the client's store has. */
   readonly keptAs?: string;
   /** False if the page has neither the files of messages nor the emoji. */
   readonly hasFiles?: boolean;
@@ -121,9 +121,10 @@ export class Chat {
     this.keys = new Keys(client, keptAs);
     // The previews of encrypted pictures are kept opened.
     this.keys.on("change", () => ["ended", "forgotten"].includes(this.keys.encryption?.state ?? "") && void this.previews.forget());
-    this.uploads = new Uploads(keptAs, (id) => this.open(id), client.store, (id, typed) => findMentions(this, () => this.open(id), typed));
+    this.uploads = new Uploads((id) => this.open(id), client.store, (id, typed) => findMentions(this, () => this.open(id), typed));
     void this.uploads.restore();
     client.on("welcome", () => void this.uploads.restore()); // another tab may have been closed
+    client.on("state", (state) => state === "closed" && this.uploads.close());
     client.on("notApplied", ({ error }) => tell(t.somethingFailed(reason(error))));
     client.on("notRecalled", ({ error }) => {
       // Without a target, the message is gone already.
@@ -223,9 +224,9 @@ export class Chat {
     setTimeout(() => this.client.conversations.touch(id), LIST_LAG_MS);
   }
 
-  /** Deletes what the browser keeps under `keptAs`, except whether it has keys: that goes with the store. */
+  /** Deletes what the browser keeps under `keptAs`, except whether it has keys: that goes with the store, as unsent messages do. */
   async forget(keepsUnsent = false): Promise<void> {
-    const uploads = this.uploads.close(keepsUnsent);
+    this.uploads.close();
     this.names.forget();
     if (keepsUnsent) this.drafts.forgetIfEmpty();
     else this.drafts.forget();
@@ -234,7 +235,7 @@ export class Chat {
     this.pins.forget();
     this.departures.forget();
     this.admission.forget();
-    await Promise.all([uploads, this.previews.forget()]);
+    await this.previews.forget();
   }
 }
 

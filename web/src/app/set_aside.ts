@@ -47,7 +47,6 @@ export async function deleteSetAside(
     forgetEncryption(name);
     write(`keys in ${name}`, undefined);
     write(`drafts in ${name}`, undefined);
-    indexedDB.deleteDatabase(`${name} files`);
     await new BrowserStore({ name }).delete();
   }
   write(SET_ASIDE + subject, Object.keys(spared).length > 0 ? spared : undefined);

@@ -35,7 +35,7 @@ export class BrowserStore extends Store {
   }
 
   /**
-   * The same, but the outbox and the drafts stay too, for the next client of this user. Of a note, only the
+   * The same, but unsent messages, their files and the drafts stay too, for the next client of this user. Of a note, only the
    * text of unsent edits stays, which `Notebook.resume` adds to the group's draft. Resolves with whether there are any.
    */
   async closeKeepingUnsent(): Promise<boolean> {
@@ -45,9 +45,23 @@ export class BrowserStore extends Store {
 
   async #closeAndClear(keepsUnsent: boolean): Promise<boolean> {
     this.abandon();
-    const request = indexedDB.open(this.name);
-    request.onupgradeneeded = () => request.transaction?.abort(); // a deleted database must not come back
-    const db = await result(request).catch((error: Error) => (error.name === "AbortError" ? undefined : Promise.reject(error)));
+    const [hasFiles, hasOthers] = await Promise.all([this.#clearFiles(keepsUnsent), this.#clearTables(keepsUnsent)]);
+    return hasFiles || hasOthers;
+  }
+
+  /** Resolves with whether messages that wait for an upload remain. */
+  async #clearFiles(keepsUnsent: boolean): Promise<boolean> {
+    const db = keepsUnsent ? await openExisting(this.filesName) : undefined;
+    const count = db?.transaction("messages").objectStore("messages").count();
+    db?.close(); // after the transaction
+    if (count !== undefined && (await result(count)) > 0) return true;
+    await deleteDatabase(this.filesName);
+    return false;
+  }
+
+  /** Resolves with whether something unsent remains. */
+  async #clearTables(keepsUnsent: boolean): Promise<boolean> {
+    const db = await openExisting(this.name);
     if (db === undefined) return false;
     const transaction = db.transaction(["state", "outbox", "entries"], "readwrite");
     db.close(); // after the transaction
@@ -66,6 +80,11 @@ export class BrowserStore extends Store {
   /** @internal */
   override get isShared(): boolean {
     return this.#isShared;
+  }
+
+  /** @internal */
+  override get filesName(): string {
+    return filesNameOf(this.name);
   }
 
   /** @internal */
@@ -96,6 +115,20 @@ const done = (transaction: IDBTransaction): Promise<void> => new Promise((resolv
   transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
 });
 const seqs = (group: string, from = 0, to = Infinity): IDBKeyRange => IDBKeyRange.bound([group, from], [group, to]);
+const filesNameOf = (name: string): string => `${name} files`;
+
+function openExisting(name: string): Promise<IDBDatabase | undefined> {
+  const request = indexedDB.open(name);
+  request.onupgradeneeded = () => request.transaction?.abort(); // a deleted database must not come back
+  return result(request).catch((error: Error) => (error.name === "AbortError" ? undefined : Promise.reject(error)));
+}
+
+const deleteDatabase = (name: string): Promise<void> => new Promise((resolve, reject) => {
+  const request = indexedDB.deleteDatabase(name);
+  // If a frozen tab blocks the deletion, the browser completes it before it opens the database again.
+  request.onsuccess = request.onblocked = () => resolve();
+  request.onerror = () => reject(request.error);
+});
 
 function indexedDbDriver(name: string, tab: () => string): Driver {
   /** Each living tab holds a lock with this name. */
@@ -108,13 +141,9 @@ function indexedDbDriver(name: string, tab: () => string): Driver {
       releases ??= [tab(), ALL_TABS].map((one) => liveAs(lockOf(one)));
       return tablesOf(db, lockOf);
     },
-    erase: () => new Promise((resolve, reject) => {
-      if (!("indexedDB" in globalThis)) return resolve();
-      const request = indexedDB.deleteDatabase(name);
-      // If a frozen tab blocks the deletion, the browser completes it before it opens the database again.
-      request.onsuccess = request.onblocked = () => resolve();
-      request.onerror = () => reject(request.error);
-    }),
+    async erase() {
+      if ("indexedDB" in globalThis) await Promise.all([filesNameOf(name), name].map(deleteDatabase));
+    },
     faultOf: (error) => FAULTS[(error as Error | null)?.name ?? ""],
     release: () => releases?.forEach((release) => release()),
   };
@@ -127,6 +156,8 @@ async function openDatabase(name: string, events: ConnectionEvents, isClosing: b
   const request = indexedDB.open(name, VERSION);
   request.onupgradeneeded = () => {
     if (isClosing) return request.transaction?.abort(); // the last writes must not bring a deleted database back
+    // If an application has deleted only this database, the next owner must not inherit the files.
+    indexedDB.deleteDatabase(filesNameOf(name));
     const db = request.result;
     db.createObjectStore("state");
     db.createObjectStore("outbox", { keyPath: "id" });

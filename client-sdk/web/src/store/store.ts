@@ -24,6 +24,12 @@ export interface StoreLimits {
   maxAge?: number;
 }
 
+/** Encrypts and decrypts with the key of a store. */
+export interface Cipher {
+  seal(bytes: Uint8Array): Promise<Uint8Array>;
+  unseal(bytes: Uint8Array): Promise<Uint8Array>;
+}
+
 /** Whose store it is. */
 export interface Owner {
   readonly cluster: string;
@@ -89,6 +95,8 @@ async function deleteBeforeOldGap(db: Tables, group: string): Promise<void> {
 export abstract class Store {
   /** @internal Opens entries of an encrypted conversation. A client with encryption sets it. */
   openEntries: ((group: string, entries: readonly SealedEntry[], isNewestPage: boolean) => Promise<void>) | undefined;
+  /** @internal Called before the store closes, if the client's user turns out not to own it. The user of `withFiles` sets it. */
+  onForeign: (() => void) | undefined;
   readonly #limits: StoreLimits;
   readonly #database: Database;
   readonly #rawKey: Uint8Array | undefined;
@@ -97,6 +105,8 @@ export abstract class Store {
   /** The user of this store's client. */
   #owner: Owner | undefined;
   #kept = 0;
+  /** Resolves when the calls of `withFiles` until now have ended. */
+  #filesWritten: Promise<unknown> = Promise.resolve();
 
   /** @internal With a `key`, the store seals texts and names. */
   constructor(driver: Driver, limits: StoreLimits, key?: Uint8Array) {
@@ -113,6 +123,29 @@ export abstract class Store {
   /** @internal Names the channel of the tabs that share this store and one session. */
   get channel(): string | undefined {
     return undefined;
+  }
+
+  /**
+   * @internal Names the IndexedDB database for messages that wait for an upload, if the store has one. It is a database of
+   * its own, so that a large file delays no other write. The store deletes it with its unsent messages.
+   */
+  get filesName(): string | undefined {
+    return undefined;
+  }
+
+  /**
+   * @internal Runs `work`, which uses that database, after the earlier ones and once the store has opened for its owner.
+   * `work` gets a cipher if the store has a key. Resolves with undefined if it fails, or if the store is closed or foreign.
+   */
+  withFiles<T>(work: (cipher: Cipher | undefined) => Promise<T>): Promise<T | undefined> {
+    const isOpen = (): Promise<boolean> => this.#database.read(async () => true, false);
+    const cipher: Cipher = { seal: (bytes) => this.#seal(bytes), unseal: (bytes) => this.#unseal(bytes) };
+    // The first check waits for the lock of this client. The second one notices a deletion during the earlier work.
+    const done = Promise.all([isOpen(), this.#filesWritten])
+      .then(async ([isOwner]) => (isOwner && (await isOpen()) ? work(this.#key && cipher) : undefined))
+      .catch(() => undefined);
+    this.#filesWritten = done;
+    return done;
   }
 
   /** @internal Whether all users of the device get this same store, because the application has not named it. */
@@ -489,6 +522,7 @@ export abstract class Store {
     this.#database.beginClosing();
     await this.written;
     await this.written; // the latest text of a draft waits for the write before it
+    await this.#filesWritten;
     this.abandon();
   }
 

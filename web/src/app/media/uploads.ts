@@ -65,16 +65,19 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   /** Of the latest message. No two have the same time, because the store orders them by it. */
   #time = 0;
 
-  /**
-   * `name` says whose files they are; without one, the device keeps none. `open` returns a group, which the user may have
-   * left in the meantime. `store` has the outbox.
-   */
-  constructor(name: string | undefined, open: (group: string) => Group, store: Folkmoot["store"], findMentions: FindMentions) {
+  /** `open` returns a group, which the user may have left in the meantime. Only a `BrowserStore` keeps messages that wait. */
+  constructor(open: (group: string) => Group, store: Folkmoot["store"], findMentions: FindMentions) {
     super();
     this.#open = open;
     this.#store = store;
     this.#findMentions = findMentions;
-    this.#kept = name === undefined ? undefined : new KeptMessages(name);
+    if (store?.filesName !== undefined) {
+      this.#kept = new KeptMessages(store, store.filesName);
+      store.onForeign = () => {
+        this.#kept?.deleteOwn();
+        this.close();
+      };
+    }
     addEventListener("beforeunload", (event) => this.#waiting.some(({ isKept }) => isKept !== true) && event.preventDefault());
   }
 
@@ -82,6 +85,7 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
   async restore(): Promise<void> {
     await this.#kept?.adopt(async (message) => {
       if (await this.#store?.hasTaken(message.id)) return this.#kept?.delete(message.id);
+      if (this.#kept?.isClosed) return;
       const files = message.files.map(({ file, about, begun }) => this.#chose(this.#open(message.group), file, about, begun));
       this.#wait({ ...message, files, isFailed: false, isKept: true });
     });
@@ -279,12 +283,13 @@ export class Uploads extends Emitter<{ change: undefined; progress: undefined }>
     this.#advance();
   }
 
-  /** Ends all uploads. With `keepsUnsent`, the stored messages stay for the user's next sign-in. */
-  async close(keepsUnsent = false): Promise<void> {
+  /** Ends all uploads. The stored messages stay for the user's next client, unless the store is deleted. */
+  close(): void {
     const all = [...this.#chosen.values(), ...this.#waiting.map(({ files }) => files)].flat();
     this.#chosen.clear();
     this.#waiting = [];
     for (const one of all) this.#drop(one);
-    await this.#kept?.close(keepsUnsent);
+    this.#kept?.close();
+    this.emit("change", undefined);
   }
 }
