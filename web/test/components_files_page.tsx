@@ -16,7 +16,7 @@ const client = Folkmoot.connect({
 });
 Object.assign(window, { client });
 
-createRoot(document.getElementById("shop")!).render(
+createRoot(document.getElementById("shop") as HTMLElement).render(
   <StrictMode>
     <FolkmootProvider client={client}>
       <Conversation className="chat" group={group} language="en" style={{ height: 600 }} />
