@@ -58,7 +58,7 @@ export class Session {
     this.config = config;
     write(LOST_UNSENT, undefined);
     const { subject, profile } = account;
-    this.store = new BrowserStore({ name: storeName(account) });
+    this.store = new BrowserStore({ name: storeName(account), isPersonal: true });
     write(STARTED + this.store.name, Date.now());
     this.#accountKey = keepAccountKey(this.store.name, account.unsentKey);
     this.#tabs = new BroadcastChannel(`sign-out of ${this.store.name}`);

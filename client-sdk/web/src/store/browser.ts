@@ -13,6 +13,8 @@ export interface StoreOptions extends StoreLimits {
   name?: string;
   /** Seals texts and names with this key of 32 bytes. Always open the store with the same key. */
   key?: Uint8Array;
+  /** @internal Whether no other user ever gets this name. Waiting files then outlive the store's main database. */
+  isPersonal?: boolean;
 }
 
 export class BrowserStore extends Store {
@@ -21,7 +23,7 @@ export class BrowserStore extends Store {
 
   constructor(options: StoreOptions = {}) {
     const name = options.name ?? "folkmoot";
-    super(indexedDbDriver(name, () => this.tab), options, options.key);
+    super(indexedDbDriver(name, options.isPersonal === true, () => this.tab), options, options.key);
     this.name = name;
     this.#isShared = options.name === undefined;
   }
@@ -130,14 +132,14 @@ const deleteDatabase = (name: string): Promise<void> => new Promise((resolve, re
   request.onerror = () => reject(request.error);
 });
 
-function indexedDbDriver(name: string, tab: () => string): Driver {
+function indexedDbDriver(name: string, isPersonal: boolean, tab: () => string): Driver {
   /** Each living tab holds a lock with this name. */
   const lockOf = (tab: string): string => `folkmoot ${name} tab ${tab}`;
   let releases: (() => void)[] | undefined;
   return {
     title: "the browser's store",
     async open(events, isClosing) {
-      const db = await openDatabase(name, events, isClosing);
+      const db = await openDatabase(name, isPersonal, events, isClosing);
       releases ??= [tab(), ALL_TABS].map((one) => liveAs(lockOf(one)));
       return tablesOf(db, lockOf);
     },
@@ -149,7 +151,7 @@ function indexedDbDriver(name: string, tab: () => string): Driver {
   };
 }
 
-async function openDatabase(name: string, events: ConnectionEvents, isClosing: boolean): Promise<IDBDatabase> {
+async function openDatabase(name: string, isPersonal: boolean, events: ConnectionEvents, isClosing: boolean): Promise<IDBDatabase> {
   if (!("indexedDB" in globalThis)) {
     throw new Unusable("this platform has no IndexedDB. BrowserStore works only in browsers: on phones, use SqliteStore; in Node.js, leave out `store`, and the client keeps everything in memory");
   }
@@ -157,7 +159,7 @@ async function openDatabase(name: string, events: ConnectionEvents, isClosing: b
   request.onupgradeneeded = () => {
     if (isClosing) return request.transaction?.abort(); // the last writes must not bring a deleted database back
     // If an application has deleted only this database, the next owner must not inherit the files.
-    indexedDB.deleteDatabase(filesNameOf(name));
+    if (!isPersonal) indexedDB.deleteDatabase(filesNameOf(name));
     const db = request.result;
     db.createObjectStore("state");
     db.createObjectStore("outbox", { keyPath: "id" });

@@ -29,7 +29,7 @@ export async function openPushed(
   sealed: PushedMessage,
   cacheName: string,
 ): Promise<string | undefined> {
-  const store = new BrowserStore({ name: storeName(account) });
+  const store = new BrowserStore({ name: storeName(account), isPersonal: true });
   const keys: KeyStorage = { get: (name) => store.secret(name), set: () => {}, names: () => [] };
   const client = Folkmoot.connect({
     urls: [`wss://${location.host}/v1/ws`],
