@@ -13048,14 +13048,16 @@ function groupsToAsk(conversations) {
   const recent = conversations.filter((one) => !hasItems(one)).slice(0, Math.max(0, INBOX_GROUPS - unread.length));
   return [...unread, ...recent];
 }
-async function itemsOf({ session, marks, own }, inbox) {
+async function itemsOf({ session, marks, own, conversations }, inbox) {
   const group = groupIdText(inbox.group);
   const threads = inbox.threads.map((state) => marks.apply(group, state)).filter(({ isFollowed, lastReply }) => isFollowed && lastReply !== void 0).map(({ root, unread, mention, lastReply = 0 }) => ({ seq: mention ?? lastReply, thread: root, unread }));
-  const mentions = inbox.mentions.map((seq, at) => ({
-    seq: Number(seq),
-    thread: void 0,
-    unread: Number(at >= inbox.mentions.length - inbox.unreadMentions || inbox.unreadEdits.includes(seq))
-  }));
+  const readTo = conversations.readTo(group);
+  const hasReadAll = readTo >= (conversations.list.find((one) => one.group === group)?.headSeq ?? Infinity);
+  const mentions = inbox.mentions.map((seq, at) => {
+    const isUnread = at >= inbox.mentions.length - inbox.unreadMentions && seq > readTo;
+    const hasUnreadEdit = inbox.unreadEdits.includes(seq) && !hasReadAll;
+    return { seq: Number(seq), thread: void 0, unread: Number(isUnread || hasUnreadEdit) };
+  });
   const all = [...mentions, ...threads].sort((a, b) => b.seq - a.seq);
   const wanted = [
     ...all.filter(({ unread }) => unread > 0),
@@ -13078,10 +13080,10 @@ async function itemsOf({ session, marks, own }, inbox) {
     return [{ group, kind, seq, message, thread, first: messages.get(thread), unread }];
   });
 }
-async function readInbox(sources, conversations) {
+async function readInbox(sources) {
   const items = [];
   const unknown = [];
-  const wanted = groupsToAsk(conversations);
+  const wanted = groupsToAsk(sources.conversations.list);
   const areEmpty = await Promise.all(wanted.map((one) => !hasItems(one) && sources.isEmpty(one.group)));
   const asked = wanted.filter((_, at) => !areEmpty[at]).map(({ group }) => group);
   for (const groups of inParts(asked, INBOX_GROUPS)) {
@@ -16329,6 +16331,10 @@ var Conversations = class extends Emitter {
     if (this.#groups.has(group)) this.#show();
     const left = this.#list.find((one) => one.group === group);
     if (left?.mentions || left?.mentionsAll) this.#recount(group);
+  }
+  /** @internal The seq up to which the list counts a group as read. A server can be behind. */
+  readTo(group) {
+    return Math.max(this.#read.get(group)?.seq ?? 0, this.#groups.get(group)?.readTo ?? 0);
   }
   /** @internal How many messages of a group the user has read, as far as the list knows. */
   countRead(group) {
@@ -20711,7 +20717,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     const session = await whenOpen(this.need());
     const [{ readInbox: readInbox2 }] = await Promise.all([Promise.resolve().then(() => (init_inbox(), inbox_exports)), this.conversations.whenLoaded()]);
     const isEmpty = (id) => cached ? this.openingOf(id)?.hasEmptyInbox() : void 0;
-    return readInbox2({ session, marks: this.#threadMarks, own: this.#kept, isEmpty }, this.conversations.list);
+    return readInbox2({ session, marks: this.#threadMarks, own: this.#kept, isEmpty, conversations: this.conversations });
   }
   /** The keys of this user, their devices, and who can read a conversation. Rejects without the option `encryption`. */
   async encryption() {
@@ -21084,6 +21090,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     await this.#owner.saved;
     if (this.#owner.isAwaited) this.store?.abandon();
     this.#kept.leaveStore();
+    this.store?.onForeign?.();
     await this.#outbox.abandon(error);
     await this.store?.close();
     for (const part of [this.#conversations, this.people.contacts, ...this.#groups.values()]) part?.forget();
@@ -22367,6 +22374,8 @@ async function deleteBeforeOldGap(db, group) {
 var Store = class {
   /** @internal Opens entries of an encrypted conversation. A client with encryption sets it. */
   openEntries;
+  /** @internal Called before the store closes, if the client's user turns out not to own it. The user of `withFiles` sets it. */
+  onForeign;
   #limits;
   #database;
   #rawKey;
@@ -22375,6 +22384,8 @@ var Store = class {
   /** The user of this store's client. */
   #owner;
   #kept = 0;
+  /** Resolves when the calls of `withFiles` until now have ended. */
+  #filesWritten = Promise.resolve();
   /** @internal With a `key`, the store seals texts and names. */
   constructor(driver, limits, key) {
     this.#limits = limits;
@@ -22388,6 +22399,24 @@ var Store = class {
   /** @internal Names the channel of the tabs that share this store and one session. */
   get channel() {
     return void 0;
+  }
+  /**
+   * @internal Names the IndexedDB database for messages that wait for an upload, if the store has one. It is a database of
+   * its own, so that a large file delays no other write. The store deletes it with its unsent messages.
+   */
+  get filesName() {
+    return void 0;
+  }
+  /**
+   * @internal Runs `work`, which uses that database, after the earlier ones and once the store has opened for its owner.
+   * `work` gets a cipher if the store has a key. Resolves with undefined if it fails, or if the store is closed or foreign.
+   */
+  withFiles(work) {
+    const isOpen2 = () => this.#database.read(async () => true, false);
+    const cipher = { seal: (bytes2) => this.#seal(bytes2), unseal: (bytes2) => this.#unseal(bytes2) };
+    const done2 = Promise.all([isOpen2(), this.#filesWritten]).then(async ([isOwner]) => isOwner && await isOpen2() ? work(this.#key && cipher) : void 0).catch(() => void 0);
+    this.#filesWritten = done2;
+    return done2;
   }
   /** @internal Whether all users of the device get this same store, because the application has not named it. */
   get isShared() {
@@ -22727,6 +22756,7 @@ var Store = class {
     this.#database.beginClosing();
     await this.written;
     await this.written;
+    await this.#filesWritten;
     this.abandon();
   }
   /** Closes the database at once, and drops the queued writes: for data that you are about to delete. */
@@ -22865,7 +22895,7 @@ var BrowserStore = class extends Store {
   #isShared;
   constructor(options = {}) {
     const name = options.name ?? "folkmoot";
-    super(indexedDbDriver(name, () => this.tab), options, options.key);
+    super(indexedDbDriver(name, options.isPersonal === true, () => this.tab), options, options.key);
     this.name = name;
     this.#isShared = options.name === void 0;
   }
@@ -22877,7 +22907,7 @@ var BrowserStore = class extends Store {
     await this.#closeAndClear(false);
   }
   /**
-   * The same, but the outbox and the drafts stay too, for the next client of this user. Of a note, only the
+   * The same, but unsent messages, their files and the drafts stay too, for the next client of this user. Of a note, only the
    * text of unsent edits stays, which `Notebook.resume` adds to the group's draft. Resolves with whether there are any.
    */
   async closeKeepingUnsent() {
@@ -22886,9 +22916,21 @@ var BrowserStore = class extends Store {
   }
   async #closeAndClear(keepsUnsent) {
     this.abandon();
-    const request = indexedDB.open(this.name);
-    request.onupgradeneeded = () => request.transaction?.abort();
-    const db = await result(request).catch((error) => error.name === "AbortError" ? void 0 : Promise.reject(error));
+    const [hasFiles, hasOthers] = await Promise.all([this.#clearFiles(keepsUnsent), this.#clearTables(keepsUnsent)]);
+    return hasFiles || hasOthers;
+  }
+  /** Resolves with whether messages that wait for an upload remain. */
+  async #clearFiles(keepsUnsent) {
+    const db = keepsUnsent ? await openExisting(this.filesName) : void 0;
+    const count = db?.transaction("messages").objectStore("messages").count();
+    db?.close();
+    if (count !== void 0 && await result(count) > 0) return true;
+    await deleteDatabase(this.filesName);
+    return false;
+  }
+  /** Resolves with whether something unsent remains. */
+  async #clearTables(keepsUnsent) {
+    const db = await openExisting(this.name);
     if (db === void 0) return false;
     const transaction = db.transaction(["state", "outbox", "entries"], "readwrite");
     db.close();
@@ -22905,6 +22947,10 @@ var BrowserStore = class extends Store {
   /** @internal */
   get isShared() {
     return this.#isShared;
+  }
+  /** @internal */
+  get filesName() {
+    return filesNameOf(this.name);
   }
   /** @internal */
   get channel() {
@@ -22931,33 +22977,42 @@ var done = (transaction) => new Promise((resolve, reject) => {
   transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
 });
 var seqs = (group, from = 0, to = Infinity) => IDBKeyRange.bound([group, from], [group, to]);
-function indexedDbDriver(name, tab) {
+var filesNameOf = (name) => `${name} files`;
+function openExisting(name) {
+  const request = indexedDB.open(name);
+  request.onupgradeneeded = () => request.transaction?.abort();
+  return result(request).catch((error) => error.name === "AbortError" ? void 0 : Promise.reject(error));
+}
+var deleteDatabase = (name) => new Promise((resolve, reject) => {
+  const request = indexedDB.deleteDatabase(name);
+  request.onsuccess = request.onblocked = () => resolve();
+  request.onerror = () => reject(request.error);
+});
+function indexedDbDriver(name, isPersonal, tab) {
   const lockOf = (tab2) => `folkmoot ${name} tab ${tab2}`;
   let releases;
   return {
     title: "the browser's store",
     async open(events, isClosing) {
-      const db = await openDatabase(name, events, isClosing);
+      const db = await openDatabase(name, isPersonal, events, isClosing);
       releases ??= [tab(), ALL_TABS].map((one) => liveAs(lockOf(one)));
       return tablesOf(db, lockOf);
     },
-    erase: () => new Promise((resolve, reject) => {
-      if (!("indexedDB" in globalThis)) return resolve();
-      const request = indexedDB.deleteDatabase(name);
-      request.onsuccess = request.onblocked = () => resolve();
-      request.onerror = () => reject(request.error);
-    }),
+    async erase() {
+      if ("indexedDB" in globalThis) await Promise.all([filesNameOf(name), name].map(deleteDatabase));
+    },
     faultOf: (error) => FAULTS[error?.name ?? ""],
     release: () => releases?.forEach((release) => release())
   };
 }
-async function openDatabase(name, events, isClosing) {
+async function openDatabase(name, isPersonal, events, isClosing) {
   if (!("indexedDB" in globalThis)) {
     throw new Unusable("this platform has no IndexedDB. BrowserStore works only in browsers: on phones, use SqliteStore; in Node.js, leave out `store`, and the client keeps everything in memory");
   }
   const request = indexedDB.open(name, VERSION);
   request.onupgradeneeded = () => {
     if (isClosing) return request.transaction?.abort();
+    if (!isPersonal) indexedDB.deleteDatabase(filesNameOf(name));
     const db2 = request.result;
     db2.createObjectStore("state");
     db2.createObjectStore("outbox", { keyPath: "id" });

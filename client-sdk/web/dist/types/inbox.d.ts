@@ -1,4 +1,4 @@
-import type { Conversation } from "./conversations.js";
+import type { Conversations } from "./conversations.js";
 import type { Own } from "./own.js";
 import type { Session } from "./session.js";
 import type { ThreadMarks } from "./thread_marks.js";
@@ -37,8 +37,9 @@ interface Sources {
     readonly session: Session;
     readonly marks: ThreadMarks;
     readonly own: Own;
+    readonly conversations: Conversations;
     /** Whether a server has just said that the group has nothing for the user. */
     isEmpty(group: string): Promise<boolean> | undefined;
 }
-export declare function readInbox(sources: Sources, conversations: readonly Conversation[]): Promise<InboxPage>;
+export declare function readInbox(sources: Sources): Promise<InboxPage>;
 export {};

@@ -18,7 +18,7 @@ export declare class BrowserStore extends Store {
      */
     closeKeepingKeys(): Promise<void>;
     /**
-     * The same, but the outbox and the drafts stay too, for the next client of this user. Of a note, only the
+     * The same, but unsent messages, their files and the drafts stay too, for the next client of this user. Of a note, only the
      * text of unsent edits stays, which `Notebook.resume` adds to the group's draft. Resolves with whether there are any.
      */
     closeKeepingUnsent(): Promise<boolean>;

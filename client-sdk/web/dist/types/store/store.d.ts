@@ -6,6 +6,11 @@ export interface StoreLimits {
     /** Age in milliseconds above which the store deletes messages. Default: a year. */
     maxAge?: number;
 }
+/** Encrypts and decrypts with the key of a store. */
+export interface Cipher {
+    seal(bytes: Uint8Array): Promise<Uint8Array>;
+    unseal(bytes: Uint8Array): Promise<Uint8Array>;
+}
 /** Whose store it is. */
 export interface Owner {
     readonly cluster: string;

@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-SOTPBXQ6.js";import"./part-QOCRMGRU.js";import{$d as m,Yd as o,Zd as r,ae as p,ce as t}from"./part-SCYLRPL4.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

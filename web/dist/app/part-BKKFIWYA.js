@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-I3GRSWXE.js";import"./part-CBEKYE5S.js";import"./part-QOCRMGRU.js";import"./part-SCYLRPL4.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-JXWVKOFD.js";import"./part-I3GRSWXE.js";import"./part-CBEKYE5S.js";import"./part-QOCRMGRU.js";import"./part-SCYLRPL4.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-VC4LAK56.js";import"./part-SOTPBXQ6.js";import"./part-QOCRMGRU.js";import"./part-SCYLRPL4.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ZG2U2NVW.js";import"./part-W5SFHWTP.js";import"./part-HJASAKPJ.js";import"./part-3TGWDTGI.js";import"./part-WJCJW6CR.js";import"./part-SOTPBXQ6.js";import"./part-QOCRMGRU.js";import"./part-SCYLRPL4.js";export{r as EncryptionPanel,o as EncryptionSummary};

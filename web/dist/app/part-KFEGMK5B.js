@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-DR56BCCE.js";import"./part-YQZ6ASG2.js";import"./part-KQRJCBXY.js";import"./part-23LBHM4N.js";import"./part-SOTPBXQ6.js";import"./part-QOCRMGRU.js";import"./part-SCYLRPL4.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

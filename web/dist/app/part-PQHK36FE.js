@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-O5TB4TEO.js";import"./part-SOTPBXQ6.js";import"./part-QOCRMGRU.js";import"./part-SCYLRPL4.js";export{r as setNotifications,o as showNotification,m as useNotifications};

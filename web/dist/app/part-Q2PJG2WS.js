@@ -1,1 +1,0 @@
-import{a as o}from"./part-4YSRVPHR.js";import"./part-3TLNZPU3.js";import"./part-A7YSBR5V.js";import"./part-OENLHNRM.js";import"./part-AKNLIW2W.js";import"./part-2CP4PGEQ.js";import"./part-GQ232A26.js";import"./part-SRUSNSK4.js";import"./part-LFMRKVCH.js";import"./part-INIDPLL5.js";import"./part-QOCRMGRU.js";import"./part-SCYLRPL4.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7JL3W665.js";import"./part-LWUCGVHR.js";import"./part-3MSYEVN2.js";import"./part-3FEJRCU6.js";import"./part-2OXS6ENS.js";import"./part-T4X5TI2M.js";import"./part-SOTPBXQ6.js";import"./part-QOCRMGRU.js";import"./part-SCYLRPL4.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-JROCO7S5.js";import"./part-ORUBCWHJ.js";import"./part-3FEJRCU6.js";import"./part-2OXS6ENS.js";import"./part-T4X5TI2M.js";import"./part-SOTPBXQ6.js";import"./part-QOCRMGRU.js";import"./part-SCYLRPL4.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-UDQU3FQQ.js";import"./part-YQZ6ASG2.js";import"./part-KQRJCBXY.js";import"./part-SOTPBXQ6.js";import"./part-QOCRMGRU.js";import"./part-SCYLRPL4.js";export{o as Report,r as ReportMessage};

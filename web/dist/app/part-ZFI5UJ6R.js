@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-EI5GYXIN.js";import"./part-P37EWC33.js";import"./part-QE32PFZR.js";import"./part-QOCRMGRU.js";import"./part-SCYLRPL4.js";export{o as NAMED_MOST,r as membersFor,m as search};
