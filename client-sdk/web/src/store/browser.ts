@@ -13,6 +13,8 @@ export interface StoreOptions extends StoreLimits {
   name?: string;
   /** Seals texts and names with this key of 32 bytes. Always open the store with the same key. */
   key?: Uint8Array;
+  /** @internal Whether no other user ever gets this name. Waiting files then outlive the store's main database. */
+  isPersonal?: boolean;
 }
 
 export class BrowserStore extends Store {
@@ -21,7 +23,7 @@ export class BrowserStore extends Store {
 
   constructor(options: StoreOptions = {}) {
     const name = options.name ?? "folkmoot";
-    super(indexedDbDriver(name, () => this.tab), options, options.key);
+    super(indexedDbDriver(name, options.isPersonal === true, () => this.tab), options, options.key);
     this.name = name;
     this.#isShared = options.name === undefined;
   }
@@ -35,7 +37,7 @@ export class BrowserStore extends Store {
   }
 
   /**
-   * The same, but the outbox and the drafts stay too, for the next client of this user. Of a note, only the
+   * The same, but unsent messages, their files and the drafts stay too, for the next client of this user. Of a note, only the
    * text of unsent edits stays, which `Notebook.resume` adds to the group's draft. Resolves with whether there are any.
    */
   async closeKeepingUnsent(): Promise<boolean> {
@@ -45,9 +47,23 @@ export class BrowserStore extends Store {
 
   async #closeAndClear(keepsUnsent: boolean): Promise<boolean> {
     this.abandon();
-    const request = indexedDB.open(this.name);
-    request.onupgradeneeded = () => request.transaction?.abort(); // a deleted database must not come back
-    const db = await result(request).catch((error: Error) => (error.name === "AbortError" ? undefined : Promise.reject(error)));
+    const [hasFiles, hasOthers] = await Promise.all([this.#clearFiles(keepsUnsent), this.#clearTables(keepsUnsent)]);
+    return hasFiles || hasOthers;
+  }
+
+  /** Resolves with whether messages that wait for an upload remain. */
+  async #clearFiles(keepsUnsent: boolean): Promise<boolean> {
+    const db = keepsUnsent ? await openExisting(this.filesName) : undefined;
+    const count = db?.transaction("messages").objectStore("messages").count();
+    db?.close(); // after the transaction
+    if (count !== undefined && (await result(count)) > 0) return true;
+    await deleteDatabase(this.filesName);
+    return false;
+  }
+
+  /** Resolves with whether something unsent remains. */
+  async #clearTables(keepsUnsent: boolean): Promise<boolean> {
+    const db = await openExisting(this.name);
     if (db === undefined) return false;
     const transaction = db.transaction(["state", "outbox", "entries"], "readwrite");
     db.close(); // after the transaction
@@ -66,6 +82,11 @@ export class BrowserStore extends Store {
   /** @internal */
   override get isShared(): boolean {
     return this.#isShared;
+  }
+
+  /** @internal */
+  override get filesName(): string {
+    return filesNameOf(this.name);
   }
 
   /** @internal */
@@ -96,37 +117,49 @@ const done = (transaction: IDBTransaction): Promise<void> => new Promise((resolv
   transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
 });
 const seqs = (group: string, from = 0, to = Infinity): IDBKeyRange => IDBKeyRange.bound([group, from], [group, to]);
+const filesNameOf = (name: string): string => `${name} files`;
 
-function indexedDbDriver(name: string, tab: () => string): Driver {
+function openExisting(name: string): Promise<IDBDatabase | undefined> {
+  const request = indexedDB.open(name);
+  request.onupgradeneeded = () => request.transaction?.abort(); // a deleted database must not come back
+  return result(request).catch((error: Error) => (error.name === "AbortError" ? undefined : Promise.reject(error)));
+}
+
+const deleteDatabase = (name: string): Promise<void> => new Promise((resolve, reject) => {
+  const request = indexedDB.deleteDatabase(name);
+  // If a frozen tab blocks the deletion, the browser completes it before it opens the database again.
+  request.onsuccess = request.onblocked = () => resolve();
+  request.onerror = () => reject(request.error);
+});
+
+function indexedDbDriver(name: string, isPersonal: boolean, tab: () => string): Driver {
   /** Each living tab holds a lock with this name. */
   const lockOf = (tab: string): string => `folkmoot ${name} tab ${tab}`;
   let releases: (() => void)[] | undefined;
   return {
     title: "the browser's store",
     async open(events, isClosing) {
-      const db = await openDatabase(name, events, isClosing);
+      const db = await openDatabase(name, isPersonal, events, isClosing);
       releases ??= [tab(), ALL_TABS].map((one) => liveAs(lockOf(one)));
       return tablesOf(db, lockOf);
     },
-    erase: () => new Promise((resolve, reject) => {
-      if (!("indexedDB" in globalThis)) return resolve();
-      const request = indexedDB.deleteDatabase(name);
-      // If a frozen tab blocks the deletion, the browser completes it before it opens the database again.
-      request.onsuccess = request.onblocked = () => resolve();
-      request.onerror = () => reject(request.error);
-    }),
+    async erase() {
+      if ("indexedDB" in globalThis) await Promise.all([filesNameOf(name), name].map(deleteDatabase));
+    },
     faultOf: (error) => FAULTS[(error as Error | null)?.name ?? ""],
     release: () => releases?.forEach((release) => release()),
   };
 }
 
-async function openDatabase(name: string, events: ConnectionEvents, isClosing: boolean): Promise<IDBDatabase> {
+async function openDatabase(name: string, isPersonal: boolean, events: ConnectionEvents, isClosing: boolean): Promise<IDBDatabase> {
   if (!("indexedDB" in globalThis)) {
     throw new Unusable("this platform has no IndexedDB. BrowserStore works only in browsers: on phones, use SqliteStore; in Node.js, leave out `store`, and the client keeps everything in memory");
   }
   const request = indexedDB.open(name, VERSION);
   request.onupgradeneeded = () => {
     if (isClosing) return request.transaction?.abort(); // the last writes must not bring a deleted database back
+    // If an application has deleted only this database, the next owner must not inherit the files.
+    if (!isPersonal) indexedDB.deleteDatabase(filesNameOf(name));
     const db = request.result;
     db.createObjectStore("state");
     db.createObjectStore("outbox", { keyPath: "id" });
