@@ -67,8 +67,8 @@ pub trait PushPort: Send + Sync + 'static {
     /// When the shard has no leader.
     async fn confirm_leader(&self, shard: ShardId) -> Result<(), Fault>;
 
-    /// Proposes a command only if this node leads `shard`, and only once. So it cannot take effect
-    /// after a later leader has read the shard's state.
+    /// Proposes a command only if this node leads `shard`, and only once. So it never reaches
+    /// another leader, which may have read the shard's state since.
     ///
     /// # Errors
     /// `unavailable` when another node leads. Otherwise the shard's refusal.
