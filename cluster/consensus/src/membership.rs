@@ -101,6 +101,8 @@ impl RaftShard {
         }
         if !wanted.is_subset(&before.voters) {
             self.wait_for_backup().await;
+            // An idle shard may have gone to sleep meanwhile.
+            self.liveness.wake_to_write().await;
         }
         if !before.settled || before.voters != wanted {
             let numbers: BTreeSet<u32> = wanted.iter().map(|node| node.0).collect();

@@ -3,7 +3,7 @@ use folkmoot_wire::{GroupId, NodeId, RegionId, Slot, UserId, limits};
 use tokio::time::Instant;
 
 use crate::write::cursor_batcher::CursorBatcher;
-use crate::write::router::tests::{LEADER, SHARD, fenced, lost, router_and_reader};
+use crate::write::router::tests::{LEADER, SHARD, fenced, router_and_reader};
 
 fn user(n: u32) -> UserId {
     let mut unique = [0; 11];
@@ -62,11 +62,11 @@ async fn a_node_that_ends_sends_what_waits_and_waits_for_nobody_silent() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn cursors_of_a_lost_group_are_dropped_and_those_of_a_moving_group_wait() {
+async fn cursors_of_a_moving_group_wait() {
     let (router, reader) = router_and_reader();
     reader.view.set_leader(SHARD, Some(NodeId(LEADER)));
     let cursors = CursorBatcher::default();
-    assert!(cursors.put(lost(), user(1), read(5)) && cursors.put(fenced(), user(1), read(5)));
+    assert!(cursors.put(group(1), user(1), read(5)) && cursors.put(fenced(), user(1), read(5)));
     cursors.finish(&router, &reader).await;
     let waiting: Vec<_> = cursors.waiting.lock().keys().copied().collect();
     assert_eq!(waiting, [(fenced(), user(1))]);

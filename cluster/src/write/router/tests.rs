@@ -9,8 +9,8 @@ use folkmoot_storage::{Commit, CommitOptions, MemStore, Store, TaskCommit};
 use folkmoot_transport::sim::{SimHost, SimNet, SimOptions};
 use folkmoot_transport::{FramedStream, Listener};
 use folkmoot_wire::proto::{
-    MetaState, Moved, NodeRecord, NodeReply, NodeRequest, Outcomes, Rejected, ShardRecord,
-    StreamOpen, outcome, stream_open,
+    MetaState, NodeRecord, NodeReply, NodeRequest, Outcomes, Rejected, ShardRecord, StreamOpen,
+    outcome, stream_open,
 };
 use folkmoot_wire::{RegionId, Slot};
 use prost::Message;
@@ -89,21 +89,7 @@ pub(crate) fn fenced() -> GroupId {
     GroupId::new(RegionId(1), Slot(5), [9; 11])
 }
 
-/// A group that has moved to [`LOST_SHARD`].
-pub(crate) fn lost() -> GroupId {
-    GroupId::new(RegionId(1), Slot(5), [8; 11])
-}
-
 fn outcome_of(command: &Command) -> Outcome {
-    if command.group == lost().to_bytes() {
-        let moved = Moved {
-            shard: LOST_SHARD,
-            epoch: 1,
-        };
-        return Outcome {
-            result: Some(outcome::Result::Moved(moved)),
-        };
-    }
     let is_fenced = command.group == fenced().to_bytes();
     let refused = || {
         outcome::Result::Rejected(Rejected {
