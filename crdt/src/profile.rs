@@ -18,7 +18,7 @@ pub(crate) mod guard;
 mod stored;
 
 pub use editor::Editor;
-pub use stored::StoredProfile;
+pub use stored::{Header, StoredProfile};
 
 const NAME: &str = "name";
 const TOPIC: &str = "topic";

@@ -4,7 +4,7 @@
 use std::sync::LazyLock;
 
 use bytes::Bytes;
-use folkmoot_crdt::profile::{Profile, StoredProfile};
+use folkmoot_crdt::profile::{Header, Profile, StoredProfile};
 use folkmoot_wire::proto::{GroupProfile, Row, row};
 use folkmoot_wire::text::clean_name;
 use folkmoot_wire::{GroupId, limits};
@@ -33,7 +33,9 @@ pub(crate) fn content_of(row: &[u8]) -> Option<GroupProfile> {
     let document = stored.as_ref().map_or(row, StoredProfile::document);
     let mut content = GroupProfile::decode(CONTENTS.get(document, &|| load(document))?).ok()?;
     if let Some(stored) = &stored {
-        (content.pins, content.version) = (stored.pins().to_vec(), stored.version().into());
+        let Header { name, topic, pins } = stored.header().clone();
+        (content.name, content.topic) = (clean_name(&name), topic);
+        (content.pins, content.version) = (pins, stored.version().into());
     }
     // Pins that were set on both sides of a network partition can together exceed the limit.
     let older = content.pins.len().saturating_sub(limits::PINS);
@@ -41,13 +43,15 @@ pub(crate) fn content_of(row: &[u8]) -> Option<GroupProfile> {
     Some(content)
 }
 
-/// The automerge document of a row, with the current pins, for clients that read it themselves.
+/// The automerge document of a row, with the current header, for clients that read it themselves.
 /// `None`: the row is damaged.
 #[must_use]
 pub fn profile_document(row: &Bytes) -> Option<Bytes> {
     match StoredProfile::parse(row).ok()? {
         None => Some(row.clone()),
-        Some(stored) if !stored.is_repinned() => Some(Bytes::copy_from_slice(stored.document())),
+        Some(stored) if !stored.has_newer_header() => {
+            Some(Bytes::copy_from_slice(stored.document()))
+        }
         Some(_) => DOCUMENTS.get(row, &|| {
             Some(Profile::load(row, limits::PROFILE_MAX).ok()?.save().into())
         }),

@@ -1,25 +1,35 @@
 //! The row of a profile, from apply version 18 on.
 //!
-//! Loading a document costs as much as hundreds of messages, so the row has the pins and the version
-//! beside it. A pin changes only these. Whoever loads the document adds the pins as one change, which
-//! has the same bytes everywhere. It also raises the generation, so that a copy with later pins
-//! replaces one with earlier pins.
+//! Loading a document costs as much as hundreds of messages, so the row has the version and the
+//! [`Header`] beside it: name, topic and pins. A change of these touches only the header. Whoever
+//! loads the document adds the header as one change, which has the same bytes everywhere. It also
+//! raises the generation, so that a replica with a later header replaces one with an earlier header.
 //!
-//! The row has [`MAGIC`], a checksum of the rest, four numbers (`change`, `repinned`, the number of
-//! pins, the length of the heads), the pins, the heads and the document. Numbers have eight bytes.
+//! The row has [`MAGIC`], a checksum of the rest, six numbers (`change`, `header_changes`, the
+//! number of pins, and the lengths of the name, the topic and the heads), the pins, the name, the
+//! topic, the heads and the document. Numbers have eight bytes.
 
 use super::{GENESIS_ACTOR, HASH_LEN, Profile, ProfileError};
 
 /// No automerge document begins like this.
-const MAGIC: &[u8] = b"FMP1";
+const MAGIC: &[u8] = b"FMP2";
 
-/// A saved profile whose pins can be read and changed without loading it.
+/// The short fields of a profile: all but the announcement.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Header {
+    pub name: String,
+    pub topic: String,
+    /// Seqs of the pinned entries, ascending.
+    pub pins: Vec<u64>,
+}
+
+/// A saved profile whose header can be read and changed without loading it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StoredProfile {
     change: u64,
-    /// How often the pins have changed since the document was saved.
-    repinned: u64,
-    pins: Vec<u64>,
+    /// How often the header has changed since the document was saved.
+    header_changes: u64,
+    header: Header,
     heads: Vec<u8>,
     document: Vec<u8>,
 }
@@ -30,8 +40,12 @@ impl StoredProfile {
     pub fn new(profile: &Profile, before: Option<&Self>) -> Self {
         Self {
             change: before.map_or(0, |before| before.change.saturating_add(1)),
-            repinned: 0,
-            pins: profile.pins(),
+            header_changes: 0,
+            header: Header {
+                name: profile.name(),
+                topic: profile.topic(),
+                pins: profile.pins(),
+            },
             heads: profile.fingerprint_input(),
             document: profile.save(),
         }
@@ -68,25 +82,33 @@ impl StoredProfile {
             rest = later;
             Some(u64::from_be_bytes(*first))
         };
-        let (change, repinned, count, length) = (number()?, number()?, number()?, number()?);
+        let (change, header_changes, count) = (number()?, number()?, number()?);
+        let lengths = [number()?, number()?, number()?];
         let pins = (0..count).map(|_| number()).collect::<Option<_>>()?;
-        let (heads, document) = rest.split_at_checked(usize::try_from(length).ok()?)?;
+        let [name, topic, heads] =
+            lengths.map(|length| Some(rest.split_off(..usize::try_from(length).ok()?)?.to_vec()));
         Some(Self {
             change,
-            repinned,
-            pins,
-            heads: heads.to_vec(),
-            document: document.to_vec(),
+            header_changes,
+            header: Header {
+                name: String::from_utf8(name?).ok()?,
+                topic: String::from_utf8(topic?).ok()?,
+                pins,
+            },
+            heads: heads?,
+            document: rest.to_vec(),
         })
     }
 
     /// Encodes the row, in the format that the module's comment describes.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
-        let (count, length) = (self.pins.len() as u64, self.heads.len() as u64);
-        let numbers = [self.change, self.repinned, count, length];
-        let numbers = bytes_of(numbers.iter().chain(&self.pins));
-        let rest = [&numbers[..], &self.heads[..], &self.document[..]].concat();
+        let Header { name, topic, pins } = &self.header;
+        let lengths = [pins.len(), name.len(), topic.len(), self.heads.len()].map(|len| len as u64);
+        let changes = [self.change, self.header_changes];
+        let numbers = bytes_of(changes.iter().chain(&lengths).chain(pins));
+        let texts = [name.as_bytes(), topic.as_bytes()].concat();
+        let rest = [&numbers[..], &texts, &self.heads, &self.document].concat();
         [MAGIC, &blake3::hash(&rest).as_bytes()[..], &rest[..]].concat()
     }
 
@@ -97,64 +119,71 @@ impl StoredProfile {
         self.change
     }
 
-    /// The saved document. Its pins are outdated if the row [is repinned](Self::is_repinned).
+    /// The saved document. Its name, topic and pins are outdated if the row
+    /// [has a newer header](Self::has_newer_header).
     #[must_use]
     pub fn document(&self) -> &[u8] {
         &self.document
     }
 
-    /// Whether the pins have changed since the document was saved.
+    /// Whether the header has changed since the document was saved.
     #[must_use]
-    pub fn is_repinned(&self) -> bool {
-        self.repinned > 0
+    pub fn has_newer_header(&self) -> bool {
+        self.header_changes > 0
     }
 
-    /// Seqs of the pinned entries, ascending.
+    /// The current name, topic and pins.
     #[must_use]
-    pub fn pins(&self) -> &[u64] {
-        &self.pins
+    pub fn header(&self) -> &Header {
+        &self.header
     }
 
-    /// Replaces the pins. Returns whether they differ.
-    pub fn set_pins(&mut self, mut pins: Vec<u64>) -> bool {
-        pins.sort_unstable();
-        pins.dedup();
-        if pins == self.pins {
+    /// Changes the header. Returns whether it differs afterwards.
+    pub fn change_header(&mut self, change: impl FnOnce(&mut Header)) -> bool {
+        let before = self.header.clone();
+        change(&mut self.header);
+        self.header.pins.sort_unstable();
+        self.header.pins.dedup();
+        if self.header == before {
             return false;
         }
-        self.pins = pins;
         self.change = self.change.saturating_add(1);
-        self.repinned = self.repinned.saturating_add(1);
+        self.header_changes = self.header_changes.saturating_add(1);
         true
     }
 
-    /// Identifies this state, like [`Profile::fingerprint_input`]. If the pins have changed since
-    /// the document was saved, half a hash of them is appended, which [`Profile::edit_since`]
+    /// Identifies this state, like [`Profile::fingerprint_input`]. If the header has changed since
+    /// the document was saved, half a hash of the header is appended, which [`Profile::edit_since`]
     /// ignores.
     #[must_use]
     pub fn version(&self) -> Vec<u8> {
         let mut version = self.heads.clone();
-        if self.is_repinned() {
-            let pins = bytes_of(self.pins.iter().chain([&self.repinned]));
-            version.extend_from_slice(&blake3::hash(&pins).as_bytes()[..HASH_LEN / 2]);
+        if self.has_newer_header() {
+            let Header { name, topic, pins } = &self.header;
+            let numbers = [self.header_changes, pins.len() as u64, name.len() as u64];
+            let numbers = bytes_of(numbers.iter().chain(pins));
+            let header = [&numbers[..], name.as_bytes(), topic.as_bytes()].concat();
+            version.extend_from_slice(&blake3::hash(&header).as_bytes()[..HASH_LEN / 2]);
         }
         version
     }
 
-    /// The document with the current pins.
+    /// The document with the current header.
     pub(super) fn load(&self, max: usize) -> Result<Profile, ProfileError> {
         let mut profile = Profile::load_document(&self.document, max)?;
-        if !self.is_repinned() {
+        if !self.has_newer_header() {
             return Ok(profile);
         }
-        let generation = profile.generation().saturating_add(self.repinned);
-        let author = [GENESIS_ACTOR, &b"pins"[..], &generation.to_be_bytes()[..]].concat();
-        let saved = profile.pins();
+        let generation = profile.generation().saturating_add(self.header_changes);
+        let author = [GENESIS_ACTOR, &b"header"[..], &generation.to_be_bytes()[..]].concat();
+        let (saved, Header { name, topic, pins }) = (profile.pins(), &self.header);
         profile.edit(&author, |editor| {
-            for seq in saved.iter().filter(|seq| !self.pins.contains(seq)) {
+            editor.set_name(name)?;
+            editor.set_topic(topic)?;
+            for seq in saved.iter().filter(|seq| !pins.contains(seq)) {
                 editor.unpin(*seq)?;
             }
-            for seq in &self.pins {
+            for seq in pins {
                 editor.pin(*seq)?;
             }
             editor.set_generation(generation)

@@ -174,7 +174,7 @@ fn pins_name_messages_and_end_with_a_recall() {
 }
 
 #[test]
-fn a_pin_allocates_less_than_ten_messages_whatever_the_profile_has() {
+fn a_pin_or_a_topic_allocates_less_than_ten_messages_whatever_the_profile_has() {
     let mut home = Home::at(version::APPLY_18);
     home.open_group(group(1), user(1), &[]);
     let text = "Be kind. ".repeat(1_700);
@@ -192,17 +192,24 @@ fn a_pin_allocates_less_than_ten_messages_whatever_the_profile_has() {
     let message = allocation_counter::measure(|| {
         assert_matches!(home.say(group(1), user(1)), Got::Seq(_));
     });
-    let pinning = allocation_counter::measure(|| {
-        assert_matches!(set(&mut home, 1, pin(said)), Got::Seq(_));
-    });
-    assert!(
-        pinning.count_total < 10 * message.count_total,
-        "{pinning:?}, {message:?}"
-    );
+    let topic = SettingsChange {
+        topic: Some("Oolong".into()),
+        ..SettingsChange::default()
+    };
+    for change in [pin(said), topic] {
+        let changing = allocation_counter::measure(|| {
+            assert_matches!(set(&mut home, 1, change), Got::Seq(_));
+        });
+        assert!(
+            changing.count_total < 10 * message.count_total,
+            "{changing:?}, {message:?}"
+        );
+    }
     assert_eq!(set(&mut home, 1, pin(said)), Got::Done);
 
-    // The pin survives a change of the document, and ends with a recall.
+    // Both survive a change of the document, and the pin ends with a recall.
     set(&mut home, 1, announce("Tea.", Vec::new()));
+    assert_eq!(document(&home).topic(), "Oolong");
     assert_eq!(document(&home).pins(), [said]);
     home.on(group(1), Kind::Recall, user(1), said);
     let profile = document(&home);

@@ -26,7 +26,7 @@ fn each_version_is_loaded_once() {
 fn readers_of_the_content_and_of_the_document_see_a_later_pin() {
     let mut stored = StoredProfile::new(&Profile::new(), None);
     let before = content_of(&stored.to_bytes()).unwrap();
-    stored.set_pins(vec![7]);
+    stored.change_header(|header| header.pins = vec![7]);
     let row = Bytes::from(stored.to_bytes());
     let after = content_of(&row).unwrap();
     assert_eq!(after.pins, [7]);

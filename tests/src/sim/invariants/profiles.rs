@@ -26,19 +26,26 @@ pub(super) fn check(end: &End<'_>) {
                 continue;
             };
             match accepts(&document) {
-                Ok(0) => {}
-                Ok(_) => end.sometimes.saw(State::NewProfile),
+                Ok(()) if !is_renewed(&document) => {}
+                Ok(()) => end.sometimes.saw(State::NewProfile),
                 Err(error) => end.findings.add(format!("{group}: {error}")),
             }
         }
     }
 }
 
-/// Changes the topic. Returns the generation of the document.
-fn accepts(document: &[u8]) -> Result<u64, ProfileError> {
+/// Whether the document has replaced a full one. A document is not compressed, so it contains the
+/// author of that replacement: this name, followed by the generation in eight bytes.
+fn is_renewed(document: &[u8]) -> bool {
+    const AUTHOR: &[u8] = b"folkmoot\0\0\0\0";
+    document.windows(AUTHOR.len()).any(|part| part == AUTHOR)
+}
+
+/// Changes the topic.
+fn accepts(document: &[u8]) -> Result<(), ProfileError> {
     let profile = Profile::load(document, PROFILE_MAX)?;
     let mut next = profile.clone();
     next.edit(b"the last one", |edit| edit.set_topic(&topic(0, LONG)))?;
     next.settle(&profile, PROFILE_HISTORY, PROFILE_MAX)?;
-    Ok(profile.generation())
+    Ok(())
 }
