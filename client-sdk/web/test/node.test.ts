@@ -1,10 +1,12 @@
 /** The client against a real node: connections, tokens and lists of groups. */
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { request } from "node:https";
 import type { AddressInfo } from "node:net";
 import test, { after, before } from "node:test";
+import { connect as connectTls } from "node:tls";
 import { badge } from "../src/badge.ts";
 import type { Bumped, ClientState } from "../src/client_types.ts";
 import { Code, FolkmootError } from "../src/errors.ts";
@@ -36,6 +38,17 @@ test("the client connects and learns its region and its user id", async () => {
   client.close();
   assert.deepEqual(states, ["online", "closed"]);
   await assert.rejects(client.listGroups(), /closed/);
+});
+
+test("OpenSSL agrees on keys with the node, with and without the post-quantum exchange", async () => {
+  const { hostname: host, port } = new URL(node.url);
+  for (const ecdhCurve of ["X25519MLKEM768", "X25519", "P-256", "P-384"]) {
+    // The node's certificate is self-signed.
+    const socket = connectTls({ host, port: Number(port), ecdhCurve, rejectUnauthorized: false });
+    await once(socket, "secureConnect");
+    assert.equal(socket.getProtocol(), "TLSv1.3");
+    socket.destroy();
+  }
 });
 
 test("createGroup makes a group that others can join", async () => {

@@ -3,22 +3,10 @@
 
 use std::sync::{Arc, OnceLock};
 
+pub use folkmoot_transport::tls::crypto_provider;
 use reqwest::{Client, ClientBuilder};
 use rustls::ClientConfig;
-use rustls::crypto::CryptoProvider;
-use rustls::crypto::ring::{self, kx_group};
 use rustls_platform_verifier::BuilderVerifierExt;
-
-/// The cryptography for TLS. rustls deprecates it, because it has no post-quantum key exchange.
-#[expect(deprecated, reason = "QUIC, certificates and calls use ring too")]
-#[must_use]
-pub fn crypto_provider() -> CryptoProvider {
-    CryptoProvider {
-        // By default rustls prefers P-384, which makes each handshake several times dearer.
-        kx_groups: vec![kx_group::X25519, kx_group::SECP256R1, kx_group::SECP384R1],
-        ..ring::default_provider()
-    }
-}
 
 /// Makes [`crypto_provider`] the default of this process, unless it has one. Libraries that
 /// configure TLS themselves, such as reqwest, fail without a default.
@@ -44,6 +32,3 @@ fn configuration() -> Result<ClientConfig, rustls::Error> {
     config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
     Ok(config)
 }
-
-#[cfg(test)]
-mod tests;

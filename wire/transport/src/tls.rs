@@ -1,9 +1,10 @@
-//! TLS configurations for each kind of connection. Uses only `ring`; TLS 1.3 over QUIC,
-//! TLS 1.2 and 1.3 over TCP. Over QUIC, only clients resume sessions: a session ticket must
-//! not outlive a node's certificate.
+//! TLS configurations for each kind of connection. QUIC uses TLS 1.3, and TCP uses TLS 1.2 or
+//! 1.3. Over QUIC, only clients resume sessions: a session ticket must not outlive a node's
+//! certificate.
 
 mod acceptor;
 mod config;
+mod provider;
 mod stream;
 mod tickets;
 mod verify;
@@ -18,7 +19,8 @@ use rustls::sign::CertifiedKey;
 
 pub use acceptor::TlsAcceptor;
 pub use config::{https_server, web_client};
-pub(crate) use config::{join_client, node_client, quic_client, quic_server};
+pub(crate) use config::{join_client, node_client, node_tcp_client, quic_client, quic_server};
+pub use provider::crypto_provider;
 pub use stream::TlsStream;
 pub(crate) use tickets::use_tickets;
 

@@ -1,26 +1,14 @@
 //! Checks chains of certificates: who signed them, and which key belongs to them.
 
-use std::sync::Arc;
-
 use rustls::client::verify_server_cert_signed_by_trust_anchor;
-use rustls::crypto::CryptoProvider;
-use rustls::crypto::ring::{self, kx_group};
+use rustls::crypto::ring;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::sign::CertifiedKey;
 use rustls::{Error, RootCertStore};
 
 use super::PkiError;
-
-/// The cryptography for TLS. rustls deprecates it, because it has no post-quantum key exchange.
-#[expect(deprecated, reason = "QUIC, certificates and calls use ring too")]
-pub(crate) fn provider() -> Arc<CryptoProvider> {
-    Arc::new(CryptoProvider {
-        // By default rustls prefers P-384, which makes each handshake several times dearer.
-        kx_groups: vec![kx_group::X25519, kx_group::SECP256R1, kx_group::SECP384R1],
-        ..ring::default_provider()
-    })
-}
+use crate::tls::crypto_provider;
 
 /// Combines a key with its non-empty certificate chain, and checks that they belong together.
 pub(crate) fn certified(
@@ -64,10 +52,7 @@ pub(crate) fn signed_by(
     certificate: &CertificateDer<'_>,
     now: UnixTime,
 ) -> Result<(), Error> {
-    let algorithms = provider().signature_verification_algorithms;
+    let algorithms = crypto_provider().signature_verification_algorithms;
     let parsed = ParsedCertificate::try_from(certificate)?;
     verify_server_cert_signed_by_trust_anchor(&parsed, roots, &[], now, algorithms.all)
 }
-
-#[cfg(test)]
-mod tests;

@@ -74,7 +74,7 @@ impl NodeTcp {
     pub(super) fn new(identity: &NodeIdentity, options: &QuicOptions) -> Result<Arc<Self>> {
         Ok(Arc::new(Self {
             region: identity.name().region.clone(),
-            connector: Arc::new(tls::node_client(identity)?).into(),
+            connector: Arc::new(tls::node_tcp_client(identity)?).into(),
             acceptor: Arc::new(tls::quic_server(None, Some(identity), 0)?).into(),
             dial_deadline: options.dial_deadline,
             stall: options.tcp_stall,

@@ -4,14 +4,16 @@ use std::sync::Arc;
 
 use folkmoot_wire::version::{ALPN_CLIENT, ALPN_JOIN, ALPN_NODE, ALPN_WEB};
 use rustls::client::{Resumption, danger::ServerCertVerifier};
+use rustls::crypto::CryptoProvider;
 use rustls::server::{ClientHello, NoServerSessionStorage, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
 
+use super::crypto_provider;
 use super::tickets::issue_tickets;
 use super::verify::{Accepts, NodeClientVerifier, ServerVerifier};
 use super::{EdgeCertificate, Trust};
-use crate::pki::chain::{provider, roots};
+use crate::pki::chain::roots;
 use crate::pki::{Credentials, Fingerprint, NodeIdentity, PkiError};
 
 fn make(error: rustls::Error) -> PkiError {
@@ -52,7 +54,7 @@ pub(crate) fn quic_server(
     identity: Option<&NodeIdentity>,
     tickets: usize,
 ) -> Result<ServerConfig, PkiError> {
-    let builder = ServerConfig::builder_with_provider(provider())
+    let builder = ServerConfig::builder_with_provider(crypto_provider().into())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(make)?;
     let builder = match identity {
@@ -88,7 +90,7 @@ pub(crate) fn quic_server(
 /// # Errors
 /// If TLS rejects the configuration.
 pub fn https_server(edge: &EdgeCertificate) -> Result<ServerConfig, PkiError> {
-    let mut config = ServerConfig::builder_with_provider(provider())
+    let mut config = ServerConfig::builder_with_provider(crypto_provider().into())
         .with_safe_default_protocol_versions()
         .map_err(make)?
         .with_no_client_auth()
@@ -100,7 +102,14 @@ pub fn https_server(edge: &EdgeCertificate) -> Result<ServerConfig, PkiError> {
 }
 
 fn accepting(verifier: Arc<dyn ServerCertVerifier>) -> Result<Dangerous, PkiError> {
-    Ok(ClientConfig::builder_with_provider(provider())
+    accepting_with(crypto_provider(), verifier)
+}
+
+fn accepting_with(
+    provider: CryptoProvider,
+    verifier: Arc<dyn ServerCertVerifier>,
+) -> Result<Dangerous, PkiError> {
+    Ok(ClientConfig::builder_with_provider(provider.into())
         .with_safe_default_protocol_versions()
         .map_err(make)?
         .dangerous()
@@ -119,10 +128,12 @@ fn trusting(trust: &Trust) -> Result<Dangerous, PkiError> {
         Trust::Ca(certificates) => roots(certificates.iter().cloned())?,
         Trust::Public => public_roots(),
     };
-    Ok(ClientConfig::builder_with_provider(provider())
-        .with_safe_default_protocol_versions()
-        .map_err(make)?
-        .with_root_certificates(roots))
+    Ok(
+        ClientConfig::builder_with_provider(crypto_provider().into())
+            .with_safe_default_protocol_versions()
+            .map_err(make)?
+            .with_root_certificates(roots),
+    )
 }
 
 /// The roots of the system, or Mozilla's if the system has none (as in small containers).
@@ -156,14 +167,29 @@ pub fn web_client(trust: &Trust) -> Result<ClientConfig, PkiError> {
     Ok(finish(trusting(trust)?.with_no_client_auth(), b"http/1.1"))
 }
 
-/// Creates the configuration for a node that connects to other nodes.
+/// Creates the configuration for a node that connects to other nodes over QUIC.
 pub(crate) fn node_client(identity: &NodeIdentity) -> Result<ClientConfig, PkiError> {
+    node_client_with(crypto_provider(), identity)
+}
+
+/// The same for TCP, without the post-quantum key exchange. The other node recognizes a node by a
+/// `ClientHello` that fits into one packet.
+pub(crate) fn node_tcp_client(identity: &NodeIdentity) -> Result<ClientConfig, PkiError> {
+    let mut provider = crypto_provider();
+    (provider.kx_groups).retain(|group| !group.name().post_quantum_secure());
+    node_client_with(provider, identity)
+}
+
+fn node_client_with(
+    provider: CryptoProvider,
+    identity: &NodeIdentity,
+) -> Result<ClientConfig, PkiError> {
     let verifier = ServerVerifier::new(Accepts::Node {
         credentials: identity.credentials(),
         cluster: identity.cluster(),
     });
     Ok(finish(
-        accepting(verifier)?.with_client_cert_resolver(identity.credentials()),
+        accepting_with(provider, verifier)?.with_client_cert_resolver(identity.credentials()),
         ALPN_NODE,
     ))
 }

@@ -1,4 +1,4 @@
-//! TLS tickets, with which a returning client sends its `Hello` in the first packet.
+//! TLS tickets, with which a returning client sends its `Hello` before the server answers.
 //!
 //! A ticket refers to a secret in the memory of one edge, which deletes the secret at its first
 //! use. Nobody can therefore replay early data (RFC 8446, section 8.1).

@@ -10,7 +10,8 @@ use rustls::server::WebPkiClientVerifier;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Error, SignatureScheme};
 
-use crate::pki::chain::{provider, roots, signed_by};
+use super::crypto_provider;
+use crate::pki::chain::{roots, signed_by};
 use crate::pki::{ClusterId, Credentials, Fingerprint, NodeName, PkiError};
 
 fn not_of_cluster(error: PkiError) -> Error {
@@ -53,7 +54,7 @@ impl ServerVerifier {
     pub(super) fn new(accepts: Accepts) -> Arc<Self> {
         Arc::new(Self {
             accepts,
-            provider: provider(),
+            provider: crypto_provider().into(),
         })
     }
 }
@@ -143,7 +144,7 @@ impl NodeClientVerifier {
 }
 
 fn client_verifier(credentials: &Credentials) -> Result<Arc<dyn ClientCertVerifier>, PkiError> {
-    WebPkiClientVerifier::builder_with_provider(credentials.roots(), provider())
+    WebPkiClientVerifier::builder_with_provider(credentials.roots(), crypto_provider().into())
         .allow_unauthenticated()
         .build()
         .map_err(|error| PkiError::Certificate(error.to_string()))
