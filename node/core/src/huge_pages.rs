@@ -11,7 +11,7 @@ use std::time::Duration;
 use rustix::thread::{disable_transparent_huge_pages, transparent_huge_pages_are_disabled};
 
 /// The resident anonymous memory from which a process gets huge pages, in KiB.
-const LARGE_KIB: u64 = 48 * 1024;
+const LARGE_KIB: u64 = 256 * 1024;
 /// Interval between two checks of that memory.
 const EVERY: Duration = Duration::from_secs(1);
 

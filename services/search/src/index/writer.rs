@@ -17,8 +17,9 @@ use super::{
 use crate::document::Document;
 use crate::words::terms;
 
-/// Memory for the segment that is being written, in bytes.
-const SEGMENT_MEMORY: usize = 32_000_000;
+/// Memory for the segment that is being written, in bytes. This is the least that tantivy accepts:
+/// it clears a table in proportion to this size for each commit, however few documents that has.
+const SEGMENT_MEMORY: usize = 15_000_000;
 /// Number of bytes of uncommitted terms beyond which a commit is due. Tantivy's own queue limits
 /// only the number of documents.
 const PENDING_BYTES: usize = 16_000_000;
