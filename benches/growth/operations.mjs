@@ -165,7 +165,7 @@ export const REPEATED = [
   cli("user ls", { job: ["users", "members", "bans", "reactions"] }),
   cli("group ls", { job: ["groups"] }),
 
-  { name: "SDK: connect", run: async ({ clients }) => clients.push(await connect()) },
+  { name: "SDK: connect", run: async ({ clients }) => clients.push(await connect()), job: ["groups"] },
   sdk("load the conversations", ({ client }) => wait(() => client.conversations.loaded), { job: ["groups"] }),
   sdk("count unread messages", ({ client }) => client.unreadCounts(), { job: ["groups"] }),
   sdk("open the group", ({ group }) =>
@@ -175,7 +175,7 @@ export const REPEATED = [
   sdk("jump to a message", ({ group, seq }) => group.around(seq)),
   sdk("open a thread", ({ group, seq }) => group.thread(seq)),
   sdk("list who reacted", ({ group, seq }) => group.reactors(seq)),
-  sdk("list who has read", ({ group, seq }) => group.readers(seq)),
+  sdk("count who has read", ({ group, seq }) => group.receipts([seq])),
   sdk("list the pins", ({ group }) => group.pinned()),
   sdk("find a member", ({ group }) => group.findMembers({ prefix: "bob" })),
   sdk("send", ({ group }) => group.send("Hello").done),
@@ -189,7 +189,7 @@ export const REPEATED = [
 /** These are slow or use up the data, so they run once, at the end. @type {Operation[]} */
 export const FINAL = [
   cli("group export {group} group.zip --reason test", {
-    job: [...LOG, "members", "bans", "reactions", "pins", "file"],
+    job: [...LOG, "members", "bans", "reactions", "pins", "announcement", "file"],
   }),
   cli("log {group}", { job: [...LOG, "pins", "reactions"] }),
   cli("user export {ann} ann.zip --reason test", { job: [...LOG, "groups"] }),

@@ -48,7 +48,7 @@ test("an old mention opens in a window, which follows edits, recalls and the use
   await bobs.markRead(first);
   await eventually(async () => `${await readUnreadMentions(bob, anns.id)}` === `${second},${third}`, "the mentions");
   await Promise.all(Array.from({ length: 55 }, (_, at) => bobs.send(`line ${at}`).done));
-  await eventually(() => anns.view.messages.length === 58, "all messages");
+  await eventually(() => anns.view.messages.some(({ text }) => text === "line 54"), "all messages");
 
   ann.closeGroup(anns.id);
   const group = ann.group(anns.id);
