@@ -3,7 +3,7 @@
 
 use std::sync::{Arc, OnceLock};
 
-pub use folkmoot_transport::tls::crypto_provider;
+pub use folkmoot_transport::crypto_provider;
 use reqwest::{Client, ClientBuilder};
 use rustls::ClientConfig;
 use rustls_platform_verifier::BuilderVerifierExt;

@@ -12,6 +12,7 @@
 //! - [`counters`]: traffic by kind of peer and remote region.
 
 pub mod counters;
+mod crypto;
 mod deframe;
 pub mod error;
 pub mod origin;
@@ -25,6 +26,7 @@ pub mod tls;
 pub mod ws;
 
 pub use counters::Counters;
+pub use crypto::crypto_provider;
 pub use error::{Result, TransportError};
 pub use origin::Origins;
 pub use pki::{ClusterCa, ClusterId, Fingerprint, NodeIdentity, NodeKey, PkiError};

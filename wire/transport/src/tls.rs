@@ -4,7 +4,6 @@
 
 mod acceptor;
 mod config;
-mod provider;
 mod stream;
 mod tickets;
 mod verify;
@@ -20,7 +19,6 @@ use rustls::sign::CertifiedKey;
 pub use acceptor::TlsAcceptor;
 pub use config::{https_server, web_client};
 pub(crate) use config::{join_client, node_client, node_tcp_client, quic_client, quic_server};
-pub use provider::crypto_provider;
 pub use stream::TlsStream;
 pub(crate) use tickets::use_tickets;
 

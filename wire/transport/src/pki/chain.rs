@@ -8,7 +8,7 @@ use rustls::sign::CertifiedKey;
 use rustls::{Error, RootCertStore};
 
 use super::PkiError;
-use crate::tls::crypto_provider;
+use crate::crypto::crypto_provider;
 
 /// Combines a key with its non-empty certificate chain, and checks that they belong together.
 pub(crate) fn certified(

@@ -9,10 +9,10 @@ use rustls::server::{ClientHello, NoServerSessionStorage, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
 
-use super::crypto_provider;
 use super::tickets::issue_tickets;
 use super::verify::{Accepts, NodeClientVerifier, ServerVerifier};
 use super::{EdgeCertificate, Trust};
+use crate::crypto::crypto_provider;
 use crate::pki::chain::roots;
 use crate::pki::{Credentials, Fingerprint, NodeIdentity, PkiError};
 

@@ -10,7 +10,7 @@ use rustls::server::WebPkiClientVerifier;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Error, SignatureScheme};
 
-use super::crypto_provider;
+use crate::crypto::crypto_provider;
 use crate::pki::chain::{roots, signed_by};
 use crate::pki::{ClusterId, Credentials, Fingerprint, NodeName, PkiError};
 
