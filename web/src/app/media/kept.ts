@@ -2,42 +2,11 @@
  * Keeps messages that wait for an upload, with their files, in the browser's store. A reload or a closed page then loses
  * nothing. They belong to the client's store: only its owner reaches them, its key seals them, and they are deleted with it.
  */
-import type { TypedNames } from "../composer/typed_names.ts";
-import type { Post, Store } from "../sdk.ts";
+import type { Store } from "../sdk.ts";
+import type { Format, KeptMessage, Row, StoredRow } from "./kept_types.ts";
 
 /** Size of all kept files together, in bytes. */
 const KEPT_MOST = 500_000_000;
-
-export interface KeptFile {
-  readonly file: File;
-  /** What the app knew of the file. */
-  readonly about: object | undefined;
-  /** Address of the upload at the server, if it has begun. */
-  readonly begun: string | undefined;
-}
-
-export interface KeptMessage {
-  readonly id: string;
-  readonly group: string;
-  readonly post: Post;
-  /** Set until the server has found the members whom it mentions. */
-  readonly unchosen?: TypedNames | undefined;
-  readonly time: number;
-  readonly files: readonly KeptFile[];
-}
-
-/** A message without the bytes of its files, which have a table of their own: an address changes often. */
-type Row = Omit<KeptMessage, "files"> & { readonly size: number; readonly files: readonly Omit<KeptFile, "file">[] };
-/** A row as the database has it. Its other fields may be sealed. */
-type StoredRow = Pick<Row, "id" | "size">;
-
-/** Converts rows and files to what the database has, and back. */
-export interface Format {
-  writeRow(row: Row): Promise<StoredRow>;
-  readRow(stored: StoredRow): Promise<Row>;
-  writeFile(file: File): Promise<object>;
-  readFile(stored: object): Promise<File>;
-}
 
 const unchanged = async <T>(value: unknown): Promise<T> => value as T;
 const PLAIN: Format = { writeRow: unchanged, readRow: unchanged, writeFile: unchanged, readFile: unchanged };

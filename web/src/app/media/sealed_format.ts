@@ -1,7 +1,7 @@
 /** Seals the messages of `kept.ts` with the key of a store. Only their ids and sizes stay readable. */
 import { decode, encode } from "../../../../client-sdk/web/src/outbox_records.ts";
 import type { Cipher } from "../../../../client-sdk/web/src/store/store.ts";
-import type { Format } from "./kept.ts";
+import type { Format } from "./kept_types.ts";
 
 type SealedRow = { readonly id: string; readonly size: number; readonly sealed: Uint8Array };
 type SealedFile = { readonly header: Uint8Array; readonly content: Blob };

@@ -5,7 +5,8 @@
 import { ifSoon } from "../composer/soon.ts";
 import type { Mentions, TypedNames } from "../composer/typed_names.ts";
 import { Code, Emitter, FolkmootError, type Attachment, type Folkmoot, type Group, type Outgoing, type Post, type Upload, type UploadOptions } from "../sdk.ts";
-import { KeptMessages, type KeptFile, type KeptMessage } from "./kept.ts";
+import { KeptMessages } from "./kept.ts";
+import type { KeptFile, KeptMessage } from "./kept_types.ts";
 
 /** A file that the user has chosen. Its upload begins at once. */
 export interface Chosen extends KeptFile {
