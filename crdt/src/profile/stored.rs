@@ -1,9 +1,10 @@
 //! The row of a profile, from apply version 18 on.
 //!
 //! Loading a document costs as much as hundreds of messages, so the row has the version and the
-//! [`Header`] beside it: name, topic and pins. A change of these touches only the header. Whoever
-//! loads the document adds the header as one change, which has the same bytes everywhere. It also
-//! raises the generation, so that a replica with a later header replaces one with an earlier header.
+//! [`Header`] beside it: name, topic and pins. Apply changes these fields without loading the
+//! document, unless a nearly full profile gets a new name or topic. Loading the document adds the
+//! header as one change, which has the same bytes everywhere. That change also raises the
+//! generation, so that a replica with a later header replaces one with an earlier header.
 //!
 //! The row has [`MAGIC`], a checksum of the rest, six numbers (`change`, `header_changes`, the
 //! number of pins, and the lengths of the name, the topic and the heads), the pins, the name, the
