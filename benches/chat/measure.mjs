@@ -8,7 +8,7 @@ import { emptyFolder, serverClock, serverMb, stopAll, untilQuiet } from "../shar
 /** @typedef {{ next: number, client?: Client }} Member */
 /** @typedef {{ count: number, text?: string, ends: Client[] }} Chat */
 
-const { ROOMS = "300 1000 3000", LONGER = 1 } = process.env;
+const { ROOMS = "300 1000 3000", LONGER = 1, PATIENCE = 1 } = process.env;
 const CHATS = Number(process.env.CHATS ?? 200);
 const [SIZES, SENDERS, PAGE] = [ROOMS.split(" ").map(Number), 10, 50];
 /** @param {number} count */
@@ -50,7 +50,7 @@ async function end() {
   const found = [...faults].slice(0, 3);
   for (const fault of found) console.error(`${process.argv[2]}: ${fault}`);
   for (const member of members) member.client?.close();
-  await stopAll(1_000);
+  await stopAll(1_000 * Number(PATIENCE));
   process.exit(found.length > 0 ? 1 : 0);
 }
 for (const event of ["uncaughtException", "SIGINT", "SIGTERM"])

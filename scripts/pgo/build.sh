@@ -10,6 +10,7 @@ folder="$(scripts/target-dir.sh)/pgo"
 program=$folder/dist/folkmoot
 instrumented=$folder/folkmoot-instrumented
 counts=$folder/counts
+scratch=$folder/scratch
 profile=$folder/folkmoot.profdata
 llvm_profdata=$(scripts/pgo/ensure-profdata.sh)
 # Without this, a new checkout would link the slower RocksDB that librocksdb-sys compiles.
@@ -51,6 +52,12 @@ instrument() {
     compile "-Cprofile-generate=$counts"
     # Nobody shall take it for the result.
     mv "$program" "$instrumented"
+    rm -rf "$counts"
+    "$instrumented" --version >/dev/null
+    if [ ! -d "$counts" ]; then
+        echo "$instrumented writes no counts: check that rustc.sh gives the flag to the binary." >&2
+        exit 1
+    fi
 }
 
 load() {
@@ -66,7 +73,8 @@ train() {
         bench="$(scripts/target-dir.sh)/debug/folkmoot-bench"
     fi
     echo "==> Counting what nodes run under load, on loopback"
-    rm -rf "$counts" "$profile"
+    rm -rf "$counts" "$profile" "$scratch"
+    mkdir "$scratch"
     load path --only folkmoot --replicas 3 --runs 1 --seconds 4 --cells latency,window256,window256-many,mixed
     # Ordinary chat: each publisher waits for its answer. Groups and texts differ from those of the
     # published measurements.
@@ -75,6 +83,12 @@ train() {
     done
     # New users sign in, join a room, open it and talk.
     load room --viewers 600 --phases chat --seconds 3
+    # The same with the TypeScript SDK, whose requests differ, and with chats of two.
+    echo "    benches/chat/measure.mjs"
+    scripts/ensure-npm.sh benches
+    FOLKMOOT=$instrumented BENCH_FOLDER=$scratch CHATS=120 ROOMS='150 700' SEED=41 PATIENCE=20 \
+        node benches/chat/measure.mjs folkmoot 600 >/dev/null 9>&-
+    rm -r "$scratch"
     # One at a time, because this command succeeds if any of its measurements does.
     for carrier in websocket quic; do
         for rate in 100 10; do

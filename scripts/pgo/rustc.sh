@@ -3,7 +3,7 @@
 # With RUSTFLAGS, Cargo would optimise all crates twice.
 
 # Build scripts, macros and their dependencies are not optimised, and no part of the program.
-[[ " $* " = *" opt-level=3 "* ]] || exec "$@"
+[[ " $* " = *" opt-level="[3s]" "* ]] || exec "$@"
 
 if [[ " $PGO_PACKAGES " = *" $CARGO_PKG_NAME "* ]]; then
     exec "$@" "$PGO_FLAG"
