@@ -41,9 +41,9 @@ pub use error::StoreError;
 pub use index::check_index;
 pub use index::{
     ArchivedUnread, DeletedRange, Indexed, ROLES, ReadersOf, Recalled, Sorted, account_candidates,
-    archived_unread, deleted_ranges, find_readers, find_tombstones, heads_named, inbox,
-    member_counts, members, mentions, messages, messages_from, readers, recalled_entries, recalls,
-    threads, without_recalled,
+    archived_unread, deleted_ranges, find_readers, find_tombstones, group_candidates, heads_named,
+    inbox, member_counts, members, mentions, messages, messages_from, readers, recalled_entries,
+    recalls, threads, without_recalled,
 };
 pub use journal::Journal;
 pub use keyspace::Keyspace;

@@ -23,6 +23,9 @@ pub const ACCOUNT_REALM: &str = "folkmoot:accounts";
 /// directory stores, `ß` equals `ss`, and `İ` and `ı` equal `i`.
 #[must_use]
 pub fn search_form(text: &str) -> String {
+    if text.is_ascii() {
+        return text.to_ascii_lowercase();
+    }
     let lower = text.chars().flat_map(char::to_lowercase);
     let upper = lower.flat_map(char::to_uppercase);
     let folded = upper.flat_map(char::to_lowercase);

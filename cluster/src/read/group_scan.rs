@@ -3,7 +3,7 @@
 use folkmoot_actions::access::sessions_of;
 use folkmoot_actions::people::{PersonName, search_form};
 use folkmoot_replication::placement::Shard;
-use folkmoot_storage::{Direction, Place, Table, account_candidates, keys};
+use folkmoot_storage::{Direction, Place, Table, account_candidates, group_candidates, keys};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{CredentialsValue, Row, ScanGroups, ScannedGroup, ScannedGroups, row};
 use folkmoot_wire::row::RowKey;
@@ -45,6 +45,7 @@ impl LocalReads {
             Some(PersonName::Mail(name) | PersonName::Plain(name)) => {
                 account_candidates(store, name, from, &end, most)
             }
+            _ if !scan.users => group_candidates(store, from, &end, most),
             _ => {
                 let heads = store.scan(Table::Heads, from, &end, most, Direction::Forward);
                 heads.map(|heads| heads.into_iter().map(|(key, _)| key).collect())
@@ -59,7 +60,10 @@ impl LocalReads {
             let (place, _) = Place::split(key).map_err(storage)?;
             let is_wanted = match scan.users {
                 true => place.group.class() == Class::SelfGroup,
-                false => place.group.is_group(),
+                false => {
+                    place.group.is_group()
+                        && store.get(Table::Heads, key).map_err(storage)?.is_some()
+                }
             };
             if is_wanted
                 && !place.group.is_record()

@@ -210,6 +210,9 @@ impl Repair<'_> {
     /// The key ranges of a table that the repair leaves out, in order.
     fn holes(&self, table: Table) -> Vec<KeyRange> {
         let mut holes = Vec::new();
+        if table == Table::Node {
+            holes.extend(keys::node::indexes());
+        }
         for id in self.damaged {
             let Some(shard) = self.placement.shard(*id) else {
                 continue;

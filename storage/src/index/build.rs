@@ -8,14 +8,15 @@ use super::read_counts::{self, ReadCounts};
 use super::related::RelatedEntries;
 use super::tombstones::{is_tombstone, may_be};
 use super::update::{Counts, put_entry, put_member_counts};
-use super::{Standing, accounts, member_of, names, place_of};
+use super::{Standing, accounts, groups, member_of, names, place_of};
 use crate::{Batch, Pair, Store, StoreError, Table, keys, scan_pages};
 
 /// Number of rows and entries that are processed at once.
 const PAGE: usize = 1_024;
 /// The version of the indexes. They are rebuilt after a change of this number.
-const VERSION: &[u8] = &[8];
-/// The previous version, which lacks only the indexes of group names, bans and accounts.
+const VERSION: &[u8] = &[9];
+/// The version of the last release, which lacks only the indexes of groups, names, bans and
+/// accounts.
 const WITHOUT_NAMES: &[u8] = &[7];
 
 /// Builds the indexes if they are missing or outdated. An interrupted build starts again. Groups
@@ -83,10 +84,11 @@ fn pages(
     Ok(read)
 }
 
-/// Returns a batch with the index keys of the group names, accounts and bans in these rows.
+/// Returns a batch with the index keys of the groups, their names, accounts and bans in these rows.
 fn names_and_bans(rows: &[Pair]) -> Batch {
     let mut batch = Batch::new();
     for (key, stored) in rows {
+        groups::put(key, &mut batch);
         names::put(key, stored, &mut batch);
         accounts::put(key, stored, &mut batch);
         if let Some((place, user)) = member_of(key)

@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{Head, Row, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::words::search_form;
 
-use super::place_of;
+use super::{groups, place_of};
 use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, log, value};
 
 /// Like [`log::read_heads`], but returns only the groups that are called `name`.
@@ -43,7 +43,7 @@ pub fn heads_named(
     }
 }
 
-/// Updates the index of names for the group rows that one batch writes.
+/// Updates the indexes of groups and of their names for the group rows that one batch writes.
 #[derive(Default)]
 pub(super) struct Names {
     /// The new index key of each group row whose name the batch has changed so far. `None`: the
@@ -52,8 +52,8 @@ pub(super) struct Names {
 }
 
 impl Names {
-    /// If `op` changes the name of a group, adds the changes of the index to `out`. Other writes of
-    /// the group's row, as for a join, add nothing.
+    /// If `op` creates a group or changes its name, adds the changes of the indexes to `out`. Other
+    /// writes of the group's row, as for a join, add nothing.
     pub(super) fn index(
         &mut self,
         read: &dyn Read,
@@ -70,7 +70,13 @@ impl Names {
         }
         let before = match self.changed.get(key) {
             Some(changed) => changed.clone(),
-            None => (read.get(Table::Rows, key)?).and_then(|stored| key_for_row(key, &stored)),
+            None => match read.get(Table::Rows, key)? {
+                Some(stored) => key_for_row(key, &stored),
+                None => {
+                    groups::put(key, out);
+                    None
+                }
+            },
         };
         let now = row.and_then(|stored| key_for_row(key, stored));
         if before != now {

@@ -19,7 +19,7 @@
 //! | Mentions | group (16), kind (1), and a user or an entry |
 //! | Related | group (16), kind (1), and the seq of a message (8) |
 //! | Gone | as Rows |
-//! | Node | an ASCII name; `follow/`, `replica/` or `remembered/` and shard (4); `copy/` and group (16); `tentative/`, group (16) and message id (12); `start/` and node (4); `mark/`, shard (4) and node (4); `named/`, checksum (2) and the key of a head |
+//! | Node | an ASCII name; `follow/`, `replica/` or `remembered/` and shard (4); `copy/` and group (16); `tentative/`, group (16) and message id (12); `start/` and node (4); `mark/`, shard (4) and node (4); `group/` and the key of a head; `named/` or `account/`, checksum (2) and the key of a head |
 
 pub mod dedup;
 pub mod heads;

@@ -19,6 +19,7 @@ const ERASED: &[u8] = b"erased/";
 const PURGE: &[u8] = b"purge/";
 const QUEUED_REVOCATION: &[u8] = b"ending/";
 const CUT: &[u8] = b"cut/";
+const GROUP: &[u8] = b"group/";
 const NAMED: &[u8] = b"named/";
 const ACCOUNT: &[u8] = b"account/";
 const WAITING_ERASURE: &[u8] = b"erasure/waiting/";
@@ -80,6 +81,12 @@ pub fn lease(shard: ShardId) -> Bytes {
     Bytes::from([LEASE, &shard.0.to_be_bytes()].concat())
 }
 
+/// The key that exists if this node has stored the ordinary group with the key prefix `place`.
+#[must_use]
+pub fn group(place: &[u8]) -> Bytes {
+    Bytes::from([GROUP, place].concat())
+}
+
 /// The key that exists if the group with the key prefix `place` has a name with this checksum. With
 /// an empty `place`, the prefix of all such keys.
 #[must_use]
@@ -92,6 +99,13 @@ pub fn named(checksum: [u8; 2], place: &[u8]) -> Bytes {
 #[must_use]
 pub fn account(checksum: [u8; 2], place: &[u8]) -> Bytes {
     Bytes::from([ACCOUNT, &checksum[..], place].concat())
+}
+
+/// The key ranges of [`account`], [`group`] and [`named`]. They are derived from the rows, and
+/// are built again if [`INDEXED`] is missing.
+#[must_use]
+pub fn indexes() -> [(Bytes, Bytes); 3] {
+    [ACCOUNT, GROUP, NAMED].map(super::prefix_range)
 }
 
 /// The keys of all records of [`lease`].

@@ -2,10 +2,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use folkmoot_wire::proto::GroupValue;
-use folkmoot_wire::{GroupId, RegionId, Slot};
+use folkmoot_wire::{GroupId, RegionId, Slot, UserId};
 
 use super::*;
-use crate::{Indexed, MemStore, Pair, Store};
+use crate::{Indexed, MemStore, Pair, Store, group_candidates};
 
 /// Counts the values that a reader asks for or receives.
 struct Counting<'a>(&'a dyn Read, AtomicUsize);
@@ -103,4 +103,35 @@ fn a_row_that_keeps_its_name_writes_no_key() {
     let (op, mut out) = (Op::Put { table, key, value }, Batch::new());
     Names::default().index(&store, &op, &mut out).unwrap();
     assert!(out.is_empty());
+}
+
+#[test]
+fn a_list_of_groups_reads_no_users_also_after_an_upgrade() {
+    let add_users = |store: &dyn Store, slots: std::ops::Range<u16>| {
+        let mut batch = Batch::new();
+        for slot in slots {
+            let own = UserId::new(RegionId(1), Slot(slot), [7; 11]).self_group();
+            let key = keys::rows::key(&own, &RowKey::Group);
+            batch.put(Table::Rows, key, value::encode_value(&Row::default()));
+        }
+        store.write(batch).unwrap();
+    };
+    let below: Arc<dyn Store> = Arc::new(MemStore::new());
+    set_names(&*below, &[(40, "Old"), (250, "")]);
+    add_users(&*below, 0..150);
+    let mut batch = Batch::new();
+    batch.put(Table::Node, keys::node::INDEXED, vec![7_u8]);
+    below.write(batch).unwrap();
+    let store = Indexed::over(below).unwrap();
+    set_names(
+        &*store,
+        &[(90, "New"), (200, ""), (400, "In another shard")],
+    );
+    add_users(&*store, 150..300);
+
+    let counting = Counting(&*store, AtomicUsize::new(0));
+    let (from, to) = keys::slots::range(RegionId(1), Slot(0), Slot(299));
+    let found = group_candidates(&counting, &from, &to, 100).unwrap();
+    assert_eq!(found, [40, 90, 200, 250].map(|slot| group(slot).to_bytes()));
+    assert_eq!(counting.1.into_inner(), 4);
 }
