@@ -214,8 +214,14 @@ impl Nodes {
         host.dial_client(node, "node").await.unwrap()
     }
 
+    /// The Raft rounds, journal syncs and commands so far.
+    pub fn totals(&self) -> [u64; 3] {
+        let syncs = self.journal_syncs.load(Ordering::Relaxed);
+        [self.raft_entries(), syncs, self.commands()]
+    }
+
     /// The number of Raft entries that the first node has applied, in all shards of groups.
-    pub fn raft_entries(&self) -> u64 {
+    fn raft_entries(&self) -> u64 {
         let cluster = &self.running[0].0.cluster;
         let placement = cluster.view.placement();
         let index = |id| applied(&*cluster.store, id).unwrap().unwrap().index;
@@ -223,7 +229,7 @@ impl Nodes {
     }
 
     /// The number of commands in the first node's journal, in all shards of groups.
-    pub fn commands(&self) -> u64 {
+    fn commands(&self) -> u64 {
         let cluster = &self.running[0].0.cluster;
         let placement = cluster.view.placement();
         let mut commands = 0;
@@ -242,11 +248,6 @@ impl Nodes {
             }
         }
         commands
-    }
-
-    /// How often all nodes together have synced their journals.
-    pub fn journal_syncs(&self) -> u64 {
-        self.journal_syncs.load(Ordering::Relaxed)
     }
 
     pub fn set_journal_latency(&self, latency: Duration) {

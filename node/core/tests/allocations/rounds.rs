@@ -45,17 +45,10 @@ async fn assert_counts(name: &str, groups: usize, pause: Duration, known: &Count
     sender.prepare_messages(&ids);
     send_prepared(&mut sender, pause).await;
 
-    let totals = || {
-        [
-            nodes.raft_entries(),
-            nodes.journal_syncs(),
-            nodes.commands(),
-        ]
-    };
-    let before = totals();
+    let before = nodes.totals();
     sender.prepare_messages(&ids);
     send_prepared(&mut sender, pause).await;
-    let after = totals();
+    let after = nodes.totals();
     nodes.halt().await;
 
     let [rounds, syncs, commands] =
