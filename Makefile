@@ -115,9 +115,10 @@ bench-chat: deps-node $(if $(FOLKMOOT),,release)
 	@scripts/ensure-npm.sh benches >&2
 	@$(MEASURED) scripts/bench-chat.sh
 
-bench-growth: deps-node $(if $(FOLKMOOT),,release)
+bench-growth: deps deps-node $(if $(FOLKMOOT),,release)
 	@scripts/ensure-npm.sh benches >&2
-	@$(MEASURED) taskset -c 1 node benches/growth/main.mjs
+	@$(TEST_CARGO) build --locked --quiet --example growth
+	@$(MEASURED) RUST_CLIENT="$$(scripts/target-dir.sh)/debug/examples/growth" taskset -c 1 node benches/growth/main.mjs
 
 # Runs commands until one fails, and prints their times. One with & runs beside the next.
 PHASES = node scripts/retry/suites.mjs

@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { until, WORDS } from "../shared/load.mjs";
 import { HOST, port } from "../shared/processes.mjs";
+import { connectRust } from "./rust.mjs";
 import { api, command, connect, firstPage } from "./world.mjs";
 
 /** @import { Size, World } from "./world.mjs" */
@@ -11,7 +12,7 @@ import { api, command, connect, firstPage } from "./world.mjs";
 /**
  * @typedef {object} Options
  * @property {Size[]} [job] The sizes with which the job itself grows.
- * @property {Size[]} [scans] The sizes that it may scan, because an index would make each message dearer.
+ * @property {Size[]} [scans] The sizes that it may scan. docs/benchmarks.md gives the reasons.
  * @property {string} [keep] The name under which later operations find the id or the number in the answer.
  */
 /** @typedef {Options & { name: string, run: (world: World) => Promise<unknown> }} Operation */
@@ -60,6 +61,11 @@ const sdk = (name, work, options) => ({
       },
     }),
 });
+/** The same operation with the Rust SDK. @param {Operation} operation @returns {Operation} */
+function inRust(operation) {
+  const name = operation.name.replace("SDK: ", "");
+  return { ...operation, name: `Rust SDK: ${name}`, run: ({ rustClients: [client] }) => client.run(name) };
+}
 /** @param {() => unknown} isDone */
 async function wait(isDone) {
   if (!(await until(isDone, 120_000))) throw new Error("the operation did not end within two minutes");
@@ -73,17 +79,41 @@ const PICTURE = Buffer.from(
 );
 /** @type {Size[]} */
 const LOG = ["messages", "edits", "replies"];
+/** The sizes that add members to the group. @type {Size[]} */
+const MEMBERS = ["members", "reactions"];
+/** The sizes that add users. @type {Size[]} */
+const USERS = [...MEMBERS, "users", "bans"];
 let serial = 0;
 // The server of the bot.
 createServer((_, answer) => answer.end(JSON.stringify({ text: "6" })))
   .listen(port(4), HOST)
   .unref();
 
+const SDK_CALLS = [
+  sdk("load the conversations", ({ client }) => wait(() => client.conversations.loaded), { job: ["groups"] }),
+  sdk("count unread messages", ({ client }) => client.unreadCounts(), { job: ["groups"] }),
+  sdk("open the group", ({ group }) =>
+    wait(() => group.view.messages.filter(({ kind }) => kind === "message").length >= 25),
+  ),
+  sdk("load older messages", ({ group }) => group.loadOlder(), { scans: ["replies"] }),
+  sdk("jump to a message", ({ group, seq }) => group.around(seq)),
+  sdk("open a thread", ({ group, seq }) => group.thread(seq)),
+  sdk("list who reacted", ({ group, seq }) => group.reactors(seq)),
+  sdk("count who has read", ({ group, seq }) => group.receipts([seq])),
+  sdk("list the pins", ({ group }) => group.pinned()),
+  sdk("find a member", ({ group }) => group.findMembers({ prefix: "bob" }), { scans: MEMBERS }),
+  sdk("send", ({ group }) => group.send("Hello").done),
+  sdk("edit", ({ group, seq }) => group.editText(seq, `Edit ${serial++}`)),
+  sdk("react and undo it", ({ group, seq }) => group.react(seq, "🎉").then(() => group.react(seq, "🎉", false))),
+  sdk("mark as read", ({ group }) => group.markRead()),
+  sdk("search", ({ client }) => client.search(WORDS[0]), { job: ["groups"] }),
+];
+
 /** @type {Operation[]} */
 export const REPEATED = [
   http("POST /v1/users", () => ({ sub: `guest${serial++}`, name: "Guest" }), { keep: "guest" }),
   http("GET /v1/users"),
-  http("GET /v1/users?search=bob"),
+  http("GET /v1/users?search=bob", undefined, { scans: USERS }),
   http("GET /v1/users/{ann}"),
   http("PATCH /v1/users/{ann}", () => ({ name: `Ann ${serial++}` })),
   http("PUT /v1/users/{ann}/picture", PICTURE),
@@ -99,7 +129,7 @@ export const REPEATED = [
   http("PUT /v1/group-keys/{key}", { name: "Stream" }),
   http("GET /v1/group-keys/{key}"),
   http("GET /v1/groups"),
-  http("GET /v1/groups?search=Main"),
+  http("GET /v1/groups?search=Main", undefined, { scans: ["groups"] }),
   http(`GET ${GROUP}`, undefined, { job: ["announcement"] }),
   http(`PATCH ${GROUP} (pin)`, ({ values }) => ({ pin: values.seq })),
   http(`PATCH ${GROUP} (unpin)`, ({ values }) => ({ unpin: values.seq })),
@@ -115,7 +145,7 @@ export const REPEATED = [
   http(`DELETE ${GROUP}/webhooks/{webhook}`),
   http(`POST ${GROUP}/members`, ({ values }) => ({ members: [values.guest] })),
   http(`GET ${GROUP}/members`),
-  http(`GET ${GROUP}/members?search=bob`),
+  http(`GET ${GROUP}/members?search=bob`, undefined, { scans: MEMBERS }),
   http(`GET ${GROUP}/members?role=owner`),
   http(`GET ${GROUP}/members/{guest}`),
   http(`PUT ${GROUP}/members/{guest}/mute`, { seconds: 60 }),
@@ -156,34 +186,27 @@ export const REPEATED = [
   http("PUT /v1/groups/{direct}/typing?as={ann}"),
   http(`GET ${GROUP}/viewers`),
   http("GET /v1/search?q={word}&group={group}"),
-  http("GET /v1/search?q={word}&as={ann}"),
-  http("GET /v1/search?q=needle&as={ann}"),
+  http("GET /v1/search?q={word}&as={ann}", undefined, { job: ["groups"] }),
+  http("GET /v1/search?q=needle&as={ann}", undefined, { job: ["groups"] }),
 
-  ...["status", "node ls", "shard ls", "key ls", "audit", "user show {ann}", "user ls bob"].map((line) => cli(line)),
+  ...["status", "node ls", "shard ls", "key ls", "audit", "user show {ann}"].map((line) => cli(line)),
   ...["group show Main", "group show {group}", "group create Other"].map((line) => cli(line)),
   ...["user disable {guest} --reason test", "user enable {guest}"].map((line) => cli(line)),
-  cli("user ls", { job: ["users", "members", "bans", "reactions"] }),
+  cli("user ls", { job: USERS }),
+  cli("user ls bob", { scans: USERS }),
   cli("group ls", { job: ["groups"] }),
 
   { name: "SDK: connect", run: async ({ clients }) => clients.push(await connect()), job: ["groups"] },
-  sdk("load the conversations", ({ client }) => wait(() => client.conversations.loaded), { job: ["groups"] }),
-  sdk("count unread messages", ({ client }) => client.unreadCounts(), { job: ["groups"] }),
-  sdk("open the group", ({ group }) =>
-    wait(() => group.view.messages.filter(({ kind }) => kind === "message").length >= 25),
-  ),
-  sdk("load older messages", ({ group }) => group.loadOlder()),
-  sdk("jump to a message", ({ group, seq }) => group.around(seq)),
-  sdk("open a thread", ({ group, seq }) => group.thread(seq)),
-  sdk("list who reacted", ({ group, seq }) => group.reactors(seq)),
-  sdk("count who has read", ({ group, seq }) => group.receipts([seq])),
-  sdk("list the pins", ({ group }) => group.pinned()),
-  sdk("find a member", ({ group }) => group.findMembers({ prefix: "bob" })),
-  sdk("send", ({ group }) => group.send("Hello").done),
-  sdk("edit", ({ group, seq }) => group.editText(seq, `Edit ${serial++}`)),
-  sdk("react and undo it", ({ group, seq }) => group.react(seq, "🎉").then(() => group.react(seq, "🎉", false))),
-  sdk("mark as read", ({ group }) => group.markRead()),
-  sdk("search", ({ client }) => client.search(WORDS[0])),
+  ...SDK_CALLS,
   { name: "SDK: close", run: async ({ clients }) => clients.pop()?.close() },
+
+  {
+    name: "Rust SDK: connect",
+    run: async ({ rustClients, values }) => rustClients.push(await connectRust(String(values.group), Number(values.seq))),
+    job: ["groups"],
+  },
+  ...SDK_CALLS.map(inRust),
+  { name: "Rust SDK: close", run: async ({ rustClients }) => rustClients.pop()?.close() },
 ];
 
 /** These are slow or use up the data, so they run once, at the end. @type {Operation[]} */
@@ -197,7 +220,7 @@ export const FINAL = [
   http(`DELETE ${MESSAGE} (with its edits)`, undefined, { job: ["edits", "reactions"] }),
   {
     name: "DELETE /v1/users/{bob} (until done)",
-    scans: LOG,
+    scans: [...LOG, ...USERS],
     async run({ values }) {
       values.erased = (await api("DELETE", `/v1/users/${values.bob}`)).user;
       // Each request costs processor time too, so they are rare.

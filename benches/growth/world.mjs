@@ -129,5 +129,7 @@ export async function build(growing, count) {
     file: range(size("file") / 100, textFor).join("\n") || "text",
     /** @type {Folkmoot[]} */
     clients: [],
+    /** @type {import("./rust.mjs").RustClient[]} */
+    rustClients: [],
   };
 }
