@@ -14,4 +14,10 @@ if [[ $PGO_FLAG = -Cprofile-generate=* && $CARGO_PKG_NAME = folkmoot-* ]]; then
     # The flag links the code that writes the counts.
     exec "$@" -Copt-level=0 ${CARGO_BIN_NAME:+"$PGO_FLAG"}
 fi
+# Most of an idle node's memory is the mapped program. These flags shorten its table of relocations,
+# and merge the generic functions that several crates have compiled alike. Only LLD can merge them,
+# which is Rust's linker on x86-64.
+if [[ -n ${CARGO_BIN_NAME:-} && $(uname -m) = x86_64 ]]; then
+    exec "$@" -Clink-arg=-Wl,-z,pack-relative-relocs,--icf=all
+fi
 exec "$@"

@@ -4,7 +4,7 @@ mod page;
 #[cfg(test)]
 mod tests;
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use axum::Router;
 use axum::http::header;
@@ -107,19 +107,20 @@ pub(crate) fn complete(document: &utoipa::openapi::OpenApi) -> Value {
     document
 }
 
-/// Serves the document and the page.
+/// Serves the document and the page. Renders them at the first request, which few nodes ever get.
 pub(crate) fn routes(document: utoipa::openapi::OpenApi) -> Router {
-    let document = complete(&document);
-    let page: Arc<str> = page::render(&document).into();
-    let text: Arc<str> = document.to_string().into();
+    let document = Arc::new(LazyLock::new(move || complete(&document)));
+    let (for_page, for_text) = (Arc::clone(&document), document);
+    let page = Arc::new(LazyLock::new(move || page::render(&for_page)));
+    let text = Arc::new(LazyLock::new(move || for_text.to_string()));
     let json = [(header::CONTENT_TYPE, "application/json")];
     Router::new()
         .route(
             "/v1/openapi.json",
-            get(move || async move { (json, text.to_string()) }),
+            get(move || async move { (json, String::clone(&text)) }),
         )
         .route(
             "/v1/docs",
-            get(move || async move { Html(page.to_string()) }),
+            get(move || async move { Html(String::clone(&page)) }),
         )
 }

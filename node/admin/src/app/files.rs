@@ -1,7 +1,7 @@
 //! Serves the files of the app and of the console.
 
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use axum::Router;
 use axum::http::{HeaderMap, HeaderName, StatusCode, Uri, header};
@@ -58,7 +58,8 @@ pub fn console_routes(folder: Option<&Path>, pages: Pages) -> Router {
 fn from_program(base: &str, files: &'static [File]) -> Router {
     let mut router = Router::new();
     for file in files {
-        let tag: Arc<str> = tag_of(file.plain).into();
+        // Hashing all files at the start would map megabytes of them into memory.
+        let tag = Arc::new(LazyLock::new(|| tag_of(file.plain)));
         let answer = get(move |headers: HeaderMap| {
             let content = (Bytes::from_static(file.plain), file.gzip);
             std::future::ready(answer(file.name, content, &tag, &headers))
