@@ -66,7 +66,8 @@ pub(crate) trait Peer: Send + Sync {
     /// Starts servers and creates the targets.
     async fn start(&self, setup: &Setup) -> anyhow::Result<Box<dyn Servers>>;
 
-    /// The same with servers that may be killed, if the system supports that.
+    /// Starts servers that may be killed, and creates the targets. Fails if the system does not
+    /// support that.
     async fn start_replicated(&self, setup: &Setup) -> anyhow::Result<Box<dyn Replicated>> {
         anyhow::bail!(
             "{} has no mode with {} replicas that survives the loss of one",

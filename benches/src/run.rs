@@ -43,7 +43,7 @@ pub(crate) fn until_interrupted<R>(
     })
 }
 
-/// The same, and prints the result as JSON or as a table.
+/// Runs a measurement with [`on_its_core`], and prints the result as JSON or as a table.
 pub(crate) fn printed<R: Serialize>(
     json: bool,
     measure: impl AsyncFnOnce(Cores) -> anyhow::Result<R>,

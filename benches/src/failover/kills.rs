@@ -22,7 +22,8 @@ pub(super) struct Pause {
     /// From the kill to the first acknowledgement, by any publisher, of a message that
     /// was sent after it.
     pub(super) first: Duration,
-    /// The same until every publisher has one, including those of the killed server.
+    /// From the kill until every publisher, including those of the killed server, has an
+    /// acknowledgement of a message that was sent after the kill.
     pub(super) all: Duration,
     /// From the restart until that server has caught up.
     pub(super) whole: Duration,

@@ -12,7 +12,7 @@ use crate::peer::Peer;
 
 /// Target for Folkmoot's pause, in milliseconds at the 99th percentile.
 const WANTED: f64 = 1_000.0;
-/// The same for a clean stop.
+/// Target for Folkmoot's pause after a clean stop, in milliseconds at the 99th percentile.
 const WANTED_AT_STOP: f64 = 300.0;
 
 /// The whole report.

@@ -27,7 +27,8 @@ const DRAIN: Duration = Duration::from_secs(10);
 const LOOK: Duration = Duration::from_millis(20);
 /// From the start to the first message.
 const RUN_UP: Duration = Duration::from_millis(200);
-/// The same for each listener, if that is longer: its task has to start.
+/// The time that each listener's task gets to start. The first message waits for the sum of these
+/// times, or for `RUN_UP` if that is longer.
 const RUN_UP_EACH: Duration = Duration::from_micros(100);
 /// Messages under way at full speed. Folkmoot queues more entries than this for a
 /// session before it reports a gap.

@@ -53,9 +53,10 @@ impl Plan {
 pub(crate) struct Delays {
     /// From the time when a message was due to its acknowledgement.
     pub(crate) commit: Histogram<u64>,
-    /// The same to its delivery.
+    /// From the time when a message was due to its delivery.
     pub(crate) deliver: Histogram<u64>,
-    /// The same to its sending: the generator's own part of the two delays above.
+    /// From the time when a message was due until it was sent. This is the generator's own share of
+    /// `commit` and `deliver`.
     pub(crate) late: Histogram<u64>,
     pub(crate) usage: Usage,
 }

@@ -107,13 +107,14 @@ pub(super) enum Cell {
     Latency,
     /// The highest rate with closed windows.
     Rate { window: usize, targets: usize },
-    /// The same with the wide window, for the long time.
+    /// The highest rate with the wide window, sustained for the long measuring time.
     Sustained { targets: usize },
-    /// The same with listeners, search, and all that people do beside plain messages.
+    /// The highest rate with listeners, search, and all that people do besides plain messages.
     Mixed { targets: usize },
     /// The waits of a client with a window of 1, while the others send at full speed.
     Lone { targets: usize },
-    /// The same with messages of the largest size from that client.
+    /// The waits of a client that sends messages of the largest size with a window of 1, while the
+    /// others send at full speed.
     Largest { targets: usize },
     /// Processor time of the deliveries of a busy group, on one node.
     Fanout { listeners: usize },
@@ -276,7 +277,7 @@ pub(super) enum Figure {
     PerSecond,
     /// Processor time of all servers together for one message, in microseconds.
     CpuMicros,
-    /// The same for one delivery to one listener.
+    /// Processor time of all servers together for one delivery to one listener, in microseconds.
     DeliveryMicros,
     /// Milliseconds from when a message was due to its acknowledgement.
     CommitP50,

@@ -18,7 +18,7 @@ pub(super) struct System {
     /// Its name in the report.
     pub(super) name: String,
     pub(super) peer: Box<dyn Peer>,
-    /// The same peer, if it is a build of Folkmoot.
+    /// `peer` with its concrete type, if it is a build of Folkmoot.
     pub(super) build: Option<Folkmoot>,
 }
 

@@ -23,7 +23,7 @@ pub(super) enum Bound {
 pub(super) enum Over {
     Jetstream,
     Redis,
-    /// The same figure of the first baseline.
+    /// The corresponding figure of the first baseline.
     Baseline,
     /// Its own median commit in the same measurement.
     MedianCommit,

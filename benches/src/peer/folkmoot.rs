@@ -57,37 +57,37 @@ impl Folkmoot {
         })
     }
 
-    /// The same with this many shards.
+    /// Sets the number of shards.
     pub(crate) fn with_shards(mut self, shards: usize) -> Self {
         self.shards = shards;
         self
     }
 
-    /// The same with this many voters for each shard.
+    /// Sets the number of voters for each shard.
     pub(crate) fn with_voters(mut self, voters: usize) -> Self {
         self.voters = Some(voters);
         self
     }
 
-    /// The same with or without the search index.
+    /// Turns the search index on or off.
     pub(crate) fn with_search(mut self, has_search: bool) -> Self {
         self.has_search = has_search;
         self
     }
 
-    /// The same with this longest time for which an edge gathers entries.
+    /// Sets the longest time for which an edge gathers entries. `None` keeps the node's default.
     pub(crate) fn with_window_ms(mut self, window_ms: Option<u16>) -> Self {
         self.window_ms = window_ms;
         self
     }
 
-    /// The same with a word list of this length.
+    /// Sets the length of a word list that no message matches.
     pub(crate) fn with_words(mut self, words: Option<u16>) -> Self {
         self.words = words;
         self
     }
 
-    /// The same with publishers that write these texts.
+    /// Sets the texts that the publishers write.
     pub(crate) fn with_texts(mut self, texts: Texts) -> Self {
         self.texts = texts;
         self

@@ -154,7 +154,7 @@ impl Viewer {
         self.is_active() && !self.timeline.lacks() && self.session.agenda.is_done(now)
     }
 
-    /// The same, and its next read mark need not wait.
+    /// Whether the viewer has all known entries and all answers, and can send a read mark at once.
     pub(super) fn is_rested(&self, now: Instant) -> bool {
         self.is_done(now) && !self.session.agenda.is_paused(Ask::MarkRead, now)
     }

@@ -61,7 +61,7 @@ pub(super) struct Room {
     pub(super) edge_bytes: f64,
     /// Estimated for all nodes together, in CPU milliseconds.
     pub(super) cpu_ms: Carrier,
-    /// The same for the requests with which the app answers: its read marks.
+    /// Estimated CPU milliseconds of all nodes together for the read marks that the app sends.
     pub(super) requests_cpu_ms: Option<f64>,
 }
 

@@ -50,7 +50,7 @@ pub(super) struct Report {
     pub(super) memory: u64,
     /// From the time when a message was due to its commit.
     pub(super) due_to_commit: Vec<Quantiles>,
-    /// The same to its delivery to a client with the SDK, in each region.
+    /// From the time when a message was due to its delivery to an SDK client, in each region.
     pub(super) due_to_deliver: Vec<Quantiles>,
     pub(super) regions: Vec<Region>,
     /// The logs in the folders of the stopped nodes.

@@ -55,8 +55,8 @@ impl Report {
         self
     }
 
-    /// Also gives moderators the five entries before and after the message in a direct chat. In
-    /// other groups, they always get these.
+    /// Lets moderators see the five entries before and after the reported message in a direct chat.
+    /// In other groups, they always get these.
     pub fn with_context(mut self) -> Self {
         self.request.with_context = true;
         self

@@ -29,13 +29,13 @@ pub trait ArchiveBucket: Send + Sync + 'static {
     /// Stores an object.
     ///
     /// # Errors
-    /// Also if this is not the bucket that the other nodes use.
+    /// If the object cannot be stored, or this is not the bucket that the other nodes use.
     async fn put(&self, name: &PartName, bytes: Bytes) -> Result<(), Fault>;
 
     /// Reads an object of this size, in bytes.
     ///
     /// # Errors
-    /// Also if it does not exist.
+    /// If the object cannot be read or does not exist.
     async fn get(&self, name: &PartName, size: u32) -> Result<Bytes, Fault>;
 }
 

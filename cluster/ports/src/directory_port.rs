@@ -50,8 +50,8 @@ pub trait DirectoryPort: Send + Sync + 'static {
     /// since 1970. The default suits a port that erases nobody.
     ///
     /// # Errors
-    /// Also `token_expired`, instead of creating a new user, if the token may belong to an erased
-    /// user.
+    /// The errors of [`crate::WritePort::propose`]. Returns `token_expired`, instead of creating a
+    /// new user, if the token may belong to an erased user.
     async fn resolve_token(&self, realm: &str, sub: &str, _ms: u64) -> Result<UserId, Fault> {
         self.resolve_user(realm, sub).await
     }

@@ -1,4 +1,4 @@
-//! The same tests for both implementations.
+//! Tests that run against both implementations of `NodeState`: chitchat and the simulator's.
 
 use std::sync::Arc;
 use std::time::Duration;

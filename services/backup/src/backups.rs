@@ -661,7 +661,8 @@ impl Backups {
         }
     }
 
-    /// The figures about lost files. The nodes also notice such a loss without a backup.
+    /// Returns statistics on lost files. It combines the backup's findings with the media
+    /// service's, so it also works with backups off.
     fn losses(&self) -> Figures {
         let mut figures = Figures {
             lost_files: self.lost_files.load(Ordering::Relaxed),

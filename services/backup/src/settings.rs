@@ -68,7 +68,7 @@ impl Settings {
         }
     }
 
-    /// The same settings with a series that begins now, so that all shards save their states again.
+    /// Returns these settings with a series that begins now, so all shards save their states again.
     pub fn with_new_series(self, cluster: &Cluster) -> Self {
         let series = Some(Series {
             began_ms: cluster.wall_ms(),

@@ -81,7 +81,7 @@ impl Zone {
         Ok(self)
     }
 
-    /// Also answers for the host name of the console, if it has one in this zone.
+    /// Sets the console's host name, which is answered too if it is in this zone.
     #[must_use]
     pub fn with_console(mut self, host: Option<&str>) -> Self {
         self.console = host.and_then(|host| domain_name(host).ok());

@@ -26,7 +26,7 @@ impl PublicUrl {
         &self.origin
     }
 
-    /// The same origin with another domain.
+    /// Returns the origin that has this URL's scheme and port, with `domain` as its host.
     #[must_use]
     pub fn origin_at(&self, domain: &str) -> String {
         match (self.is_https, self.port) {

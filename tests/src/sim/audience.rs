@@ -46,7 +46,7 @@ pub(super) struct Audience {
     check: Arc<SignalCheck>,
 }
 
-/// The same people while they act.
+/// The tasks of an [`Audience`] whose people have begun to act.
 pub(super) struct LiveAudience {
     owner: JoinHandle<()>,
     devices: Vec<JoinHandle<()>>,

@@ -275,7 +275,7 @@ impl Contents {
     }
 }
 
-/// The same bytes with one flipped bit.
+/// Returns a copy of `bytes` with one flipped bit.
 fn altered(draw: &mut Draw, bytes: &[u8]) -> Bytes {
     let mut bytes = bytes.to_vec();
     let at = draw.below(bytes.len());

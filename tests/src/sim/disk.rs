@@ -55,7 +55,8 @@ impl Disk {
         }
     }
 
-    /// The same store, which keeps writes in memory as the state store of a real node does.
+    /// Makes this store keep writes in memory until a checkpoint, as a real node's state store
+    /// does.
     #[must_use]
     pub fn with_checkpoints(self) -> Self {
         Self {
@@ -64,7 +65,7 @@ impl Disk {
         }
     }
 
-    /// The same disk, for writes that bypass the checkpoints.
+    /// Returns a handle to this disk whose writes bypass the checkpoints.
     #[must_use]
     pub fn below_checkpoints(&self) -> Self {
         Self {
@@ -73,7 +74,7 @@ impl Disk {
         }
     }
 
-    /// The same store as the journal of `state`.
+    /// Makes this store the journal of `state`.
     #[must_use]
     pub fn journal_of(self, state: &Self) -> Self {
         Self {

@@ -38,7 +38,7 @@ impl Default for Findings {
 }
 
 impl Findings {
-    /// The same list, for another invariant.
+    /// Returns a handle that adds findings to this list under the name of another invariant.
     #[must_use]
     pub fn under(&self, invariant: &'static str) -> Self {
         Self {

@@ -94,8 +94,7 @@ impl Lie {
     }
 }
 
-/// The same message with one flipped bit in one of its fields; `None`: the field is
-/// empty.
+/// Returns the message `of` with one flipped bit in `field`, or `None` if that field is empty.
 fn changed<T>(draw: &mut Draw, mut of: T, field: impl Fn(&mut T) -> &mut Bytes) -> Option<T> {
     let mut bytes = field(&mut of).to_vec();
     if bytes.is_empty() {

@@ -331,7 +331,7 @@ pub fn all_homes(world: &World) -> Vec<(GroupId, Home)> {
     homes
 }
 
-/// The same homes, each with the disk of that voter.
+/// The home of every group, each with the disk of its shard's voter that has applied most.
 #[must_use]
 pub fn home_disks(world: &World) -> Vec<(Home, &dyn Read)> {
     let placement = placement(world).unwrap_or_default();
@@ -356,8 +356,8 @@ pub fn entries(disk: &dyn Read, place: &Place) -> Vec<(u64, SealedEntry)> {
     log::read_entries(&keyspace, &place.group, 0, 0, usize::MAX, usize::MAX).unwrap_or_default()
 }
 
-/// The same on a voter's disk, after the archived ones as readers may get them. The check of the parts
-/// reports an archive that cannot be read.
+/// All entries of a group: first the archived ones as readers may get them, then those on a voter's
+/// disk. An archive that cannot be read is skipped, because the check of the parts reports it.
 #[must_use]
 pub fn whole_log(world: &World, disk: &dyn Read, place: &Place) -> Vec<(u64, SealedEntry)> {
     let archived = world

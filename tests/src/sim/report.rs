@@ -30,7 +30,7 @@ pub fn table(summary: &Summary) -> String {
     text
 }
 
-/// The same as JSON.
+/// Returns the summary as JSON.
 #[must_use]
 pub fn json(summary: &Summary) -> serde_json::Value {
     serde_json::json!({

@@ -320,7 +320,7 @@ pub struct Summary {
     has_all_kinds: bool,
     /// Whether these are the histories with calls, which have states of their own.
     has_calls: bool,
-    /// The same for those with an archive.
+    /// Whether these are the histories with an archive, which have states of their own.
     has_archive: bool,
 }
 

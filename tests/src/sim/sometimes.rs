@@ -130,13 +130,13 @@ states! {
     Collected = "a tombstone was deleted";
     /// A message was accepted while its home was unreachable.
     Accepted = "accepted while the home was away";
-    /// The same for a join, a leave, or a new nick.
+    /// A join, a leave or a new nick was shown as tentative while the group's home was unreachable.
     CameTentative = "a join or leave shown while the home was away";
     /// A user joined without an entry.
     JoinedQuietly = "a join without an entry";
     /// A node had no contact to a home for a whole lease.
     LeaseEnded = "a lease ended: groups were not served";
-    /// The same for a whole region, while its users send requests.
+    /// An edge answered a client after its region had been cut off for longer than a lease.
     LeaseOver = "a cut region's nodes answer their clients after their lease";
     /// A node reached another one through a third region.
     WentRound = "a cut was bypassed through a third region";
@@ -186,7 +186,7 @@ states! {
 
 /// The beginning of the names of the states that only histories with calls reach.
 pub const OF_CALLS: &str = "calls: ";
-/// The same for the histories with an archive.
+/// The beginning of the names of the states that only histories with an archive reach.
 pub const OF_ARCHIVE: &str = "archive: ";
 
 /// Kinds of faults that must occur if there are enough seeds.

@@ -134,7 +134,7 @@ impl<'a> Suffering<'a> {
         }
     }
 
-    /// The same for the tunnels that they opened.
+    /// Counts the tunnels that nodes have opened since the last call.
     fn tunnels(&mut self) {
         for (machine, node) in self.world.nodes() {
             let all = node.cluster.peers.tunnels().opened_ever();

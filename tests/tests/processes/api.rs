@@ -56,7 +56,7 @@ impl App {
         }
     }
 
-    /// The same application at another node.
+    /// Returns a client that uses this application's key at another node.
     pub fn at(&self, node: &Node) -> Self {
         Self::with_key(node, &self.key)
     }

@@ -119,7 +119,7 @@ fn other_systems_post_with_a_webhook_at_every_node() {
         let revoked = post(&shop.at(eu), path, json).await;
         assert_eq!(revoked, said(404, "no_service"));
 
-        // The same with the HTTP API.
+        // Now create the webhook through the HTTP API.
         let webhooks = format!("/v1/groups/{group}/webhooks");
         let (status, made) = shop.post(&webhooks, json!({ "name": "deploy" })).await;
         assert_eq!(status, 201, "{made}");

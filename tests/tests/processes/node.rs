@@ -181,12 +181,12 @@ impl Node {
         Self::spawn(command(), data, flags, once)
     }
 
-    /// The same through `command`, which must become the node.
+    /// Starts a node through `command`, which must become the node, and waits until it answers.
     pub fn spawn(command: Command, data: &Path, flags: &[&str], once: &[&str]) -> Self {
         Self::spawn_at(Running::anywhere(), command, data, flags, once)
     }
 
-    /// The same with these addresses.
+    /// Starts a node through `command` with the addresses `at`, and waits until it answers.
     pub fn spawn_at(
         at: Running,
         command: Command,
@@ -250,7 +250,7 @@ impl Node {
         self.again_through(command());
     }
 
-    /// The same through `command`, which must become the node.
+    /// Restarts the node through `command`, which must become the node.
     pub fn again_through(&mut self, command: Command) {
         self.run(command, &[]);
     }
@@ -343,12 +343,13 @@ impl Cluster {
         Self::start_at(regions, |_| (Running::anywhere(), owned(flags)))
     }
 
-    /// The same; `of` returns the addresses and the flags of each node.
+    /// Starts one node for each region. `of` returns the addresses and the flags of each node.
     pub fn start_at(regions: &[&str], of: impl Fn(usize) -> (Running, Vec<String>)) -> Self {
         Self::start_through(command, regions, of)
     }
 
-    /// The same; `command` returns the program that creates the cluster or becomes a node.
+    /// Starts one node for each region, with the addresses and flags from `of`. `command` returns
+    /// the program that creates the cluster or becomes a node.
     pub fn start_through(
         command: impl Fn() -> Command,
         regions: &[&str],

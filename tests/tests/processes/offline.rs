@@ -11,7 +11,7 @@ use super::people::{connect, runtime};
 use super::sdk::{builder, open_group};
 use super::tentative::PATIENCE;
 
-/// The same device with its store, where no edge is reachable.
+/// Starts a client with a device's existing `store`, and with an edge that is unreachable.
 pub async fn without_a_connection(store: &Path) -> Client {
     let client = Client::builder()
         .edge("127.0.0.1:1")

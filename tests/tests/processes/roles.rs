@@ -49,7 +49,7 @@ impl Visitor {
         }
     }
 
-    /// The same visitor at another node.
+    /// Returns a visitor who uses this visitor's credential at another node.
     fn at(&self, node: &Node) -> Self {
         Self {
             proof: self.proof.clone(),

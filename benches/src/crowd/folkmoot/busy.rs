@@ -1,4 +1,4 @@
-//! The same node with many groups, each with one writer and one reader who has it active.
+//! Runs a Folkmoot node with many groups, each with one writer and one reader who has it active.
 
 use async_trait::async_trait;
 use folkmoot_client::GroupId;

@@ -158,7 +158,7 @@ impl Session {
         }
     }
 
-    /// The same, and fails after an error.
+    /// Sends a request and waits for the answer. Fails if the answer is an error.
     async fn ask(&mut self, frame: Bytes) -> anyhow::Result<Body> {
         match self.answer(frame).await? {
             Body::Error(error) => bail!("refused: {} ({})", error.name, error.message),

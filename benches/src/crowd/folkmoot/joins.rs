@@ -1,4 +1,4 @@
-//! The same node for users who join one group, and for clients that list its members.
+//! Runs a Folkmoot node for users who join one group, and for clients that list its members.
 
 use std::path::PathBuf;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The same node for users who mark messages as read.
+//! Runs a Folkmoot node for users who mark messages as read.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -36,7 +36,7 @@ pub(super) enum Phase {
     Count,
     /// The members chat.
     Chat,
-    /// The same, and each watcher taps a heart once a second.
+    /// The members chat, and each watcher taps a heart once a second.
     Tap,
 }
 

@@ -242,7 +242,7 @@ fn values_from_entries_win_over_settings() {
     assert_eq!(own(&home).nick, "a");
     assert!(own(&home).muted);
     assert!((own(&home).hlc, own(&home).node) > (held.hlc, held.node));
-    // The same after joining again.
+    // Leaving and joining again also gives the row a newer timestamp.
     let held = own(&home);
     let leave = home.fresh(user(2), Kind::Leave);
     home.one(group(1), leave);

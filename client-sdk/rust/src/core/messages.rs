@@ -244,8 +244,10 @@ pub enum Change {
 
 /// The maximum number of messages in a view. A full view forgets the oldest quarter.
 pub(crate) const MESSAGES_MAX: usize = 5_000;
-/// The most entries that a view loads, and the most replies that it holds, to reach the newest
-/// message of the timeline.
+/// Limits how far a view looks past entries that the timeline hides, such as edits and thread
+/// replies. An opening view stops fetching after this many entries without a timeline message. A
+/// view exceeds `MESSAGES_MAX` to keep its newest timeline message, but only up to this many
+/// messages.
 pub(crate) const HIDDEN_RUN_MAX: usize = 100_000;
 /// Minimum number of consecutive edits and thread replies that a view skips when it loads older
 /// pages.

@@ -90,7 +90,7 @@ impl Client {
         self.engine.frame(frame.into(), NOW).unwrap();
     }
 
-    /// Also answers the fetch that follows.
+    /// Replies to the request `id`, and answers the fetch that follows.
     fn reply_and_serve(&mut self, id: u64, body: Body) {
         self.reply(id, body);
         for frame in self.requests() {

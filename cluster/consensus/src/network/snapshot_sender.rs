@@ -181,8 +181,8 @@ impl PeerClient {
         pages::read(&**view, &chunk.range).map_err(failed)
     }
 
-    /// Sends one message with these chunks, each with its number in the manifest part, and advances
-    /// `step`.
+    /// Sends `chunks` in one message. Each chunk is paired with its index in the current part of
+    /// the manifest. Once the receiver has answered, increments the message number in `step`.
     async fn send_some(&self, step: &mut Step, chunks: &[(u32, Bytes)]) -> Result<(), Failed> {
         let message = encode_chunks(step, chunks);
         let len = message.as_ref().map_or(0, Bytes::len);

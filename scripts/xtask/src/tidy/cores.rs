@@ -83,7 +83,7 @@ const ENGINES: &[&str] = &[
     "rocksdb",
 ];
 
-/// Also run by the simulator: time and chance come in through ports.
+/// Code that the simulator runs too, so it must get time and randomness through ports.
 const SIMULATED: &[&str] = &[
     "cluster/ports/src/",
     "cluster/actions/src/",

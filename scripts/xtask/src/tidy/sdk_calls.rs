@@ -81,7 +81,8 @@ fn calls(file: &File) -> Vec<String> {
     .collect()
 }
 
-/// The same for the type `IncomingMessage` and the variable `incoming_message`.
+/// Returns `owner.name` with the owner normalised, so that the type `IncomingMessage` and the
+/// variable `incoming_message` give the same result.
 fn call(owner: &str, name: &str) -> String {
     format!("{}.{name}", owner.replace('_', "").to_lowercase())
 }

@@ -41,8 +41,9 @@ pub async fn check_stopped(
     }
 }
 
-/// Like [`check_stopped`], for the storage of uploaded files. It also reveals an original whose
-/// backup is unreachable, paused or turned off.
+/// Checks that no live cluster has used the storage of uploaded files since the restore began. If
+/// the last use is recent, waits until the next one would have come. Unlike [`check_stopped`], this
+/// detects a running original cluster even if its backup is unreachable, paused or turned off.
 ///
 /// # Errors
 /// When a live cluster has used the storage since the restore began, or it cannot be read.

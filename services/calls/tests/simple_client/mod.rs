@@ -129,8 +129,8 @@ impl Client {
         self.offer.clone()
     }
 
-    /// The same for a client that reports nothing about its line. On a busy machine, its reports
-    /// would describe a weak one, and its pictures would stop.
+    /// The SDP for `JoinCall`, without congestion feedback (`transport-cc`). On a busy machine,
+    /// that feedback would describe a weak connection, and the client's video would stop.
     pub fn offer_without_reports(&self) -> String {
         let lines = self.offer.split_inclusive('\n');
         String::from_iter(lines.filter(|line| !line.contains(" transport-cc")))
@@ -145,11 +145,12 @@ impl Client {
         self.start(seat, Wire::udp(forwarder_address(seat)?)?)
     }
 
-    /// The same through TURN, on a stream without TLS. Blocks until the relay has answered.
+    /// Connects to the forwarder through TURN, on a stream without TLS. Blocks until the relay has
+    /// answered.
     ///
     /// # Errors
     ///
-    /// Also if the relay refuses.
+    /// The relay refuses, the answer does not fit the offer, or the client has connected before.
     pub fn connect_through(&mut self, seat: &CallSeat, relay: TcpStream) -> io::Result<()> {
         self.start(seat, Wire::relay(relay, seat, forwarder_address(seat)?)?)
     }

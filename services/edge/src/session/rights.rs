@@ -71,7 +71,7 @@ impl Session {
     /// Checks that the user may reach `other`.
     ///
     /// # Errors
-    /// The same error as for a missing user, if `other` is out of reach.
+    /// If `other` is out of reach, the error that a missing user causes.
     pub(crate) async fn require_reach(&self, other: UserId) -> Result<(), Fault> {
         self.reaches(other).await?.ok_or_else(no_such_user)
     }

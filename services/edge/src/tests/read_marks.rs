@@ -66,7 +66,8 @@ impl Room {
         )
     }
 
-    /// Also returns the seq of a mark that waits.
+    /// Opens a large room in which the edge holds back Bob's read mark, and returns that mark's
+    /// seq.
     async fn with_held_mark() -> (Self, Client, u64) {
         let (mut room, mut bob) = Self::open(100_000).await;
         let first = room.read_news(&mut bob).await;

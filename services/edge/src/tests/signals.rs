@@ -59,7 +59,8 @@ async fn room(world: &Arc<World>) -> (GroupId, Client, Client) {
     (group, ann, enter(world, group, "bob").await)
 }
 
-/// The same in a group that admits watchers, and therefore shows its viewers.
+/// Creates a group that admits watchers, and therefore shows its viewers. Ann owns it, and she and
+/// Bob have it active.
 async fn live_room(world: &Arc<World>) -> (GroupId, Client, Client) {
     let (group, mut ann, bob) = room(world).await;
     raise_apply_version(world, &ann).await;

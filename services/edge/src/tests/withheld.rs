@@ -24,7 +24,7 @@ fn names(body: &Body, group: GroupId) -> bool {
         .any(|part| part == group.as_bytes())
 }
 
-/// The same requests go to a session with the feature, which proves that they would find the id.
+/// Each request also goes to a session with the feature, which proves that it would find the id.
 #[tokio::test(start_paused = true)]
 async fn no_answer_and_no_push_has_the_id() {
     let (world, mut ann, mut bob, group) = with_group(EdgeOptions::default()).await;

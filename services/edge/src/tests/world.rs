@@ -68,9 +68,9 @@ pub(super) struct World {
     pub(super) row_latency: Mutex<Duration>,
     /// If set, the age of the rows of contacts instead.
     pub(super) contact_latency: Mutex<Option<Duration>>,
-    /// The same in addition for the rows of people.
+    /// An additional delay for each read of a person's row.
     pub(super) person_latency: Mutex<Duration>,
-    /// The self group of each read of such a row, without those at the home.
+    /// The self group of each read of a person's row, except for the reads at the home.
     pub(super) person_reads: Mutex<Vec<GroupId>>,
     /// For each group, the reads of its own row or of a member that would have gone to its home.
     pub(super) home_reads: Mutex<BTreeMap<GroupId, usize>>,

@@ -42,7 +42,7 @@ pub(super) struct State {
     pub(super) loses_term_at_read: bool,
     /// The committed start of the user's wait.
     pub(super) stored_ms: u64,
-    /// The same, as far as this leader has applied it.
+    /// The start of the user's wait, as far as this leader has applied it.
     pub(super) applied_ms: u64,
     /// The time of each group's message.
     pub(super) messages: BTreeMap<GroupId, u64>,

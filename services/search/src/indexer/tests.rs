@@ -198,7 +198,8 @@ fn found(indexer: &Indexer, query: &str, is_similar: bool) -> Option<Vec<(u16, u
     found_in(indexer, (query, is_similar), &[1, 60], |_, _| true)
 }
 
-/// The same for the newest 100 in the groups with these slots.
+/// The slots and seqs of the newest 100 hits that the index alone finds in the groups with these
+/// slots; `None` while it lacks a part of the first group.
 fn found_in(
     indexer: &Indexer,
     (query, is_similar): (&str, bool),

@@ -20,13 +20,14 @@ pub enum Crash {
     /// The first ones, a number drawn from the seed: a system writes its pages back at any
     /// time, and recovery ends the log at its first gap.
     KeepPrefix {
-        /// The same seed keeps the same number.
+        /// Determines how many writes survive.
         seed: u64,
     },
 }
 
 impl Crash {
-    /// The same crash for a second store of the machine, which keeps another number of writes.
+    /// Returns a crash of this kind for a second store of the machine, with another seed for the
+    /// number of writes that survive.
     #[must_use]
     pub fn independent(self) -> Self {
         match self {

@@ -72,7 +72,8 @@ impl Written {
         Ok(())
     }
 
-    /// The same, and that it is the committed entry.
+    /// Checks that an entry is the committed one, and is erased only if it was recalled or can
+    /// expire. It must be erased if the log up to `known` has its recall.
     fn check(
         &self,
         group: GroupId,

@@ -29,7 +29,8 @@ enum Medium {
 /// Searches all bytes that nodes have.
 pub struct Secrets {
     findings: Findings,
-    /// These two: by [`Medium`].
+    /// For each [`Medium`], whether the search has found the group's name, and whether it has found
+    /// a secret.
     had_name: [AtomicBool; 3],
     had_secret: [AtomicBool; 3],
 }

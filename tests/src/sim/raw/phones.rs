@@ -141,7 +141,7 @@ impl Phone {
         answer.or_else(|code| bail!("{request:?} is refused: {code:?}"))
     }
 
-    /// The same for a request that creates a group.
+    /// Sends a request that creates a group, retries after a refusal, and returns the group's id.
     ///
     /// # Errors
     /// As [`Phone::insist`].

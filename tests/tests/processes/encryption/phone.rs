@@ -168,7 +168,7 @@ impl Phone {
         std::array::from_fn(|_| phones.remove(0))
     }
 
-    /// The same device after a restart.
+    /// Restarts this device: closes its client, and connects a new one with the same storage.
     pub async fn again(&self, node: &Node) -> Self {
         self.client.close().await;
         Self::on(node, self.subject, &self.storage).await

@@ -172,8 +172,9 @@ pub(crate) fn node_client(identity: &NodeIdentity) -> Result<ClientConfig, PkiEr
     node_client_with(crypto_provider(), identity)
 }
 
-/// The same for TCP, without the post-quantum key exchange. The other node recognizes a node by a
-/// `ClientHello` that fits into one packet.
+/// Creates the configuration for a node that connects to other nodes over TCP. It omits the
+/// post-quantum key exchange, because the other node recognizes a node by a `ClientHello` that fits
+/// into one packet.
 pub(crate) fn node_tcp_client(identity: &NodeIdentity) -> Result<ClientConfig, PkiError> {
     let mut provider = crypto_provider();
     (provider.kx_groups).retain(|group| !group.name().post_quantum_secure());

@@ -1,4 +1,4 @@
-//! The same tests for all carriers, and further tests for each of them.
+//! A test suite that all carriers share, and further tests for each of them.
 
 mod quic;
 mod restart;

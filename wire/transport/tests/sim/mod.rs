@@ -182,8 +182,8 @@ impl SimNet {
         Self::build(Box::new(latency), None)
     }
 
-    /// The same, with a function that is called at every delivery, for traces and for
-    /// checks of the traffic. It must not use the network.
+    /// A network with the given `latency` that calls `observe` at every delivery, for traces and
+    /// for checks of the traffic. `observe` must not use the network.
     #[must_use]
     pub fn observed(
         latency: impl Fn(IpAddr, IpAddr) -> Duration + Send + Sync + 'static,

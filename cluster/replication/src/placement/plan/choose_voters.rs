@@ -8,8 +8,8 @@ use folkmoot_wire::NodeId;
 
 use super::{Placement, Shape, Shard, View};
 
-/// The number of shards on which each node votes, including changes in
-/// progress.
+/// The number of shards on which each node votes. A change of voters that is in progress counts as
+/// completed.
 pub(super) struct Loads(BTreeMap<NodeId, usize>);
 
 impl Loads {
