@@ -9,10 +9,8 @@ use serde::Serialize;
 use super::{edge, follow};
 use crate::room::costs::Viewing;
 
-/// Server CPU of one frame to one client, in microseconds: from the fan-out table of
-/// docs/benchmarks.md, at 10 messages per second, where nearly every message is a frame
-/// of its own. At 100 messages per second a frame has five messages, and the figures
-/// there (3.73 and 6.62 per message) roughly agree.
+/// Server CPU of one frame to one client, in microseconds: from
+/// `fanout --listeners 1000 --rates 10`, where nearly every message is a frame of its own.
 pub(super) const FRAME_US: Carrier = Carrier {
     websocket: 15.0,
     quic: 33.6,
