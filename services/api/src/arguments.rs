@@ -1,6 +1,8 @@
 //! Extractors for the body, query and path of a request. All of them report errors in the same
 //! format.
 
+use std::str::FromStr;
+
 use axum::Json;
 use axum::extract::rejection::JsonRejection;
 use axum::extract::{FromRequest, FromRequestParts, Request};
@@ -19,6 +21,9 @@ use utoipa::IntoParams;
 use crate::app_data::{self, AppData};
 use crate::surrogates::replace_lone_surrogates;
 use crate::{Api, Application, Failure};
+
+/// Maximum number of items in a page.
+pub(crate) const PAGE_MAX: u32 = 100;
 
 /// Extracts a request body that must be a JSON object.
 pub(crate) struct Body<T>(pub(crate) T);
@@ -113,16 +118,31 @@ pub(crate) fn rows_after(page: Option<&str>, kind: RowKind) -> Result<Bytes, Fai
     }
 }
 
-/// The query of a list whose pages have no fixed size.
+/// Parses a cursor that is a number or an id. A missing or empty one means the first page.
+pub(crate) fn parse_page<T: FromStr>(page: Option<&str>) -> Result<Option<T>, Failure> {
+    let page = page.filter(|page| !page.is_empty());
+    page.map(str::parse).transpose().map_err(|_| invalid_page())
+}
+
+/// The query of a list that has no filters.
 #[derive(Debug, Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
-pub(crate) struct OnlyPage {
+pub(crate) struct PageQuery {
     /// `next` of the previous answer.
     pub(crate) page: Option<String>,
+    /// Maximum number of items in the page. Missing: 100.
+    #[param(minimum = 1, maximum = 100)]
+    limit: Option<u32>,
 }
 
-pub(crate) fn invalid_page() -> Failure {
+impl PageQuery {
+    pub(crate) fn limit(&self) -> Result<u32, Failure> {
+        page_limit(self.limit.unwrap_or(PAGE_MAX), PAGE_MAX)
+    }
+}
+
+fn invalid_page() -> Failure {
     Failure::invalid("page: use `next` of the previous answer")
 }
 

@@ -21,7 +21,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Params, Place, check_number, page_limit};
+use crate::arguments::{Params, Place, check_number, page_limit, parse_page};
 use crate::files::File;
 use crate::messages::only_text;
 use crate::subs::{Subs, user_text};
@@ -96,8 +96,8 @@ pub(crate) struct Entry {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct EntryList {
     entries: Vec<Entry>,
-    /// The cursor for the next page. Pass it as `after` if this request used `after`, otherwise as
-    /// `before`. `null`: there are no more entries.
+    /// `page` for the next request, which has older entries, or with `after` newer ones. It also
+    /// works as `before` or `after`. `null`: there are no more entries.
     next: Option<u64>,
 }
 
@@ -109,6 +109,8 @@ pub(crate) struct EntriesQuery {
     before: Option<u64>,
     /// Returns the oldest entries after this number. Not together with `before`.
     after: Option<u64>,
+    /// `next` of the previous answer to the same request.
+    page: Option<String>,
     /// Number of entries, at most 100. Missing: 50 messages and up to 500 events among them; with
     /// `after`, 50 entries. A page can have fewer although more follow.
     #[param(minimum = 1, maximum = 100)]
@@ -125,6 +127,8 @@ pub(crate) struct EntriesQuery {
 pub(crate) struct RepliesQuery {
     /// Only replies before this one. Missing: the latest ones.
     before: Option<u64>,
+    /// `next` of the previous answer.
+    page: Option<String>,
     /// Number of replies, at most 100. Missing: 50. A page can have fewer although more follow.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
@@ -157,11 +161,17 @@ async fn list_entries(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
     Place(group): Place<String>,
-    Params(query): Params<EntriesQuery>,
+    Params(mut query): Params<EntriesQuery>,
 ) -> Result<Json<EntryList>, Failure> {
     if query.before.is_some() && query.after.is_some() {
         return Err(Failure::invalid("use either `before` or `after`"));
     }
+    // A page continues in the direction of the request.
+    let start = match query.after {
+        Some(_) => &mut query.after,
+        None => &mut query.before,
+    };
+    *start = parse_page(query.page.as_deref())?.or(*start);
     check_number("before", query.before)?;
     check_number("after", query.after)?;
     let limit = page_limit(query.limit.unwrap_or(50), PAGE_MAX)?;
@@ -214,10 +224,11 @@ async fn list_replies(
     Params(query): Params<RepliesQuery>,
 ) -> Result<Json<EntryList>, Failure> {
     check_number("seq", Some(seq))?;
-    check_number("before", query.before)?;
+    let before = parse_page(query.page.as_deref())?.or(query.before);
+    check_number("before", before)?;
     let wanted = GetMessages {
         thread: seq,
-        before: query.before.map_or(0, |before| before.max(1)),
+        before: before.map_or(0, |before| before.max(1)),
         limit: page_limit(query.limit.unwrap_or(50), PAGE_MAX)?,
         ..GetMessages::default()
     };
@@ -226,7 +237,7 @@ async fn list_replies(
     // this node has received it.
     let root = api.visible_entry(group, seq).await;
     let found = api.cluster_port.messages(group, wanted, 0).await?;
-    if found.entries.is_empty() && query.before.is_none() {
+    if found.entries.is_empty() && before.is_none() {
         root?;
     }
     let oldest = headers(&found.entries).next().map(|(header, _)| header.seq);

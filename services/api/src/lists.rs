@@ -16,13 +16,13 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Params, Place, next_page, page_limit, page_start, rows_after};
+use crate::arguments::{
+    PAGE_MAX, PageQuery, Params, Place, next_page, page_limit, page_start, rows_after,
+};
 use crate::subs::user_text;
 use crate::users::User;
 use crate::{Api, Application, Failure, Scope};
 
-/// Maximum number of users or groups in a page.
-const PAGE_MAX: u32 = 100;
 /// Number of groups that are read at the same time.
 const AT_ONCE: usize = 16;
 
@@ -92,17 +92,6 @@ pub(crate) struct SearchQuery {
     limit: Option<u32>,
 }
 
-#[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
-pub(crate) struct PageQuery {
-    /// `next` of the previous answer.
-    page: Option<String>,
-    /// Maximum number of groups in the page. Missing: 100.
-    #[param(minimum = 1, maximum = 100)]
-    limit: Option<u32>,
-}
-
 /// List or search the users
 ///
 /// The list has no particular order. A page can be short or empty although more follow. A search
@@ -166,7 +155,7 @@ async fn list_groups_of_user(
     Place(user): Place<String>,
     Params(query): Params<PageQuery>,
 ) -> Result<Json<GroupList>, Failure> {
-    let limit = page_limit(query.limit.unwrap_or(PAGE_MAX), PAGE_MAX)?;
+    let limit = query.limit()?;
     let after = rows_after(query.page.as_deref(), RowKind::Listed)?;
     let user = api.user(&application, &user).await?;
     let (groups, next) = api.groups_of(&application, user, after, limit).await?;

@@ -8,13 +8,13 @@ use axum::http::StatusCode;
 use folkmoot_ports::{MembersWanted, Sorted, member_in};
 use folkmoot_wire::proto::{Kind, MemberStatus, MemberValue, MuteBody, Row};
 use folkmoot_wire::row::RowKind;
-use folkmoot_wire::{UserId, bans, limits};
+use folkmoot_wire::{UserId, bans};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Body, OnlyPage, Params, Place, next_page, rows_after};
+use crate::arguments::{Body, PageQuery, Params, Place, next_page, rows_after};
 use crate::attempt::Attempt;
 use crate::groups::group_id;
 use crate::{Api, Application, Failure};
@@ -115,14 +115,14 @@ pub(crate) struct BannedUser {
 /// A page can be empty although more follow.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/bans",
-    params(("group" = String, Path, description = "The id of the group"), OnlyPage),
+    params(("group" = String, Path, description = "The id of the group"), PageQuery),
     responses((status = 200, body = BanList, description = "A page of bans")),
 )]
 async fn list_bans(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
     Place(group): Place<String>,
-    Params(query): Params<OnlyPage>,
+    Params(query): Params<PageQuery>,
 ) -> Result<Json<BanList>, Failure> {
     let after = rows_after(query.page.as_deref(), RowKind::Member)?;
     let group = api.chat(&application, &group).await?;
@@ -130,7 +130,7 @@ async fn list_bans(
     let wanted = MembersWanted {
         sorted: Sorted::Banned,
         after,
-        limit: limits::PAGE_ROWS,
+        limit: query.limit()?,
     };
     let page = api.cluster_port.members(group, &wanted).await?;
     let (rows, now_ms) = (page.rows.into_iter(), api.cluster_port.wall_ms());

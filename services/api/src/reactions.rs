@@ -13,12 +13,10 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{OnlyPage, Params, Place, invalid_page};
+use crate::arguments::{PageQuery, Params, Place, parse_page};
 use crate::entries::content_of;
 use crate::{Api, Application, Failure};
 
-/// Maximum number of users in a page.
-const PAGE_MAX: usize = 100;
 /// Maximum number of pages of rows that one request scans. The rows of anonymous voters, which are
 /// skipped, can fill any number of pages.
 const SEARCHED_PAGES: usize = 40;
@@ -84,7 +82,7 @@ pub(crate) struct ReactingUser {
     params(
         ("group" = String, Path, description = "The id of the group"),
         ("seq" = u64, Path, description = "The number of the message"),
-        OnlyPage,
+        PageQuery,
     ),
     responses((status = 200, body = ReactionList, description = "The totals, and a page of users")),
 )]
@@ -92,10 +90,10 @@ async fn list_reactions(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
     Place((group, seq)): Place<(String, u64)>,
-    Params(query): Params<OnlyPage>,
+    Params(query): Params<PageQuery>,
 ) -> Result<Json<ReactionList>, Failure> {
-    let after = query.page.map(|page| page.parse::<UserId>());
-    let after = after.transpose().map_err(|_| invalid_page())?;
+    let after = parse_page::<UserId>(query.page.as_deref())?;
+    let limit = query.limit()? as usize;
     let group = api.chat_to_read(&application, &group).await?;
     let message = api.visible_entry(group, seq).await?;
     let row = api.cluster_port.row_at_home(group, RowKey::Reactions(seq));
@@ -110,13 +108,16 @@ async fn list_reactions(
     });
     let with_votes = poll.as_ref().is_some_and(|poll| !poll.anonymous);
     let (mut users, incomplete) = match with_votes || !totals.counts.is_empty() {
-        true => api.reacting_users(group, seq, after, with_votes).await?,
+        true => {
+            api.reacting_users(group, seq, after, limit, with_votes)
+                .await?
+        }
         false => (Vec::new(), false),
     };
     // The cursor is always a listed user: the key of an arbitrary row could reveal an anonymous
     // voter.
-    let next = (users.len() > PAGE_MAX).then(|| users[PAGE_MAX - 1].0.to_string());
-    users.truncate(PAGE_MAX);
+    let next = (users.len() > limit).then(|| users[limit - 1].0.to_string());
+    users.truncate(limit);
     let ids = users.iter().map(|(user, _)| user.to_bytes()).collect();
     let subs = api.subs(ids).await;
     let readable = |emoji: String| {
@@ -163,7 +164,7 @@ fn poll_result(asked: Poll, value: PollValue, now_ms: u64) -> PollResult {
 }
 
 impl Api {
-    /// Reads the users who reacted or voted, until it has more than one page or all of them. Their
+    /// Reads the users who reacted or voted, until it has more than `limit` or all of them. Their
     /// rows keep only the reactions and votes that may be shown. Also returns whether it stopped
     /// early, at `SEARCHED_PAGES`.
     async fn reacting_users(
@@ -171,6 +172,7 @@ impl Api {
         group: GroupId,
         seq: u64,
         after: Option<UserId>,
+        limit: usize,
         with_votes: bool,
     ) -> Result<(Vec<(UserId, ReactionValue)>, bool), Fault> {
         let mut after = match after {
@@ -202,7 +204,7 @@ impl Api {
                     users.push((user, own));
                 }
             }
-            if after.is_empty() || users.len() > PAGE_MAX {
+            if after.is_empty() || users.len() > limit {
                 return Ok((users, false));
             }
         }

@@ -14,11 +14,9 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{OnlyPage, Params, Place, next_page, rows_after};
+use crate::arguments::{PageQuery, Params, Place, next_page, rows_after};
 use crate::{Api, Application, Failure, Scope};
 
-/// Number of groups that one request examines.
-const PAGE_GROUPS: u32 = 100;
 /// Number of the user's rows that are read at the same time.
 const AT_ONCE: usize = 16;
 
@@ -55,12 +53,12 @@ pub(crate) struct UnreadGroup {
 /// Count the unread messages of a user
 ///
 /// The key also needs the scope `as`, and sees direct chats only with `direct`. A request examines
-/// 100 groups, so a page can be empty although more follow.
+/// `limit` groups, so a page can be empty although more follow.
 #[utoipa::path(
     get, path = "/v1/users/{user}/unread",
     params(
         ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-        OnlyPage,
+        PageQuery,
     ),
     responses((status = 200, body = UnreadList, description = "A page of groups")),
 )]
@@ -68,13 +66,13 @@ async fn count_unread(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
     Place(user): Place<String>,
-    Params(query): Params<OnlyPage>,
+    Params(query): Params<PageQuery>,
 ) -> Result<Json<UnreadList>, Failure> {
     application.require(Scope::As)?;
     let after = rows_after(query.page.as_deref(), RowKind::Listed)?;
     let user = api.user(&application, &user).await?;
     let (groups, next) = api
-        .groups_of(&application, user, after, PAGE_GROUPS)
+        .groups_of(&application, user, after, query.limit()?)
         .await?;
     let states = api.cluster_port.inboxes(user, &groups).await;
     let (mut counts, mut unknown) = (Vec::new(), Vec::new());

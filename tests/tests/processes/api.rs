@@ -138,6 +138,7 @@ fn an_application_manages_keys_users_groups_and_files() {
         groups::the_admin_port_and_the_api_clean_or_refuse_a_name_alike(node, shop).await;
         groups::an_application_needs_scopes_and_existing_groups(node).await;
         lists::answers_have_the_sub_beside_each_id(shop).await;
+        lists::all_lists_page_alike(shop).await;
         files::an_application_sends_and_receives_files(node, shop).await;
         app_data::kind_and_data_of_messages_travel_between_the_api_and_the_sdk(node, shop).await;
         app_data::groups_and_users_have_data_and_users_a_picture_and_a_status(node, shop).await;

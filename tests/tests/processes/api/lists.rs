@@ -1,7 +1,8 @@
 //! Lists of users and groups, and the `sub` in them.
 
 use folkmoot_client::Carrier;
-use serde_json::json;
+use reqwest::Method;
+use serde_json::{Value, json};
 
 use super::groups::id;
 use super::{App, refused};
@@ -156,4 +157,57 @@ pub async fn answers_have_the_sub_beside_each_id(shop: &App) {
         entries[1]["mention_subs"]
     ]);
     assert_eq!(subs, json!(["bob", "ann", ["bob"]]));
+}
+
+/// Reads a list as the manual says. Returns the sizes of its pages, without the empty ones.
+async fn page_sizes(app: &App, path: &str, list: &str) -> Vec<usize> {
+    let (mut sizes, mut page) = (Vec::new(), String::new());
+    loop {
+        let (status, answer) = app.get(&format!("{path}&page={page}")).await;
+        assert_eq!(status, 200, "{path}: {answer}");
+        sizes.push(answer[list].as_array().expect("a list").len());
+        sizes.retain(|size| *size > 0);
+        page = match &answer["next"] {
+            Value::Null => return sizes,
+            Value::String(next) => next.clone(),
+            next => next.to_string(),
+        };
+    }
+}
+
+pub async fn all_lists_page_alike(shop: &App) {
+    let users = ["sub:pia", "sub:pol", "sub:pat"];
+    for user in users {
+        shop.user(&user["sub:".len()..], "Pager").await;
+    }
+    let new = json!({ "name": "pages", "members": users });
+    let group = format!("/v1/groups/{}", id(shop.post("/v1/groups", new).await));
+    let messages = format!("{group}/messages");
+    let posted = shop.post(&messages, json!({ "text": "root" })).await;
+    let root = posted.1["seq"].as_u64().expect("a seq");
+    for user in users {
+        let reply = json!({ "text": "reply", "thread": root });
+        assert_eq!(shop.post(&messages, reply).await.0, 201);
+        let like = format!("{messages}/{root}/reactions/%F0%9F%91%8D?as={user}");
+        assert_eq!(shop.ask(Method::PUT, &like, Value::Null).await.0, 204);
+    }
+    let last = root + 3;
+    for (path, list) in [
+        (format!("{messages}?events=false&before={last}&"), "entries"),
+        (format!("{messages}?after={root}&"), "entries"),
+        (format!("{messages}/{root}/replies?"), "entries"),
+        (format!("{messages}/{root}/reactions?"), "users"),
+        (format!("{group}/members?"), "members"),
+    ] {
+        let sizes = page_sizes(shop, &format!("{path}limit=2"), list).await;
+        assert_eq!(sizes, [2, 1], "{path}");
+        let wrong = shop.get(&format!("{path}page=wrong")).await;
+        assert_eq!(refused(wrong), (400, "invalid".to_owned()), "{path}");
+    }
+    for user in users {
+        let ban = format!("{group}/bans/{user}");
+        assert_eq!(shop.ask(Method::PUT, &ban, json!({})).await.0, 204);
+    }
+    let bans = page_sizes(shop, &format!("{group}/bans?limit=2"), "bans").await;
+    assert_eq!(bans, [2, 1]);
 }
