@@ -33,7 +33,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use bytes::Bytes;
-use folkmoot_api::Commands;
+use folkmoot_api::{Commands, KeyLimits};
 use folkmoot_archive::bucket::Bucket;
 use folkmoot_archive::for_backup::ClusterArchive;
 use folkmoot_audit::AuditLog;
@@ -155,6 +155,8 @@ pub struct Running {
     _audit: AbortOnDropHandle<()>,
     /// The results of the last HTTP API requests, for each API key.
     pub key_calls: Arc<CallLog<String>>,
+    /// Limits the HTTP API requests of each API key.
+    pub key_limits: Arc<KeyLimits>,
     /// Whether `s3_bucket` works.
     pub bucket: Arc<BucketWatch>,
     /// Detects whether a copy of this cluster uses the same file storage.
@@ -519,7 +521,9 @@ async fn open(
     let rechecks = Arc::clone(&providers).recheck();
     tasks.push(AbortOnDropHandle::new(tokio::spawn(rechecks)));
     let (own, keys) = (own_config.clone(), Arc::clone(&client_keys));
-    let changes = shared_config::follow(Arc::clone(&node), own, config.clone(), keys, creators);
+    let key_limits = Arc::new(KeyLimits::new(config.api_rate()?));
+    let (started, rate) = (config.clone(), Arc::clone(&key_limits));
+    let changes = shared_config::follow(Arc::clone(&node), own, started, keys, rate, creators);
     tasks.push(AbortOnDropHandle::new(tokio::spawn(changes)));
     let running = Running {
         config: config.clone(),
@@ -552,6 +556,7 @@ async fn open(
         _audit: AbortOnDropHandle::new(tokio::spawn(Arc::clone(&audit).run())),
         audit,
         key_calls: Arc::default(),
+        key_limits,
         bucket,
         copies,
         own_config: own_config.clone(),

@@ -292,6 +292,7 @@ impl Config {
         self.check_media_url()?;
         self.push()?;
         self.user_limits()?;
+        self.api_rate()?;
         self.window()?;
         Ok(())
     }
@@ -631,6 +632,14 @@ impl Config {
                 lookups: self.above_zero("lookups_daily")?,
             },
         })
+    }
+
+    /// The requests that each API key may send to this node in a second.
+    ///
+    /// # Errors
+    /// When the limit is not a number above 0.
+    pub fn api_rate(&self) -> Result<u32, ConfigError> {
+        self.above_zero("api_requests_per_second")
     }
 
     /// How long new entries of a group wait to be sent together.

@@ -37,7 +37,7 @@ const ERRORS: &[(&str, &str)] = &[
     ("413", "The request is too large."),
     (
         "429",
-        "The key has sent too many requests: wait as long as Retry-After says.",
+        "The key has sent more requests than the setting `api_requests_per_second` allows: wait as long as Retry-After says.",
     ),
     (
         "503",

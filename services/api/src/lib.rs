@@ -39,7 +39,7 @@ use std::time::Duration;
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, Extension, Request, State};
 use axum::middleware::{Next, from_fn, from_fn_with_state};
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use folkmoot_actions::access::{self, By, Change};
 use folkmoot_ports::moderation::{ModerationService, propose};
 use folkmoot_ports::search::SearchService;
@@ -52,6 +52,7 @@ use utoipa_axum::router::OpenApiRouter;
 pub use answer::{Failure, unknown_path};
 pub use commands::Commands;
 pub use export::{PersonExports, zip_response};
+pub use rate_limit::KeyLimits;
 use rate_limit::RateLimits;
 pub use signals::LiveSignals;
 pub use slack::{
@@ -158,7 +159,6 @@ pub(crate) struct Api {
     commands: Arc<Commands>,
     moderation: Arc<dyn ModerationService>,
     signals: Arc<dyn LiveSignals>,
-    limits: RateLimits<String>,
     /// Limits the log lines about a key that reads a group.
     logged_reads: RateLimits<(String, GroupId)>,
     sub_cache: subs::SubCache,
@@ -184,6 +184,7 @@ pub fn routes(
     commands: Arc<Commands>,
     moderation: Arc<dyn ModerationService>,
     signals: Arc<dyn LiveSignals>,
+    limits: Arc<KeyLimits>,
     watch: impl FnOnce(Router) -> Router,
 ) -> Routes {
     let webhooks = incoming::routes(Arc::clone(&cluster_port), Arc::clone(&moderation));
@@ -194,17 +195,16 @@ pub fn routes(
         commands,
         moderation,
         signals,
-        limits: RateLimits::of_applications(),
         logged_reads: RateLimits::new(LOG_READS_EVERY, 1),
         sub_cache: subs::SubCache::default(),
     });
     let (operations, document) = operations().split_for_parts();
     let operations = operations
         .method_not_allowed_fallback(answer::unknown_method)
-        .with_state(Arc::clone(&api));
+        .with_state(api);
     Routes {
         operations: watch(operations)
-            .route_layer(from_fn_with_state(api, limit_rate))
+            .route_layer(from_fn_with_state(limits, limit_rate))
             .route_layer(DefaultBodyLimit::max(REQUEST_MAX)),
         documentation: document::routes(document)
             .method_not_allowed_fallback(answer::unknown_method),
@@ -256,19 +256,13 @@ async fn check_scope(scope: Scope, request: Request, next: Next) -> Result<Respo
 }
 
 async fn limit_rate(
-    State(api): State<Arc<Api>>,
+    State(limits): State<Arc<KeyLimits>>,
     Extension(application): Extension<Application>,
     request: Request,
     next: Next,
-) -> Response {
-    match api.limits.take(application.name, Instant::now()) {
-        Ok(()) => next.run(request).await,
-        Err(wait) => {
-            let message = "this key has sent too many requests: wait as long as Retry-After says";
-            let failure = Failure::new(Code::TooManyRequests, message);
-            failure.retry_after(wait).into_response()
-        }
-    }
+) -> Result<Response, Failure> {
+    limits.take(application.name, Instant::now())?;
+    Ok(next.run(request).await)
 }
 
 impl Api {

@@ -2,20 +2,18 @@
 
 use std::time::Duration;
 
-use folkmoot_wire::limits;
 use folkmoot_wire::rate_limit::{Keys, RateLimiter};
+use folkmoot_wire::{Code, limits};
 use parking_lot::Mutex;
 use tokio::time::Instant;
 
+use crate::answer::Failure;
+
+/// An API key can send the requests of this time at once.
+const KEY_BURST: Duration = Duration::from_secs(5);
+
 /// Counts the requests of each sender.
 pub(crate) struct RateLimits<Sender>(Mutex<RateLimiter<Sender, Instant>>);
-
-impl RateLimits<String> {
-    /// An application can send 200 requests in a second, and 1,000 at once.
-    pub(crate) fn of_applications() -> Self {
-        Self::new(Duration::from_millis(5), 1_000)
-    }
-}
 
 impl<Sender: Ord> RateLimits<Sender> {
     /// Creates a limiter that allows each sender a burst of `at_once` requests, and one more per
@@ -30,6 +28,42 @@ impl<Sender: Ord> RateLimits<Sender> {
     pub(crate) fn take(&self, sender: Sender, now: Instant) -> Result<(), Duration> {
         self.0.lock().take(sender, 1, now)
     }
+}
+
+/// Limits the requests of each API key. The rate can change while the node runs.
+pub struct KeyLimits(Mutex<(u32, RateLimiter<String, Instant>)>);
+
+impl KeyLimits {
+    /// Allows each key this many requests in a second, and those of five seconds at once.
+    #[must_use]
+    pub fn new(per_second: u32) -> Self {
+        Self(Mutex::new((per_second, limiter_of_keys(per_second))))
+    }
+
+    /// Sets the rate. If it differs from the former one, the counts begin again.
+    pub fn set_rate(&self, per_second: u32) {
+        let mut held = self.0.lock();
+        if held.0 != per_second {
+            *held = (per_second, limiter_of_keys(per_second));
+        }
+    }
+
+    /// Counts a request of the key with this name, or refuses it.
+    pub(crate) fn take(&self, key: String, now: Instant) -> Result<(), Failure> {
+        let (per_second, limiter) = &mut *self.0.lock();
+        limiter.take(key, 1, now).map_err(|wait| {
+            let message = format!(
+                "a key can send {per_second} requests a second to this node: wait as long as Retry-After says, or raise the setting `api_requests_per_second`"
+            );
+            Failure::new(Code::TooManyRequests, message).retry_after(wait)
+        })
+    }
+}
+
+fn limiter_of_keys(per_second: u32) -> RateLimiter<String, Instant> {
+    let burst = u64::from(per_second) * KEY_BURST.as_secs();
+    let keys = Keys::ForgetBeyond(limits::RATE_LIMIT_KEYS);
+    RateLimiter::new(burst, KEY_BURST, keys)
 }
 
 #[cfg(test)]

@@ -95,6 +95,7 @@ pub(super) fn routes(running: &Running) -> Router {
         commands,
         node.moderation.clone(),
         signals,
+        Arc::clone(&running.key_limits),
         watch,
     );
     let noted = (Arc::clone(&node), Arc::clone(&running.key_calls));

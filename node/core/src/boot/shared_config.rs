@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use folkmoot_api::KeyLimits;
 use folkmoot_backup::restored_folder;
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions;
@@ -200,6 +201,7 @@ struct Follower {
     own: Config,
     started: Config,
     keys: Arc<ClientKeys>,
+    key_limits: Arc<KeyLimits>,
     applied: Mutex<Applied>,
 }
 
@@ -218,6 +220,7 @@ pub(super) async fn follow(
     own: Config,
     started: Config,
     keys: Arc<ClientKeys>,
+    key_limits: Arc<KeyLimits>,
     creators: AddressCreators,
 ) {
     let follower = Arc::new(Follower {
@@ -225,6 +228,7 @@ pub(super) async fn follow(
         own,
         started,
         keys,
+        key_limits,
         applied: Mutex::new(Applied {
             creators,
             ..Applied::default()
@@ -284,6 +288,9 @@ impl Follower {
         // `with_shared` has checked the limits.
         if let Ok(limits) = config.user_limits() {
             edge.set_user_limits(limits);
+        }
+        if let Ok(rate) = config.api_rate() {
+            self.key_limits.set_rate(rate);
         }
         edge.set_find_users(config.is_on("find_users"));
         edge.set_link_previews(config.is_on("link_previews"));

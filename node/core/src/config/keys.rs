@@ -394,6 +394,11 @@ pub const KEYS: &[Key] = &[
         "sessions that a user may have on this node",
     ),
     key(
+        "api_requests_per_second",
+        "5000",
+        "requests per second that a key may send to the HTTP API of this node, on average; five times as many at once",
+    ),
+    key(
         "find_users",
         "on",
         "`off`: users cannot look up others by their ids in your application, such as phone numbers",

@@ -17,6 +17,7 @@ const SECTIONS: &[(&str, &str)] = &[
     ("app", "The app, the console and sign-in"),
     ("log", "Logs and traces"),
     ("sends_per_second", "Limits per user"),
+    ("api_requests_per_second", "Limits per API key"),
     ("find_users", "Features"),
     ("media", "Files and S3"),
     ("opening_balance", "Red packets"),

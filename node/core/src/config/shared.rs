@@ -33,6 +33,7 @@ const GROUPS: &[(Effect, &[&str])] = &[
     (Effect::RequiredAtStart, &["ledger_url", "ledger_secret", "opening_balance"]),
     (Effect::AtOnce, &["sends_per_second", "sends_burst", "work_ms", "user_sessions"]),
     (Effect::AtOnce, &["messages_daily_mb", "groups_daily", "adds_daily", "added_daily", "lookups_daily"]),
+    (Effect::AtOnce, &["api_requests_per_second"]),
     (Effect::AtOnce, &["find_users"]),
     (Effect::AtOnce, &["link_previews"]),
     (Effect::AtStart, &["preview_networks"]),

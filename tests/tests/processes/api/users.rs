@@ -79,6 +79,9 @@ pub async fn bad_requests_get_clear_errors(node: &Node) {
     let large = json!({ "sub": "ann", "name": "x".repeat(300_000) });
     assert_eq!(refused(shop.post("/v1/users", large).await).0, 413);
 
+    let no_limit = node.ask(&["config", "set", "api_requests_per_second", "0"]);
+    assert!(!no_limit.status.success());
+    node.json(&["config", "set", "api_requests_per_second", "2"]);
     assert!(first_refusal(node, &shop.key).contains("\nretry-after: "));
 }
 
