@@ -1,6 +1,8 @@
 //! Lists the groups of a node, and finds one by its name.
 
-use anyhow::bail;
+use std::collections::BTreeSet;
+
+use anyhow::{Context, bail};
 use folkmoot_storage::{Place, Read, Table, keys, scan_pages, value};
 use folkmoot_wire::proto::{Row, row};
 use folkmoot_wire::row::RowKey;
@@ -9,6 +11,7 @@ use icu_normalizer::ComposingNormalizerBorrowed;
 
 use crate::admin_client::{AdminClient, Reply};
 use crate::api::groups::{GroupPage, GroupSummary};
+use crate::api::team::FoundGroups;
 
 /// Maximum number of groups with the same name that an error lists.
 const LISTED: usize = 5;
@@ -39,7 +42,8 @@ pub async fn each_group(
     }
 }
 
-/// Finds a group by its id or its name.
+/// Finds a group by its id or its name. The node's own replicas come first, because they answer
+/// quickly and during an outage; otherwise all shards are searched.
 ///
 /// # Errors
 /// If there is no such group, or if several groups have the name.
@@ -59,10 +63,41 @@ pub async fn find_group(api: &AdminClient, text: &str) -> anyhow::Result<GroupId
         });
         seen.await?;
         if !named.groups.is_empty() {
-            break;
+            return named.only();
         }
     }
-    named.only()
+    let unreached = Vec::from_iter(search_shards(api, text, &mut named).await?).join(", ");
+    match unreached.is_empty() {
+        true => named.only(),
+        false => named.only().with_context(|| {
+            format!("the search for the group has missed these regions: {unreached}")
+        }),
+    }
+}
+
+/// Adds the groups of all shards that have this name. Returns the regions that did not answer.
+async fn search_shards(
+    api: &AdminClient,
+    name: &str,
+    named: &mut Named,
+) -> anyhow::Result<BTreeSet<String>> {
+    let (mut page, mut unreached) = (String::new(), BTreeSet::new());
+    loop {
+        let query = [("search", name), ("page", page.as_str())];
+        let found = api.read::<FoundGroups>("/v1/groups/search", &query);
+        let found = found.await?.body;
+        for group in found.groups {
+            if group.name.is_some_and(|name| named.is(&name)) {
+                named.add(group.id.parse()?, group.dissolved == Some(true));
+            }
+        }
+        unreached.extend(found.unreached.regions);
+        match found.next {
+            None => return Ok(unreached),
+            Some(next) if next == page => bail!("the list of groups does not end"),
+            Some(next) => page = next,
+        }
+    }
 }
 
 /// Finds a group by its id or its name in the store of a stopped node.
@@ -133,7 +168,7 @@ impl Named {
         match found[..] {
             [group] => Ok(group),
             [] => bail!(
-                "this node has no group {}; `folkmoot group ls` lists its groups",
+                "found no group {}; `folkmoot group ls` lists those of this node",
                 self.name
             ),
             _ => {

@@ -25,7 +25,7 @@ const COLUMNS: &[Column<SharedConfigKey>] = &[
     }),
 ];
 
-const YES_HELP: &str = "Change `issuer` although the users then start again without their groups";
+const LOSS_HELP: &str = "Change `issuer` although the users then start again without their groups";
 const NO_TRIAL_HELP: &str =
     "Change `s3_*` keys without trying their bucket, such as one that does not exist yet";
 
@@ -38,8 +38,8 @@ pub(super) enum Action {
     #[command(after_help = format!("Keys: {}", Vec::from_iter(shared::names()).join(", ")))]
     #[group(skip)]
     Set {
-        #[arg(long, visible_alias = "accept-loss", help = YES_HELP)]
-        yes: bool,
+        #[arg(long, alias = "yes", help = LOSS_HELP)]
+        accept_loss: bool,
         #[arg(long, help = NO_TRIAL_HELP)]
         no_trial: bool,
         /// Pairs of key and value. Set keys that depend on each other in one command. For a secret,
@@ -52,8 +52,8 @@ pub(super) enum Action {
     Unset {
         #[arg(long, help = NO_TRIAL_HELP)]
         no_trial: bool,
-        #[arg(long, visible_alias = "accept-loss", help = YES_HELP)]
-        yes: bool,
+        #[arg(long, alias = "yes", help = LOSS_HELP)]
+        accept_loss: bool,
         /// The keys
         #[arg(required = true, value_name = "KEY")]
         words: Vec<String>,
@@ -81,20 +81,20 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
     let (values, accept_loss, no_trial): (BTreeMap<String, Value>, _, _) = match action {
         Action::Ls => return print(api, &api.read(PATH, &[]).await?),
         Action::Set {
-            yes,
+            accept_loss,
             no_trial,
             words,
         } => {
             let values = words.chunks(2).map(key_and_value);
-            (values.collect::<Result<_, _>>()?, yes, no_trial)
+            (values.collect::<Result<_, _>>()?, accept_loss, no_trial)
         }
         Action::Unset {
             no_trial,
-            yes,
+            accept_loss,
             words,
         } => {
             let removal = |name: &String| (name.replace('-', "_"), Value::Null);
-            (words.iter().map(removal).collect(), yes, no_trial)
+            (words.iter().map(removal).collect(), accept_loss, no_trial)
         }
     };
     let change = SharedConfigChange {

@@ -181,6 +181,7 @@ fn an_application_uses_two_regions() {
         .await;
         // It expects no other user or group.
         lists::lists_have_each_user_and_group_of_all_regions_once(eu, shop, there).await;
+        lists::a_command_finds_a_group_of_another_region_by_its_name(eu, us);
         groups::a_repeated_request_changes_nothing_in_any_region(shop, there).await;
         conversation::a_bot_types_and_reads_a_message_its_thread_and_its_reactions(eu, shop, there)
             .await;

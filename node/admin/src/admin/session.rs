@@ -245,7 +245,14 @@ pub async fn development_link(admin: &Admin) -> Result<String, Fault> {
         return Err(Fault::new(Code::Invalid, admin.console.absence()));
     }
     if running.identity.kind != Kind::Development {
-        let detail = "open /console/ at the address of the app, and sign in. `folkmoot owner` prints a link for the first owner";
+        let detail = match running.sign_in.url() {
+            Some(_) => {
+                "open /console/ at the address of the app, and sign in. `folkmoot owner` prints a link for the first owner"
+            }
+            None => {
+                "the console needs an account, and this node has no accounts: set `url` in its configuration, restart it, and run `folkmoot owner`"
+            }
+        };
         return Err(Fault::new(Code::Invalid, detail));
     }
     let ticket = Ticket {

@@ -167,7 +167,7 @@ async fn check_issuer(admin: &Admin, changes: &SharedConfigChange) -> Result<(),
         return Ok(());
     }
     let detail = format!(
-        "a user is `iss` and `sub` together: after the next restart, all users with tokens of {current:?} would start again without their groups and messages. To change `issuer` anyway, repeat the command with --yes"
+        "a user is `iss` and `sub` together: after the next restart, all users with tokens of {current:?} would start again without their groups and messages. To change `issuer` anyway, repeat the command with --accept-loss"
     );
     Err(Fault::new(Code::Conflict, detail))
 }

@@ -211,3 +211,14 @@ pub async fn all_lists_page_alike(shop: &App) {
     let bans = page_sizes(shop, &format!("{group}/bans?limit=2"), "bans").await;
     assert_eq!(bans, [2, 1]);
 }
+
+pub fn a_command_finds_a_group_of_another_region_by_its_name(eu: &Node, us: &Node) {
+    let [far, _] = ["far", "far away"].map(|name| us.json(&["group", "create", name]));
+    let id = far["group"].as_str().expect("an id");
+    let replicas = eu.ask(&["group", "ls"]).stdout;
+    assert!(!String::from_utf8_lossy(&replicas).contains(id));
+    assert_eq!(eu.json(&["group", "show", "far"])["group"], id);
+    let missing = eu.ask(&["group", "show", "away"]);
+    let said = String::from_utf8_lossy(&missing.stderr);
+    assert!(said.contains("found no group away"), "{said}");
+}

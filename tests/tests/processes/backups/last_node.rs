@@ -112,6 +112,6 @@ fn the_last_of_three_nodes_goes_on_with_all_that_it_has() {
 
     // Ann is a user, and would lose her group.
     let issuer = ["config", "set", "issuer", "shop"];
-    assert_fails(&node.ask(&issuer), "--yes");
-    node.json(&[&issuer[..], &["--yes"]].concat());
+    assert_fails(&node.ask(&issuer), "--accept-loss");
+    node.json(&[&issuer[..], &["--accept-loss"]].concat());
 }
