@@ -1,20 +1,23 @@
 //! Moves groups to the region where most of their recent senders are, if the operator
 //! enabled `follow_people`.
 
+mod senders;
+
 use std::sync::Arc;
 
 use folkmoot_consensus::Sequencer;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_replication::rehome::senders::Senders;
-use folkmoot_storage::{Keyspace, StoreError, keys, log};
-use folkmoot_wire::proto::Head;
+use folkmoot_storage::{Keyspace, Read, StoreError, Table, keys, log, value};
+use folkmoot_wire::proto::{Head, Kind, Row, row};
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, MessageId, RegionId, UserId, limits};
 use tokio::task::yield_now;
 use tokio::time::sleep;
 
 use crate::leader::rehome_request::RehomeRequests;
 use crate::shared::Shared;
+use senders::Senders;
 
 /// Number of heads that are read at once.
 const HEADS: usize = 512;
@@ -108,6 +111,10 @@ impl AutoRehome {
             if is_old(header.hlc) {
                 break;
             }
+            // Other entries, such as the joins that a server adds, do not say where a user is.
+            if !matches!(header.kind(), Kind::Message | Kind::Action) {
+                continue;
+            }
             let from = MessageId::from_slice(&header.id).ok();
             let from = from.and_then(|id| placement.region_of_node(id.node));
             let region = from.and_then(|name| placement.region_id(name));
@@ -116,6 +123,13 @@ impl AutoRehome {
                 senders.add(user, region);
             }
         }
-        Ok(senders.better_home(shard.region))
+        let stored = keyspace.get(Table::Rows, &keys::rows::key(group, &RowKey::Group))?;
+        let found: Option<Row> = stored.map(value::decode_value).transpose()?;
+        Ok(match found.and_then(|found| found.value) {
+            Some(row::Value::Group(value)) => {
+                senders.better_home(shard.region, value.member_count as usize)
+            }
+            _ => None,
+        })
     }
 }

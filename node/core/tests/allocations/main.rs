@@ -6,6 +6,7 @@
 
 mod arrivals;
 mod auto_split;
+mod follow_people;
 mod large_group;
 mod nodes;
 mod rounds;

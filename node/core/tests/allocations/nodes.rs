@@ -39,6 +39,8 @@ use crate::sync_counter::SyncCounter;
 pub const COUNT: usize = 3;
 
 const REGION: &str = "west";
+/// The region of the node that [`Nodes::with_far_node`] adds.
+pub const FAR_REGION: &str = "east";
 const CLUSTER: [u8; 16] = [1; 16];
 /// Its id, and the key.
 const GOSSIP_KEY: [u8; 33] = [1; 33];
@@ -58,6 +60,7 @@ pub struct Nodes {
     running: Vec<(Arc<Node>, Arc<WriteBack>)>,
     journal_commits: Vec<Arc<TaskCommit>>,
     journal_syncs: Arc<AtomicU64>,
+    follows_people: bool,
 }
 
 impl Nodes {
@@ -66,6 +69,18 @@ impl Nodes {
     }
 
     pub async fn with_shards(shards: u32) -> Self {
+        Self::with(shards, false).await
+    }
+
+    /// Adds a node in another region, which has the number [`COUNT`]. Groups follow their people.
+    pub async fn with_far_node() -> Self {
+        let mut nodes = Self::with(1, true).await;
+        nodes.join(COUNT, FAR_REGION).await;
+        sleep(Duration::from_secs(30)).await;
+        nodes
+    }
+
+    async fn with(shards: u32, follows_people: bool) -> Self {
         let mut nodes = Self {
             net: SimNet::new(|_, _| LATENCY),
             clock: Arc::new(VirtualClock(Instant::now())),
@@ -73,12 +88,13 @@ impl Nodes {
             running: Vec::new(),
             journal_commits: Vec::new(),
             journal_syncs: Arc::default(),
+            follows_people,
         };
         let init = InitCluster {
             apply_version: version::APPLY,
             cluster: Bytes::from_static(&CLUSTER),
             name: "test".into(),
-            first: Some(record(0)),
+            first: Some(record(0, REGION)),
             shards,
             voters: COUNT as u32,
             ..InitCluster::default()
@@ -88,10 +104,10 @@ impl Nodes {
             op: Some(meta_command::Op::Init(init)),
         };
         nodes
-            .add(NodeId(1), MetaState::default(), Some(found))
+            .add(NodeId(1), REGION, MetaState::default(), Some(found))
             .await;
         for number in 1..COUNT {
-            nodes.join(number).await;
+            nodes.join(number, REGION).await;
         }
         // Voters are added, and leaders spread.
         sleep(Duration::from_secs(30)).await;
@@ -100,14 +116,14 @@ impl Nodes {
         nodes
     }
 
-    async fn join(&mut self, number: usize) {
+    async fn join(&mut self, number: usize, region: &str) {
         let token = JoinToken::generate(SIM_CA, &SeededRandom::new(number as u64));
         let founder = &self.running[0].0.cluster;
-        let admitted = founder.admit(&token, REGION, limits::JOIN_TOKEN_TTL, None);
+        let admitted = founder.admit(&token, region, limits::JOIN_TOKEN_TTL, None);
         admitted.await.unwrap();
         let request = JoinRequest {
             token: token.secret().to_owned(),
-            node: Some(record(number)),
+            node: Some(record(number, region)),
             csr: format!("key {number}").into(),
             ..JoinRequest::default()
         };
@@ -115,11 +131,11 @@ impl Nodes {
         let founder = [quic(0).to_string()];
         let reply = ask(&host, &Numeric, &founder, token.ca, &request).await;
         let reply = reply.unwrap();
-        self.add(NodeId(reply.node), reply.meta.unwrap(), None)
+        self.add(NodeId(reply.node), region, reply.meta.unwrap(), None)
             .await;
     }
 
-    async fn add(&mut self, me: NodeId, meta: MetaState, found: Option<MetaCommand>) {
+    async fn add(&mut self, me: NodeId, region: &str, meta: MetaState, found: Option<MetaCommand>) {
         let number = self.running.len();
         let folder = self.folder.path().join(number.to_string());
         let files = Arc::new(RocksStore::open(folder, &RocksOptions::default()).unwrap());
@@ -135,7 +151,7 @@ impl Nodes {
         let commit = commit_of(store.clone());
         let weak = Arc::<TaskCommit>::downgrade(&commit);
         tokio::spawn(write_back.clone().run_checkpoints(weak));
-        let identity = Some((me, REGION));
+        let identity = Some((me, region));
         let host = self.net.host(ip(number), identity, SimOptions::default());
         let listener = Arc::new(host.listen(quic(number).port()).unwrap());
         let socket = self.net.datagrams(gossip(number), Box::new(|| false));
@@ -150,7 +166,7 @@ impl Nodes {
         };
         let cluster = Parts {
             me,
-            region: REGION.into(),
+            region: region.into(),
             cluster: CLUSTER,
             secret: [2; 32],
             started: next_start(&*store, self.clock.wall_ms()).unwrap(),
@@ -162,7 +178,7 @@ impl Nodes {
             sessions: limits::SESSIONS_MAX,
             replace_after: Duration::from_secs(3_600),
             announce: None,
-            auto_rehome: false,
+            auto_rehome: self.follows_people,
             authority_lease: limits::AUTHORITY_LEASE,
             purge_every: Duration::from_secs(3_600),
             archive_bucket: None,
@@ -209,9 +225,12 @@ impl Nodes {
 
     /// Connects the client with this number. The nodes get their clients in turns.
     pub async fn dial(&self, number: usize) -> Arc<dyn Connection> {
+        self.dial_at(number, number % COUNT).await
+    }
+
+    pub async fn dial_at(&self, number: usize, node: usize) -> Arc<dyn Connection> {
         let host = self.net.host(ip(100 + number), None, SimOptions::default());
-        let node = quic(number % COUNT);
-        host.dial_client(node, "node").await.unwrap()
+        host.dial_client(quic(node), "node").await.unwrap()
     }
 
     /// The Raft rounds, journal syncs and commands so far.
@@ -272,7 +291,7 @@ impl Nodes {
 #[tokio::test(start_paused = true)]
 async fn a_report_for_the_placement_lists_only_the_votes_of_a_node() {
     let mut nodes = Nodes::start().await;
-    nodes.join(COUNT).await;
+    nodes.join(COUNT, REGION).await;
     // The fourth node gets its share of the voters.
     sleep(Duration::from_secs(30)).await;
     let peers = &nodes.running[0].0.cluster.peers;
@@ -331,9 +350,9 @@ fn gossip(number: usize) -> SocketAddr {
     SocketAddr::new(ip(number), 7301)
 }
 
-fn record(number: usize) -> NodeRecord {
+fn record(number: usize, region: &str) -> NodeRecord {
     NodeRecord {
-        region: REGION.into(),
+        region: region.into(),
         name: format!("node-{number}"),
         quic_addr: quic(number).to_string(),
         gossip_addr: gossip(number).to_string(),

@@ -45,8 +45,16 @@ pub struct Sender {
 impl Sender {
     /// Begins a session at the node with this number.
     pub async fn connect(nodes: &Nodes, number: usize) -> Self {
+        Self::begin(nodes.dial(number).await, number).await
+    }
+
+    /// Begins a session of the sender with this number at any node.
+    pub async fn connect_at(nodes: &Nodes, number: usize, node: usize) -> Self {
+        Self::begin(nodes.dial_at(number, node).await, number).await
+    }
+
+    async fn begin(connection: Arc<dyn Connection>, number: usize) -> Self {
         let nick = format!("sender{number}");
-        let connection = nodes.dial(number).await;
         let mut sender = Self {
             stream: connection.open().await.unwrap(),
             _connection: connection,
