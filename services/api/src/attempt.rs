@@ -150,7 +150,18 @@ impl Api {
         group: GroupId,
         append: Append,
     ) -> Result<Option<Committed>, Fault> {
-        let op = self.command(attempt, 0, append)?;
+        self.act_at(attempt, 0, group, append).await
+    }
+
+    /// Like [`Api::act`], for one of several commands. `place` is its index among them.
+    pub(crate) async fn act_at(
+        &self,
+        attempt: &Attempt,
+        place: u64,
+        group: GroupId,
+        append: Append,
+    ) -> Result<Option<Committed>, Fault> {
+        let op = self.command(attempt, place, append)?;
         match self.propose(group, op).await?.result {
             Some(outcome::Result::Committed(committed)) => Ok(Some(committed)),
             _ => Ok(None),

@@ -1,20 +1,20 @@
-//! Streams a message from the body of a request, and stops one.
+//! Streams a text from the body of a request into messages, and stops a streamed message.
+
+mod received;
 
 use std::sync::Arc;
 
 use axum::Json;
-use axum::body::Body;
+use axum::body::{Body, BodyDataStream};
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
-use bytes::Bytes;
+use folkmoot_actions::streamed::StreamedMessage;
 use folkmoot_ports::streamed::{StreamPort, Writer};
-use folkmoot_wire::limits::live::{SIGNAL_INTERVAL, STREAM_SILENCE, STREAM_TEXT_MAX};
-use folkmoot_wire::limits::streamed::{JUDGE_INTERVAL, REQUEST_TIME, UNJUDGED_TIME};
+use folkmoot_wire::limits::streamed::{JUDGE_INTERVAL, UNJUDGED_TIME};
 use folkmoot_wire::proto::{Append, Kind, Streaming};
-use folkmoot_wire::{Code, UserId};
-use futures_util::stream::{Stream, StreamExt};
+use folkmoot_wire::{Code, GroupId, UserId};
 use serde::{Deserialize, Serialize};
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{Instant, sleep};
 use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -23,6 +23,7 @@ use crate::arguments::{Params, Place};
 use crate::attempt::{Attempt, number};
 use crate::messages::{Author, edit, message, only_text, with_bot};
 use crate::{Api, Application, Failure};
+use received::{FULL_MIN, Received};
 
 /// The text of a message before its first piece.
 const PLACEHOLDER: &str = "…";
@@ -48,28 +49,31 @@ pub(crate) struct NewStream {
     thread: Option<u64>,
 }
 
-/// A streamed message that has ended.
+/// A streamed text that has ended.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Streamed {
-    /// The number of the message in the group.
+    /// The number of its first message in the group.
     seq: u64,
+    /// The numbers of all its messages. A text of more than 60 KiB has several.
+    seqs: Vec<u64>,
     /// `finished`, or `stopped` if somebody has stopped or recalled it.
     streaming: String,
 }
 
 /// Stream a message
 ///
-/// The body is plain text in UTF-8, at most 60 KiB. Send it in chunks: members see it grow. The
-/// answer comes at the end of the body, or as soon as somebody stops the message. After an error, a
-/// lost connection, a minute without text or 15 minutes in all, the message is marked as interrupted.
-/// Revoking the key, and disabling or banning the user, are such errors.
+/// The body is plain text in UTF-8, at most 1 MiB. Send it in chunks: members see it grow. After 60
+/// KiB, it continues in a next message. The answer comes at the end of the body, or as soon as
+/// somebody stops the message. After an error, a lost connection or an hour without text, the
+/// message is marked as interrupted. Revoking the key, and disabling or banning the user, are such
+/// errors.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/streamed-messages",
     request_body(content = String, content_type = "text/plain"),
     params(
         ("group" = String, Path, description = "The id of the group"),
         NewStream,
-        ("Idempotency-Key" = Option<String>, Header, description = "A repeated request with the same key writes the same message from its beginning, unless that is finished or stopped"),
+        ("Idempotency-Key" = Option<String>, Header, description = "A repeated request with the same key writes the same message from its beginning, unless that is finished or stopped. Of a long text, it writes the last message"),
     ),
     responses((status = 201, body = Streamed, description = "The message has ended")),
 )]
@@ -84,57 +88,127 @@ async fn stream_message(
     let author = Author { user: new.user };
     let sender = api.author(&attempt.application, &author).await?;
     let sender = with_bot(sender, new.bot.as_deref())?;
-    let placeholder = Append {
-        kind: Streaming::Writing.append_kind(Kind::Message as i32),
-        streaming: Streaming::Writing as i32,
-        reply_to: new.reply_to.unwrap_or_default(),
-        thread: new.thread.unwrap_or_default(),
-        ..message(sender.clone(), PLACEHOLDER)
-    };
-    let committed = api.act(&attempt, group, placeholder).await?;
-    let seq = committed.ok_or(Code::Internal)?.seq;
-    // A retry may send a different text, so only the placeholder message uses the idempotency key.
-    let attempt = attempt.without_key();
-    let mut writing = Writing {
-        streams: api.signals.streams(),
-        writer: Writer {
-            group,
-            seq,
-            user: UserId::from_slice(&sender.sender).ok(),
-            session: number(&attempt.unique(&api)),
+    let text = StreamedText {
+        api: &api,
+        attempt: &attempt,
+        author: &author,
+        group,
+        placeholder: Append {
+            kind: Streaming::Writing.append_kind(Kind::Message as i32),
+            streaming: Streaming::Writing as i32,
+            reply_to: new.reply_to.unwrap_or_default(),
+            thread: new.thread.unwrap_or_default(),
+            ..message(sender.clone(), PLACEHOLDER)
         },
-        has_ended: false,
+        sender,
     };
-    if let Some(user) = writing.writer.user {
-        api.signals.stop_typing(group, user);
-    }
-    let end = tokio::select! {
+    tokio::select! {
         biased;
         failure = until_refused(&api, &attempt.application, &author) => Err(failure),
-        end = writing.pass_on(body.into_data_stream()) => end,
-    };
-    let state = match end? {
-        End::Early(state) => state,
-        End::Text(text) => {
-            // The user may have been disabled meanwhile.
-            api.author(&attempt.application, &author).await?;
-            let finish = Append {
-                kind: Streaming::Finished.append_kind(Kind::Edit as i32),
-                streaming: Streaming::Finished as i32,
-                ..edit(sender, seq, &only_text(text))
-            };
-            match api.act(&attempt, group, finish).await {
-                Ok(_) => Streaming::Finished,
-                Err(fault) if matches!(fault.code, Code::Conflict | Code::TargetNotFound) => {
-                    Streaming::Stopped
-                }
-                Err(fault) => return Err(fault.into()),
+        streamed = text.write(body) => Ok((StatusCode::CREATED, Json(streamed?))),
+    }
+}
+
+/// What the messages of one request have in common.
+struct StreamedText<'a> {
+    api: &'a Api,
+    attempt: &'a Attempt,
+    author: &'a Author,
+    group: GroupId,
+    sender: Append,
+    /// The first entry of each message.
+    placeholder: Append,
+}
+
+impl StreamedText<'_> {
+    /// Writes one message after the other, until the body ends or somebody stops a message.
+    async fn write(&self, body: Body) -> Result<Streamed, Failure> {
+        let (mut received, mut seqs) = (Received::new(body.into_data_stream()), Vec::new());
+        loop {
+            let (place, placeholder) = (seqs.len() as u64, self.placeholder.clone());
+            let begun = self
+                .api
+                .act_at(self.attempt, place, self.group, placeholder);
+            let seq = begun.await?.ok_or(Code::Internal)?.seq;
+            seqs.push(seq);
+            if let Some(state) = self.write_message(seq, &mut received).await? {
+                return Ok(Streamed {
+                    seq: seqs[0],
+                    seqs,
+                    streaming: state.name().unwrap_or_default().to_owned(),
+                });
             }
         }
-    };
-    writing.end();
-    let streaming = state.name().unwrap_or_default().to_owned();
-    Ok((StatusCode::CREATED, Json(Streamed { seq, streaming })))
+    }
+
+    /// Writes the message `seq`. Returns how the text has ended, or `None` if it continues in a next
+    /// message.
+    async fn write_message(
+        &self,
+        seq: u64,
+        received: &mut Received<BodyDataStream>,
+    ) -> Result<Option<Streaming>, Failure> {
+        // A retry may send a different text, so only the placeholders use the idempotency key.
+        let (api, attempt) = (self.api, self.attempt.clone().without_key());
+        let mut writing = Writing {
+            streams: api.signals.streams(),
+            writer: Writer {
+                group: self.group,
+                seq,
+                user: UserId::from_slice(&self.sender.sender).ok(),
+                session: number(&attempt.unique(api)),
+            },
+            has_ended: false,
+        };
+        if let Some(user) = writing.writer.user {
+            api.signals.stop_typing(self.group, user);
+        }
+        let end = match writing.pass_on(received).await? {
+            End::Early(Streaming::Finished) => {
+                let stored = StreamedMessage::read(&*api.cluster_port, self.group, seq, 0);
+                let stored = stored.await?.content.text;
+                let continues = stored.len() >= FULL_MIN && received.skip(&stored).await?;
+                (!continues).then_some(Streaming::Finished)
+            }
+            End::Early(state) => Some(state),
+            End::Last(text) => Some(self.finish(&attempt, seq, text).await?),
+            End::Full(text) => {
+                received.drop_first(text.len());
+                let state = self.finish(&attempt, seq, text).await?;
+                (state != Streaming::Finished).then_some(state)
+            }
+        };
+        writing.end();
+        Ok(end)
+    }
+
+    /// Stores the whole text of a message. Returns `Stopped` if somebody has ended it first.
+    async fn finish(
+        &self,
+        attempt: &Attempt,
+        seq: u64,
+        text: String,
+    ) -> Result<Streaming, Failure> {
+        // The user may have been disabled meanwhile.
+        self.api.author(&attempt.application, self.author).await?;
+        // A message needs a text.
+        let text = match text.trim().is_empty() {
+            true => PLACEHOLDER.to_owned(),
+            false => text,
+        };
+        let finish = Append {
+            kind: Streaming::Finished.append_kind(Kind::Edit as i32),
+            streaming: Streaming::Finished as i32,
+            ..edit(self.sender.clone(), seq, &only_text(text))
+        };
+        match self.api.act(attempt, self.group, finish).await {
+            Ok(_) => Ok(Streaming::Finished),
+            Err(fault) if matches!(fault.code, Code::Conflict | Code::TargetNotFound) => {
+                Ok(Streaming::Stopped)
+            }
+            Err(fault) => Err(fault.into()),
+        }
+    }
 }
 
 /// Returns once the user in whose name the application writes is disabled, or could not be checked
@@ -176,10 +250,12 @@ async fn stop_message(
     Ok(StatusCode::NO_CONTENT)
 }
 
-#[derive(Debug, PartialEq)]
+/// Why a message gets no more pieces.
 enum End {
-    /// The whole body.
-    Text(String),
+    /// The body has ended with this text.
+    Last(String),
+    /// This text fills the message, and more follows.
+    Full(String),
     /// The message has ended before the body, with this state.
     Early(Streaming),
 }
@@ -203,20 +279,22 @@ impl Writing<'_> {
         self.has_ended = true;
     }
 
-    /// Forwards the received text to the edge a few times a second, until the body or the message
-    /// ends.
-    async fn pass_on<E>(
-        &self,
-        mut chunks: impl Stream<Item = Result<Bytes, E>> + Unpin,
-    ) -> Result<End, Failure> {
-        let (mut received, mut taken) = (Received::new(), 0);
-        let mut is_complete: Result<bool, Failure> = Ok(false);
+    /// Forwards the received text to the edge a few times a second, until the body ends, or the
+    /// message ends or is full. Empty pieces keep the message open while the writer thinks.
+    async fn pass_on(&self, received: &mut Received<BodyDataStream>) -> Result<End, Failure> {
+        let mut taken = 0;
         loop {
             let text = received.text();
-            if is_complete == Ok(true) {
-                return Ok(End::Text(text.to_owned()));
-            }
-            let rest = text.get(taken..).unwrap_or_default();
+            let end = match received.full_message() {
+                Some(full) => Some(End::Full(full.to_owned())),
+                None if received.is_complete == Ok(true) => Some(End::Last(text.to_owned())),
+                None => None,
+            };
+            let rest = match end {
+                // Only ask for the state, because an earlier request may have finished the message.
+                Some(_) => "",
+                None => text.get(taken..).unwrap_or_default(),
+            };
             match self.streams.append_piece(self.writer, taken, rest).await {
                 Ok(appended) if appended.streaming().is_open() => taken = appended.length as usize,
                 Ok(appended) => return Ok(End::Early(appended.streaming())),
@@ -225,72 +303,13 @@ impl Writing<'_> {
                 Err(fault) if fault.code.temporary() && fault.code != Code::Muted => {}
                 Err(fault) => return Err(fault.into()),
             }
+            if let Some(end) = end {
+                return Ok(end);
+            }
             // Return a read error only after forwarding, so that the interrupted message keeps the
             // text that came before the error.
-            is_complete?;
-            is_complete = received.read(&mut chunks).await;
+            received.is_complete.clone()?;
+            received.read().await;
         }
     }
 }
-
-/// The body of a request so far.
-struct Received {
-    bytes: Vec<u8>,
-    began: Instant,
-    last_chunk: Instant,
-}
-
-impl Received {
-    fn new() -> Self {
-        let now = Instant::now();
-        Self {
-            bytes: Vec::new(),
-            began: now,
-            last_chunk: now,
-        }
-    }
-
-    /// Returns the text received so far, without an incomplete UTF-8 character at its end.
-    fn text(&self) -> &str {
-        let first = self.bytes.utf8_chunks().next();
-        first.map_or("", |first| first.valid())
-    }
-
-    /// Reads chunks of the body for one `SIGNAL_INTERVAL`. Returns whether the body is complete.
-    async fn read<E>(
-        &mut self,
-        chunks: &mut (impl Stream<Item = Result<Bytes, E>> + Unpin),
-    ) -> Result<bool, Failure> {
-        let until = Instant::now() + SIGNAL_INTERVAL;
-        let is_complete = loop {
-            let chunk = match timeout_at(until, chunks.next()).await {
-                Ok(Some(Ok(chunk))) => chunk,
-                Ok(Some(Err(_))) => return Err(Failure::invalid("the body broke off")),
-                Ok(None) => break true,
-                Err(_) => break false,
-            };
-            if self.bytes.len() + chunk.len() > STREAM_TEXT_MAX {
-                let why = format!("a streamed message can have at most {STREAM_TEXT_MAX} bytes");
-                return Err(Failure::new(Code::TooLarge, why));
-            }
-            self.bytes.extend_from_slice(&chunk);
-            self.last_chunk = Instant::now();
-        };
-        if let Err(error) = std::str::from_utf8(&self.bytes)
-            && (is_complete || error.error_len().is_some())
-        {
-            let why = format!("the body is not UTF-8 at byte {}", error.valid_up_to());
-            return Err(Failure::new(Code::NotUtf8, why));
-        }
-        let why = match is_complete {
-            true if self.text().trim().is_empty() => "the body must not be empty",
-            false if self.last_chunk.elapsed() >= STREAM_SILENCE => "no text came for a minute",
-            false if self.began.elapsed() >= REQUEST_TIME => "the request has taken too long",
-            _ => return Ok(is_complete),
-        };
-        Err(Failure::invalid(why))
-    }
-}
-
-#[cfg(test)]
-mod tests;

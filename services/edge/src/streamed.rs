@@ -14,6 +14,7 @@ use folkmoot_actions::watching::group_of;
 use folkmoot_ports::moderation::Screened;
 use folkmoot_ports::streamed::Writer;
 use folkmoot_wire::limits::live::{STREAM_SILENCE, STREAM_TEXT_MAX};
+use folkmoot_wire::limits::streamed::SAVE_DIVISOR;
 use folkmoot_wire::proto::{Appended, GetMessages, Role, StreamPiece, Streaming, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
@@ -28,6 +29,11 @@ use crate::state::streams::{SharedStream, Stream, key_of};
 /// How long a check of the writer's rights and of the message's state stays valid.
 const CHECK_INTERVAL: Duration = Duration::from_millis(500);
 
+/// Age of a message's latest entry, in milliseconds, at which the edge stores another one for a
+/// writer without new text. It leaves time for a change of leaders before the home would interrupt
+/// the message, and comes before the interruption by an edge that the writer has left.
+const RENEWAL_MS: u64 = STREAM_SILENCE.as_millis() as u64 / 2;
+
 /// A piece of text that a writer sends.
 #[derive(Clone, Copy)]
 pub(crate) struct Piece<'a> {
@@ -40,7 +46,7 @@ pub(crate) struct Piece<'a> {
 }
 
 /// Adds a piece to a streamed message, and returns the message's state and the offset at which the
-/// writer must continue. A piece without text only queries the state.
+/// writer must continue. A piece without text queries the state, and shows that the writer is alive.
 pub(crate) async fn append(
     core: &Arc<Core>,
     writer: Writer,
@@ -50,8 +56,7 @@ pub(crate) async fn append(
         let detail = format!("a streamed message can have at most {STREAM_TEXT_MAX} bytes");
         return Err(Fault::new(Code::TooLarge, detail));
     }
-    // Echo the writer's offset, so that it does not resend its text. A resend would keep a silent
-    // writer's message going.
+    // Echo the writer's offset, so that it does not resend its text.
     let unchanged = |state| appended(piece.offset, state);
     let shared = match core.streams.get(key_of(writer)) {
         Some(shared) => {
@@ -61,8 +66,7 @@ pub(crate) async fn append(
         None => {
             let visible_from = check_or_interrupt(core, writer).await?;
             let stored = read_own(core, writer, visible_from).await?;
-            let resumes = stored.state == Streaming::Interrupted && !piece.text.is_empty();
-            if stored.state != Streaming::Writing && !resumes {
+            if !stored.state.is_open() {
                 return Ok(unchanged(stored.state));
             }
             open(core, writer, stored, piece.subject)?
@@ -78,8 +82,11 @@ pub(crate) async fn append(
         return Err(fault);
     }
     let is_same_session = stream.session == writer.session;
-    if piece.text.is_empty() && (!is_same_session || state == Streaming::Interrupted) {
-        return Ok(unchanged(state));
+    if piece.text.is_empty() {
+        keep_open(core, piece, &mut stream)?;
+        if !is_same_session || state == Streaming::Interrupted {
+            return Ok(unchanged(state));
+        }
     }
     // Another session may have written another text meanwhile, through another edge.
     let mut length = if is_same_session {
@@ -238,11 +245,6 @@ async fn refresh(core: &Arc<Core>, writer: Writer, shared: &SharedStream) -> Res
         let stored = read_own(core, writer, visible_from).await?;
         let mut stream = shared.lock();
         if stored.latest >= stream.stored.latest {
-            // The writer continues through another edge, so silence at this edge must not interrupt
-            // the message.
-            if !stream.text.starts_with(&stored.content.text) {
-                stream.interrupt_at = now + STREAM_SILENCE;
-            }
             stream.stored = stored;
         }
     }
@@ -266,13 +268,7 @@ fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> R
         Some(service) if writer.user.is_some() => service.screen_unfinished(writer.group, &text)?,
         _ => Screened::whole(&text),
     };
-    let now = Instant::now();
-    if let Some(quota) = piece.quota
-        && let Err(wait) = quota.may_store(new_bytes + stream.owed, now)
-    {
-        let fault = Fault::new(Code::TooManyRequests, "the daily amount of messages");
-        return Err(fault.retry_after(wait.as_millis() as u64 + 1));
-    }
+    charge(piece, new_bytes, stream)?;
     if stream.passed == 0 || !text.starts_with(&stream.text[..stream.passed]) {
         stream.revision = core.cluster_port.stamp()?.as_u64();
         (stream.passed, stream.published) = (0, 0);
@@ -280,8 +276,37 @@ fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> R
     stream.passed = stream.passed.max(screened.passed);
     stream.needs_check = screened.needs_check;
     (stream.text, stream.session) = (text, writer.session);
-    (stream.owed, stream.interrupt_at) = (0, now + STREAM_SILENCE);
+    stream.interrupt_at = Instant::now() + STREAM_SILENCE;
     stream.schedule_save();
+    Ok(())
+}
+
+/// Postpones the interruption of a message whose writer has no new text. Asks for an entry if the
+/// log says that the message is interrupted, or if the home would soon interrupt it.
+fn keep_open(core: &Core, piece: Piece<'_>, stream: &mut Stream) -> Result<(), Fault> {
+    let age_ms = (core.cluster_port.wall_ms()).saturating_sub(stream.stored.latest_ms);
+    let is_due = stream.stored.state == Streaming::Interrupted || age_ms >= RENEWAL_MS;
+    if is_due && !stream.needs_entry {
+        charge(
+            piece,
+            stream.stored.content.text.len() / SAVE_DIVISOR,
+            stream,
+        )?;
+        stream.needs_entry = true;
+    }
+    stream.interrupt_at = Instant::now() + STREAM_SILENCE;
+    Ok(())
+}
+
+/// Charges the writer's quota for `new_bytes` and for the earlier saves.
+fn charge(piece: Piece<'_>, new_bytes: usize, stream: &mut Stream) -> Result<(), Fault> {
+    if let Some(quota) = piece.quota
+        && let Err(wait) = quota.may_store(new_bytes + stream.owed, Instant::now())
+    {
+        let fault = Fault::new(Code::TooManyRequests, "the daily amount of messages");
+        return Err(fault.retry_after(wait.as_millis() as u64 + 1));
+    }
+    stream.owed = 0;
     Ok(())
 }
 

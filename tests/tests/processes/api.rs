@@ -164,6 +164,7 @@ fn an_application_takes_part_in_conversations() {
         watching::the_token_of_a_visitor_opens_only_the_files_of_its_group(node, shop).await;
         watching::events_do_not_fill_the_first_page(shop).await;
         streamed::an_answer_is_interrupted_repeated_and_stopped(shop).await;
+        streamed::a_long_answer_continues_in_further_messages_also_when_repeated(shop).await;
         streamed::an_answer_ends_with_its_key_and_with_its_user(node, shop).await;
     });
 }

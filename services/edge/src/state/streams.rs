@@ -44,9 +44,13 @@ pub(crate) struct Stream {
     pub(crate) owed: usize,
     /// When the text is next saved to the log. `None`: no piece has arrived since the last save.
     pub(crate) save_at: Option<Instant>,
+    /// Whether the log needs an entry that says that the message is being written, even without new
+    /// text.
+    pub(crate) needs_entry: bool,
     /// When the writer's rights and the state of the message are read again.
     pub(crate) check_at: Instant,
-    /// When the message is marked as interrupted, unless another piece arrives first.
+    /// When the message is marked as interrupted, unless another piece arrives first, even an
+    /// empty one.
     pub(crate) interrupt_at: Instant,
 }
 
@@ -66,6 +70,7 @@ impl Stream {
             refusal: None,
             owed: 0,
             save_at: None,
+            needs_entry: false,
             check_at: now,
             interrupt_at: now + STREAM_SILENCE,
         }

@@ -1,5 +1,5 @@
 //! Periodically saves the text of a streamed message to the log, and interrupts the message when
-//! its writer is silent.
+//! its writer is gone.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -63,7 +63,8 @@ struct Step {
     stored: StreamedMessage,
     state: Streaming,
     subject: String,
-    text: String,
+    /// `None`: the message keeps its stored text.
+    text: Option<String>,
 }
 
 /// Starts the task that saves and interrupts a stream. The task outlives the writer's session.
@@ -95,11 +96,12 @@ async fn run(core: &Core, key: StreamKey, shared: &SharedStream) {
         };
         if step.state == Streaming::Interrupted {
             // If this fails, the home interrupts the message a little later.
-            _ = edit.end_with(core, &step.text).await;
+            _ = edit.end_with(core, &step.text.unwrap_or_default()).await;
             return;
         }
-        let saved = edit.propose(core, Some(&step.text)).await;
-        if !note_save(&mut shared.lock(), step.text, saved) {
+        let now_ms = core.cluster_port.wall_ms();
+        let saved = edit.propose(core, step.text.as_deref()).await;
+        if !note_save(&mut shared.lock(), step.text, now_ms, saved) {
             return;
         }
     }
@@ -108,7 +110,7 @@ async fn run(core: &Core, key: StreamKey, shared: &SharedStream) {
 /// Returns the interruption or the save that is due, if any. A save clears the stream's `save_at`.
 fn due_step(stream: &mut Stream, now: Instant) -> Option<Step> {
     let (state, text) = if now >= stream.interrupt_at {
-        (Streaming::Interrupted, stream.text.clone())
+        (Streaming::Interrupted, Some(stream.text.clone()))
     } else {
         // Save at once on resuming: viewers show no pieces until the log says again that the
         // message is being written.
@@ -116,11 +118,15 @@ fn due_step(stream: &mut Stream, now: Instant) -> Option<Step> {
         let passed = &stream.text[..stream.passed];
         let is_new = resumes || passed != stream.stored.content.text;
         let is_due = stream.save_at.is_some_and(|at| resumes || now >= at);
-        if !is_new || !is_due || passed.trim().is_empty() {
+        let needs_entry = std::mem::take(&mut stream.needs_entry);
+        if is_new && is_due && !passed.trim().is_empty() {
+            stream.save_at = None;
+            (Streaming::Writing, Some(passed.to_owned()))
+        } else if needs_entry {
+            (Streaming::Writing, None)
+        } else {
             return None;
         }
-        stream.save_at = None;
-        (Streaming::Writing, passed.to_owned())
     };
     Some(Step {
         stored: stream.stored.clone(),
@@ -130,15 +136,24 @@ fn due_step(stream: &mut Stream, now: Instant) -> Option<Step> {
     })
 }
 
-/// Records the result of a save in the stream. Returns whether the stream continues.
-fn note_save(stream: &mut Stream, text: String, saved: Result<u64, Fault>) -> bool {
+/// Records the result of a save that began at `time_ms`. Returns whether the stream continues.
+fn note_save(
+    stream: &mut Stream,
+    text: Option<String>,
+    time_ms: u64,
+    saved: Result<u64, Fault>,
+) -> bool {
     match saved {
         Ok(seq) => {
-            stream.owed += text.len() / SAVE_DIVISOR;
             let stored = &mut stream.stored;
+            stream.owed += text.as_ref().map_or(0, String::len) / SAVE_DIVISOR;
+            stream.needs_entry = false;
             if seq > stored.latest {
                 (stored.latest, stored.state) = (seq, Streaming::Writing);
-                (stored.content.text, stored.content.fallback) = (text, false);
+                stored.latest_ms = time_ms;
+                if let Some(text) = text {
+                    (stored.content.text, stored.content.fallback) = (text, false);
+                }
             }
         }
         // The message has ended, or another edge writes it.

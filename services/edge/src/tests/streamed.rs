@@ -142,6 +142,16 @@ impl Chat {
             self.bot.call(poll).await;
         }
     }
+
+    /// Like `wait`, but the writer shows no sign of life.
+    async fn wait_without_pieces(&mut self, seconds: u32) {
+        for _ in 0..seconds {
+            sleep(Duration::from_secs(1)).await;
+            let get = self.get_text();
+            self.ann.call(get.clone()).await;
+            self.bot.call(get).await;
+        }
+    }
 }
 
 #[tokio::test(start_paused = true)]
@@ -206,33 +216,64 @@ async fn offsets_repair_repetitions_gaps_and_a_change_of_the_session() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_silent_writer_is_interrupted_once_and_can_continue() {
+async fn a_writer_that_only_asks_stays_alive_with_few_entries_and_can_be_stopped() {
     let mut chat = Chat::new().await;
+    chat.wait(140).await;
+    assert_eq!(chat.edits(), vec![(Writing, "…".to_owned()); 4]);
     chat.append(0, "Because").await.unwrap();
-    chat.wait(65).await;
-    assert_eq!(chat.append(7, "").await, Ok((7, Interrupted)));
-    assert_eq!(chat.append(7, " so").await, Ok((0, Interrupted)));
-    chat.append(0, "Because so").await.unwrap();
-    chat.wait(2).await;
-    let expected = [
-        (Writing, "Because"),
-        (Interrupted, "Because"),
-        (Writing, "Because so"),
-    ];
-    let expected = expected.map(|(state, text)| (state, text.to_owned()));
-    assert_eq!(chat.edits(), expected);
-    assert_eq!(chat.finish("Because so.").await, Ok(()));
+    chat.bot = Client::connect(&chat.world, "bot").await;
+    chat.wait(120).await;
+    assert_eq!(chat.edits()[4..], vec![(Writing, "Because".to_owned()); 4]);
+    // The home has no reason to interrupt the message either.
+    let now_ms = chat.world.wall_ms();
+    let overdue = dues(&*chat.world.store, ShardId(1), (0, now_ms), 10).unwrap();
+    assert!(!overdue.iter().any(|due| due.task.interrupts));
+    let stop = chat.stop();
+    assert_matches!(chat.ann.call(stop).await, Body::Ok(_));
+    assert_eq!(chat.append(7, "").await, Ok((7, Stopped)));
 }
 
 #[tokio::test(start_paused = true)]
-async fn an_idle_session_does_not_interrupt_the_writer_at_another_edge() {
+async fn the_entries_that_keep_a_message_open_count_against_the_quota() {
+    let mut options = EdgeOptions::default();
+    options.user_limits.daily.bytes = 32_000;
+    let mut chat = Chat::with(options).await;
+    chat.append(0, &"x".repeat(24_000)).await.unwrap();
+    chat.wait(300).await;
+    let states = Vec::from_iter(chat.edits().into_iter().map(|(state, _)| state));
+    assert_eq!(states, [Writing, Writing, Interrupted]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_absent_writer_is_interrupted_once_and_continues_with_or_without_text() {
+    for (returns_with, text) in [("Because so", "Because so"), ("", "Because")] {
+        let mut chat = Chat::new().await;
+        chat.append(0, "Because").await.unwrap();
+        chat.wait_without_pieces(65).await;
+        assert_eq!(chat.append(7, " so").await, Ok((0, Interrupted)));
+        chat.append(0, returns_with).await.unwrap();
+        chat.wait(2).await;
+        let expected = [
+            (Writing, "Because"),
+            (Interrupted, "Because"),
+            (Writing, text),
+        ];
+        let expected = expected.map(|(state, text)| (state, text.to_owned()));
+        assert_eq!(chat.edits(), expected);
+        assert_eq!(chat.finish("Because so.").await, Ok(()));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_edge_that_the_writer_has_left_does_not_interrupt_it_at_another_edge() {
     let mut chat = Chat::new().await;
-    chat.wait(40).await;
+    chat.wait(1).await;
+    chat.wait_without_pieces(40).await;
     let stored = StreamedMessage::read(&*chat.world, chat.group, chat.seq, 0).await;
     let stored = stored.unwrap();
     let save = stored.edit(&*chat.world, Writing, Some("Because"), None);
     chat.world.propose(chat.group, save.unwrap()).await.unwrap();
-    chat.wait(40).await;
+    chat.wait_without_pieces(40).await;
     assert_eq!(chat.edits(), [(Writing, "Because".to_owned())]);
 }
 

@@ -30,8 +30,8 @@ impl Upload {
         Self { chunks, response }
     }
 
-    fn write(&self, chunk: &'static [u8]) {
-        let sent = self.chunks.send(Ok(Bytes::from_static(chunk)));
+    fn write(&self, chunk: &[u8]) {
+        let sent = self.chunks.send(Ok(Bytes::copy_from_slice(chunk)));
         sent.expect("an open request");
     }
 }
@@ -83,7 +83,7 @@ pub(super) async fn an_answer_is_interrupted_repeated_and_stopped(shop: &App) {
     again.write(b"Yes: \xf0\x9f");
     again.write(b"\x8d\xb5");
     drop(again.chunks);
-    let finished = json!({ "seq": question + 1, "streaming": "finished" });
+    let finished = json!({ "seq": question + 1, "seqs": [question + 1], "streaming": "finished" });
     assert_eq!(answer_of(again.response).await, (201, finished));
     let whole = reaches(shop, &message, "finished", "Yes: 🍵").await;
     assert_eq!(
@@ -97,7 +97,47 @@ pub(super) async fn an_answer_is_interrupted_repeated_and_stopped(shop: &App) {
     let by_reader = shop.post(&stop("reader"), Value::Null).await;
     assert_eq!(refused(by_reader), (403, "forbidden".to_owned()));
     assert_eq!(shop.post(&stop("asker"), Value::Null).await.0, 204);
-    let stopped = json!({ "seq": seq, "streaming": "stopped" });
+    let stopped = json!({ "seq": seq, "seqs": [seq], "streaming": "stopped" });
+    assert_eq!(answer_of(endless.response).await, (201, stopped));
+}
+
+pub(super) async fn a_long_answer_continues_in_further_messages_also_when_repeated(shop: &App) {
+    let new = json!({ "name": "reports", "members": ["sub:asker"] });
+    let group = format!("/v1/groups/{}", id(shop.post("/v1/groups", new).await));
+    let ask = format!("{group}/messages?as=sub:asker");
+    let question = shop.post(&ask, json!({ "text": "all?" })).await.1["seq"].clone();
+    let path = format!("{group}/streamed-messages?reply_to={question}");
+    let whole = String::from_iter((0..9_000).map(|line| format!("строка {line}\n")));
+
+    let broken = Upload::begin(shop, &path, "long");
+    broken.write(&whole.as_bytes()[..whole.floor_char_boundary(70_000)]);
+    broken.write(b"\xff");
+    assert_eq!(answer_of(broken.response).await.0, 400);
+    next_with(shop, &group, 1, "interrupted").await;
+    for _ in 0..2 {
+        let again = Upload::begin(shop, &path, "long");
+        again.write(whole.as_bytes());
+        drop(again.chunks);
+        let (status, answer) = answer_of(again.response).await;
+        assert_eq!((status, &answer["streaming"]), (201, &json!("finished")));
+        let list = format!("{group}/messages?after={question}");
+        let page = shop.get(&list).await.1;
+        let parts = page["entries"].as_array().expect("entries");
+        let all = |field: &str| Vec::from_iter(parts.iter().map(|part| part[field].clone()));
+        assert_eq!(json!(all("seq")), answer["seqs"]);
+        assert_eq!(all("streaming"), ["finished"; 3]);
+        assert_eq!(all("reply_to"), vec![question.clone(); 3]);
+        let texts = Vec::from_iter(parts.iter().filter_map(|part| part["text"].as_str()));
+        assert!(texts.concat() == whole && texts.iter().all(|text| text.ends_with('\n')));
+    }
+
+    let endless = Upload::begin(shop, &path, "endless");
+    let first = next_with(shop, &group, 1, "writing").await;
+    endless.write(&whole.as_bytes()[..70_000]);
+    let second = next_with(shop, &group, first, "writing").await;
+    let stop = format!("{group}/messages/{second}/stop?as=sub:asker");
+    assert_eq!(shop.post(&stop, Value::Null).await.0, 204);
+    let stopped = json!({ "seq": first, "seqs": [first, second], "streaming": "stopped" });
     assert_eq!(answer_of(endless.response).await, (201, stopped));
 }
 

@@ -1,0 +1,122 @@
+//! The body of a request that streams a text, and its division into messages.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use folkmoot_wire::Code;
+use folkmoot_wire::limits::live::{SIGNAL_INTERVAL, STREAM_TEXT_MAX};
+use futures_util::stream::{Stream, StreamExt};
+use tokio::time::{Instant, timeout_at};
+
+use crate::Failure;
+
+/// Maximum size of a body, in bytes. Beyond it: `too_large`, and the last message is interrupted.
+const BODY_MAX: usize = 1024 * 1024;
+/// Maximum time without text. Beyond it: `invalid`, and the last message is interrupted.
+const SILENCE_MAX: Duration = Duration::from_hours(1);
+/// Minimum size of a message whose text continues in a next one, in bytes.
+pub(super) const FULL_MIN: usize = STREAM_TEXT_MAX - 1024;
+
+/// The part of a body that has arrived, and that no finished message has yet.
+pub(super) struct Received<Chunks> {
+    chunks: Chunks,
+    bytes: Vec<u8>,
+    /// Number of earlier bytes, which are in finished messages.
+    dropped: usize,
+    last_chunk: Instant,
+    /// Whether the body is complete, or why it cannot be.
+    pub(super) is_complete: Result<bool, Failure>,
+}
+
+impl<E, Chunks: Stream<Item = Result<Bytes, E>> + Unpin> Received<Chunks> {
+    pub(super) fn new(chunks: Chunks) -> Self {
+        Self {
+            chunks,
+            bytes: Vec::new(),
+            dropped: 0,
+            last_chunk: Instant::now(),
+            is_complete: Ok(false),
+        }
+    }
+
+    /// Returns the text, without an incomplete UTF-8 character at its end.
+    pub(super) fn text(&self) -> &str {
+        let first = self.bytes.utf8_chunks().next();
+        first.map_or("", |first| first.valid())
+    }
+
+    /// If the text is too long for one message, returns the part that fills one. That ends after a
+    /// line or a word if it can, and leaves more than white space for the next message.
+    pub(super) fn full_message(&self) -> Option<&str> {
+        let text = Some(self.text()).filter(|text| text.len() > STREAM_TEXT_MAX)?;
+        let start = text.ceil_char_boundary(FULL_MIN);
+        let tail = text[start..text.floor_char_boundary(STREAM_TEXT_MAX)].trim_end();
+        let after_break = tail
+            .rfind('\n')
+            .or_else(|| tail.rfind(' '))
+            .map(|at| at + 1);
+        let last_character = tail.floor_char_boundary(tail.len().saturating_sub(1));
+        Some(&text[..start + after_break.unwrap_or(last_character)])
+    }
+
+    /// Forgets the first `length` bytes of the text, which a finished message has.
+    pub(super) fn drop_first(&mut self, length: usize) {
+        self.bytes.drain(..length);
+        self.dropped += length;
+    }
+
+    /// Skips the text of a message that an earlier request has finished, if the body repeats it.
+    /// Returns whether any text is left for a next message.
+    pub(super) async fn skip(&mut self, stored: &str) -> Result<bool, Failure> {
+        while stored.starts_with(self.text()) {
+            if self.is_complete.clone()? {
+                return Ok(false);
+            }
+            self.read().await;
+        }
+        if self.text().starts_with(stored) {
+            self.drop_first(stored.len());
+        }
+        Ok(true)
+    }
+
+    /// Reads chunks of the body for one `SIGNAL_INTERVAL`.
+    pub(super) async fn read(&mut self) {
+        self.is_complete = self.read_chunks().await;
+    }
+
+    async fn read_chunks(&mut self) -> Result<bool, Failure> {
+        let until = Instant::now() + SIGNAL_INTERVAL;
+        let is_complete = loop {
+            let chunk = match timeout_at(until, self.chunks.next()).await {
+                Ok(Some(Ok(chunk))) => chunk,
+                Ok(Some(Err(_))) => return Err(Failure::invalid("the body broke off")),
+                Ok(None) => break true,
+                Err(_) => break false,
+            };
+            if self.dropped + self.bytes.len() + chunk.len() > BODY_MAX {
+                let why = format!("a streamed text can have at most {BODY_MAX} bytes");
+                return Err(Failure::new(Code::TooLarge, why));
+            }
+            self.bytes.extend_from_slice(&chunk);
+            self.last_chunk = Instant::now();
+        };
+        if let Err(error) = std::str::from_utf8(&self.bytes)
+            && (is_complete || error.error_len().is_some())
+        {
+            let at = self.dropped + error.valid_up_to();
+            let why = format!("the body is not UTF-8 at byte {at}");
+            return Err(Failure::new(Code::NotUtf8, why));
+        }
+        let is_empty = self.dropped == 0 && self.text().trim().is_empty();
+        let why = match is_complete {
+            true if is_empty => "the body must not be empty",
+            false if self.last_chunk.elapsed() >= SILENCE_MAX => "no text came for an hour",
+            _ => return Ok(is_complete),
+        };
+        Err(Failure::invalid(why))
+    }
+}
+
+#[cfg(test)]
+mod tests;
