@@ -2907,7 +2907,7 @@ private fun readSticker(fields: List<Datum>, calls: Calls) = Sticker(
     readAttachment(fields[3].asItems(), calls)
 ).apply { origin = fields.getOrNull(4)?.let { Origin(calls, it) } }
 
-/** A message that is being written. After a minute without new text, it is marked as interrupted. */
+/** A message that is being written. After 60 KiB, its text continues in a next message. */
 data class StreamWriter(
     val seq: Long,
     /** Whether an earlier run has begun this message. Its `text` is then what viewers last saw. */
@@ -2923,7 +2923,7 @@ data class StreamWriter(
     }
 
     /**
-     * Adds text, up to 60 KiB in all. Await one call before the next; none waits for the network. Returns
+     * Adds text, up to 60 KiB a call. Await one call before the next; none waits for the network. Returns
      * false if the message takes no more, because it was stopped, recalled or finished.
      */
     suspend fun append(text: String): Boolean {

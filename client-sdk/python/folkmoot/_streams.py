@@ -11,7 +11,7 @@ async def write_stream(writer: StreamWriter, pieces: AsyncIterable[str]) -> bool
 
     They replace the text of an earlier run. If somebody stops or recalls the message, this cancels the iterator, also
     while it waits, and returns False. After an exception the message has not ended: end it, or it is marked as
-    interrupted after a minute.
+    interrupted a minute after you have dropped the writer.
     """
     writing = asyncio.create_task(_append_all(writer, pieces))
     stop = asyncio.create_task(writer.wait_for_stop())

@@ -1501,7 +1501,7 @@ class Sticker(_data.Kept):
 
 @dataclass(frozen=True)
 class StreamWriter(_data.Kept):
-    """A message that is being written. After a minute without new text, it is marked as interrupted."""
+    """A message that is being written. After 60 KiB, its text continues in a next message."""
     seq: int
     is_repeated: bool
     """Whether an earlier run has begun this message. Its `text` is then what viewers last saw."""
@@ -1513,7 +1513,7 @@ class StreamWriter(_data.Kept):
         return result.value
 
     async def append(self, text: str) -> bool:
-        """Adds text, up to 60 KiB in all. Await one call before the next; none waits for the network. Returns
+        """Adds text, up to 60 KiB a call. Await one call before the next; none waits for the network. Returns
         false if the message takes no more, because it was stopped, recalled or finished."""
         calls = _data.origin_of(self).calls
         result = await calls.call("StreamWriter.append", [_data.origin_of(self).datum, Datum.TEXT(value=text)])

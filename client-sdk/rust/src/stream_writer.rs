@@ -1,4 +1,7 @@
-//! Writes a streamed message, whose text viewers see grow piece by piece.
+//! Writes a streamed message, whose text viewers see grow piece by piece. A long text continues in
+//! further messages.
+
+mod draft;
 
 use std::time::Duration;
 
@@ -11,10 +14,11 @@ use folkmoot_wire::proto::{
     StreamPiece, Streaming,
 };
 use folkmoot_wire::{Code, Fault};
+use futures_util::future::BoxFuture;
 use prost::Message as _;
 use tokio::sync::{Mutex, oneshot, watch};
 use tokio::task::JoinHandle;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::core::guard;
 use crate::core::messages::Message;
@@ -22,93 +26,39 @@ use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::message::SendOptions;
 use crate::post::Post;
-use crate::receipt::Receipt;
+use crate::receipt::{Receipt, Sent};
 use crate::responses::only;
+use draft::{CUT_RANGE, Draft, Handover, Phase};
 
 /// What viewers see until the first piece.
 const PLACEHOLDER: &str = "…";
 /// The pause after sending a piece, during which text accumulates for the next piece.
 const PIECE_PAUSE: Duration = Duration::from_millis(100);
-/// Interval at which an idle writer asks whether somebody has stopped its message. Also the minimum
-/// delay before a retry after a failed piece.
+/// Interval at which an idle writer shows that it is alive, and asks whether somebody has stopped
+/// its message. Also the minimum delay before a retry after a failed piece.
 const ASK_EVERY: Duration = Duration::from_secs(1);
+/// After this time without new text, a writer stops asking, so that a forgotten message is marked
+/// as interrupted.
+const IDLE_MAX: Duration = Duration::from_hours(1);
 
-#[derive(Debug)]
-enum Phase {
-    Writing,
-    /// The edge has refused the current text.
-    Refused(ClientError),
-    /// The final edit, which stores the whole text, is being sent.
-    Ending,
-    Ended(Streaming),
-}
+/// Sends the placeholder of one message of a text, which has this many earlier messages. Returns
+/// its seq, and whether an earlier run has sent it.
+pub(crate) type Begin =
+    Box<dyn Fn(usize, SendRequest) -> BoxFuture<'static, Result<(u64, bool)>> + Send + Sync>;
 
-#[derive(Debug)]
-struct Draft {
-    text: String,
-    /// Number of bytes of `text` that the edge has confirmed.
-    sent: usize,
-    /// Number of times that the text was replaced.
-    replacements: u64,
-    phase: Phase,
-}
-
-/// The byte range of the draft's text that a request in flight carries.
-struct Piece {
-    offset: usize,
-    end: usize,
-    replacements: u64,
-}
-
-impl Draft {
-    fn is_writing(&self) -> bool {
-        matches!(self.phase, Phase::Writing)
-    }
-
-    fn has_unsent(&self) -> bool {
-        self.sent < self.text.len()
-    }
-
-    /// Returns the range and the text for the next request, or `None` unless the phase is
-    /// `Writing`. With `only_asks`, the piece is empty, and only asks for the message's state.
-    fn next_piece(&self, only_asks: bool) -> Option<(Piece, String)> {
-        let end = if only_asks {
-            self.sent
-        } else {
-            self.text.len()
-        };
-        let piece = Piece {
-            offset: self.sent,
-            end,
-            replacements: self.replacements,
-        };
-        self.is_writing()
-            .then(|| (piece, self.text[self.sent..end].to_owned()))
-    }
-
-    /// Updates the confirmed length or the phase from the edge's answer to `piece`.
-    fn answered(&mut self, piece: &Piece, answer: Result<Appended>) {
-        if !self.is_writing() {
-            return;
-        }
-        match answer.map(|answer| (answer.streaming(), answer.length as usize)) {
-            Ok((end @ (Streaming::Finished | Streaming::Stopped), _)) => {
-                self.phase = Phase::Ended(end);
-            }
-            // The answer is about an earlier text.
-            _ if piece.replacements != self.replacements => {}
-            Ok((_, length)) if length == piece.end => self.sent = length,
-            // The edge reports another length. It may be a different edge with the start of an
-            // earlier text, so send the whole text again.
-            Ok(_) => self.sent = 0,
-            Err(error) => self.phase = Phase::Refused(error),
-        }
-    }
+/// Begins the messages of one text.
+struct Messages {
+    group: Group,
+    begin: Begin,
+    placeholder: SendRequest,
+    /// The content that each final edit must repeat. Its text is the placeholder.
+    content: Content,
 }
 
 /// A message that is being written. Viewers get its text in pieces, and the log keeps it every ten
-/// seconds. A message that gets no text for a minute, also because you dropped its writer, is marked
-/// as interrupted. A newer writer of this client for the same message stops this one.
+/// seconds. After 60 KiB, the text continues in a next message. A message is marked as interrupted
+/// when its writer is dropped or disconnected for a minute, or has no new text for an hour. A newer
+/// writer of this client for the same message stops this one.
 ///
 /// ```no_run
 /// # async fn run(group: folkmoot_client::Group) -> folkmoot_client::Result<()> {
@@ -124,7 +74,6 @@ impl Draft {
 #[derive(Debug)]
 pub struct StreamWriter {
     group: Group,
-    seq: u64,
     is_repeated: bool,
     /// The content that the final edit must repeat. Its text is the placeholder.
     content: Content,
@@ -143,9 +92,12 @@ impl Group {
     /// # Errors
     /// As [`Group::send`], and in an encrypted conversation.
     pub async fn stream(&self, post: Post) -> Result<StreamWriter> {
-        let (send, content) = self.placeholder(post)?;
-        let sent = self.queue(send).await?.await?;
-        self.writer(sent.seq, content, false).await
+        let group = self.clone();
+        let begin: Begin = Box::new(move |_, send| {
+            let group = group.clone();
+            Box::pin(async move { Ok((group.queue(send).await?.await?.seq, false)) })
+        });
+        self.writer(self.placeholder(post)?, begin).await
     }
 
     /// Ends a streamed message with its text so far. Its writer, the user whom it answers and admins
@@ -159,9 +111,8 @@ impl Group {
         self.client.request(request).await
     }
 
-    /// Builds the request for the first entry of a streamed message, and returns it with its
-    /// content.
-    pub(crate) fn placeholder(&self, post: Post) -> Result<(SendRequest, Content)> {
+    /// Builds the request for the first entry of a streamed message.
+    pub(crate) fn placeholder(&self, post: Post) -> Result<SendRequest> {
         guard::refuse_if_encrypted(self.id.as_bytes(), "streamed messages")?;
         let mut send = post.request().request(self.id);
         let mut content = Content::decode(send.body.clone()).unwrap_or_default();
@@ -170,48 +121,73 @@ impl Group {
         }
         send.body = content.encode_to_vec().into();
         send.set_streaming(Streaming::Writing);
-        Ok((send, content))
+        Ok(send)
     }
 
-    /// Creates the writer of the committed message `seq`. If `is_repeated`, an earlier run began
-    /// the message, and the writer continues from its text so far.
+    /// Sends the placeholder, and creates its writer. If an earlier run began the message, the
+    /// writer continues from its text so far.
     pub(crate) async fn writer(
         &self,
-        seq: u64,
-        content: Content,
-        is_repeated: bool,
+        placeholder: SendRequest,
+        begin: Begin,
     ) -> Result<StreamWriter> {
-        if seq == 0 {
-            let detail = "the log does not have the placeholder: the home of the group is unreachable, or a bot took the text for its command";
-            return Err(Fault::new(Code::Unavailable, detail).into());
-        }
-        let (text, phase) = match is_repeated {
-            true => self.written_so_far(seq).await?,
-            false => (String::new(), Phase::Writing),
+        let given = Content::decode(placeholder.body.clone()).unwrap_or_default();
+        // An edit without files keeps those of the message.
+        let content = Content {
+            text: given.text,
+            kind: given.kind,
+            data: given.data,
+            preview: given.preview,
+            ..Content::default()
         };
-        let draft = watch::Sender::new(Draft {
-            text,
-            sent: 0,
-            replacements: 0,
-            phase,
-        });
-        let taken_over = self.client.rooms().take_over_stream(self.id, seq);
-        Ok(StreamWriter {
-            task: tokio::spawn(run(self.clone(), seq, draft.clone(), taken_over)),
+        // The encoding of the text needs a few bytes too.
+        let room = BODY_MAX.saturating_sub(content.encoded_len() + 8);
+        let mut draft = Draft::new(room.clamp(2 * CUT_RANGE, STREAM_TEXT_MAX));
+        let messages = Messages {
             group: self.clone(),
-            seq,
+            begin,
+            placeholder,
+            content: content.clone(),
+        };
+        let (first, is_repeated) = messages.begin(0).await?;
+        draft.continue_in(first);
+        let mut has_past = is_repeated;
+        while has_past {
+            let (text, phase) = self.written_so_far(draft.seq).await?;
+            let is_finished = matches!(phase, Phase::Ended(Streaming::Finished));
+            if !is_finished || text.len() + CUT_RANGE < draft.most {
+                (draft.text, draft.phase) = (text, phase);
+                break;
+            }
+            // The message is full, so the text continues in the next one.
+            draft.earlier.push_str(&text);
+            let seq;
+            (seq, has_past) = messages.begin(draft.messages).await?;
+            draft.continue_in(seq);
+        }
+        let draft = watch::Sender::new(draft);
+        let taken_over = self.client.rooms().take_over_stream(self.id, first);
+        Ok(StreamWriter {
+            task: tokio::spawn(run(messages, draft.clone(), taken_over)),
+            group: self.clone(),
             is_repeated,
-            // An edit without files keeps those of the message.
-            content: Content {
-                text: content.text,
-                kind: content.kind,
-                data: content.data,
-                preview: content.preview,
-                ..Content::default()
-            },
+            content,
             draft,
             last_edit: Mutex::default(),
         })
+    }
+
+    /// Queues the final edit, which stores the whole text and marks the message `seq` as finished.
+    async fn finish_stream(&self, seq: u64, content: &Content, text: String) -> Result<Receipt> {
+        let mut content = content.clone();
+        // A message needs a text, so the placeholder stays.
+        if !text.trim().is_empty() {
+            content.text = text;
+        }
+        let mut send = SendOptions::of(Kind::Edit, content.encode_to_vec()).request(self.id);
+        send.target = seq;
+        send.set_streaming(Streaming::Finished);
+        self.queue(send).await
     }
 
     /// Fetches the text and the phase in which an earlier run left the message `seq`.
@@ -261,10 +237,10 @@ impl Group {
 }
 
 impl StreamWriter {
-    /// The seq of the message.
+    /// The seq of the message. It changes when a long text continues in a next message.
     #[must_use]
     pub fn seq(&self) -> u64 {
-        self.seq
+        self.draft.borrow().seq
     }
 
     /// Whether an earlier run has begun this message. The text then begins as what viewers last saw:
@@ -277,59 +253,45 @@ impl StreamWriter {
     /// The text so far.
     #[must_use]
     pub fn text(&self) -> String {
-        self.draft.borrow().text.clone()
+        let draft = self.draft.borrow();
+        [&draft.earlier[..], &draft.text].concat()
     }
 
     /// Appends text. This never waits, and the text is still delivered after a reconnect. Returns
     /// false if the message takes no more text, because it was stopped, recalled or finished.
     ///
     /// # Errors
-    /// `too_large` if the text would have more than 60 KiB: nothing is added, and you can still end
+    /// `too_large` if this one piece has more than 60 KiB: nothing is added, and you can still end
     /// the message. Also the reason for which the edge has refused earlier text.
     pub fn append(&self, text: &str) -> Result<bool> {
-        self.write(text, false)
+        let mut result = Ok(true);
+        self.draft.send_modify(|draft| match &draft.phase {
+            Phase::Ending | Phase::Ended(_) => result = Ok(false),
+            Phase::Refused(error) => result = Err(error.clone()),
+            Phase::Writing if text.len() > STREAM_TEXT_MAX => {
+                let detail = format!("one piece can have at most {STREAM_TEXT_MAX} bytes");
+                result = Err(Fault::new(Code::TooLarge, detail).into());
+            }
+            Phase::Writing => draft.text.push_str(text),
+        });
+        result
     }
 
     /// Replaces the whole text, even if the edge has refused the current one. If the new text is
-    /// empty, viewers keep the earlier text until the next piece. Returns false if the message
-    /// takes no more text, as [`StreamWriter::append`] does.
+    /// empty, viewers keep the earlier text until the next piece. The finished messages of a long
+    /// text stay: a text that does not begin with them starts in the current message. Returns false
+    /// if the message takes no more text, as [`StreamWriter::append`] does.
     ///
     /// # Errors
-    /// `too_large` if the text has more than 60 KiB.
+    /// None so far: a text can have any length.
     pub fn replace(&self, text: &str) -> Result<bool> {
-        self.write(text, true)
-    }
-
-    /// Appends `text`, or replaces the whole text if `replaces` is set. Returns false if the
-    /// message takes no more text.
-    fn write(&self, text: &str, replaces: bool) -> Result<bool> {
-        // The encoding of the text needs a few bytes too.
-        let most = STREAM_TEXT_MAX.min(BODY_MAX.saturating_sub(self.content.encoded_len() + 8));
-        let mut result = Ok(true);
-        self.draft.send_modify(|draft| {
-            let length = text.len() + if replaces { 0 } else { draft.text.len() };
-            match &draft.phase {
-                Phase::Ending | Phase::Ended(_) => result = Ok(false),
-                Phase::Refused(error) if !replaces => result = Err(error.clone()),
-                _ if length > most => {
-                    let detail = format!(
-                        "the text would have {length} bytes, at most {most} are allowed: end this message, and continue in another"
-                    );
-                    result = Err(Fault::new(Code::TooLarge, detail).into());
-                }
-                _ if replaces => {
-                    // Some language models return the whole text each time. If it extends the old
-                    // text, the edge needs only the new part.
-                    if !draft.is_writing() || !text.starts_with(&draft.text) {
-                        (draft.sent, draft.phase) = (0, Phase::Writing);
-                        draft.replacements += 1;
-                    }
-                    text.clone_into(&mut draft.text);
-                }
-                _ => draft.text.push_str(text),
+        Ok(self.draft.send_if_modified(|draft| {
+            let is_open = matches!(draft.phase, Phase::Writing | Phase::Refused(_));
+            if is_open {
+                draft.replace(text);
             }
-        });
-        result
+            is_open
+        }))
     }
 
     /// Waits until [`StreamWriter::append`] would add nothing, or the writer is dropped. Use it to
@@ -340,8 +302,8 @@ impl StreamWriter {
     }
 
     /// Stores the whole text, and waits until it is committed. Returns `Finished`, or `Stopped` if
-    /// somebody has stopped or recalled the message first. Like any message, the text is sent even if
-    /// you drop the future, and with a durable store after a restart.
+    /// somebody has stopped or recalled the message first. Once the last message of the text has
+    /// begun, its text is sent even if you drop the future, and with a durable store after a restart.
     ///
     /// # Errors
     /// As [`Group::send`]. You can then replace the text, and call this again.
@@ -350,47 +312,94 @@ impl StreamWriter {
         let receipt = match last_edit.take() {
             Some(receipt) => receipt,
             None => {
-                if let Some(end) = self.begin_end() {
-                    return Ok(end);
+                if let Some(end) = self.begin_end().await {
+                    return end;
                 }
-                self.group.queue(self.whole_text()).await?
+                let text = self.draft.borrow().text.clone();
+                let edit = self.group.finish_stream(self.seq(), &self.content, text);
+                edit.await?
             }
         };
-        let result = match last_edit.insert(receipt).await {
-            Ok(_) => Ok(Streaming::Finished),
-            Err(error) => match error.code() {
-                Some(Code::Conflict | Code::TargetNotFound) => Ok(Streaming::Stopped),
-                _ => Err(error),
-            },
-        };
+        let result = end_after(last_edit.insert(receipt).await);
         *last_edit = None;
         let phase = result.clone().map_or_else(Phase::Refused, Phase::Ended);
         self.draft.send_modify(|draft| draft.phase = phase);
         result
     }
 
-    /// Enters the phase `Ending`, which stops the pieces, and returns `None`. If the message has
-    /// already ended, returns how it ended instead.
-    fn begin_end(&self) -> Option<Streaming> {
-        let mut ended = None;
-        self.draft.send_modify(|draft| match draft.phase {
-            Phase::Ended(end) => ended = Some(end),
-            _ => draft.phase = Phase::Ending,
-        });
+    /// Waits until the rest of the text fits into the current message. Then enters the phase
+    /// `Ending`, which stops the pieces, and returns `None`. Returns the result of `end` instead if
+    /// the message has already ended, or if the text cannot continue in a next message.
+    async fn begin_end(&self) -> Option<Result<Streaming>> {
+        let (mut changes, mut ended) = (self.draft.subscribe(), None);
+        while !self.draft.send_if_modified(|draft| {
+            match &draft.phase {
+                Phase::Ended(end) => ended = Some(Ok(*end)),
+                Phase::Refused(error) if draft.needs_next_message() => {
+                    ended = Some(Err(error.clone()));
+                }
+                _ if draft.needs_next_message() => return false,
+                _ => draft.phase = Phase::Ending,
+            }
+            true
+        }) {
+            // This writer has a sender, so the wait cannot fail.
+            _ = changes.changed().await;
+        }
         ended
     }
+}
 
-    /// Builds the final edit, which stores the whole text and marks the message as finished.
-    fn whole_text(&self) -> SendRequest {
-        let (mut content, text) = (self.content.clone(), self.text());
-        // A message needs a text, so the placeholder stays.
-        if !text.trim().is_empty() {
-            content.text = text;
+/// How a message has ended, given the result of its final edit.
+fn end_after(edit: Result<Sent>) -> Result<Streaming> {
+    match edit {
+        Ok(_) => Ok(Streaming::Finished),
+        Err(error) => match error.code() {
+            Some(Code::Conflict | Code::TargetNotFound) => Ok(Streaming::Stopped),
+            _ => Err(error),
+        },
+    }
+}
+
+impl Messages {
+    /// Like [`Begin`]. Only the first message has the files and the mentions.
+    async fn begin(&self, earlier: usize) -> Result<(u64, bool)> {
+        let mut send = self.placeholder.clone();
+        if earlier > 0 {
+            send.body = self.content.encode_to_vec().into();
+            (send.mentions, send.mentions_all) = (Vec::new(), false);
         }
-        let mut send = SendOptions::of(Kind::Edit, content.encode_to_vec()).request(self.group.id);
-        send.target = self.seq;
-        send.set_streaming(Streaming::Finished);
-        send
+        let (seq, is_repeated) = (self.begin)(earlier, send).await?;
+        if seq == 0 {
+            let detail = "the log does not have the placeholder: the home of the group is unreachable, or a bot took the text for its command";
+            return Err(Fault::new(Code::Unavailable, detail).into());
+        }
+        Ok((seq, is_repeated))
+    }
+
+    /// Finishes the current message if it is full, and begins the next one.
+    async fn hand_over(&self, draft: &watch::Sender<Draft>) {
+        let mut full = None;
+        draft.send_modify(|draft| full = draft.begin_handover());
+        if let Some(full) = full {
+            let seq = draft.borrow().seq;
+            let edit = async {
+                self.group
+                    .finish_stream(seq, &self.content, full.clone())
+                    .await?
+                    .await
+            };
+            let result = end_after(edit.await);
+            draft.send_modify(|draft| draft.finished(&full, result));
+        }
+        if draft.borrow().handover == Handover::Finished {
+            let earlier = draft.borrow().messages;
+            let begun = self.begin(earlier).await;
+            draft.send_modify(|draft| match begun {
+                Ok((seq, _)) => draft.continue_in(seq),
+                Err(error) => draft.phase = Phase::Refused(error),
+            });
+        }
     }
 }
 
@@ -401,31 +410,31 @@ impl Drop for StreamWriter {
 }
 
 /// Sends pieces until a newer writer takes over, or the client ends.
-async fn run(
-    group: Group,
-    seq: u64,
-    draft: watch::Sender<Draft>,
-    taken_over: oneshot::Receiver<()>,
-) {
-    let phase = tokio::select! {
+async fn run(messages: Messages, draft: watch::Sender<Draft>, taken_over: oneshot::Receiver<()>) {
+    let is_taken_over = tokio::select! {
         biased;
-        news = taken_over => match news {
-            Ok(()) => Phase::Ended(Streaming::Stopped),
-            Err(_) => Phase::Refused(group.client.ended()),
-        },
-        () = send_pieces(&group, seq, &draft) => return,
+        news = taken_over => news.is_ok(),
+        () = send_pieces(&messages, &draft) => return,
     };
-    draft.send_modify(|draft| {
-        if matches!(draft.phase, Phase::Writing | Phase::Refused(_)) {
-            draft.phase = phase;
-        }
-    });
+    let mut changes = draft.subscribe();
+    // `replace` lifts a refusal, but nobody would send its text.
+    loop {
+        draft.send_modify(|draft| {
+            if matches!(draft.phase, Phase::Writing | Phase::Refused(_)) {
+                draft.phase = match is_taken_over {
+                    true => Phase::Ended(Streaming::Stopped),
+                    false => Phase::Refused(messages.group.client.ended()),
+                };
+            }
+        });
+        drop(changes.wait_for(Draft::is_writing).await);
+    }
 }
 
 /// Keeps the edge up to date, with one request at a time.
-async fn send_pieces(group: &Group, seq: u64, draft: &watch::Sender<Draft>) {
-    let mut changes = draft.subscribe();
-    let mut idle_pause = ASK_EVERY;
+async fn send_pieces(messages: &Messages, draft: &watch::Sender<Draft>) {
+    let (group, mut changes) = (&messages.group, draft.subscribe());
+    let mut last_text = Instant::now();
     // After a failure, requests carry no text until one succeeds, because the unsent text keeps
     // growing meanwhile.
     let mut has_failed = false;
@@ -433,30 +442,33 @@ async fn send_pieces(group: &Group, seq: u64, draft: &watch::Sender<Draft>) {
         // This task has a sender, so the waits cannot fail.
         drop(changes.wait_for(Draft::is_writing).await);
         let new_text = async { drop(changes.wait_for(Draft::has_unsent).await) };
-        let _ = timeout(idle_pause, new_text).await;
+        let idle_pause = match last_text.elapsed() < IDLE_MAX {
+            true => ASK_EVERY,
+            false => Duration::MAX,
+        };
+        if timeout(idle_pause, new_text).await.is_ok() {
+            last_text = Instant::now();
+        }
+        if draft.borrow().needs_next_message() {
+            messages.hand_over(draft).await;
+            continue;
+        }
         group.client.files().wait_for_edge().await;
         let permit = group.client.stream_calls().acquire().await;
         let next = draft.borrow().next_piece(has_failed);
         let Some((piece, text)) = next else {
             continue;
         };
-        let is_empty = text.is_empty();
         let request = Request::AppendPiece(AppendPiece {
             group: group.id.to_bytes(),
-            seq,
+            seq: draft.borrow().seq,
             offset: u32::try_from(piece.offset).unwrap_or(u32::MAX),
             text,
         });
         let answer = group.client.request::<Appended>(request).await;
         drop(permit);
-        idle_pause = ASK_EVERY;
         has_failed = answer.as_ref().is_err_and(is_transient);
         match answer {
-            // The message was marked as interrupted. Resending its text would count as writing, so
-            // wait for new text.
-            Ok(answer) if is_empty && answer.streaming() == Streaming::Interrupted => {
-                idle_pause = Duration::MAX;
-            }
             Err(error) if has_failed => sleep(asked_pause(&error).max(ASK_EVERY)).await,
             answer => draft.send_modify(|draft| draft.answered(&piece, answer)),
         }

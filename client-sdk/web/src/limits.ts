@@ -257,14 +257,16 @@ export const SIGNAL_INTERVAL_MS = 250;
 /** Names whose counts wait for a request, and the highest sum of each. Further counts are dropped. */
 export const WAITING_COUNT_NAMES = 16;
 export const WAITING_COUNT_MAX = 1_000;
-/** Longest text of a streamed message, in bytes. */
+/** Longest text of a streamed message, in bytes. A longer text continues in a next message. */
 export const STREAM_TEXT_MAX: number = 60 * 1024;
+/** A full message ends after a line or a word within this many bytes before its limit. */
+export const STREAM_CUT_RANGE = 1024;
 /** Time between two requests with its pieces. */
 export const PIECE_INTERVAL_MS = 100;
 /** Time between two questions about it: of an idle writer, and of a reader who lacks a piece. */
 export const STREAM_ASK_MS = 1_000;
-/** An idle writer stops asking after this many questions. By then, its message is marked as interrupted. */
-export const STREAM_IDLE_ASKS = 65;
+/** An idle writer stops asking after this many questions, so that a forgotten message is marked as interrupted. */
+export const STREAM_IDLE_ASKS = 3_600;
 /** Messages of a view that grow piece by piece at the same time. Further ones show the text of the log. */
 export const GROWING_TEXTS_MAX = 100;
 /** A refused watcher asks again after half of this time to all of it. It doubles with each refusal, up to the second. */

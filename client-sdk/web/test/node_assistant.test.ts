@@ -90,7 +90,7 @@ test("the assistant streams in two chats at once, stops, and outlasts a failing 
   await eventually(() => stopped.response.destroyed, "the end of the request to the model");
 
   (await ask(bob, "And now?")).response.end(event("Half of"));
-  await shows(bob, "finished: Sorry, I could not answer. Please ask again.");
+  await shows(bob, "finished: Half of\n\nSorry, I could not answer. Please ask again.");
 
   (await ask(ann, "How hot?")).response.write(event("Boiling "));
   await shows(ann, "writing: Boiling ");

@@ -10,6 +10,7 @@ import { Streaming } from "../src/gen/folkmoot/v1/live_pb.ts";
 import { userIdBytes, userIdText } from "../src/ids.ts";
 import type { IncomingMessage, Position } from "../src/incoming/types.ts";
 import { DELIVERY_GROUP, STREAM_IDLE_ASKS, STREAM_TEXT_MAX } from "../src/limits.ts";
+import { fullPart } from "../src/live/text.ts";
 import type { Said } from "./support/fake_cluster.ts";
 import { EdgeSettings } from "./support/fake_edge.ts";
 import { pushSignals } from "./support/fake_live.ts";
@@ -118,16 +119,100 @@ test("offsets are bytes, the halves of a character are joined, and a text can be
   assert.throws(() => writer.append(undefined as unknown as string), /must be a string/);
 });
 
-test("too long a text is refused, and what was written stays", async (t) => {
+const lines = (count: number): string[] => range(1, count).map((line) => `строка ${line}\n`);
+const finishedIn = (written: unknown[][]) =>
+  written.filter(([, state]) => state === FINISHED).map(([text]) => `${text}`);
+
+test("too long a piece is refused, and a text that just fits stays in one message", async (t) => {
   const { open, written } = scene(t);
   const writer = await (await open("bob")).stream();
   const most = "é".repeat(STREAM_TEXT_MAX / 2);
+  assert.throws(() => writer.append(`${most}!`), { code: Code.TooLarge });
   writer.append(most);
-  assert.throws(() => writer.append("!"), { code: Code.TooLarge });
-  assert.throws(() => writer.replace(`${most}!`), { code: Code.TooLarge });
-  await assert.rejects(writer.end(`${most}!`), { code: Code.TooLarge });
   await writer.end();
-  assert.deepEqual(written().at(-1), [most, FINISHED]);
+  assert.deepEqual(written().slice(1), [[most, FINISHED]]);
+});
+
+test("a full message ends after a line, a word or a character", () => {
+  const start = "x".repeat(STREAM_TEXT_MAX - 8);
+  const ends = ["a\nb c defg", "a b c defg", "好好好好", "🍵🍵🍵", "a b    \n\n"];
+  assert.deepEqual(
+    ends.map((end) => fullPart(start + end, STREAM_TEXT_MAX).slice(start.length)),
+    ["a\n", "a b c ", "好", "🍵", "a "],
+  );
+});
+
+for (const way of ["append", "replace", "end"]) {
+  test(`a long text continues in further messages, with ${way}`, async (t) => {
+    const { open, pass, log, written } = scene(t);
+    const writer = await (await open("bob")).stream({ replyTo: 2, kind: "answer", mentions: [ANN] });
+    let whole = "";
+    for (const [number, line] of lines(9_000).entries()) {
+      whole += line;
+      if (way === "append") writer.append(line);
+      if (way === "replace" && number % 100 === 99) writer.replace(whole);
+      if (number % 500 === 0) await pass(100);
+    }
+    await writer.end(way === "end" ? whole : undefined);
+    const texts = finishedIn(written());
+    assert.ok(texts.join("") === whole && writer.text === whole && texts.every((text) => text.endsWith("\n")));
+    const placeholders = log.entries.map(readEntry).filter(({ header }) => header.streaming === WRITING);
+    assert.deepEqual(
+      placeholders.map(({ header }) => [header.replyTo, header.mentions.length]),
+      [1, 0, 0].map((mentions) => [2n, mentions]),
+    );
+    assert.deepEqual([writer.seq, writer.signal.aborted], [placeholders[2]?.seq, false]);
+  });
+}
+
+test("a stop ends a long text, and another text replaces only its current message", async (t) => {
+  const { open, pass, written } = scene(t);
+  const [ann, bob, long] = [await open(), await open("bob"), lines(4_500).join("")];
+  const unaware = await bob.stream();
+  await ann.stopStream(unaware.seq);
+  await unaware.end(long);
+  assert.deepEqual([unaware.signal.reason.name, written().length], ["stopped", 2]);
+
+  const [stopped, failed] = [await bob.stream(), await bob.stream()];
+  for (const writer of [stopped, failed]) writer.replace(long);
+  await pass(500);
+  await ann.stopStream(stopped.seq);
+  await pass(1_100);
+  assert.equal(stopped.signal.reason.name, "stopped");
+  await failed.end("Sorry.");
+  const full = fullPart(long, STREAM_TEXT_MAX);
+  assert.deepEqual(finishedIn(written()), [full, full, "Sorry."]);
+});
+
+test("after a restart, a long answer continues in its last message, and the loop waits for its end", async (t) => {
+  const { run, pass, say, edge, written } = scene(t);
+  const [asked, long] = [say({ sender: ANN, text: "why?" }), lines(4_500).join("")];
+  const first = run();
+  const killed = await (await first.next()).stream();
+  killed.replace(long);
+  await pass(500);
+  first.client.close();
+
+  const { next, positions } = run();
+  const writer = await (await next()).stream();
+  assert.ok(writer.seq === killed.seq && writer.repeated && writer.text === long);
+  edge.delay = 500;
+  void writer.end(long + long);
+  void next();
+  await pass(1_200);
+  assert.ok((positions.get(GROUP)?.seq ?? 0) < asked);
+  await pass(2_000);
+  assert.ok(finishedIn(written()).join("") === long + long && (positions.get(GROUP)?.seq ?? 0) >= asked);
+});
+
+test("a thinking writer learns of a stop after minutes, also after an interruption", async (t) => {
+  const { open, pass, edit } = scene(t);
+  const writer = await (await open("bob")).stream();
+  edit(writer.seq, "…", INTERRUPTED);
+  await pass(200_000);
+  edit(writer.seq, "…", STOPPED);
+  await pass(1_100);
+  assert.equal(writer.signal.reason.name, "stopped");
 });
 
 test("a writer gives all of its text to another edge, or to one that has lost it, and its end is stored once", async (t) => {
@@ -219,7 +304,7 @@ test("a forgotten writer falls silent, many write at once, and closing the clien
   const first = group.send("first");
   const forgotten = await group.stream();
   assert.equal(forgotten.seq, (await first.done) + 1);
-  await pass(100_000);
+  await pass((STREAM_IDLE_ASKS + 100) * 1_000);
   assert.equal(edge.live.pieces.length, STREAM_IDLE_ASKS);
 
   const writers = [forgotten, ...(await Promise.all(range(1, 50).map(() => group.stream())))];

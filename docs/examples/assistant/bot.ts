@@ -4,6 +4,7 @@ import { Folkmoot, type IncomingMessage, userIdText } from "@folkmoot/client";
 import { complete } from "./model.ts";
 
 const INSTRUCTIONS = "You are a helpful assistant in a chat. Answer briefly, in Markdown.";
+const SORRY = "Sorry, I could not answer. Please ask again.";
 const { CHAT_URL = "http://127.0.0.1:7080", CHAT_SECRET = "" } = process.env;
 if (!CHAT_SECRET) throw new Error("set CHAT_SECRET: see README.md");
 
@@ -44,7 +45,8 @@ async function reply(question: IncomingMessage): Promise<void> {
     await answer.end(text || "I have no answer.");
   } catch (error) {
     if (!answer.signal.aborted) console.error(error);
-    await answer.end("Sorry, I could not answer. Please ask again."); // changes nothing after a stop
+    // Keep the text so far, unless the node refuses it. After a stop, this changes nothing.
+    await answer.end(`${text}\n\n${SORRY}`.trim()).catch(() => answer.end(SORRY));
   }
 }
 

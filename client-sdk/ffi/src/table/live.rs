@@ -107,7 +107,7 @@ lines! { shared;
     on stream_writer: Kept<StreamWriter>, needs Client {
         /// The text so far.
         text() -> String = stream_writer.text();
-        /// Adds text, up to 60 KiB in all. Await one call before the next; none waits for the network.
+        /// Adds text, up to 60 KiB a call. Await one call before the next; none waits for the network.
         /// Returns false if the message takes no more, because it was stopped, recalled or finished.
         append(text: String) -> bool = stream_writer.append(&text)?;
         /// Replaces the whole text, also one that the cluster has refused. Returns the same as `append`.
@@ -126,7 +126,7 @@ lines! { shared;
 }
 
 records! {
-    /// A message that is being written. After a minute without new text, it is marked as interrupted.
+    /// A message that is being written. After 60 KiB, its text continues in a next message.
     StreamWriter(it: StreamWriter) {
         seq: u64 = it.seq(),
         /// Whether an earlier run has begun this message. Its `text` is then what viewers last saw.

@@ -108,9 +108,14 @@ impl IncomingMessage {
         self.postponement.has_begun()
     }
 
-    pub(crate) async fn send_answer(&self, key: Option<&str>, mut send: Send) -> Result<Answered> {
+    /// The key of the next answer: the given one, or one that follows from the order of the answers.
+    pub(super) fn answer_key(&self, key: Option<&str>) -> String {
         let by_order = || format!("#{}", self.answers.fetch_add(1, Ordering::Relaxed) + 1);
-        let key = key.map_or_else(by_order, str::to_owned);
+        key.map_or_else(by_order, str::to_owned)
+    }
+
+    pub(crate) async fn send_answer(&self, key: Option<&str>, mut send: Send) -> Result<Answered> {
+        let key = self.answer_key(key);
         let question = &self.message.entry;
         let id = answer_id(question.hlc(), &question.header.id, &key);
         if let Some(sent) = self.postponement.late(id) {

@@ -3,7 +3,7 @@
 use super::message::IncomingMessage;
 use crate::error::Result;
 use crate::post::Post;
-use crate::stream_writer::StreamWriter;
+use crate::stream_writer::{Begin, StreamWriter};
 
 impl IncomingMessage {
     /// Like [`IncomingMessage::answer`] for a [streamed](crate::Group::stream) answer. It replies to
@@ -26,13 +26,22 @@ impl IncomingMessage {
     }
 
     async fn begin_stream(&self, key: Option<&str>, post: Post) -> Result<StreamWriter> {
-        let (mut send, content) = self.group.placeholder(post)?;
+        let mut send = self.group.placeholder(post)?;
         if send.reply_to == 0 {
             send.reply_to = self.message.seq();
         }
-        let answer = self.send_answer(key, send).await?;
-        self.group
-            .writer(answer.seq, content, answer.repeated)
-            .await
+        let (question, key) = (self.clone(), self.answer_key(key));
+        let begin: Begin = Box::new(move |earlier, send| {
+            let question = question.clone();
+            let key = match earlier {
+                0 => key.clone(),
+                _ => format!("{key}\0{earlier}"),
+            };
+            Box::pin(async move {
+                let answer = question.send_answer(Some(&key), send).await?;
+                Ok((answer.seq, answer.repeated))
+            })
+        });
+        self.group.writer(send, begin).await
     }
 }

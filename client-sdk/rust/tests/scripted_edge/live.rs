@@ -301,7 +301,7 @@ async fn many_pieces_make_few_requests_and_two_entries_although_the_edge_changes
             edge.drain();
         }
     }
-    let too_long = writer.append(&"x".repeat(STREAM_TEXT_MAX));
+    let too_long = writer.append(&"x".repeat(STREAM_TEXT_MAX + 1));
     assert_eq!(too_long.expect_err("too long").code(), Some(Code::TooLarge));
     sleep(Duration::from_secs(1)).await;
     let whole = "ü".repeat(2_000);
@@ -319,6 +319,93 @@ async fn many_pieces_make_few_requests_and_two_entries_although_the_edge_changes
         message.expect("found").content_kind.as_deref(),
         Some("answer")
     );
+}
+
+fn lines(count: usize) -> String {
+    String::from_iter((0..count).map(|line| format!("строка {line}\n")))
+}
+
+/// The texts with which messages were finished.
+fn finished_texts(edge: &Edge) -> Vec<String> {
+    let entries = edge.headers().into_iter().zip(edge.texts());
+    let finished = entries.filter(|(header, _)| header.streaming() == Streaming::Finished);
+    finished.map(|(_, text)| text).collect()
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_long_text_continues_in_further_messages_after_whole_lines() {
+    let whole = lines(9_000);
+    for is_in_pieces in [true, false] {
+        let edge = Edge::start(LATENCY);
+        let room = connect(&edge).await.group(group());
+        let writer = room.stream(Post::default()).await.expect("a writer");
+        if is_in_pieces {
+            for line in whole.split_inclusive('\n') {
+                assert_eq!(writer.append(line), Ok(true));
+                sleep(Duration::from_millis(2)).await;
+            }
+        }
+        assert_eq!(writer.replace(&whole), Ok(true));
+        assert_eq!(writer.end().await, Ok(Streaming::Finished));
+        let texts = finished_texts(&edge);
+        assert_eq!((texts.len(), writer.seq()), (3, 5));
+        assert!(texts.concat() == whole && writer.text() == whole);
+        assert!(texts.iter().all(|text| text.ends_with('\n')));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_full_message_that_is_stopped_or_refused_gets_no_next_one() {
+    for (code, end) in [
+        (Code::Conflict, Ok(Streaming::Stopped)),
+        (Code::Forbidden, Err(Some(Code::Forbidden))),
+    ] {
+        let edge = Edge::start(LATENCY);
+        let room = connect(&edge).await.group(group());
+        let writer = room.stream(Post::default()).await.expect("a writer");
+        edge.state().fates.push_back(Fate::Refuse(code));
+        writer.replace(&lines(9_000)).expect("taken");
+        assert_eq!(writer.end().await.map_err(|error| error.code()), end);
+        assert_eq!(edge.texts(), ["…"]);
+        assert_eq!(writer.replace("sorry"), Ok(end.is_err()));
+        assert!(writer.end().await.is_ok());
+        assert_eq!(finished_texts(&edge).len(), usize::from(end.is_err()));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_restarted_bot_continues_in_the_last_message_of_its_answer() {
+    let edge = Edge::start(LATENCY);
+    edge.say("why?");
+    edge.state().live.sender = Some(user());
+    let (client, mut whole) = (connect(&edge).await, lines(4_500));
+    let question = next_message(&mut incoming(&client).await).await;
+    let first = question.expect("a question").stream(Post::default()).await;
+    let first = first.expect("a writer");
+    first.replace(&whole).expect("taken");
+    sleep(IDLE).await;
+    drop(first);
+
+    let question = next_message(&mut incoming(&client).await).await;
+    let again = question.expect("a question").stream(Post::default()).await;
+    let again = again.expect("a writer");
+    assert!(again.seq() == 4 && again.text() == whole);
+    again.append("The end.").expect("taken");
+    whole.push_str("The end.");
+    assert_eq!(again.end().await, Ok(Streaming::Finished));
+    assert!(finished_texts(&edge).concat() == whole);
+    assert_eq!(edge.headers()[3].reply_to, 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_thinking_writer_learns_of_a_stop_also_after_an_interruption() {
+    let edge = Edge::start(LATENCY);
+    let room = connect(&edge).await.group(group());
+    let writer = room.stream(Post::default()).await.expect("a writer");
+    edge.state().live.streaming = Streaming::Interrupted;
+    sleep(Duration::from_mins(5)).await;
+    edge.state().live.streaming = Streaming::Stopped;
+    timeout(IDLE, writer.stopped()).await.expect("a stop");
 }
 
 #[tokio::test(start_paused = true)]

@@ -1954,7 +1954,7 @@ extension Folkmoot {
         }
     }
 
-    /// A message that is being written. After a minute without new text, it is marked as interrupted.
+    /// A message that is being written. After 60 KiB, its text continues in a next message.
     public struct StreamWriter: Equatable, Sendable {
         public let seq: UInt64
         /// Whether an earlier run has begun this message. Its `text` is then what viewers last saw.
@@ -1976,7 +1976,7 @@ extension Folkmoot {
             return try result.asText()
         }
 
-        /// Adds text, up to 60 KiB in all. Await one call before the next; none waits for the network. Returns
+        /// Adds text, up to 60 KiB a call. Await one call before the next; none waits for the network. Returns
         /// false if the message takes no more, because it was stopped, recalled or finished.
         @discardableResult
         public func append(_ text: String) async throws -> Bool {

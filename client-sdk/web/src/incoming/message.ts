@@ -161,7 +161,9 @@ export class Delivery {
       return this.#inOrder(call, undefined).then((done) => (done ? done.result : Promise.reject(ending("postponed"))));
     };
     const { entry, seq, thread } = this.message;
-    const answer = { clientMsgId: answerId(entry.header, key), replyTo: seq, thread };
+    const clientMsgId = (earlier: number) => answerId(entry.header, earlier === 0 ? key : `${key}\0${earlier}`);
+    const onEnd = (end: Promise<void>) => void this.#waitUntilPromises.push(end.catch(() => {}));
+    const answer = { clientMsgId, replyTo: seq, thread, onEnd };
     return beginStream(this.#group, post, { ...answer, host: this.#host, first: inOrder, last: inOrder });
   }
 

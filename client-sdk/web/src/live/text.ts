@@ -1,5 +1,6 @@
 /** Measures texts as the protocol does: in bytes of UTF-8. */
 import { Code, FolkmootError } from "../errors.ts";
+import { STREAM_CUT_RANGE } from "../limits.ts";
 
 const utf8 = new TextEncoder();
 
@@ -15,6 +16,19 @@ export function afterBytes(text: string, bytes: number): string {
     at += character.length;
   }
   return text.slice(at);
+}
+
+/**
+ * Returns the start of a long text that fills a message of `most` bytes. It ends after a line or a word if it can, and
+ * leaves more than white space for the next message.
+ */
+export function fullPart(text: string, most: number): string {
+  const start = text.length - afterBytes(text, most - STREAM_CUT_RANGE).length;
+  // `afterBytes` skips the whole character in which its bytes end.
+  const over = text.length - afterBytes(text, most + 1).length;
+  const characters = [...[...text.slice(start, over)].slice(0, -1).join("").trimEnd()];
+  const afterBreak = characters.lastIndexOf("\n") + 1 || characters.lastIndexOf(" ") + 1;
+  return text.slice(0, start) + characters.slice(0, afterBreak || -1).join("");
 }
 
 export const tooLarge = (what: string, most: number): FolkmootError =>

@@ -1,4 +1,4 @@
-/** Writes a streamed message. A client loads this module at its first use. */
+/** Writes a streamed message, and further ones if its text is long. A client loads this module at its first use. */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { readEntry } from "../entry.ts";
 import { asError, Code, FolkmootError, ignorable, LocalCode } from "../errors.ts";
@@ -7,11 +7,18 @@ import { type Content, ContentSchema, Kind } from "../gen/folkmoot/v1/entry_pb.t
 import { AppendPieceSchema, GetStreamTextSchema, Streaming } from "../gen/folkmoot/v1/live_pb.ts";
 import { groupIdText, newClientMsgId } from "../ids.ts";
 import { type IncomingHost, persist } from "../incoming/host.ts";
-import { BODY_MAX, PIECE_INTERVAL_MS, STREAM_ASK_MS, STREAM_IDLE_ASKS, STREAM_TEXT_MAX } from "../limits.ts";
+import {
+  BODY_MAX,
+  PIECE_INTERVAL_MS,
+  STREAM_ASK_MS,
+  STREAM_CUT_RANGE,
+  STREAM_IDLE_ASKS,
+  STREAM_TEXT_MAX,
+} from "../limits.ts";
 import { extrasOf, sendOf } from "../posts.ts";
 import type { Session } from "../session.ts";
 import { refuseEncrypted } from "./requests.ts";
-import { byteLength, tooLarge } from "./text.ts";
+import { byteLength, fullPart, tooLarge } from "./text.ts";
 import type { StreamOptions, StreamPost, StreamWriter } from "./types.ts";
 
 const PLACEHOLDER = "…";
@@ -24,18 +31,20 @@ export type Persist = <T>(work: (session: Session) => Promise<T>) => Promise<T>;
 export interface StreamStart {
   readonly host: IncomingHost;
   /**
-   * `first` runs the requests that send the placeholder, and `last` those for the edit that finishes the message. Both
+   * `first` runs the requests that begin the writer, and `last` those that finish a message or begin a next one. Both
    * can reject with an `ending`.
    */
   readonly first: Persist;
   readonly last: Persist;
   /**
-   * The client message id of an answer, which is the same in each run of a bot. `replyTo` and `thread` are also only
-   * for answers.
+   * The client message id of an answer's message that has this many earlier ones. It is the same in each run of a bot.
+   * The other optional fields are also only for answers.
    */
-  readonly clientMsgId?: Uint8Array;
+  readonly clientMsgId?: (earlier: number) => Uint8Array;
   readonly replyTo?: number;
   readonly thread?: number | undefined;
+  /** Gets the promise of each `end`. */
+  readonly onEnd?: (end: Promise<void>) => void;
 }
 
 const ENDINGS = {
@@ -101,16 +110,24 @@ export async function beginStream(group: Uint8Array, given: StreamPost, start: S
   const post = typeof given === "string" ? { text: given } : given;
   const { action = false, mentions = [], replyTo = start.replyTo, thread = start.thread } = post;
   const first = { ...extrasOf(post), text: post.text || PLACEHOLDER, action, mentions, replyTo, thread };
-  const send = { ...sendOf(group, { ...first, clientMsgId: start.clientMsgId }), streaming: Streaming.WRITING };
+  const messages = new Messages(start, {
+    ...sendOf(group, { ...first, clientMsgId: undefined }),
+    streaming: Streaming.WRITING,
+  });
   try {
-    const { seq, repeated } = await sendEntry(start.first, send);
-    if (seq === 0) throw new FolkmootError(Code.Invalid, "invalid", "the placeholder is a command of a bot", false);
-    const earlier = repeated ? await start.first((session) => readEarlier(session, group, seq)) : { text: "" };
-    return new Writer(start, send, seq, repeated, earlier);
+    const repeated = await messages.begin(start.first);
+    let finished = "";
+    for (let hasPast = repeated; hasPast; hasPast = await messages.begin(start.first)) {
+      const earlier = await start.first((session) => readEarlier(session, group, messages.seq));
+      const isFull = earlier.over?.name === "finished" && byteLength(earlier.text) + STREAM_CUT_RANGE >= messages.most;
+      if (!isFull) return new Writer(start, messages, repeated, { ...earlier, finished });
+      finished += earlier.text;
+    }
+    return new Writer(start, messages, repeated, { finished, text: "" });
   } catch (thrown) {
     const over = asError(thrown);
     if (!isEnding(over)) throw thrown;
-    return new Writer(start, send, 0, false, { text: "", over });
+    return new Writer(start, messages, false, { finished: "", text: "", over });
   }
 }
 
@@ -126,21 +143,71 @@ export function streamInGroup(
   return beginStream(group, post, { host, first, last: (work) => persist(host, work, undefined) });
 }
 
+/** Begins and finishes the messages of one text. */
+class Messages {
+  readonly group: Uint8Array;
+  /** The content that each final edit must repeat. Its text is the placeholder. */
+  readonly content: Content;
+  /** Longest text of one message, in bytes. */
+  readonly most: number;
+  readonly seqs: number[] = [];
+  readonly #start: StreamStart;
+  readonly #placeholder: Send;
+
+  constructor(start: StreamStart, placeholder: Send) {
+    [this.#start, this.#placeholder, this.group] = [start, placeholder, placeholder.group];
+    const { text, kind, data, preview } = fromBinary(ContentSchema, placeholder.body);
+    this.content = create(ContentSchema, { text, kind, data, ...(preview && { preview }) });
+    const room = BODY_MAX - toBinary(ContentSchema, { ...this.content, text: "" }).length - TEXT_OVERHEAD;
+    this.most = Math.max(2 * STREAM_CUT_RANGE, Math.min(STREAM_TEXT_MAX, room));
+  }
+
+  /** The seq of the current message. */
+  get seq(): number {
+    return this.seqs.at(-1) ?? 0;
+  }
+
+  /** Sends the next placeholder, and resolves with whether an earlier run has sent it. */
+  async begin(retry: Persist): Promise<boolean> {
+    const earlier = this.seqs.length;
+    const clientMsgId = this.#start.clientMsgId?.(earlier) ?? new Uint8Array();
+    // Only the first message has the files and the mentions.
+    const plain = earlier > 0 && { body: toBinary(ContentSchema, this.content), mentions: [], mentionsAll: false };
+    const { seq, repeated } = await sendEntry(retry, { ...this.#placeholder, ...plain, clientMsgId });
+    if (seq === 0) throw new FolkmootError(Code.Invalid, "invalid", "the placeholder is a command of a bot", false);
+    this.seqs.push(seq);
+    return repeated;
+  }
+
+  /** Stores the whole text of the current message. Rejects with `stopped` if somebody has ended it first. */
+  async finish(text: string): Promise<void> {
+    const body = toBinary(ContentSchema, { ...this.content, text: text || this.content.text });
+    const edit = { group: this.group, kind: Kind.EDIT, target: BigInt(this.seq), streaming: Streaming.FINISHED, body };
+    try {
+      await sendEntry(this.#start.last, create(SendSchema, edit));
+    } catch (thrown) {
+      const { code } = asError(thrown);
+      throw code === Code.Conflict || code === Code.TargetNotFound ? ending("stopped") : thrown;
+    }
+  }
+}
+
 class Writer implements StreamWriter {
-  readonly seq: number;
   readonly repeated: boolean;
   readonly #aborter = new AbortController();
   readonly signal = this.#aborter.signal;
   readonly #start: StreamStart;
-  readonly #group: Uint8Array;
-  /** The content that the final edit must repeat. Its text is the placeholder. */
-  readonly #content: Content;
-  readonly #most: number;
+  readonly #messages: Messages;
   readonly #others: Map<string, Writer>;
   readonly #key: string;
-  /** The text so far, in whole characters. `#bytes` is its length in UTF-8. */
+  /** The start of the text, which finished messages have. */
+  #finished: string;
+  /** The rest of the text, in whole characters. `#bytes` is its length in UTF-8. */
   #text: string;
   #bytes: number;
+  /** Whether the current message is full and finished, and the next one has not begun. */
+  #isBetween = false;
+  #handover: Promise<void> | undefined;
   /** The first half of a surrogate pair whose second half comes with the next piece. */
   #half = "";
   /**
@@ -159,30 +226,29 @@ class Writer implements StreamWriter {
 
   constructor(
     start: StreamStart,
-    send: Send,
-    seq: number,
+    messages: Messages,
     repeated: boolean,
-    earlier: { text: string; over?: FolkmootError },
+    earlier: { finished: string; text: string; over?: FolkmootError },
   ) {
-    this.seq = seq;
     this.repeated = repeated;
     this.#start = start;
-    this.#group = send.group;
-    const { text, kind, data, preview } = fromBinary(ContentSchema, send.body);
-    this.#content = create(ContentSchema, { text, kind, data, ...(preview && { preview }) });
-    const rest = toBinary(ContentSchema, { ...this.#content, text: "" }).length;
-    this.#most = Math.min(STREAM_TEXT_MAX, BODY_MAX - rest - TEXT_OVERHEAD);
+    this.#messages = messages;
+    this.#finished = earlier.finished;
     this.#text = earlier.text;
     this.#bytes = byteLength(earlier.text);
-    this.#key = `${groupIdText(send.group)} ${seq}`;
+    this.#key = `${groupIdText(messages.group)} ${messages.seqs[0]}`;
     this.#others = active.get(start.host) ?? new Map();
     active.set(start.host, this.#others);
     if (earlier.over === undefined) void this.#run();
     else this.#abort(earlier.over);
   }
 
+  get seq(): number {
+    return this.#messages.seq;
+  }
+
   get text(): string {
-    return this.#text + this.#half;
+    return this.#finished + this.#text + this.#half;
   }
 
   append(text: string): void {
@@ -201,6 +267,7 @@ class Writer implements StreamWriter {
         throw error;
       }),
     );
+    this.#start.onEnd?.(this.#ending);
     this.#wake?.();
     return this.#ending;
   }
@@ -218,11 +285,13 @@ class Writer implements StreamWriter {
   /** Adds a piece to the text, or replaces the text with it. Returns whether the text that readers see has changed. */
   #take(piece: string, replaces: boolean): boolean {
     if (typeof piece !== "string") throw new TypeError(`the text of a message must be a string, not ${typeof piece}`);
-    const joined = replaces ? piece : this.#half + piece;
+    if (replaces && !piece.startsWith(this.#finished)) this.#finished = "";
+    const joined = replaces ? piece.slice(this.#finished.length) : this.#half + piece;
     const half = /[\ud800-\udbff]/.test(joined.slice(-1)) ? joined.slice(-1) : "";
     const whole = joined.slice(0, joined.length - half.length);
-    const bytes = (replaces ? 0 : this.#bytes) + byteLength(whole);
-    if (bytes > this.#most) throw tooLarge("the text so far stays, but a streamed message", this.#most);
+    const size = byteLength(whole);
+    if (!replaces && size > STREAM_TEXT_MAX) throw tooLarge("the text so far stays, but one piece", STREAM_TEXT_MAX);
+    const bytes = (replaces ? 0 : this.#bytes) + size;
     const before = this.#text;
     [this.#text, this.#bytes, this.#half] = [replaces ? whole : before + whole, bytes, half];
     // Some language models return the whole text each time, so send all of it only if it does not extend the old text.
@@ -241,8 +310,8 @@ class Writer implements StreamWriter {
   }
 
   /**
-   * Sends the pieces, one request at a time. Without new text, it keeps asking for a minute whether somebody has
-   * stopped the message.
+   * Sends the pieces, one request at a time. Without new text, it keeps asking whether somebody has stopped the
+   * message, which also shows that the writer is alive.
    */
   async #run(): Promise<void> {
     if (this.#isRunning || !this.#isOpen) return;
@@ -255,6 +324,7 @@ class Writer implements StreamWriter {
     try {
       while (this.#isOpen && (this.#hasNews || this.#idleAsks++ < STREAM_IDLE_ASKS)) {
         if (!this.#hasNews) await this.#idle();
+        if (this.#isOpen && this.#needsNextMessage) await this.#handOver();
         await persist(host, (session) => this.#sendPiece(session), this.signal);
         if (this.#isOpen) await new Promise((resolve) => setTimeout(resolve, PIECE_INTERVAL_MS));
       }
@@ -265,6 +335,33 @@ class Writer implements StreamWriter {
     stopListening();
     if (this.#others.get(this.#key) === this) this.#others.delete(this.#key);
     this.#isRunning = false;
+  }
+
+  get #needsNextMessage(): boolean {
+    return this.#bytes > this.#messages.most || this.#isBetween || this.#handover !== undefined;
+  }
+
+  /** Finishes the current message, which is full, and begins the next one. Concurrent calls share the work. */
+  #handOver(): Promise<void> {
+    const work = async (): Promise<void> => {
+      if (!this.#isBetween) {
+        const full = fullPart(this.#text, this.#messages.most);
+        await this.#messages.finish(full);
+        this.#isBetween = true;
+        // The text may have been replaced meanwhile.
+        if (this.#text.startsWith(full)) {
+          this.#finished += full;
+          this.#text = this.#text.slice(full.length);
+          this.#bytes = byteLength(this.#text);
+        }
+      }
+      await this.#messages.begin(this.#start.last);
+      [this.#isBetween, this.#sent, this.#hasNews] = [false, undefined, true];
+    };
+    this.#handover ??= work().finally(() => {
+      this.#handover = undefined;
+    });
+    return this.#handover;
   }
 
   #idle(): Promise<void> {
@@ -278,13 +375,14 @@ class Writer implements StreamWriter {
   }
 
   async #sendPiece(session: Session): Promise<void> {
-    if (!this.#isOpen) return;
+    if (!this.#isOpen || this.#needsNextMessage) return;
     // A new session sends the whole text, because its edge may have a text from before a `replace`.
     const from = this.#sent?.session === session ? this.#sent : { length: 0, bytes: 0 };
+    const { group, seq, content } = this.#messages;
     // An empty piece only asks for the state, so an empty text is sent as the placeholder.
     const isCleared = this.#hasNews && this.#text === "";
-    const text = isCleared ? this.#content.text : this.#text.slice(from.length);
-    const value = create(AppendPieceSchema, { group: this.#group, seq: BigInt(this.seq), offset: from.bytes, text });
+    const text = isCleared ? content.text : this.#text.slice(from.length);
+    const value = create(AppendPieceSchema, { group, seq: BigInt(seq), offset: from.bytes, text });
     const hadNews = this.#hasNews;
     this.#hasNews = false;
     this.#sent = { session, length: this.#text.length, bytes: this.#bytes };
@@ -292,7 +390,6 @@ class Writer implements StreamWriter {
       const { length, streaming } = await session.request({ case: "appendPiece", value }, "appended");
       if (streaming === Streaming.STOPPED) this.#abort(ending("stopped"));
       else if (streaming === Streaming.FINISHED && this.#isOpen) this.#abort(ending("finished"));
-      else if (streaming === Streaming.INTERRUPTED && text === "" && !this.#hasNews) this.#idleAsks = STREAM_IDLE_ASKS;
       else if (length < from.bytes) [this.#sent, this.#hasNews] = [undefined, true];
     } catch (error) {
       this.#sent = undefined;
@@ -306,15 +403,13 @@ class Writer implements StreamWriter {
     if (text === undefined && this.#over !== undefined) throw this.#over;
     if (text !== undefined) this.#take(text, true);
     this.#half = "";
-    const body = toBinary(ContentSchema, { ...this.#content, text: this.#text || this.#content.text });
-    const edit = { group: this.#group, kind: Kind.EDIT, target: BigInt(this.seq), streaming: Streaming.FINISHED, body };
     try {
-      await sendEntry(this.#start.last, create(SendSchema, edit));
+      while (this.#needsNextMessage) await this.#handOver();
+      await this.#messages.finish(this.#text);
     } catch (thrown) {
       const error = asError(thrown);
-      const isStopped = error.code === Code.Conflict || error.code === Code.TargetNotFound;
-      if (!isStopped && !isEnding(error)) throw thrown;
-      this.#abort(isStopped ? ending("stopped") : error);
+      if (!isEnding(error)) throw thrown;
+      this.#abort(error);
     }
   }
 }
