@@ -14,7 +14,7 @@ var __export = (target, all) => {
 };
 
 // src/limits.ts
-var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, TOKEN_PATIENCE_MS, REACH_DEADLINE_MS, TOKEN_LEAD_MS, TOKEN_PAUSE_MS, HANDOVER_MS, HANDOVER_CHECK_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, UNANSWERED_MS, PATIENT_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, SENDS_AT_ONCE, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, HIDDEN_RUN_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, DELIVERY_GROUP, LAST_LINE_BYTES, MENTIONS_MAX, HELLO_OPENINGS, OPENING_FRESH_MS, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, FIRST_SESSION_MS, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, BODY_MAX, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, SIGNAL_COUNT_MAX, SIGNAL_INTERVAL_MS, WAITING_COUNT_NAMES, WAITING_COUNT_MAX, STREAM_TEXT_MAX, PIECE_INTERVAL_MS, STREAM_ASK_MS, STREAM_IDLE_ASKS, GROWING_TEXTS_MAX, WATCH_AGAIN_MS, WATCH_AGAIN_MAX_MS, STAY_AT_END_ENTRIES, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_CALL_MS, INCOMING_CONCURRENCY_MAX, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX, LAST_LINE_MAX, SIGN_OUT_FLUSH_MS, SIGN_OUT_PUSH_MS;
+var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, TOKEN_PATIENCE_MS, REACH_DEADLINE_MS, TOKEN_LEAD_MS, TOKEN_PAUSE_MS, HANDOVER_MS, HANDOVER_CHECK_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, UNANSWERED_MS, PATIENT_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, SENDS_AT_ONCE, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, HIDDEN_RUN_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, DELIVERY_GROUP, LAST_LINE_BYTES, MENTIONS_MAX, HELLO_OPENINGS, OPENING_FRESH_MS, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, FIRST_SESSION_MS, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, BODY_MAX, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, SIGNAL_COUNT_MAX, SIGNAL_INTERVAL_MS, WAITING_COUNT_NAMES, WAITING_COUNT_MAX, STREAM_TEXT_MAX, STREAM_CUT_RANGE, PIECE_INTERVAL_MS, STREAM_ASK_MS, STREAM_IDLE_ASKS, GROWING_TEXTS_MAX, WATCH_AGAIN_MS, WATCH_AGAIN_MAX_MS, STAY_AT_END_ENTRIES, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_CALL_MS, INCOMING_CONCURRENCY_MAX, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX, LAST_LINE_MAX, SIGN_OUT_FLUSH_MS, SIGN_OUT_PUSH_MS;
 var init_limits = __esm({
   "src/limits.ts"() {
     "use strict";
@@ -141,9 +141,10 @@ var init_limits = __esm({
     WAITING_COUNT_NAMES = 16;
     WAITING_COUNT_MAX = 1e3;
     STREAM_TEXT_MAX = 60 * 1024;
+    STREAM_CUT_RANGE = 1024;
     PIECE_INTERVAL_MS = 100;
     STREAM_ASK_MS = 1e3;
-    STREAM_IDLE_ASKS = 65;
+    STREAM_IDLE_ASKS = 3600;
     GROWING_TEXTS_MAX = 100;
     WATCH_AGAIN_MS = 3e4;
     WATCH_AGAIN_MAX_MS = 3e5;
@@ -12618,11 +12619,19 @@ function afterBytes(text, bytes2) {
   }
   return text.slice(at);
 }
+function fullPart(text, most) {
+  const start = text.length - afterBytes(text, most - STREAM_CUT_RANGE).length;
+  const over = text.length - afterBytes(text, most + 1).length;
+  const characters = [...[...text.slice(start, over)].slice(0, -1).join("").trimEnd()];
+  const afterBreak = characters.lastIndexOf("\n") + 1 || characters.lastIndexOf(" ") + 1;
+  return text.slice(0, start) + characters.slice(0, afterBreak || -1).join("");
+}
 var utf82, byteLength, tooLarge;
 var init_text = __esm({
   "src/live/text.ts"() {
     "use strict";
     init_errors();
+    init_limits();
     utf82 = new TextEncoder();
     byteLength = (text) => utf82.encode(text).length;
     tooLarge = (what, most) => new FolkmootError(Code.TooLarge, "too_large", `${what} can have at most ${most} bytes`, false);
@@ -12796,23 +12805,31 @@ async function beginStream(group, given, start) {
   const post = typeof given === "string" ? { text: given } : given;
   const { action = false, mentions = [], replyTo = start.replyTo, thread = start.thread } = post;
   const first = { ...extrasOf(post), text: post.text || PLACEHOLDER, action, mentions, replyTo, thread };
-  const send2 = { ...sendOf(group, { ...first, clientMsgId: start.clientMsgId }), streaming: 1 /* WRITING */ };
+  const messages = new Messages(start, {
+    ...sendOf(group, { ...first, clientMsgId: void 0 }),
+    streaming: 1 /* WRITING */
+  });
   try {
-    const { seq, repeated } = await sendEntry(start.first, send2);
-    if (seq === 0) throw new FolkmootError(Code.Invalid, "invalid", "the placeholder is a command of a bot", false);
-    const earlier = repeated ? await start.first((session) => readEarlier(session, group, seq)) : { text: "" };
-    return new Writer(start, send2, seq, repeated, earlier);
+    const repeated = await messages.begin(start.first);
+    let finished = "";
+    for (let hasPast = repeated; hasPast; hasPast = await messages.begin(start.first)) {
+      const earlier = await start.first((session) => readEarlier(session, group, messages.seq));
+      const isFull = earlier.over?.name === "finished" && byteLength(earlier.text) + STREAM_CUT_RANGE >= messages.most;
+      if (!isFull) return new Writer(start, messages, repeated, { ...earlier, finished });
+      finished += earlier.text;
+    }
+    return new Writer(start, messages, repeated, { finished, text: "" });
   } catch (thrown) {
     const over = asError(thrown);
     if (!isEnding(over)) throw thrown;
-    return new Writer(start, send2, 0, false, { text: "", over });
+    return new Writer(start, messages, false, { finished: "", text: "", over });
   }
 }
 function streamInGroup(host, group, post, queued, signal) {
   const first = (work) => persist(host, (session) => queued.then(() => work(session)), signal);
   return beginStream(group, post, { host, first, last: (work) => persist(host, work, void 0) });
 }
-var PLACEHOLDER, TEXT_OVERHEAD, ENDINGS, ending, isEnding, active, Writer;
+var PLACEHOLDER, TEXT_OVERHEAD, ENDINGS, ending, isEnding, active, Messages, Writer;
 var init_writer = __esm({
   "src/live/writer.ts"() {
     "use strict";
@@ -12839,21 +12856,64 @@ var init_writer = __esm({
     ending = (name) => new FolkmootError(LocalCode.Closed, name, ENDINGS[name], false);
     isEnding = ({ name }) => Object.hasOwn(ENDINGS, name);
     active = /* @__PURE__ */ new WeakMap();
+    Messages = class {
+      group;
+      /** The content that each final edit must repeat. Its text is the placeholder. */
+      content;
+      /** Longest text of one message, in bytes. */
+      most;
+      seqs = [];
+      #start;
+      #placeholder;
+      constructor(start, placeholder) {
+        [this.#start, this.#placeholder, this.group] = [start, placeholder, placeholder.group];
+        const { text, kind, data, preview } = fromBinary(ContentSchema, placeholder.body);
+        this.content = create(ContentSchema, { text, kind, data, ...preview && { preview } });
+        const room = BODY_MAX - toBinary(ContentSchema, { ...this.content, text: "" }).length - TEXT_OVERHEAD;
+        this.most = Math.max(2 * STREAM_CUT_RANGE, Math.min(STREAM_TEXT_MAX, room));
+      }
+      /** The seq of the current message. */
+      get seq() {
+        return this.seqs.at(-1) ?? 0;
+      }
+      /** Sends the next placeholder, and resolves with whether an earlier run has sent it. */
+      async begin(retry) {
+        const earlier = this.seqs.length;
+        const clientMsgId = this.#start.clientMsgId?.(earlier) ?? new Uint8Array();
+        const plain = earlier > 0 && { body: toBinary(ContentSchema, this.content), mentions: [], mentionsAll: false };
+        const { seq, repeated } = await sendEntry(retry, { ...this.#placeholder, ...plain, clientMsgId });
+        if (seq === 0) throw new FolkmootError(Code.Invalid, "invalid", "the placeholder is a command of a bot", false);
+        this.seqs.push(seq);
+        return repeated;
+      }
+      /** Stores the whole text of the current message. Rejects with `stopped` if somebody has ended it first. */
+      async finish(text) {
+        const body = toBinary(ContentSchema, { ...this.content, text: text || this.content.text });
+        const edit = { group: this.group, kind: 13 /* EDIT */, target: BigInt(this.seq), streaming: 2 /* FINISHED */, body };
+        try {
+          await sendEntry(this.#start.last, create(SendSchema, edit));
+        } catch (thrown) {
+          const { code } = asError(thrown);
+          throw code === Code.Conflict || code === Code.TargetNotFound ? ending("stopped") : thrown;
+        }
+      }
+    };
     Writer = class {
-      seq;
       repeated;
       #aborter = new AbortController();
       signal = this.#aborter.signal;
       #start;
-      #group;
-      /** The content that the final edit must repeat. Its text is the placeholder. */
-      #content;
-      #most;
+      #messages;
       #others;
       #key;
-      /** The text so far, in whole characters. `#bytes` is its length in UTF-8. */
+      /** The start of the text, which finished messages have. */
+      #finished;
+      /** The rest of the text, in whole characters. `#bytes` is its length in UTF-8. */
       #text;
       #bytes;
+      /** Whether the current message is full and finished, and the next one has not begun. */
+      #isBetween = false;
+      #handover;
       /** The first half of a surrogate pair whose second half comes with the next piece. */
       #half = "";
       /**
@@ -12869,25 +12929,24 @@ var init_writer = __esm({
       /** Why no server takes further pieces. */
       #over;
       #ending;
-      constructor(start, send2, seq, repeated, earlier) {
-        this.seq = seq;
+      constructor(start, messages, repeated, earlier) {
         this.repeated = repeated;
         this.#start = start;
-        this.#group = send2.group;
-        const { text, kind, data, preview } = fromBinary(ContentSchema, send2.body);
-        this.#content = create(ContentSchema, { text, kind, data, ...preview && { preview } });
-        const rest = toBinary(ContentSchema, { ...this.#content, text: "" }).length;
-        this.#most = Math.min(STREAM_TEXT_MAX, BODY_MAX - rest - TEXT_OVERHEAD);
+        this.#messages = messages;
+        this.#finished = earlier.finished;
         this.#text = earlier.text;
         this.#bytes = byteLength(earlier.text);
-        this.#key = `${groupIdText(send2.group)} ${seq}`;
+        this.#key = `${groupIdText(messages.group)} ${messages.seqs[0]}`;
         this.#others = active.get(start.host) ?? /* @__PURE__ */ new Map();
         active.set(start.host, this.#others);
         if (earlier.over === void 0) void this.#run();
         else this.#abort(earlier.over);
       }
+      get seq() {
+        return this.#messages.seq;
+      }
       get text() {
-        return this.#text + this.#half;
+        return this.#finished + this.#text + this.#half;
       }
       append(text) {
         this.#write(text, false);
@@ -12903,6 +12962,7 @@ var init_writer = __esm({
             throw error;
           })
         );
+        this.#start.onEnd?.(this.#ending);
         this.#wake?.();
         return this.#ending;
       }
@@ -12918,11 +12978,13 @@ var init_writer = __esm({
       /** Adds a piece to the text, or replaces the text with it. Returns whether the text that readers see has changed. */
       #take(piece, replaces) {
         if (typeof piece !== "string") throw new TypeError(`the text of a message must be a string, not ${typeof piece}`);
-        const joined2 = replaces ? piece : this.#half + piece;
+        if (replaces && !piece.startsWith(this.#finished)) this.#finished = "";
+        const joined2 = replaces ? piece.slice(this.#finished.length) : this.#half + piece;
         const half = /[\ud800-\udbff]/.test(joined2.slice(-1)) ? joined2.slice(-1) : "";
         const whole = joined2.slice(0, joined2.length - half.length);
-        const bytes2 = (replaces ? 0 : this.#bytes) + byteLength(whole);
-        if (bytes2 > this.#most) throw tooLarge("the text so far stays, but a streamed message", this.#most);
+        const size = byteLength(whole);
+        if (!replaces && size > STREAM_TEXT_MAX) throw tooLarge("the text so far stays, but one piece", STREAM_TEXT_MAX);
+        const bytes2 = (replaces ? 0 : this.#bytes) + size;
         const before = this.#text;
         [this.#text, this.#bytes, this.#half] = [replaces ? whole : before + whole, bytes2, half];
         if (replaces && (before === "" || !whole.startsWith(before))) this.#sent = void 0;
@@ -12937,8 +12999,8 @@ var init_writer = __esm({
         return this.#over === void 0 && this.#ending === void 0;
       }
       /**
-       * Sends the pieces, one request at a time. Without new text, it keeps asking for a minute whether somebody has
-       * stopped the message.
+       * Sends the pieces, one request at a time. Without new text, it keeps asking whether somebody has stopped the
+       * message, which also shows that the writer is alive.
        */
       async #run() {
         if (this.#isRunning || !this.#isOpen) return;
@@ -12951,6 +13013,7 @@ var init_writer = __esm({
         try {
           while (this.#isOpen && (this.#hasNews || this.#idleAsks++ < STREAM_IDLE_ASKS)) {
             if (!this.#hasNews) await this.#idle();
+            if (this.#isOpen && this.#needsNextMessage) await this.#handOver();
             await persist(host, (session) => this.#sendPiece(session), this.signal);
             if (this.#isOpen) await new Promise((resolve) => setTimeout(resolve, PIECE_INTERVAL_MS));
           }
@@ -12962,6 +13025,30 @@ var init_writer = __esm({
         if (this.#others.get(this.#key) === this) this.#others.delete(this.#key);
         this.#isRunning = false;
       }
+      get #needsNextMessage() {
+        return this.#bytes > this.#messages.most || this.#isBetween || this.#handover !== void 0;
+      }
+      /** Finishes the current message, which is full, and begins the next one. Concurrent calls share the work. */
+      #handOver() {
+        const work = async () => {
+          if (!this.#isBetween) {
+            const full = fullPart(this.#text, this.#messages.most);
+            await this.#messages.finish(full);
+            this.#isBetween = true;
+            if (this.#text.startsWith(full)) {
+              this.#finished += full;
+              this.#text = this.#text.slice(full.length);
+              this.#bytes = byteLength(this.#text);
+            }
+          }
+          await this.#messages.begin(this.#start.last);
+          [this.#isBetween, this.#sent, this.#hasNews] = [false, void 0, true];
+        };
+        this.#handover ??= work().finally(() => {
+          this.#handover = void 0;
+        });
+        return this.#handover;
+      }
       #idle() {
         return new Promise((resolve) => {
           const timer = setTimeout(resolve, STREAM_ASK_MS - PIECE_INTERVAL_MS);
@@ -12972,11 +13059,12 @@ var init_writer = __esm({
         });
       }
       async #sendPiece(session) {
-        if (!this.#isOpen) return;
+        if (!this.#isOpen || this.#needsNextMessage) return;
         const from = this.#sent?.session === session ? this.#sent : { length: 0, bytes: 0 };
+        const { group, seq, content } = this.#messages;
         const isCleared = this.#hasNews && this.#text === "";
-        const text = isCleared ? this.#content.text : this.#text.slice(from.length);
-        const value = create(AppendPieceSchema, { group: this.#group, seq: BigInt(this.seq), offset: from.bytes, text });
+        const text = isCleared ? content.text : this.#text.slice(from.length);
+        const value = create(AppendPieceSchema, { group, seq: BigInt(seq), offset: from.bytes, text });
         const hadNews = this.#hasNews;
         this.#hasNews = false;
         this.#sent = { session, length: this.#text.length, bytes: this.#bytes };
@@ -12984,7 +13072,6 @@ var init_writer = __esm({
           const { length, streaming } = await session.request({ case: "appendPiece", value }, "appended");
           if (streaming === 3 /* STOPPED */) this.#abort(ending("stopped"));
           else if (streaming === 2 /* FINISHED */ && this.#isOpen) this.#abort(ending("finished"));
-          else if (streaming === 4 /* INTERRUPTED */ && text === "" && !this.#hasNews) this.#idleAsks = STREAM_IDLE_ASKS;
           else if (length < from.bytes) [this.#sent, this.#hasNews] = [void 0, true];
         } catch (error) {
           this.#sent = void 0;
@@ -12997,15 +13084,13 @@ var init_writer = __esm({
         if (text === void 0 && this.#over !== void 0) throw this.#over;
         if (text !== void 0) this.#take(text, true);
         this.#half = "";
-        const body = toBinary(ContentSchema, { ...this.#content, text: this.#text || this.#content.text });
-        const edit = { group: this.#group, kind: 13 /* EDIT */, target: BigInt(this.seq), streaming: 2 /* FINISHED */, body };
         try {
-          await sendEntry(this.#start.last, create(SendSchema, edit));
+          while (this.#needsNextMessage) await this.#handOver();
+          await this.#messages.finish(this.#text);
         } catch (thrown) {
           const error = asError(thrown);
-          const isStopped = error.code === Code.Conflict || error.code === Code.TargetNotFound;
-          if (!isStopped && !isEnding(error)) throw thrown;
-          this.#abort(isStopped ? ending("stopped") : error);
+          if (!isEnding(error)) throw thrown;
+          this.#abort(error);
         }
       }
     };
@@ -13704,7 +13789,10 @@ var init_message3 = __esm({
           return this.#inOrder(call, void 0).then((done2) => done2 ? done2.result : Promise.reject(ending("postponed")));
         };
         const { entry, seq, thread } = this.message;
-        const answer = { clientMsgId: answerId(entry.header, key), replyTo: seq, thread };
+        const clientMsgId = (earlier) => answerId(entry.header, earlier === 0 ? key : `${key}\0${earlier}`);
+        const onEnd = (end2) => void this.#waitUntilPromises.push(end2.catch(() => {
+        }));
+        const answer = { clientMsgId, replyTo: seq, thread, onEnd };
         return beginStream(this.#group, post, { ...answer, host: this.#host, first: inOrder3, last: inOrder3 });
       }
       async #history({ before = this.message.seq, limit = PAGE_MESSAGES }) {

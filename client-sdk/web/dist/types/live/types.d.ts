@@ -11,13 +11,14 @@ export interface StreamOptions {
     readonly signal?: Signal;
 }
 /**
- * Writes a message whose text grows on the screens of its readers. It continues after a lost connection. If it is
- * silent for a minute, or its program ends before `end`, the message is marked as interrupted.
+ * Writes a message whose text grows on the screens of its readers. After 60 KiB, the text continues in a next
+ * message. The writer outlasts a lost connection. If it is disconnected for a minute, has no new text for an hour, or
+ * its program ends before `end`, the message is marked as interrupted.
  */
 export interface StreamWriter {
     /**
-     * The seq of the message. It is 0 if the incoming message that it answers was postponed before the writer could
-     * begin.
+     * The seq of the message. It changes when a long text continues in a next message. It is 0 if the incoming message
+     * that it answers was postponed before the writer could begin.
      */
     readonly seq: number;
     /** What was written so far, also by an earlier run. Never the placeholder. */
@@ -31,9 +32,12 @@ export interface StreamWriter {
      * resolves and changes nothing. With any other reason, `end()` rejects.
      */
     readonly signal: Signal;
-    /** Adds text, unless `signal` is aborted. Throws `too_large` beyond 60 KiB, and keeps the earlier text. */
+    /** Adds text, unless `signal` is aborted. Throws `too_large` if this one piece has more than 60 KiB. */
     append(text: string): void;
-    /** Like `append`, but replaces all earlier text. */
+    /**
+     * Replaces all earlier text with a text of any length. The finished messages of a long text stay: a text that does
+     * not begin with them starts in the current message.
+     */
     replace(text: string): void;
     /**
      * Finishes the message. If given, `text` replaces what was written. If there is no text at all, the placeholder

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-T3EAJJKO.js";import"./part-4VZZK7XE.js";import"./part-NRHLLKAA.js";import"./part-5VR57PT3.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-IVJZMBPB.js";import"./part-NF4ZYVZS.js";import"./part-IGPFK4CL.js";import"./part-FEPQPZLO.js";import"./part-NRHLLKAA.js";import"./part-5VR57PT3.js";export{o as Report,r as ReportMessage};

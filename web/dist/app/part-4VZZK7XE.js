@@ -1,1 +1,0 @@
-import{W as s,Y as a}from"./part-5VR57PT3.js";var g=new TextEncoder,i=o=>g.encode(o).length;function l(o,t){let[r,n]=[0,t];for(let c of o){if(n<=0)break;let e=c.codePointAt(0)??0;n-=e<128?1:e<2048?2:e<65536?3:4,r+=c.length}return o.slice(r)}var m=(o,t)=>new a(s.TooLarge,"too_large",`${o} can have at most ${t} bytes`,!1);export{i as a,l as b,m as c};

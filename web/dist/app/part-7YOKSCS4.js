@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-FEPQPZLO.js";import"./part-NRHLLKAA.js";import{$d as r,_d as o,be as m,ce as p,ee as t}from"./part-5VR57PT3.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

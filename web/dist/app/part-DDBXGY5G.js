@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-3LXVCHV7.js";import"./part-FEPQPZLO.js";import"./part-NRHLLKAA.js";import"./part-5VR57PT3.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-RVQK3JLM.js";import"./part-MKKJX5IK.js";import"./part-OF6SGZTG.js";import"./part-VZQEWOM2.js";import"./part-RKGGYMEU.js";import"./part-FEPQPZLO.js";import"./part-NRHLLKAA.js";import"./part-5VR57PT3.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-QT4X6FTE.js";import"./part-65DPH7B6.js";import"./part-NKWNXMZC.js";import"./part-NRHLLKAA.js";import"./part-5VR57PT3.js";export{o as NAMED_MOST,r as membersFor,m as search};

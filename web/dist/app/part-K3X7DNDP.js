@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-DNBM423G.js";import"./part-4RT6EGM5.js";import"./part-U2UB7WYR.js";import"./part-NGJQB6HJ.js";import"./part-52TNAJ3R.js";import"./part-FEPQPZLO.js";import"./part-NRHLLKAA.js";import"./part-5VR57PT3.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-HJOZ6MGF.js";import"./part-T3EAJJKO.js";import"./part-4VZZK7XE.js";import"./part-NRHLLKAA.js";import"./part-5VR57PT3.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-WCJXCV2D.js";import"./part-E6CMC4OK.js";import"./part-O67UNLEY.js";import"./part-FSTJSKSL.js";import"./part-XSA6NXEY.js";import"./part-3YXFMYOJ.js";import"./part-4BB6MGOC.js";import"./part-3DCHXPRQ.js";import"./part-MOFXA4TB.js";import"./part-INIDPLL5.js";import"./part-NRHLLKAA.js";import"./part-5VR57PT3.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-BAMNF4YT.js";import"./part-FEPQPZLO.js";import"./part-NRHLLKAA.js";import"./part-5VR57PT3.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7Y2AJYAL.js";import"./part-4EVVWFYX.js";import"./part-3MSYEVN2.js";import"./part-OF6SGZTG.js";import"./part-VZQEWOM2.js";import"./part-RKGGYMEU.js";import"./part-FEPQPZLO.js";import"./part-NRHLLKAA.js";import"./part-5VR57PT3.js";export{r as ApproveLink,o as PasteLink};
