@@ -29,6 +29,7 @@ mod offline;
 mod output;
 mod owner;
 mod providers;
+mod push_templates;
 #[cfg(test)]
 mod reference;
 mod regions;
@@ -228,6 +229,7 @@ fn sections() -> Vec<Section> {
         ("Other systems", vec![
             with_subcommands::<keys::Action>("key"),
             with_subcommands::<hooks::Action>("hook"),
+            with_subcommands::<push_templates::Action>("push-templates"),
             with_flags::<Adoption>("adopt"),
         ]),
         ("Help in the shell", vec![with_flags::<completions::Flags>("completions"), with_flags::<completions::ManFlags>("man")]),
@@ -345,6 +347,7 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
         Some(("team", args)) => team::run(&api, parse(args)?).await,
         Some(("kind", args)) => team::run_kind(&api, parse(args)?).await,
         Some(("hook", args)) => hooks::run(&api, parse(args)?).await,
+        Some(("push-templates", args)) => push_templates::run(&api, parse(args)?).await,
         Some(("retention", args)) => retention::run(&api, parse(args)?).await,
         Some(("archive", args)) => archive::run(&api, parse(args)?).await,
         Some(("hold", args)) => retention::run_hold(&api, parse(args)?).await,

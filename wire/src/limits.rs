@@ -22,6 +22,7 @@ pub use files::{
 };
 
 pub mod previews;
+pub mod push_templates;
 mod writing;
 pub use writing::{
     NOTE, NOTE_BURST_MS, NOTE_CARET_MAX, NOTE_DEVICES, NOTE_SENDS, NOTE_TITLE, NOTE_VERSIONS,

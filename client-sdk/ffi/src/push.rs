@@ -38,11 +38,7 @@ impl PushRegistration {
         if let Some(token) = self.call_token {
             device = device.call_token(token);
         }
-        let language = match self.language.starts_with("zh") {
-            true => "zh",
-            false => "en",
-        };
-        Ok(device.key(&key).language(language))
+        Ok(device.key(&key).language(self.language))
     }
 }
 

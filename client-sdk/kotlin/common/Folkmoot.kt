@@ -118,7 +118,7 @@ class Folkmoot internal constructor(
     /** Lets this device get sealed push notifications. Call it at each start, and when the token changes. */
     suspend fun registerPush(token: PushToken) {
         val key = withContext(Dispatchers.IO) { pushKeys.keyOf(pushOwner) }
-        registerDevice(token.service, token.token, key, Locale.getDefault().language)
+        registerDevice(token.service, token.token, key, Locale.getDefault().toLanguageTag())
     }
 
     /** Lets the client check its connection at once. Android calls it. */

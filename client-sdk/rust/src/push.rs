@@ -50,7 +50,8 @@ impl PushDevice {
         })
     }
 
-    /// The language of the notifications: `en` or `zh`.
+    /// The language of the notifications, as a tag such as `de-AT`. If the cluster has no templates
+    /// for it, they are in English.
     #[must_use]
     pub fn language(mut self, language: impl Into<String>) -> Self {
         self.0.language = language.into();

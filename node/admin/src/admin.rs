@@ -30,6 +30,7 @@ mod openapi;
 mod owner_link;
 mod packs;
 mod providers;
+mod push_templates;
 #[cfg(test)]
 mod reference;
 mod region_removal;
@@ -41,6 +42,7 @@ mod route;
 mod schema;
 mod search_index;
 mod session;
+mod settings;
 mod shards;
 mod shared_config;
 mod state;

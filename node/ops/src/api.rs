@@ -16,6 +16,7 @@ pub mod overviews;
 pub mod people;
 pub mod plans;
 pub mod providers;
+pub mod push_templates;
 pub mod retention;
 pub mod rights;
 pub mod roles;

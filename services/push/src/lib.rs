@@ -30,6 +30,7 @@ mod rings;
 mod sealed;
 mod services;
 mod shown;
+pub mod templates;
 #[cfg(test)]
 mod tests;
 mod token;
@@ -65,6 +66,7 @@ use recalls::Texts;
 use rings::Rings;
 use services::Services;
 use shown::Shown;
+use templates::{CatalogCache, Wording};
 use unfinished::{Holds, Tickets};
 use unseen::Inbox;
 use web_push::ClusterKey;
@@ -99,6 +101,7 @@ pub struct Push {
     /// Caches the cluster's key for Web Push, with the text of the setting from which it was
     /// parsed.
     key: Mutex<Option<(String, Arc<ClusterKey>)>>,
+    catalog: Mutex<CatalogCache>,
     gathered: Mutex<Gathered>,
     /// Buffers recalled messages, as `gathered` does new ones. Only their seqs are known.
     recalled: Mutex<Gathered>,
@@ -158,6 +161,7 @@ impl Push {
             services: Services::new(options)?,
             bounds,
             key: Mutex::default(),
+            catalog: Mutex::default(),
             gathered: Mutex::new(Gathered::new(bounds.groups)),
             recalled: Mutex::new(Gathered::new(bounds.groups)),
             texts: Mutex::default(),
@@ -358,6 +362,13 @@ impl Push {
 
     fn next_user(&self) -> Option<(UserId, unseen::Unseen)> {
         self.inbox.lock().take(Instant::now())
+    }
+
+    /// The templates for the language of a device.
+    fn wording(&self, target: &PushTarget) -> Arc<Wording> {
+        let placement = self.cluster_port.placement();
+        let mut catalog = self.catalog.lock();
+        catalog.current(placement.state()).wording(&target.language)
     }
 
     /// The cluster's key for Web Push; `None` if no device has asked for notifications yet.

@@ -4,15 +4,18 @@
 use std::collections::BTreeMap;
 
 use folkmoot_wire::GroupId;
+use folkmoot_wire::limits::push_templates::{BODY_BYTES, TITLE_BYTES};
+use folkmoot_wire::proto::PushTarget;
+use folkmoot_wire::proto::push_target::Service;
 use serde_json::{Value, json};
 
 use crate::marks;
+use crate::templates::{Text, Wording};
 use crate::unseen::{Conversation, MESSAGES};
 
 /// Maximum number of conversations that a notification about several of them names.
 const NAMES: usize = 3;
-/// Maximum length of a name in a notification, in bytes. A notification may have 4 KB, and the
-/// payload for APNs contains its texts twice.
+/// Maximum length of a name in a notification, in bytes.
 const NAME_BYTES: usize = 256;
 
 /// A notification, as the device shows it.
@@ -46,13 +49,13 @@ pub(crate) struct Ringing {
 }
 
 impl Notification {
-    /// Removes the Markdown from the body, for phones. A browser's service worker does that itself.
-    pub fn without_marks(mut self) -> Self {
-        let plain = marks::plain(&self.body);
-        if self.quotes.is_some() && !plain.trim().is_empty() {
-            self.body = plain;
+    /// A notification with these texts, cut to the size that every push service takes.
+    fn new(title: &str, body: &str) -> Self {
+        Self {
+            title: fitted(title, TITLE_BYTES),
+            body: fitted(body, BODY_BYTES),
+            ..Self::default()
         }
-        self
     }
 
     /// The notification as JSON, for browsers and the application's own push service.
@@ -84,178 +87,125 @@ impl Notification {
     }
 }
 
-/// The fixed texts of notifications in one language.
-struct Words {
-    message: &'static str,
-    messages: fn(&str) -> String,
-    /// The title for a number of messages in a number of conversations.
-    of_many: fn(&str, usize) -> String,
-    /// The separator between the names of conversations.
-    between: &'static str,
-    test_title: &'static str,
-    test: &'static str,
-    recalled: &'static str,
-    voice_call: &'static str,
-    video_call: &'static str,
-}
-
-const ENGLISH: Words = Words {
-    message: "New message",
-    messages: |count| format!("{count} new messages"),
-    of_many: |count, conversations| {
-        format!("{count} new messages in {conversations} conversations")
-    },
-    between: ", ",
-    test_title: "Folkmoot",
-    test: "This is a test: notifications reach this device.",
-    recalled: "Message deleted",
-    voice_call: "Incoming voice call",
-    video_call: "Incoming video call",
-};
-const CHINESE: Words = Words {
-    message: "新消息",
-    messages: |count| format!("{count} 条新消息"),
-    of_many: |count, conversations| format!("{conversations} 个会话中有 {count} 条新消息"),
-    between: "、",
-    // vivo refuses texts that contain no Chinese, and texts with the word for "test".
-    test_title: "Folkmoot 通知",
-    test: "此设备可以收到通知。",
-    recalled: "消息已撤回",
-    voice_call: "语音来电",
-    video_call: "视频来电",
-};
-
-fn words(language: &str) -> &'static Words {
-    match language.starts_with("zh") {
-        true => &CHINESE,
-        false => &ENGLISH,
-    }
-}
-
 /// The notification with which an operator tests a device.
-pub(crate) fn test_notification(language: &str) -> Notification {
-    Notification {
-        title: words(language).test_title.to_owned(),
-        body: words(language).test.to_owned(),
-        ..Notification::default()
-    }
+pub(crate) fn test_notification(wording: &Wording) -> Notification {
+    Notification::new(
+        &wording.fixed(Text::TEST_TITLE),
+        &wording.fixed(Text::TEST_BODY),
+    )
 }
 
 /// Builds the notification that replaces one with the text of a recalled message.
-pub(crate) fn describe_recall(group: GroupId, language: &str) -> Notification {
+pub(crate) fn describe_recall(group: GroupId, wording: &Wording) -> Notification {
     Notification {
-        title: words(language).recalled.to_owned(),
         group: Some(group),
         is_recall: true,
-        ..Notification::default()
+        ..Notification::new(&wording.fixed(Text::DELETED), "")
     }
 }
 
-/// Builds the notification for an incoming call. `name` is the group's name, or empty.
+/// Builds the notification for an incoming call. `name` is the group's name, or empty. The title
+/// has no template, because a phone's call screen shows it as the caller.
 pub(crate) fn describe_ring(
     group: GroupId,
     name: &str,
     caller: &str,
     ring: Ringing,
-    language: &str,
+    wording: &Wording,
 ) -> Notification {
-    let body = match ring.camera {
-        true => words(language).video_call,
-        false => words(language).voice_call,
-    };
+    let body = wording.fixed(match ring.camera {
+        true => Text::VIDEO_CALL,
+        false => Text::VOICE_CALL,
+    });
     let names = [caller, name].into_iter().filter(|name| !name.is_empty());
-    let names: Vec<String> = names.map(shortened).collect();
+    let names = names.map(shortened).collect::<Vec<_>>().join(" · ");
     Notification {
-        title: match names.is_empty() {
-            true => body.to_owned(),
-            false => names.join(" · "),
-        },
-        body: body.to_owned(),
         group: Some(group),
         messages: 1,
         conversations: 1,
         ring: Some(ring),
-        ..Notification::default()
+        ..Notification::new(if names.is_empty() { &body } else { &names }, &body)
     }
 }
 
-/// The text that a device shows in place of a message whose text it does not get.
-pub(crate) fn placeholder(language: &str) -> &'static str {
-    words(language).message
-}
-
-/// Describes a conversation by its newest message; with `hides`, without that message's text.
-/// `None` if the conversation has no message.
+/// Describes a conversation by its newest message, without that message's text if the device hides
+/// texts. `None` if the conversation has no message.
 pub(crate) fn describe_newest(
     group: GroupId,
     conversation: &Conversation,
-    language: &str,
-    hides: bool,
+    target: &PushTarget,
+    wording: &Wording,
 ) -> Option<Notification> {
     let (_, last) = conversation.messages.last_key_value()?;
-    let is_without_text = hides || last.text.is_empty();
-    let text = match is_without_text {
-        true => placeholder(language),
-        false => &last.text,
+    let sender = shortened(&last.nick);
+    let title = match shortened(&conversation.name) {
+        "" => wording.fill(Text::DIRECT_TITLE, &[sender]),
+        name => wording.fill(Text::GROUP_TITLE, &[sender, name]),
     };
     // Users can be without a name.
-    let title = match name(conversation) {
-        Some(name) if !conversation.name.is_empty() && !last.nick.is_empty() => {
-            format!("{} · {name}", shortened(&last.nick))
+    let title = title.unwrap_or_else(|| name_or_placeholder(conversation, wording));
+    let is_without_text = target.hide_text || last.text.is_empty();
+    let body = match is_without_text {
+        true => wording.fixed(Text::NEW_MESSAGE),
+        false => {
+            let text = text_for(target, &last.text);
+            let body = wording.fill(Text::MESSAGE_BODY, &[sender, &text]);
+            body.unwrap_or(text)
         }
-        name => name.unwrap_or_else(|| placeholder(language).to_owned()),
     };
     Some(Notification {
-        title,
-        body: printable(text),
         group: Some(group),
         thread: thread_of(conversation),
         messages: conversation.messages.len(),
         conversations: 1,
         quotes: (!is_without_text).then_some(last.seq),
-        is_recall: false,
-        encrypted: None,
-        ring: None,
+        ..Notification::new(&title, &body)
     })
 }
 
-/// Builds one notification about all `unseen` messages. With `hides`, it leaves out their text.
-/// `None` if there are no messages.
+/// Builds one notification about all `unseen` messages. `None` if there are no messages.
 pub(crate) fn describe(
     unseen: &BTreeMap<GroupId, Conversation>,
-    language: &str,
-    hides: bool,
+    target: &PushTarget,
+    wording: &Wording,
 ) -> Option<Notification> {
-    let words = words(language);
     let messages: usize = unseen.values().map(|one| one.messages.len()).sum();
-    let is_full = unseen.values().any(|one| one.messages.len() >= MESSAGES);
-    let count = format!("{messages}{}", if is_full { "+" } else { "" });
     let mut latest: Vec<_> = unseen.iter().collect();
     latest.sort_by_key(|(_, one)| std::cmp::Reverse(one.at));
     let (group, first) = *latest.first()?;
     let conversations = latest.len();
-    if conversations > 1 {
-        let names: Vec<_> = latest.iter().filter_map(|(_, one)| name(one)).collect();
+    if conversations == 1 && messages <= 1 {
+        return describe_newest(*group, first, target, wording);
+    }
+    let is_full = unseen.values().any(|one| one.messages.len() >= MESSAGES);
+    let counted = wording.counted(Text::MESSAGES, messages, is_full);
+    if conversations == 1 {
         return Some(Notification {
-            title: (words.of_many)(&count, conversations),
-            body: names[..names.len().min(NAMES)].join(words.between),
+            group: Some(*group),
+            thread: thread_of(first),
             messages,
             conversations,
-            ..Notification::default()
+            ..Notification::new(&name_or_placeholder(first, wording), &counted)
         });
     }
-    if messages <= 1 {
-        return describe_newest(*group, first, language, hides);
-    }
+    let places = wording.counted(Text::CONVERSATIONS, conversations, false);
+    let title = wording.fill(Text::SUMMARY_TITLE, &[&counted, &places]);
+    let names = latest.iter().filter_map(|(_, one)| name(one)).take(NAMES);
+    let names = Vec::from_iter(names).join(&wording.fixed(Text::SEPARATOR));
     Some(Notification {
-        title: name(first).unwrap_or_else(|| words.message.to_owned()),
-        body: (words.messages)(&count),
-        group: Some(*group),
-        thread: thread_of(first),
         messages,
         conversations,
-        ..Notification::default()
+        ..Notification::new(&title.unwrap_or(counted), &names)
     })
+}
+
+/// The text of a message, without its Markdown for phones. A browser's service worker removes that
+/// itself.
+fn text_for(target: &PushTarget, text: &str) -> String {
+    let is_browser = matches!(target.service, Some(Service::Web(_)));
+    let plain = (!is_browser).then(|| marks::plain(text));
+    let plain = plain.filter(|plain| !plain.trim().is_empty());
+    plain.unwrap_or_else(|| text.to_owned())
 }
 
 /// The thread of the newest message, if that message appears only in its thread; otherwise 0.
@@ -266,7 +216,7 @@ fn thread_of(conversation: &Conversation) -> u64 {
 }
 
 /// The name of a conversation. For a direct chat, this is the other user's name.
-fn name(conversation: &Conversation) -> Option<String> {
+fn name(conversation: &Conversation) -> Option<&str> {
     let (_, last) = conversation.messages.last_key_value()?;
     let names = [&conversation.name, &last.nick];
     names
@@ -275,13 +225,18 @@ fn name(conversation: &Conversation) -> Option<String> {
         .map(|name| shortened(name))
 }
 
-fn shortened(name: &str) -> String {
-    printable(&name[..name.floor_char_boundary(NAME_BYTES)])
+fn name_or_placeholder(conversation: &Conversation, wording: &Wording) -> String {
+    name(conversation).map_or_else(|| wording.fixed(Text::NEW_MESSAGE), str::to_owned)
 }
 
-/// Replaces the control characters that take six bytes each in JSON, and could make a notification
-/// too large.
-fn printable(text: &str) -> String {
+fn shortened(name: &str) -> &str {
+    &name[..name.floor_char_boundary(NAME_BYTES)]
+}
+
+/// Cuts a text to `bytes`. Also replaces the control characters that take six bytes each in JSON,
+/// and could make a notification too large.
+fn fitted(text: &str, bytes: usize) -> String {
+    let text = &text[..text.floor_char_boundary(bytes)];
     text.replace(|letter: char| letter.is_control() && letter != '\n', " ")
 }
 

@@ -6,7 +6,6 @@ use std::time::Duration;
 use folkmoot_actions::kinds;
 use folkmoot_ports::push::Connected;
 use folkmoot_ports::{ReadState, member_of};
-use folkmoot_wire::proto::push_target::Service;
 use folkmoot_wire::proto::{ContactValue, NewMessage, PushDevice, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, hiding, retry};
@@ -331,12 +330,8 @@ impl Push {
         shown: &BTreeMap<GroupId, Conversation>,
     ) -> Sent {
         let target = device.target.clone().unwrap_or_default();
-        let Some(notification) = describe(shown, &target.language, target.hide_text) else {
+        let Some(notification) = describe(shown, &target, &self.wording(&target)) else {
             return Sent::Done;
-        };
-        let notification = match target.service {
-            Some(Service::Web(_)) => notification,
-            _ => notification.without_marks(),
         };
         let payload = Payload::Plain(match with_message(&notification, &target, shown) {
             Some(complete) => with_copy(complete, self.key_copy(user, shown).await.as_ref()),

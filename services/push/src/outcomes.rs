@@ -130,8 +130,8 @@ impl Push {
     }
 
     async fn test_device(&self, user: UserId, device: &PushDevice) -> (u64, Option<String>) {
-        let language = device.target.as_ref().map_or("", |target| &target.language);
-        let notification = test_notification(language);
+        let target = device.target.clone().unwrap_or_default();
+        let notification = test_notification(&self.wording(&target));
         let payload = match has_key(device) {
             true => self
                 .sealer(device)

@@ -119,8 +119,10 @@ impl Push {
     }
 
     pub(crate) fn sealer<'a>(&self, device: &'a PushDevice) -> Option<Sealer<'a>> {
+        let target = device.target.as_ref()?;
         Some(Sealer {
-            target: device.target.as_ref()?,
+            target,
+            wording: self.wording(target),
             now_ms: self.cluster_port.wall_ms(),
         })
     }

@@ -149,7 +149,7 @@ impl Push {
             if let Some(left) = time.and_then(|time| quiet::remaining(&time, sealer.now_ms)) {
                 return Ok(Sent::Later(Some(left.min(QUIET_CHECK))));
             }
-            let notice = describe_recall(text.group, &sealer.target.language);
+            let notice = describe_recall(text.group, &sealer.wording);
             Some(Payload::Plain(notice))
         };
         let is_shown = self.texts.lock().still_shown(place, text).is_some();

@@ -264,8 +264,8 @@ impl Push {
         let Some(sealer) = self.sealer(device) else {
             return;
         };
-        let language = &sealer.target.language;
-        let notification = describe_ring(group, name, &ring.caller_name, ringing, language);
+        let wording = &sealer.wording;
+        let notification = describe_ring(group, name, &ring.caller_name, ringing, wording);
         let payload = match has_key(device) {
             true => sealer.ring(group, &notification, &ring.caller),
             false => Some(Payload::Plain(notification)),

@@ -2,6 +2,7 @@
 //! `docs/operating/push.md` describes the format.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use base64::Engine;
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
@@ -14,7 +15,8 @@ use ring::hmac;
 use ring::rand::{SystemRandom, generate};
 use serde_json::{Value, json};
 
-use crate::notification::{Notification, describe, describe_newest, describe_recall, placeholder};
+use crate::notification::{Notification, describe, describe_newest, describe_recall};
+use crate::templates::{Text, Wording};
 use crate::unseen::Conversation;
 
 /// The tag of a summary of several conversations, and of every message notification for a device
@@ -41,7 +43,7 @@ pub(crate) enum Payload {
         /// A notification replaces the one with the same tag.
         tag: String,
         /// The text that the device shows if it cannot decrypt `sealed`.
-        placeholder: &'static str,
+        placeholder: String,
         badge: Option<u64>,
         /// The group and the seq of the message whose text the notification shows.
         quotes: Option<(GroupId, u64)>,
@@ -90,6 +92,7 @@ fn keep_seconds(ring_ms: Option<u32>) -> u32 {
 /// Makes the payloads for a device with a key.
 pub(crate) struct Sealer<'a> {
     pub target: &'a PushTarget,
+    pub wording: Arc<Wording>,
     pub now_ms: u64,
 }
 
@@ -101,8 +104,7 @@ impl Sealer<'_> {
         conversation: &Conversation,
         badge: Option<u64>,
     ) -> Option<Payload> {
-        let (language, hides) = (&self.target.language, self.target.hide_text);
-        let described = describe_newest(group, conversation, language, hides)?.without_marks();
+        let described = describe_newest(group, conversation, self.target, &self.wording)?;
         let (mut content, quotes) = (described.to_json(), described.group.zip(described.quotes));
         let (seq, newest) = conversation.messages.last_key_value()?;
         let sender = UserId::from_slice(&newest.sender).ok();
@@ -130,13 +132,8 @@ impl Sealer<'_> {
         unseen: &BTreeMap<GroupId, Conversation>,
         badge: Option<u64>,
     ) -> Option<Payload> {
-        let summary = describe(unseen, &self.target.language, self.target.hide_text)?;
-        self.notification(
-            summary.without_marks().to_json(),
-            COMMON_TAG.to_owned(),
-            badge,
-            None,
-        )
+        let summary = describe(unseen, self.target, &self.wording)?;
+        self.notification(summary.to_json(), COMMON_TAG.to_owned(), badge, None)
     }
 
     /// Encrypts a notification that belongs to no conversation, such as a test.
@@ -161,7 +158,7 @@ impl Sealer<'_> {
             sealed: self.seal(json!({ "kind": "clear", "tags": [tag], "badge": badge }))?,
             badge,
             tag,
-            notice: describe_recall(group, &self.target.language).title,
+            notice: describe_recall(group, &self.wording).title,
         })
     }
 
@@ -178,7 +175,7 @@ impl Sealer<'_> {
         Some(Payload::Sealed {
             sealed: self.seal(content)?,
             tag,
-            placeholder: placeholder(&self.target.language),
+            placeholder: self.wording.fixed(Text::NEW_MESSAGE),
             badge,
             quotes,
             ring_ms: None,

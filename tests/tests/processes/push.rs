@@ -6,6 +6,7 @@ mod away;
 mod phones;
 mod restarts;
 mod services;
+mod templates;
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -7,8 +7,8 @@ use super::console::{self, connections, map, now, people, person_access, preview
 use super::route::Route;
 use super::{
     audit, backup, console_passkeys, device_login, doctor, groups, holders, holds, homes, hooks,
-    keys, nodes, owner_link, packs, providers, regions, retention, roles, search_index, session,
-    shards, shared_config, views,
+    keys, nodes, owner_link, packs, providers, push_templates, regions, retention, roles,
+    search_index, session, shards, shared_config, views,
 };
 use crate::access::Right;
 
@@ -18,10 +18,11 @@ pub(super) fn routes() -> Vec<Route> {
 }
 
 /// Returns all routes, grouped under their section titles in the manual.
-pub(super) fn sections() -> [(&'static str, Vec<Route>); 12] {
+pub(super) fn sections() -> [(&'static str, Vec<Route>); 13] {
     [
         ("Nodes, regions and shards", cluster()),
         ("Hooks", of_hooks()),
+        ("Texts of push notifications", of_push_templates()),
         ("Retention and legal holds", of_retention()),
         ("Backup", of_backups()),
         ("Groups, exports and imports", of_groups()),
@@ -64,6 +65,16 @@ fn of_hooks() -> Vec<Route> {
         Route::change("/hooks", Right::OperateCluster, "hook.add", "Adds a hook", hooks::add),
         Route::change("/hooks/{hook}/remove", Right::OperateCluster, "hook.remove", "Removes a hook", hooks::remove),
         Route::change("/hooks/{hook}/skip", Right::OperateCluster, "hook.skip", "Gives up a stuck event of a hook", hooks::skip),
+    ]
+}
+
+#[rustfmt::skip]
+fn of_push_templates() -> Vec<Route> {
+    vec![
+        Route::read("/push-templates", Right::SeeCluster, "Lists the languages for which push templates are set", push_templates::list),
+        Route::read("/push-templates/{language}", Right::SeeCluster, "Shows the templates that the devices of a language get", push_templates::show),
+        Route::change("/push-templates/{language}", Right::OperateCluster, "push_templates.set", "Replaces the templates of a language. One wrong template refuses all", push_templates::set),
+        Route::change("/push-templates/{language}/remove", Right::OperateCluster, "push_templates.remove", "Removes the templates of a language", push_templates::remove),
     ]
 }
 

@@ -3,6 +3,7 @@ use folkmoot_wire::{RegionId, Slot};
 
 use super::*;
 use crate::notification::describe;
+use crate::templates::tests::built_in;
 
 /// An encrypted conversation with one message of this size.
 fn unseen(bytes: usize) -> BTreeMap<GroupId, Conversation> {
@@ -62,7 +63,7 @@ fn only_a_browser_that_shows_texts_gets_the_message_and_only_if_it_fits() {
             ..PushTarget::default()
         };
         let all = unseen(bytes);
-        let notification = describe(&all, "en", hide_text).unwrap();
+        let notification = describe(&all, &target, &built_in("en")).unwrap();
         with_message(&notification, &target, &all).map(|complete| complete.to_json())
     };
     let browser = || Service::Web(WebPush::default());
@@ -92,7 +93,7 @@ fn the_copy_of_the_key_goes_with_the_message_only_if_both_fit() {
     };
     let sent = |bytes| {
         let all = unseen(bytes);
-        let notification = describe(&all, "en", false).unwrap();
+        let notification = describe(&all, &target, &built_in("en")).unwrap();
         let complete = with_message(&notification, &target, &all).unwrap();
         with_copy(complete, Some(&copy)).encrypted.unwrap()
     };

@@ -5,6 +5,7 @@ use folkmoot_wire::{RegionId, Slot};
 
 use super::*;
 use crate::sealed::COMMON_TAG;
+use crate::templates::tests::built_in;
 
 /// Conversation n got its message n seconds after the start. Returns these seconds for each
 /// notification, and whether it is a summary.
@@ -27,6 +28,7 @@ fn notifications(count: u8, notified: u8, missed: Option<u64>) -> Vec<(u64, bool
     };
     let sealer = Sealer {
         target: &target,
+        wording: built_in("en"),
         now_ms: 0,
     };
     let unseen = (1..=count).map(conversation).collect();

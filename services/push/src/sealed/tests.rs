@@ -2,6 +2,7 @@ use folkmoot_wire::proto::NewMessage;
 use folkmoot_wire::{RegionId, Slot};
 
 use super::*;
+use crate::templates::tests::{built_in, longest};
 use crate::unseen::CONVERSATIONS;
 
 const AT_MS: u64 = 1_800_000_000_000;
@@ -23,6 +24,7 @@ fn bytes(base64: &str) -> Vec<u8> {
 fn sealer(target: &PushTarget) -> Sealer<'_> {
     Sealer {
         target,
+        wording: built_in(&target.language),
         now_ms: AT_MS,
     }
 }
@@ -105,10 +107,14 @@ fn a_device_has_its_own_tags_and_can_hide_texts() {
 
 #[test]
 fn the_largest_notifications_fit_into_a_push() {
-    // APNs and FCM take 4,096 bytes, with the fields around the sealed text.
-    const ROOM: usize = 3_700;
+    // APNs and FCM take 4,096 bytes, with the fields around the sealed text. One of them is the
+    // placeholder, which can have 400 bytes in JSON.
+    const ROOM: usize = 3_300;
     let (target, _) = vectors();
-    let sealer = sealer(&target);
+    let sealer = Sealer {
+        wording: longest("\""),
+        ..sealer(&target)
+    };
     let group = |number| GroupId::new(RegionId(1), Slot(1), [number; 11]);
     let groups: Vec<GroupId> = (0..CONVERSATIONS as u8).map(group).collect();
     for letter in ["\"", "\u{1}", "\n"] {

@@ -35,6 +35,12 @@ export async function connections(stage: Stage): Promise<void> {
   await api.post(`/people/${idOf(ann)}/push-test`, {}, { volatile: ["device"] });
   await api.get(`/people/${idOf(ann)}`, { volatile: ["device"] });
 
+  const messages = { one: "{count} neue Nachricht", other: "{count} neue Nachrichten" };
+  await api.post("/push-templates/de", { templates: { new_message: "Neue Nachricht", messages } });
+  await api.get("/push-templates");
+  await api.get("/push-templates/de-AT");
+  await api.post("/push-templates/de/remove");
+
   await api.get("/connections");
   await api.get("/now");
   await api.post("/hooks/2/skip", { group, seq });
@@ -43,4 +49,5 @@ export async function connections(stage: Stage): Promise<void> {
   await api.post("/client-token", { watch: [group] }, { label: "visitors" });
   await api.post("/client-token", { subject: "ann", seconds: 60 });
   await recordAudit(api, "hook.add hook.test hook.skip hook.remove bot.test check.set key.create person.token");
+  await recordAudit(api, "push_templates.set push_templates.remove");
 }

@@ -2,7 +2,6 @@
 //! count as new.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use axum::Json;
 use axum::extract::{Extension, Path, State};
@@ -15,24 +14,21 @@ use folkmoot_ops::api::words::{
     WordListChange, WordMatch, WordTest, WordVerdict, WordsOfFile,
 };
 use folkmoot_outgoing::SigningKey;
-use folkmoot_ports::{ClockPort, PlacementPort};
+use folkmoot_ports::ClockPort;
 use folkmoot_wire::limits::words as limits;
-use folkmoot_wire::proto::{Creator, ReplaceSetting, meta_command::Op};
+use folkmoot_wire::proto::Creator;
 use folkmoot_wire::{Code, Fault, GroupId};
 use serde_json::json;
-use tokio::time::timeout;
 
 use super::lookup::Lookup;
-use crate::access::{self, Caller, Right};
+use crate::access::{Caller, Right};
 use crate::admin::hooks;
+use crate::admin::settings::replace;
 use crate::admin::state::{Admin, Refusal};
 use crate::report::answers::Wanted;
 
 /// Maximum size of a request with a word list, or with a file in base64, in bytes.
 pub(in crate::admin) const BODY_MAX: usize = limits::FILE_BYTES * 3 / 2;
-/// Maximum number of retries after a conflict with a concurrent change, and how long each retry
-/// waits for that change to reach this node.
-const RETRIES: (u32, Duration) = (10, Duration::from_secs(1));
 
 type Answer<T> = Result<Json<T>, Refusal>;
 
@@ -54,30 +50,14 @@ async fn change_with_creator<T>(
     check_by: Option<&Creator>,
     edit: impl Fn(&mut Settings) -> Result<T, Fault>,
 ) -> Result<T, Fault> {
-    let node = &admin.running.node;
-    let mut retries = 0..RETRIES.0;
-    loop {
-        let placement = node.cluster.view.placement();
-        let mut settings = Settings::of(placement.state())?;
+    let changed = replace(admin, check_by, |state| {
+        let mut settings = Settings::of(state)?;
         let edited = edit(&mut settings)?;
-        let (setting, read_version) = (Some(settings.to_setting()?), placement.state().version);
-        let replace = Op::ReplaceSetting(ReplaceSetting {
-            setting,
-            read_version,
-            check_by: check_by.cloned(),
-            backup_by: None,
-        });
-        match access::change(&admin.running, replace).await {
-            Err(fault) if fault.code == Code::Conflict && retries.next().is_some() => {
-                let arrived = node.cluster.cluster_port.placement_newer_than(read_version);
-                let _ = timeout(RETRIES.1, arrived).await;
-            }
-            changed => {
-                node.moderation.refresh();
-                return changed.map(|()| edited);
-            }
-        }
-    }
+        Ok((settings.to_setting()?, edited))
+    });
+    let changed = changed.await;
+    admin.running.node.moderation.refresh();
+    changed
 }
 
 pub(super) fn check_view(caller: &Caller, check: &Check) -> CheckSettings {

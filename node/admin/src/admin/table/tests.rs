@@ -29,6 +29,7 @@ const LIFE_CYCLES: &[(&str, &str)] = &[
         "provider.set",
         "provider.remove provider.attach provider.detach",
     ),
+    ("push_templates.set", "push_templates.remove"),
     ("retention.archive", "archive.accept_loss archive.purge"),
     ("retention.propose", "retention.enforce"),
     ("role.set", "role.passkey"),

@@ -4,8 +4,10 @@ use ring::digest::{SHA256, digest};
 use serde_json::{Value, json};
 
 use super::Brand;
-use crate::notification;
 use crate::sealed::Payload;
+
+/// "New message" in words that vivo is known to accept, which an operator's template may not be.
+const VIVO_PLACEHOLDER: &str = "新消息";
 
 /// A notification for a maker's channel: what the phone's system shows, and the data that the app
 /// gets when the user taps it.
@@ -51,7 +53,12 @@ impl Notice {
                 if data.to_string().len() > data_max {
                     data = json!({ "tag": tag });
                 }
-                (*placeholder, *placeholder, tag.as_str(), data)
+                (
+                    placeholder.as_str(),
+                    placeholder.as_str(),
+                    tag.as_str(),
+                    data,
+                )
             }
             Payload::Clear { .. } | Payload::Recall { .. } => return None,
         };
@@ -74,7 +81,7 @@ impl Notice {
         let is_cause_unknown = suits_vivo(&self.title) && suits_vivo(&self.body);
         for text in [&mut self.title, &mut self.body] {
             if is_cause_unknown || !suits_vivo(text) {
-                notification::placeholder("zh").clone_into(text);
+                VIVO_PLACEHOLDER.clone_into(text);
             }
         }
     }

@@ -18,6 +18,7 @@ use crate::notification::{Notification, test_notification};
 use crate::sealed::Payload;
 use crate::services::lanes::Lanes;
 use crate::services::{Explained, OtherOptions, PushOptions, Sent, Services};
+use crate::templates::tests::built_in;
 
 const NOW_MS: u64 = 1_700_000_000_000;
 /// A form must escape it.
@@ -206,7 +207,7 @@ fn sealed(text: &str, tag: &str) -> Payload {
     Payload::Sealed {
         sealed: text.into(),
         tag: tag.into(),
-        placeholder: "New message",
+        placeholder: "New message".into(),
         badge: None,
         quotes: None,
         ring_ms: Some(30_000),
@@ -264,7 +265,7 @@ async fn each_maker_gets_a_chat_message_and_ends_a_device_that_it_does_not_know(
 #[tokio::test]
 async fn vivo_gets_a_placeholder_for_each_text_that_it_refuses() {
     let (services, mock) = start(Vivo, json!({})).await;
-    let test = |language: &str| Payload::Plain(test_notification(language));
+    let test = |language: &str| Payload::Plain(test_notification(&built_in(language)));
     for (payload, title, body, calls) in [
         (plain("小安", "喝茶"), "小安", "喝茶", 1),
         (plain("Ann", "喝茶"), "新消息", "喝茶", 2),

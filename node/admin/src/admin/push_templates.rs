@@ -1,0 +1,80 @@
+//! The templates for the texts of push notifications.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, Path, State};
+use folkmoot_audit::Notes;
+use folkmoot_ops::api::push_templates::{NewPushTemplates, PushLanguages, PushTemplates};
+use folkmoot_push::templates::{Sources, Templates};
+use folkmoot_wire::Fault;
+use serde_json::json;
+
+use super::settings;
+use super::state::{Admin, Refusal};
+
+type Answer<T> = Result<Json<T>, Refusal>;
+
+fn current(admin: &Admin) -> Result<Templates, Fault> {
+    Templates::of(admin.running.node.cluster.view.placement().state())
+}
+
+fn view(templates: &Templates, language: &str) -> Result<PushTemplates, Fault> {
+    let shown = templates.show(language)?;
+    Ok(PushTemplates {
+        language: shown.language,
+        templates: shown.own,
+        inherited: shown.inherited,
+    })
+}
+
+/// Changes the templates of a language. `edit` returns the former ones, for the audit log.
+async fn change(
+    admin: &Admin,
+    notes: &Notes,
+    language: &str,
+    edit: impl Fn(&mut Templates) -> Result<Option<Sources>, Fault>,
+) -> Answer<PushTemplates> {
+    let changed = settings::replace(admin, None, |state| {
+        let mut templates = Templates::of(state)?;
+        let former = edit(&mut templates)?;
+        let shown = view(&templates, language)?;
+        Ok((templates.to_setting()?, (former, shown)))
+    });
+    let (former, shown) = changed.await?;
+    if let Some(former) = former {
+        notes.old(json!({ "templates": former }));
+    }
+    Ok(Json(shown))
+}
+
+pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Answer<PushLanguages> {
+    let languages = current(&admin)?.languages();
+    Ok(Json(PushLanguages { languages }))
+}
+
+pub(super) async fn show(
+    State(admin): State<Arc<Admin>>,
+    Path(language): Path<String>,
+) -> Answer<PushTemplates> {
+    Ok(Json(view(&current(&admin)?, &language)?))
+}
+
+pub(super) async fn set(
+    State(admin): State<Arc<Admin>>,
+    Extension(notes): Extension<Notes>,
+    Path(language): Path<String>,
+    Json(new): Json<NewPushTemplates>,
+) -> Answer<PushTemplates> {
+    let edit = |all: &mut Templates| all.set(&language, new.templates.clone());
+    change(&admin, &notes, &language, edit).await
+}
+
+pub(super) async fn remove(
+    State(admin): State<Arc<Admin>>,
+    Extension(notes): Extension<Notes>,
+    Path(language): Path<String>,
+) -> Answer<PushTemplates> {
+    let edit = |all: &mut Templates| all.remove(&language).map(Some);
+    change(&admin, &notes, &language, edit).await
+}
