@@ -6,6 +6,7 @@ mod fields;
 mod map;
 mod matrix;
 mod mattermost;
+mod pack;
 mod slack;
 mod topic;
 
@@ -16,8 +17,7 @@ use anyhow::Context;
 use serde::Deserialize;
 
 use crate::archive::Archive;
-use crate::format::{self, Group, Manifest, Message, Person};
-use crate::json;
+use crate::format::{self, Manifest};
 use crate::report::Skipped;
 pub use draft::{Draft, Guests, Limits, Totals};
 
@@ -58,7 +58,7 @@ pub fn read(origin: Origin, path: &Path, limits: Limits) -> anyhow::Result<Draft
         let mut archive = Archive::open(path)?;
         let mut draft = Draft::new(limits)?;
         match origin {
-            Origin::Folkmoot => read_pack(&mut archive, &mut draft)?,
+            Origin::Folkmoot => pack::read(&mut archive, &mut draft)?,
             Origin::Slack => slack::read(&mut archive, &mut draft)?,
             Origin::Mattermost => mattermost::read(&mut archive, &mut draft)?,
             Origin::Matrix => matrix::read(&archive, &mut draft)?,
@@ -82,6 +82,10 @@ pub fn read(origin: Origin, path: &Path, limits: Limits) -> anyhow::Result<Draft
         }
         if origin != Origin::Folkmoot {
             draft.number_equal_names();
+            // A team has no application that would manage a channel without an owner.
+            for (group, _) in &mut draft.groups {
+                group.guess_owner = true;
+            }
         }
         draft.complete(archive);
         anyhow::Ok(draft)
@@ -110,32 +114,6 @@ fn skipped_of_person(file: &mut dyn Read) -> anyhow::Result<Skipped> {
     }
     let data: Data = serde_json::from_reader(BufReader::new(file))?;
     Ok(data.skipped)
-}
-
-fn read_pack(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<()> {
-    let manifest = Manifest::read(archive)?;
-    draft.source = manifest.source;
-    draft.skipped.merge(&manifest.skipped);
-    for person in archive.read(format::PEOPLE, json::lines::<Person>)? {
-        // Ignore the pack's `target`: only the operator says which user of this cluster a person
-        // is.
-        let target = String::new();
-        draft.add_person(Person { target, ..person })?;
-    }
-    let groups = archive.read(format::GROUPS, json::lines::<Group>)?;
-    for (position, mut group) in groups.into_iter().enumerate() {
-        if let Some(picture) = &mut group.picture {
-            draft.attach(archive, picture);
-        }
-        let members = archive.read(&format::members_path(position), json::lines)?;
-        let group = draft.add_group(group, members)?;
-        archive.read(&format::messages_path(position), |file| {
-            json::each_line(file, |message: Message| {
-                draft.add_message(archive, group, message)
-            })
-        })?;
-    }
-    Ok(())
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! can add some. Times are in milliseconds since 1970.
 
 use anyhow::{Context, bail};
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::archive::Archive;
@@ -14,6 +15,8 @@ pub(crate) const PEOPLE: &str = "people.jsonl";
 pub(crate) const GROUPS: &str = "groups.jsonl";
 const FORMAT: &str = "folkmoot-pack";
 const VERSION: u32 = 1;
+/// Begins the `source` of the packs that a node exports.
+pub(crate) const EXPORTED: &str = "folkmoot:";
 
 /// The file with the members of the group at this position in [`GROUPS`], from 0 on.
 pub(crate) fn members_path(position: usize) -> String {
@@ -40,6 +43,12 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
+/// A JSON object in a pack.
+pub(crate) trait Record: DeserializeOwned {
+    /// The names of its fields, separated by spaces.
+    const FIELDS: &'static str;
+}
+
 /// Declares a record whose fields are all optional, and left out when they are empty.
 macro_rules! record {
     ($(#[$doc:meta])* $name:ident { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* }) => {
@@ -48,6 +57,10 @@ macro_rules! record {
         #[serde(default)]
         pub(crate) struct $name {
             $($(#[$field_doc])* #[serde(skip_serializing_if = "is_default")] pub(crate) $field: $type,)*
+        }
+
+        impl Record for $name {
+            const FIELDS: &'static str = concat!($(stringify!($field), " ",)*);
         }
     };
 }
@@ -129,6 +142,10 @@ record! {
 record! {
     Group {
         id: String,
+        /// The key by which an application finds the group.
+        key: String,
+        /// The region that orders the messages. Empty: that of the node that imports the pack.
+        region: String,
         /// A chat of one or two people, which has no name and no settings.
         direct: bool,
         /// Whether this is an encrypted conversation. The pack then has none of its messages, and
@@ -147,6 +164,9 @@ record! {
         /// not say who the admins are.
         unknown_open: bool,
         unknown_roles: bool,
+        /// If the group has no member with the role `owner` who can own it, an admin or else a
+        /// member becomes the owner. Otherwise the group then has no owner.
+        guess_owner: bool,
         member_cap: u32,
         history_from_join: bool,
         topic: String,

@@ -5,6 +5,7 @@ mod access;
 mod content;
 mod damage;
 mod group;
+mod key;
 mod log;
 mod messages;
 mod people;

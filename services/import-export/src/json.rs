@@ -43,6 +43,14 @@ pub(crate) fn each_line<T: DeserializeOwned>(
     file: &mut dyn Read,
     mut each: impl FnMut(T) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
+    each_numbered_line(file, |_, record| each(record))
+}
+
+/// Like [`each_line`], but also passes the number of each line, from 1 on.
+pub(crate) fn each_numbered_line<T: DeserializeOwned>(
+    file: &mut dyn Read,
+    mut each: impl FnMut(u64, T) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
     let (mut file, mut line) = (without_mark(file)?, Vec::new());
     for number in 1_u64.. {
         line.clear();
@@ -57,7 +65,8 @@ pub(crate) fn each_line<T: DeserializeOwned>(
         }
         if !line.trim_ascii().is_empty() {
             let record = serde_json::from_slice(&line);
-            each(record.with_context(|| format!("line {number} is cut off or invalid"))?)?;
+            let record = record.with_context(|| format!("line {number} is cut off or invalid"))?;
+            each(number, record)?;
         }
     }
     Ok(())

@@ -21,7 +21,7 @@ use futures_util::future::BoxFuture;
 use tokio::runtime::Handle;
 use tokio::time::{Instant, sleep};
 
-use crate::format::key_of;
+use crate::format::{EXPORTED, key_of};
 
 const PAUSE: Duration = Duration::from_millis(200);
 
@@ -99,7 +99,7 @@ impl Services {
     /// The name of this cluster as the source of the packs that it exports. A restored cluster
     /// keeps it.
     pub(crate) fn source(&self) -> String {
-        format!("folkmoot:{}", self.cluster_port.cluster())
+        format!("{EXPORTED}{}", self.cluster_port.cluster())
     }
 
     /// How long the operator lets groups keep messages, in milliseconds; 0: for ever.

@@ -1,6 +1,7 @@
 //! Imports and exports, with the commands and real nodes.
 
 mod again;
+mod home_made;
 mod round_trips;
 mod slack;
 

@@ -69,7 +69,7 @@ pub struct Draft {
     /// The fields that no converter has used. Kept separate from `skipped`, so that they do not
     /// displace its reasons from the report.
     pub(super) unused: Skipped,
-    /// Notes for the report about what the pack hides although the source did not.
+    /// Notes for the report, such as about what the pack hides although the source did not.
     pub(super) notes: Vec<String>,
     /// The folders and files that seem to have messages, and were not read.
     pub unread: BTreeSet<String>,

@@ -115,8 +115,8 @@ pub(super) const SLACK_MESSAGE: Fields = Fields {
     known: "type ts user text blocks attachments edited thread_ts pinned_to pinned_info reactions \
         username bot_id bot_profile app_id user_profile client_msg_id team user_team \
         source_team parent_user_id replies reply_count reply_users reply_users_count latest_reply \
-        root upload display_as_bot is_intro mrkdwn subtype=bot_message subtype=me_message \
-        subtype=file_share subtype=file_comment",
+        root is_thread_broadcast upload display_as_bot is_intro mrkdwn subtype=bot_message \
+        subtype=me_message subtype=file_share subtype=file_comment subtype=thread_broadcast",
     inner: &[
         ("files", SLACK_FILE),
         ("file", SLACK_FILE),
@@ -125,6 +125,31 @@ pub(super) const SLACK_MESSAGE: Fields = Fields {
             Fields::flat("id created timestamp user is_intro comment reactions"),
         ),
     ],
+};
+
+const SLACK_INLINE: &str = "type text url unsafe name unicode skin_tone range user_id usergroup_id \
+    channel_id team_id value timestamp format fallback";
+const SLACK_STYLE: (&str, Fields) = ("style", Fields::flat("bold italic strike code"));
+
+/// A section, list, quote or code block in a rich text. The items of a list are sections.
+pub(super) const SLACK_RICH_TEXT: Fields = Fields {
+    known: "type style indent offset border",
+    inner: &[(
+        "elements",
+        Fields {
+            known: SLACK_INLINE,
+            inner: &[
+                SLACK_STYLE,
+                (
+                    "elements",
+                    Fields {
+                        known: SLACK_INLINE,
+                        inner: &[SLACK_STYLE],
+                    },
+                ),
+            ],
+        },
+    )],
 };
 
 pub(super) const MATTERMOST_TEAM: Fields = Fields::flat("name type allow_open_invite");
@@ -161,13 +186,13 @@ pub(super) const MATTERMOST_USER: Fields = Fields {
 /// The known fields of a Mattermost post or reply.
 pub(super) const MATTERMOST_POST: Fields = Fields {
     known: "team channel channel_members user message create_at edit_at is_pinned replies type=me \
-        type=slack_attachment",
+        type=slack_attachment type=custom_matterpoll",
     inner: &[
         ("reactions", Fields::flat("user emoji_name create_at")),
         ("attachments", Fields::flat("path")),
         (
             "props",
-            Fields::flat("attachments from_webhook from_bot override_username"),
+            Fields::flat("attachments from_webhook from_bot override_username poll_id"),
         ),
     ],
 };

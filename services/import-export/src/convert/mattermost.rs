@@ -1,6 +1,8 @@
 //! Reads the bulk export of Mattermost: a file with one record in each line, and attachments in the
 //! folder `data`. Its records have no ids, so names and times take their place.
 
+mod buttons;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, bail};
@@ -307,6 +309,7 @@ impl Reader<'_> {
         }
         let cards = folkmoot_api::card_markdown(&json!({ "attachments": props["attachments"] }));
         let written = folkmoot_api::with_emoji(text(&post["message"])) + "\n" + &cards;
+        let written = written + &buttons::poll_options(post, &id, &mut self.draft.skipped);
         let words = written.split(|c: char| !c.is_alphanumeric() && !"@._-".contains(c));
         let names = words
             .filter_map(|word| word.strip_prefix('@'))

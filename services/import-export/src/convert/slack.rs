@@ -2,10 +2,12 @@
 //! conversation with a file for each day. Enterprise Grid repeats this layout in `teams/NAME/`.
 
 mod changes;
+mod controls;
 mod fallback;
 mod files;
 mod forwarded;
 mod names;
+mod rich_text;
 mod teams;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +18,7 @@ use icu_normalizer::ComposingNormalizerBorrowed;
 use serde_json::{Value, json};
 
 use super::draft::{Draft, add_reaction, close, emoji};
-use super::fields::{SLACK_CONVERSATION, SLACK_MESSAGE, SLACK_PERSON};
+use super::fields::{SLACK_CONVERSATION, SLACK_MESSAGE, SLACK_PERSON, SLACK_RICH_TEXT};
 use crate::archive::Archive;
 use crate::format::{Group, Member, Message, MessageKind, Person, Role, Rules};
 use crate::json::{self, first_text, list, text};
@@ -430,10 +432,16 @@ fn markdown(draft: &mut Draft, item: &Value, written: &str, is_typed: bool) -> S
         blocks.retain(is_layout);
         written
     };
-    let mut all = folkmoot_api::slack_markdown(&json!({ "text": shown, "blocks": blocks }));
+    // Links and mentions work also where marks are turned off, and only the marks' parser reads
+    // them.
+    let has_marks = item["mrkdwn"] != false || shown.contains('<');
+    let mut own = json!({ "text": shown, "blocks": blocks, "mrkdwn": has_marks });
+    rich_text::simplify(&mut own, written);
+    let mut all = folkmoot_api::slack_markdown(&own);
     for attachment in list(&item["attachments"]) {
         let link = first_text(&[&attachment["from_url"], &attachment["original_url"]]);
-        let named = forwarded::with_blocks(with_all_names(draft, attachment));
+        let mut named = forwarded::with_blocks(with_all_names(draft, attachment));
+        rich_text::simplify(&mut named, text(&attachment["text"]));
         if is_shared(attachment) {
             if forwarded::is_empty(&named) {
                 draft
@@ -461,11 +469,34 @@ fn markdown(draft: &mut Draft, item: &Value, written: &str, is_typed: bool) -> S
     }
 }
 
+/// Counts what a message has and the pack does not get.
+fn count_losses(draft: &mut Draft, item: &Value) {
+    SLACK_MESSAGE.count_others(item, "a message", &mut draft.unused);
+    for part in std::iter::once(item).chain(list(&item["attachments"])) {
+        controls::count(&part["actions"], &mut draft.skipped);
+        for block in list(&part["blocks"]) {
+            if block["type"] == "rich_text" {
+                SLACK_RICH_TEXT.count_others(&block["elements"], "a rich text", &mut draft.unused);
+            } else {
+                controls::count(block, &mut draft.skipped);
+            }
+        }
+    }
+}
+
+/// Whether a reply was also sent to the channel. An integration's reply keeps its own subtype, but
+/// has a copy of the thread's first message in `root`.
+fn is_broadcast(item: &Value) -> bool {
+    item["subtype"] == "thread_broadcast"
+        || item["is_thread_broadcast"] == true
+        || item["root"].is_object()
+}
+
 fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> Message {
     let id = item["ts"]
         .as_str()
         .map_or_else(|| item["ts"].to_string(), str::to_owned);
-    SLACK_MESSAGE.count_others(item, "a message", &mut draft.unused);
+    count_losses(draft, item);
     let bot = Value::from(draft.bot_names.get(text(&item["bot_id"])).cloned());
     let comment = &item["comment"];
     let user = first_text(&[&item["user"], &comment["user"]]);
@@ -540,6 +571,7 @@ fn message(archive: &Archive, draft: &mut Draft, folder: &str, item: &Value) -> 
             .filter(|first| *first != id)
             .unwrap_or_default()
             .to_owned(),
+        also_in_group: is_broadcast(item),
         mentions,
         files: attached,
         responses,

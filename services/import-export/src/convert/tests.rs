@@ -3,6 +3,8 @@ mod completeness;
 mod fields;
 mod history;
 mod names;
+mod pack;
+mod rich_text;
 mod rights;
 
 use std::fs;
@@ -12,7 +14,8 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::format::{Member, MessageKind, Role};
+use crate::format::{Group, Member, Message, MessageKind, Person, Role};
+use crate::json;
 use crate::zip_output::ZipOutput;
 
 const LIMITS: Limits = Limits {

@@ -39,8 +39,12 @@ pub(super) fn nick_of((member, resident): &(&Member, &Resident)) -> String {
 
 /// Whether a member can be the group's owner. An owner sees everything, so a member from whom past
 /// messages are hidden cannot be one.
-pub(super) fn may_own((member, resident): &(&Member, &Resident)) -> bool {
-    member.role <= Role::Member && member.hidden_until_ms == 0 && !resident.is_guest
+pub(super) fn may_own(group: &Group, (member, resident): &(&Member, &Resident)) -> bool {
+    let lowest = match group.guess_owner {
+        true => Role::Member,
+        false => Role::Owner,
+    };
+    member.role <= lowest && member.hidden_until_ms == 0 && !resident.is_guest
 }
 
 /// Maps a member's role in the archive to the protocol's. An owner becomes an admin, because only
@@ -239,7 +243,7 @@ fn hand_over(
     group: &Group,
     members: &Members,
 ) -> anyhow::Result<bool> {
-    for pair @ (_, resident) in members.iter().filter(|pair| may_own(pair)) {
+    for pair @ (_, resident) in members.iter().filter(|pair| may_own(group, pair)) {
         if !log.has_left(resident.user)? {
             add_members(log, &[*pair], BTreeSet::new())?;
             log.moderate(resident.user, assign(proto::Role::Owner))?;

@@ -15,7 +15,7 @@ use super::content::Contents;
 use super::log::{Log, by_import, settings};
 use super::messages::Messages;
 use super::people::Resident;
-use super::{Import, kept_since_ms, twins};
+use super::{Import, kept_since_ms, key, twins};
 use crate::format::{self, Group, Member, Message, Role, Rules};
 use crate::json;
 use crate::report::GroupReport;
@@ -42,9 +42,11 @@ pub(super) fn obstacle(
         let records: Vec<Member> = import.pack.read(&path, json::lines)?;
         return Ok((!(1..=2).contains(&records.len())).then_some(NO_PAIR));
     }
-    Ok(match import.services.group(id_of(import, group)?)? {
+    let id = id_of(import, group)?;
+    Ok(match import.services.group(id)? {
         Some(value) if value.dissolved => Some(DISSOLVED),
         Some(value) if !value.imported => Some(TAKEN),
+        None if key::is_taken(import, group, id)? => Some(key::TAKEN),
         _ => None,
     })
 }
@@ -79,6 +81,11 @@ pub(super) fn import<'a>(
     if existing.as_ref().is_some_and(|value| value.dissolved) {
         return Err(Fault::from(Code::Dissolved).into());
     }
+    if existing.is_none() && key::is_taken(import, group, id)? {
+        let mut report = import.report.lock();
+        report.leave_out(position, key::TAKEN, &group.id);
+        return Ok(None);
+    }
     let mut log = Log::read(import.services, id)?;
     if log.last == 0 {
         log.change(
@@ -86,7 +93,7 @@ pub(super) fn import<'a>(
             group.created_ms,
             creation(import, group, &members)?,
         )?;
-        note_owner(import, group, &members);
+        note_owner(import, group, &records, &members);
     }
     if let Some(value) = existing.as_ref().filter(|_| !group.direct) {
         if !value.imported {
@@ -108,6 +115,7 @@ pub(super) fn import<'a>(
         }
         access::note_differences(import, &log, group, &present, &members);
     }
+    let claim = key::claim(import, group, id)?;
     // Set the retention period only in a new group: it must not delete what members have written
     // here.
     if log.last == 1 && (group.keep_ms > 0 || group.keep_messages > 0) {
@@ -153,6 +161,9 @@ pub(super) fn import<'a>(
         )?;
     }
     add_members(&log, &members, summary.participants)?;
+    if let Some(claim) = claim {
+        key::finish(import, claim)?;
+    }
     Ok(Some(GroupReport {
         source: group.id.clone(),
         id: id.to_string(),
@@ -204,19 +215,29 @@ pub(super) fn lost_rights(
     )
 }
 
-fn note_owner(import: &Import, group: &Group, members: &Members) {
-    let what = match members.iter().find(|pair| may_own(pair)) {
+/// Reports it if the owner of a new group is not the one whom the pack names.
+fn note_owner(import: &Import, group: &Group, records: &[Member], members: &Members) {
+    let named = records.iter().filter(|member| member.role == Role::Owner);
+    let named = named.count();
+    let what = match members.iter().find(|pair| may_own(group, pair)) {
         _ if group.direct => return,
+        Some(pair @ (member, _)) if member.role == Role::Owner && named > 1 => {
+            format!("of its {named} owners, only {} stays one", nick_of(pair))
+        }
         Some((member, _)) if member.role == Role::Owner => return,
         Some(pair) => format!("its owner is a guess: {}", nick_of(pair)),
         None if members.is_empty() => "it has no members, so it is in nobody's list".to_owned(),
-        None => "it has no owner".to_owned(),
+        None if group.guess_owner => "it has no owner".to_owned(),
+        None if named == 0 => return,
+        None => "it has no owner, because its owner in the pack is unknown, disabled, a guest, or \
+            cannot see all messages"
+            .to_owned(),
     };
     import.note(group, &what);
 }
 
-/// Returns the id of an imported group: a hash of its source and its id there, in the region of the
-/// node that made the first import.
+/// Returns the id of an imported group: a hash of its source and its id there, in the region that
+/// the first import has chosen.
 fn id_of(import: &Import, group: &Group) -> Result<GroupId, Fault> {
     let name = format!("{}\0{}", import.source, group.id);
     let hash = blake3::derive_key("folkmoot v1 imported group", name.as_bytes());
@@ -225,9 +246,15 @@ fn id_of(import: &Import, group: &Group) -> Result<GroupId, Fault> {
     let id = |region| GroupId::new(region, Slot(u16::from_be_bytes([hash[0], hash[1]])), unique);
     let port = &import.services.cluster_port;
     let placement = port.placement();
-    let own = placement
-        .region_id(&port.region())
-        .ok_or(Code::UnknownRegion)?;
+    placement.check_not_removed(&group.region)?;
+    let own = match group.region.as_str() {
+        "" => placement.region_id(&port.region()),
+        named => placement.region_id(named),
+    };
+    let own = own.ok_or_else(|| {
+        let detail = format!("{}: there is no region {}", group.title(), group.region);
+        Fault::new(Code::UnknownRegion, detail)
+    })?;
     let regions: BTreeSet<RegionId> = placement.shards().map(|shard| shard.region).collect();
     for region in regions {
         if region != own && import.services.group(id(region))?.is_some() {
@@ -238,10 +265,13 @@ fn id_of(import: &Import, group: &Group) -> Result<GroupId, Fault> {
 }
 
 /// Builds the entry that creates the group. Its sender is the first member who may own the group.
+/// Without one, the group has no owner, like one that an application creates.
 fn creation(import: &Import, group: &Group, members: &Members) -> Result<Append, Fault> {
     let placement = import.services.cluster_port.placement();
     let threads_apart = group.threads_apart || team::of(placement.state()).is_some();
-    let creator = members.iter().find(|pair| group.direct || may_own(pair));
+    let creator = members
+        .iter()
+        .find(|pair| group.direct || may_own(group, pair));
     let name = text::clean_name(&group.name);
     let room = (2 * members.len() as u32).max(limits::MEMBER_CAP_DEFAULT);
     let member_cap = if group.member_cap == 0 {

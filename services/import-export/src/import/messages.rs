@@ -284,6 +284,10 @@ impl<'a, 'l> Messages<'a, 'l> {
         }
         let reply_to =
             key_if_any(&message.reply_to).filter(|key| target.is_none() && self.has(*key));
+        if reply_to.is_none() && target.is_none() && !message.reply_to.is_empty() {
+            let reason = "link from a reply to a message that is missing or later";
+            self.import.skip(reason, &message.id);
+        }
         self.waiting.push(NewEntry {
             key,
             said_ms: message.time_ms,
