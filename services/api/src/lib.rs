@@ -38,7 +38,7 @@ use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, Extension, Request, State};
-use axum::middleware::{Next, from_fn, from_fn_with_state};
+use axum::middleware::{Next, from_fn};
 use axum::response::Response;
 use folkmoot_actions::access::{self, By, Change};
 use folkmoot_ports::moderation::{ModerationService, propose};
@@ -174,8 +174,8 @@ pub struct Routes {
     pub webhooks: Router,
 }
 
-/// Creates the routes. Without `media`, the routes for files refuse all requests. `watch` can wrap
-/// the operations in a layer, which sees only requests that have passed the rate limit.
+/// Creates the routes. Without `media`, the routes for files refuse all requests. `wrap` adds the
+/// node's layers to the operations, such as [`limit_rate`].
 #[must_use]
 pub fn routes(
     cluster_port: Arc<dyn ClusterPort>,
@@ -184,8 +184,7 @@ pub fn routes(
     commands: Arc<Commands>,
     moderation: Arc<dyn ModerationService>,
     signals: Arc<dyn LiveSignals>,
-    limits: Arc<KeyLimits>,
-    watch: impl FnOnce(Router) -> Router,
+    wrap: impl FnOnce(Router) -> Router,
 ) -> Routes {
     let webhooks = incoming::routes(Arc::clone(&cluster_port), Arc::clone(&moderation));
     let api = Arc::new(Api {
@@ -203,9 +202,7 @@ pub fn routes(
         .method_not_allowed_fallback(answer::unknown_method)
         .with_state(api);
     Routes {
-        operations: watch(operations)
-            .route_layer(from_fn_with_state(limits, limit_rate))
-            .route_layer(DefaultBodyLimit::max(REQUEST_MAX)),
+        operations: wrap(operations).route_layer(DefaultBodyLimit::max(REQUEST_MAX)),
         documentation: document::routes(document)
             .method_not_allowed_fallback(answer::unknown_method),
         webhooks,
@@ -255,7 +252,11 @@ async fn check_scope(scope: Scope, request: Request, next: Next) -> Result<Respo
     Ok(next.run(request).await)
 }
 
-async fn limit_rate(
+/// A layer that counts each request against the limit of its key.
+///
+/// # Errors
+/// `too_many_requests`.
+pub async fn limit_rate(
     State(limits): State<Arc<KeyLimits>>,
     Extension(application): Extension<Application>,
     request: Request,

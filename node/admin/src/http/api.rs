@@ -84,7 +84,13 @@ pub(super) fn routes(running: &Running) -> Router {
         audit: Arc::clone(&running.audit),
         proxies: running.proxies.clone(),
     });
-    let watch = |routes: Router| routes.route_layer(from_fn_with_state(watcher, api_audit::watch));
+    let limits = Arc::clone(&running.key_limits);
+    // The audit log sees only the requests that have passed the rate limit.
+    let wrap = |routes: Router| {
+        routes
+            .route_layer(from_fn_with_state(watcher, api_audit::watch))
+            .route_layer(from_fn_with_state(limits, folkmoot_api::limit_rate))
+    };
     let search = (node.search.as_ref()).map(|search| Arc::clone(&search.service));
     let commands = Arc::clone(&running.commands);
     let signals = Arc::new(EdgeSignals(Arc::clone(&node.edge)));
@@ -95,8 +101,7 @@ pub(super) fn routes(running: &Running) -> Router {
         commands,
         node.moderation.clone(),
         signals,
-        Arc::clone(&running.key_limits),
-        watch,
+        wrap,
     );
     let noted = (Arc::clone(&node), Arc::clone(&running.key_calls));
     let gate: Arc<Gate> = Arc::new((node, running.issuer.clone()));
