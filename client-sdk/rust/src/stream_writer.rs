@@ -161,8 +161,8 @@ impl Group {
             }
             // The message is full, so the text continues in the next one.
             draft.earlier.push_str(&text);
-            let seq;
-            (seq, has_past) = messages.begin(draft.messages).await?;
+            let (seq, is_repeated) = messages.begin(draft.messages).await?;
+            has_past = is_repeated;
             draft.continue_in(seq);
         }
         let draft = watch::Sender::new(draft);
@@ -332,7 +332,7 @@ impl StreamWriter {
     /// the message has already ended, or if the text cannot continue in a next message.
     async fn begin_end(&self) -> Option<Result<Streaming>> {
         let (mut changes, mut ended) = (self.draft.subscribe(), None);
-        while !self.draft.send_if_modified(|draft| {
+        let mut try_to_end = |draft: &mut Draft| {
             match &draft.phase {
                 Phase::Ended(end) => ended = Some(Ok(*end)),
                 Phase::Refused(error) if draft.needs_next_message() => {
@@ -342,7 +342,8 @@ impl StreamWriter {
                 _ => draft.phase = Phase::Ending,
             }
             true
-        }) {
+        };
+        while !self.draft.send_if_modified(&mut try_to_end) {
             // This writer has a sender, so the wait cannot fail.
             _ = changes.changed().await;
         }
