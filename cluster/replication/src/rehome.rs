@@ -7,7 +7,6 @@
 
 mod dedup;
 mod rows;
-pub mod senders;
 
 use bytes::Bytes;
 use folkmoot_storage::{Read, StoreError, Table, keys, log, value};

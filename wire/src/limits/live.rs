@@ -61,7 +61,8 @@ pub const STREAM_TEXT_MAX: usize = 60 * 1024;
 /// Minimum interval between the edits that store the text of a streamed message while it is being
 /// written.
 pub const STREAM_SAVE_INTERVAL: Duration = Duration::from_secs(10);
-/// How long a writer may be silent. Then its message is marked as interrupted.
+/// How long a writer may send no piece, not even an empty one. Then its message is marked as
+/// interrupted.
 pub const STREAM_SILENCE: Duration = Duration::from_secs(60);
 
 /// Maximum length of the application's key of a group, in bytes. Beyond it: `too_large`.

@@ -15,9 +15,6 @@ pub const OF_EDGE: usize = 2_048;
 /// its size divided by this. The text has been counted already, but a writer must not fill the
 /// disks with copies of it.
 pub const SAVE_DIVISOR: usize = 8;
-/// Maximum duration of a request that streams a message through the HTTP API. Beyond it: `invalid`,
-/// and the message is interrupted.
-pub const REQUEST_TIME: Duration = Duration::from_mins(15);
 /// Interval between repeated checks of the API key of a running HTTP API request, and of the user
 /// who streams a message.
 pub const JUDGE_INTERVAL: Duration = Duration::from_secs(1);
