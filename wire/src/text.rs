@@ -117,5 +117,19 @@ pub fn check_reaction(emoji: &str) -> Result<(), Fault> {
     Err(Fault::new(Code::Invalid, detail))
 }
 
+/// If a streamed text has more than `most` bytes, returns the part that fills one message. That
+/// ends after a line or a word if it can, and leaves more than white space for the next message.
+#[must_use]
+pub fn full_message(text: &str, most: usize) -> Option<&str> {
+    if text.len() <= most {
+        return None;
+    }
+    let start = text.ceil_char_boundary(most - limits::live::STREAM_CUT_RANGE);
+    let tail = text[start..text.floor_char_boundary(most)].trim_end();
+    let line_or_word = tail.rfind('\n').or_else(|| tail.rfind(' '));
+    let last_character = tail.floor_char_boundary(tail.len().saturating_sub(1));
+    Some(&text[..start + line_or_word.map_or(last_character, |at| at + 1)])
+}
+
 #[cfg(test)]
 mod tests;

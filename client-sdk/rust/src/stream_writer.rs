@@ -6,7 +6,7 @@ mod draft;
 use std::time::Duration;
 
 use folkmoot_wire::limits::BODY_MAX;
-use folkmoot_wire::limits::live::{STREAM_SILENCE, STREAM_TEXT_MAX};
+use folkmoot_wire::limits::live::{STREAM_CUT_RANGE, STREAM_SILENCE, STREAM_TEXT_MAX};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
@@ -28,7 +28,7 @@ use crate::message::SendOptions;
 use crate::post::Post;
 use crate::receipt::{Receipt, Sent};
 use crate::responses::only;
-use draft::{CUT_RANGE, Draft, Handover, Phase};
+use draft::{Draft, Handover, Phase};
 
 /// What viewers see until the first piece.
 const PLACEHOLDER: &str = "…";
@@ -142,7 +142,7 @@ impl Group {
         };
         // The encoding of the text needs a few bytes too.
         let room = BODY_MAX.saturating_sub(content.encoded_len() + 8);
-        let mut draft = Draft::new(room.clamp(2 * CUT_RANGE, STREAM_TEXT_MAX));
+        let mut draft = Draft::new(room.clamp(2 * STREAM_CUT_RANGE, STREAM_TEXT_MAX));
         let messages = Messages {
             group: self.clone(),
             begin,
@@ -155,7 +155,7 @@ impl Group {
         while has_past {
             let (text, phase) = self.written_so_far(draft.seq).await?;
             let is_finished = matches!(phase, Phase::Ended(Streaming::Finished));
-            if !is_finished || text.len() + CUT_RANGE < draft.most {
+            if !is_finished || text.len() + STREAM_CUT_RANGE < draft.most {
                 (draft.text, draft.phase) = (text, phase);
                 break;
             }

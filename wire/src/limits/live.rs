@@ -58,6 +58,8 @@ pub const VIEWED_GROUPS: usize = 4_000_000;
 
 /// Maximum size of the text of a streamed message, in bytes. Beyond it: `too_large`.
 pub const STREAM_TEXT_MAX: usize = 60 * 1024;
+/// A message whose text continues in a next one is at most this many bytes shorter than it could be.
+pub const STREAM_CUT_RANGE: usize = 1024;
 /// Minimum interval between the edits that store the text of a streamed message while it is being
 /// written.
 pub const STREAM_SAVE_INTERVAL: Duration = Duration::from_secs(10);

@@ -1,11 +1,9 @@
 //! The text of a writer, how much of it the edge has, and its division into messages.
 
 use folkmoot_wire::proto::{Appended, Streaming};
+use folkmoot_wire::text::full_message;
 
 use crate::error::{ClientError, Result};
-
-/// A message whose text continues in a next one is at most this many bytes shorter than it could be.
-pub(super) const CUT_RANGE: usize = 1024;
 
 #[derive(Debug)]
 pub(super) enum Phase {
@@ -99,21 +97,14 @@ impl Draft {
     }
 
     /// If the text is too long for the current message, begins the handover, and returns the part
-    /// that fills the message. That ends after a line or a word if it can, and leaves more than
-    /// white space for the next message.
+    /// that fills the message.
     pub(super) fn begin_handover(&mut self) -> Option<String> {
-        if !self.is_writing() || self.handover != Handover::None || self.text.len() <= self.most {
+        if !self.is_writing() || self.handover != Handover::None {
             return None;
         }
+        let full = full_message(&self.text, self.most)?.to_owned();
         self.handover = Handover::Finishing;
-        let start = self.text.ceil_char_boundary(self.most - CUT_RANGE);
-        let tail = self.text[start..self.text.floor_char_boundary(self.most)].trim_end();
-        let after_break = tail
-            .rfind('\n')
-            .or_else(|| tail.rfind(' '))
-            .map(|at| at + 1);
-        let last_character = tail.floor_char_boundary(tail.len().saturating_sub(1));
-        Some(self.text[..start + after_break.unwrap_or(last_character)].to_owned())
+        Some(full)
     }
 
     /// Takes the result of the final edit that stores `full` in the current message.
@@ -139,7 +130,8 @@ impl Draft {
     }
 
     /// Returns the range and the text for the next request, or `None` unless the phase is
-    /// `Writing` and the text fits into the message. With `only_asks`, the piece is empty, and only asks for the message's state.
+    /// `Writing` and the text fits into the message. With `only_asks`, the piece is empty, and only
+    /// asks for the message's state.
     pub(super) fn next_piece(&self, only_asks: bool) -> Option<(Piece, String)> {
         let end = if only_asks {
             self.sent

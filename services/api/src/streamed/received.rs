@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_wire::Code;
-use folkmoot_wire::limits::live::{SIGNAL_INTERVAL, STREAM_TEXT_MAX};
+use folkmoot_wire::limits::live::{SIGNAL_INTERVAL, STREAM_CUT_RANGE, STREAM_TEXT_MAX};
+use folkmoot_wire::{Code, text};
 use futures_util::stream::{Stream, StreamExt};
 use tokio::time::{Instant, timeout_at};
 
@@ -15,7 +15,7 @@ const BODY_MAX: usize = 1024 * 1024;
 /// Maximum time without text. Beyond it: `invalid`, and the last message is interrupted.
 const SILENCE_MAX: Duration = Duration::from_hours(1);
 /// Minimum size of a message whose text continues in a next one, in bytes.
-pub(super) const FULL_MIN: usize = STREAM_TEXT_MAX - 1024;
+pub(super) const FULL_MIN: usize = STREAM_TEXT_MAX - STREAM_CUT_RANGE;
 
 /// The part of a body that has arrived, and that no finished message has yet.
 pub(super) struct Received<Chunks> {
@@ -45,18 +45,9 @@ impl<E, Chunks: Stream<Item = Result<Bytes, E>> + Unpin> Received<Chunks> {
         first.map_or("", |first| first.valid())
     }
 
-    /// If the text is too long for one message, returns the part that fills one. That ends after a
-    /// line or a word if it can, and leaves more than white space for the next message.
+    /// If the text is too long for one message, returns the part that fills one.
     pub(super) fn full_message(&self) -> Option<&str> {
-        let text = Some(self.text()).filter(|text| text.len() > STREAM_TEXT_MAX)?;
-        let start = text.ceil_char_boundary(FULL_MIN);
-        let tail = text[start..text.floor_char_boundary(STREAM_TEXT_MAX)].trim_end();
-        let after_break = tail
-            .rfind('\n')
-            .or_else(|| tail.rfind(' '))
-            .map(|at| at + 1);
-        let last_character = tail.floor_char_boundary(tail.len().saturating_sub(1));
-        Some(&text[..start + after_break.unwrap_or(last_character)])
+        text::full_message(self.text(), STREAM_TEXT_MAX)
     }
 
     /// Forgets the first `length` bytes of the text, which a finished message has.
