@@ -19,7 +19,7 @@ export interface PushRegistration {
     };
 }
 export interface PushSettings {
-    /** Language of the notifications: `en` or `zh`. Default: `en`. */
+    /** Language of the notifications, as a tag such as `de-AT`. English by default, and if the cluster has no templates for it. */
     readonly language?: string;
     /** Leaves out what others have written. */
     readonly hideText?: boolean;

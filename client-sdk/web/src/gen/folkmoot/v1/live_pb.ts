@@ -207,7 +207,8 @@ export const StreamPieceSchema: GenMessage<StreamPiece> = /*@__PURE__*/
 
 /**
  * Adds text to a streamed message of this user. The group need not be active. A writer has only one
- * such request in flight for each message. Without text, the request only asks for the state.
+ * such request in flight for each message. Without text, the request asks for the state, and
+ * shows that the writer is still there.
  *
  * @generated from message folkmoot.v1.AppendPiece
  */
@@ -388,7 +389,7 @@ export enum Streaming {
   STOPPED = 3,
 
   /**
-   * the writer was silent for a minute; it can continue
+   * the writer sent no piece for a minute; it can continue
    *
    * @generated from enum value: STREAMING_INTERRUPTED = 4;
    */

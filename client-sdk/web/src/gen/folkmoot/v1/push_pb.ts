@@ -58,7 +58,7 @@ export type PushTarget = Message<"folkmoot.v1.PushTarget"> & {
   } | { case: undefined; value?: undefined };
 
   /**
-   * of the notifications: "en" or "zh"
+   * of the notifications: a language tag, such as "de-AT"
    *
    * @generated from field: string language = 5;
    */

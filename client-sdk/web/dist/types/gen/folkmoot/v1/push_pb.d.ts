@@ -49,7 +49,7 @@ export type PushTarget = Message<"folkmoot.v1.PushTarget"> & {
         value?: undefined;
     };
     /**
-     * of the notifications: "en" or "zh"
+     * of the notifications: a language tag, such as "de-AT"
      *
      * @generated from field: string language = 5;
      */
