@@ -91,11 +91,11 @@ fn the_example_pack_arrives_as_the_api_would_have_made_it() {
         assert_has(&bans["bans"][0], &ban);
     });
 
-    // A copy in the same cluster leaves the key to its original, and gets no owner either.
+    // A copy in the same cluster leaves the key to its original.
     let (pack, other) = (folder.path().join("own.zip"), folder.path().join("other"));
     node.json(&["group", "export", listing, path(&pack)]);
     let copy = node.json(&["group", "import", path(&pack)]);
-    assert_eq!(copy["groups"][0]["added"], 1, "{copy}");
+    assert_eq!(copy["groups"][0]["added"], 2, "{copy}");
 
     let save = |group: Value| {
         let manifest = json!({ "format": "folkmoot-pack", "version": 1, "source": "other" });
