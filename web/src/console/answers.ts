@@ -1015,6 +1015,11 @@ export interface components {
         NewPeopleRule: {
             new_user_hours: number;
         };
+        NewPushTemplates: {
+            templates: {
+                [key: string]: unknown;
+            };
+        };
         NewRole: {
             accept_loss?: boolean;
             adopt?: boolean;
@@ -1356,7 +1361,19 @@ export interface components {
             service: components["schemas"]["PushService"];
             set_up: boolean;
         };
+        PushLanguages: {
+            languages: string[];
+        };
         PushService: "web" | "apns" | "fcm" | "other" | "huawei" | "honor" | "xiaomi" | "oppo" | "vivo";
+        PushTemplates: {
+            inherited: {
+                [key: string]: unknown;
+            };
+            language: string;
+            templates: {
+                [key: string]: unknown;
+            };
+        };
         PushTest: {
             devices: components["schemas"]["TestedDevice"][];
         };
@@ -1859,6 +1876,7 @@ export type NewKey = components['schemas']['NewKey'];
 export type NewLogin = components['schemas']['NewLogin'];
 export type NewPeopleChange = components['schemas']['NewPeopleChange'];
 export type NewPeopleRule = components['schemas']['NewPeopleRule'];
+export type NewPushTemplates = components['schemas']['NewPushTemplates'];
 export type NewRole = components['schemas']['NewRole'];
 export type NewSweep = components['schemas']['NewSweep'];
 export type NewTeamGroup = components['schemas']['NewTeamGroup'];
@@ -1912,7 +1930,9 @@ export type ProviderSettings = components['schemas']['ProviderSettings'];
 export type PurgeTimes = components['schemas']['PurgeTimes'];
 export type PurgedObjects = components['schemas']['PurgedObjects'];
 export type PushConnection = components['schemas']['PushConnection'];
+export type PushLanguages = components['schemas']['PushLanguages'];
 export type PushService = components['schemas']['PushService'];
+export type PushTemplates = components['schemas']['PushTemplates'];
 export type PushTest = components['schemas']['PushTest'];
 export type RecentRequests = components['schemas']['RecentRequests'];
 export type RecoveryKeyCheck = components['schemas']['RecoveryKeyCheck'];
