@@ -202,7 +202,8 @@ export const REPEATED = [
 
   {
     name: "Rust SDK: connect",
-    run: async ({ rustClients, values }) => rustClients.push(await connectRust(String(values.group), Number(values.seq))),
+    run: async ({ rustClients, values }) =>
+      rustClients.push(await connectRust(String(values.group), Number(values.seq))),
     job: ["groups"],
   },
   ...SDK_CALLS.map(inRust),
