@@ -374,8 +374,8 @@ async fn check_original_stopped(
 
 /// Takes the backup and the file storage from the original cluster. Fails if that cluster may still
 /// be running, unless `accepts_loss` is set. Returns this cluster's fencing token, which is the time
-/// of going live, and whether the backup has it.
-async fn take_over(admin: &Admin, accepts_loss: bool) -> Result<(u64, bool), Fault> {
+/// of going live. If the backup was claimed, also returns the time up to which it has the original.
+async fn take_over(admin: &Admin, accepts_loss: bool) -> Result<(u64, Option<u64>), Fault> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let state = placement.state();
@@ -411,6 +411,9 @@ async fn take_over(admin: &Admin, accepts_loss: bool) -> Result<(u64, bool), Fau
             original::take_over(backup, shares_files, accepts_loss, (restored_ms, since_ms));
         claimed_ms = claim.await.map_err(refused)?;
     }
+    // The original's leases on the backup have ended now, and it saves its logs a little later. Read
+    // the clock before the wait for the file storage, which may outlast that last save.
+    let original_until_ms = claimed_ms.map(|_| node.cluster.wall_ms().saturating_sub(1));
     // Write to the file storage last: of two restores, only the one that has won the backup may.
     let since_ms = claimed_ms.unwrap_or(since_ms);
     if let Some(fence) = fence {
@@ -421,7 +424,7 @@ async fn take_over(admin: &Admin, accepts_loss: bool) -> Result<(u64, bool), Fau
             ));
         }
     }
-    Ok((since_ms, claimed_ms.is_some()))
+    Ok((since_ms, original_until_ms))
 }
 
 pub(super) async fn go_live(
@@ -438,10 +441,7 @@ pub(super) async fn go_live(
         let detail = "this node is a copy from `restore --beside`, and cannot go live";
         return Err(conflict(detail).into());
     }
-    let (since_ms, is_claimed) = take_over(&admin, request.accept_loss).await?;
-    // This time is after the original cluster's last lease on the backup, and before the new backup
-    // series.
-    let original_until = is_claimed.then(|| format_rfc3339(cluster.wall_ms().saturating_sub(1)));
+    let (since_ms, original_until_ms) = take_over(&admin, request.accept_loss).await?;
     let settings = current(cluster)
         .ok()
         .filter(|settings| settings.series.is_some());
@@ -454,7 +454,7 @@ pub(super) async fn go_live(
     Ok(Json(LiveCluster {
         live: true,
         backup: settings.map(|settings| settings.location.url),
-        original_until,
+        original_until: original_until_ms.map(format_rfc3339),
     }))
 }
 
