@@ -18,7 +18,7 @@ use crate::rules::{
     records, roles, row_commands, settings, slow, timers, tombstones,
 };
 use crate::rules::{calls, case_notices, cases, erasure, freeze, holds, rule_reports, sweeps};
-use crate::rules::{content_types, streamed, takedown};
+use crate::rules::{content_types, deletion, group_key, streamed, takedown};
 use crate::rules::{devices, encrypted, features, notes, rekeys, scheduled, stickers, threads};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
@@ -130,6 +130,8 @@ commands! {
         ForgetUser:     erasure::forget_user,       APPLY_16;
         RecallAll:      erasure::recall_all,        APPLY_16;
         TakeDown:       takedown::take_down,        APPLY_17;
+        DeleteGroup:    deletion::delete,           APPLY_18;
+        SetGroupKey:    group_key::set,             APPLY_18;
         RemoveItems:    content_types::remove_items,         APPLY_17;
         AddHistory:     history::add,               APPLY_15;
         AppendRecord:   records::append,            APPLY_15;

@@ -236,6 +236,13 @@ impl<'a> Planner<'a> {
         }
     }
 
+    /// The step that removes further members of a deleted group, if it has any. That step destroys
+    /// nothing, so it also runs under a legal hold.
+    #[must_use]
+    pub fn member_removal(&self) -> Option<Step> {
+        (!self.value.next_removed.is_empty()).then_some(Step::Members(CUT_ROWS))
+    }
+
     /// Plans the next step. `first_owed` returns the first entry that a consumer of events lacks.
     ///
     /// # Errors

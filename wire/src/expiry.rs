@@ -91,7 +91,11 @@ impl Period {
             keep_ms: keep_ms.map(|ms| ms.max(at_least_ms)),
             count: count.filter(|_| value.keep_messages > 0),
             at_least_ms,
-            ends_ms: stays_ms.map(|ms| last_ms.saturating_add(ms)),
+            ends_ms: match value.deleted {
+                // No reader may see a deleted group, even if its clock is behind.
+                true => Some(0),
+                false => stays_ms.map(|ms| last_ms.saturating_add(ms)),
+            },
             past: Past::of(value, head, &former),
             stored_ms: 0,
         }

@@ -21,6 +21,8 @@ impl GroupValue {
             applicants: 0,
             call: None,
             unanswered: None,
+            key: String::new(),
+            next_removed: bytes::Bytes::new(),
             ..self
         }
     }

@@ -44,6 +44,7 @@ pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
         | Op::FileReport(_) | Op::DecideCase(_) | Op::AnswerCase(_) | Op::MarkNotice(_)
         | Op::KeepEvidence(_) | Op::ChangeDevices(_) | Op::BeginMove(_) | Op::FenceGroup(_)
         | Op::EndMove(_) | Op::AbortMove(_) | Op::SetRedirect(_) | Op::DropGroup(_)
+        | Op::DeleteGroup(_) | Op::SetGroupKey(_)
         | Op::ImportGroup(_) | Op::ActivateGroup(_) | Op::CancelImport(_) | Op::SetApplyVersion(_)
         | Op::ResolveUser(_) | Op::SplitOff(_) | Op::BeginOutbox(_) | Op::OutboxAck(_)
         | Op::DueDone(_) | Op::KeepPositions(_) | Op::FenceCuts(_) | Op::FenceRecalls(_)

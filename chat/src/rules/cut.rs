@@ -11,7 +11,8 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, safeguard, version};
 
 use super::{
-    encrypted, group_list, late_imports, reactions, record_cuts, settings, threads, timers,
+    deletion, encrypted, group_list, late_imports, reactions, record_cuts, settings, threads,
+    timers,
 };
 use crate::answer::{Answer, Checked, done, refuse};
 use crate::state::group::Group;
@@ -43,6 +44,7 @@ pub(crate) fn cut(group: &mut Group, cut: CutLog) -> Answer {
             done()
         }
         Some(Step::Rows(limit)) => remove_rows(group, &head, &period, value, limit.min(CUT_ROWS)),
+        Some(Step::Members(limit)) => deletion::remove_members(group, limit.min(CUT_ROWS)),
         Some(Step::LateImports(limit)) if group.supports(version::APPLY_16) => {
             late_imports::recall_expired(group, &period, limit.min(CUT_TIMERS) as usize)?;
             done()
@@ -225,6 +227,7 @@ fn remove_rows(
     let blank = GroupValue {
         kind: value.kind,
         dissolved: true,
+        deleted: value.deleted,
         member_cap: value.member_cap,
         member_count: value.member_count.saturating_sub(members.len() as u32),
         ..GroupValue::default()

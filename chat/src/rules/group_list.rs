@@ -48,7 +48,11 @@ fn send(
             listed,
             source_seq: age.seq,
             source_quiet: age.quiet,
-            name: value.name,
+            // The name of a deleted group must not outlast it in the self groups of its members.
+            name: match value.deleted {
+                true => String::new(),
+                false => value.name,
+            },
             peer: peer.map(|peer| peer.to_bytes()).unwrap_or_default(),
             left_ms: match notes_departure {
                 true => group.proposed().millis(),

@@ -12,7 +12,7 @@ use folkmoot_wire::proto::{
     Swept, outcome,
 };
 use folkmoot_wire::watching::check_group_key;
-use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, version};
 
 use crate::answer::{Answer, answer, invalid, refuse};
 use crate::state::State;
@@ -111,7 +111,7 @@ pub(crate) fn claim_push_token(state: &mut State, claim: ClaimPushToken) -> Answ
 }
 
 /// Claims a key for a group, and answers with the group that the key now maps to. The first claim
-/// wins.
+/// wins, until a claim replaces its group.
 pub(crate) fn claim_group_key(state: &mut State, claim: ClaimGroupKey) -> Answer {
     check_group_key(&claim.key)?;
     let group = GroupId::from_slice(&claim.group)
@@ -123,6 +123,10 @@ pub(crate) fn claim_group_key(state: &mut State, claim: ClaimGroupKey) -> Answer
         Some(bytes) => value::decode_value(bytes)?,
         None => StoredUser::default(),
     };
+    // Before version 18, a key stays with its group for good. From then on, it can be taken over.
+    if state.supports(version::APPLY_18) && record.user == claim.replaces {
+        record = StoredUser::default();
+    }
     let minted = record.user.is_empty();
     if minted || record.user == group {
         record.user = group;

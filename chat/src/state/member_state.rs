@@ -38,6 +38,7 @@ impl MemberState {
     /// read-only, and cannot post again by leaving and joining.
     pub(crate) fn role_after_leaving(&self) -> Role {
         match self.authority.role() {
+            role if self.authority.left_by_deletion => role,
             Role::ReadOnly => Role::ReadOnly,
             _ => Role::None,
         }

@@ -97,8 +97,8 @@ pub trait DirectoryPort: Send + Sync + 'static {
         self.find_user(realm, subject).await
     }
 
-    /// The group that has this key of the application, once it is ready. Without a cluster, this
-    /// always fails.
+    /// The group that has this key of the application, once it is ready and until it is deleted.
+    /// Without a cluster, this always fails.
     ///
     /// # Errors
     /// When the key is not cached, and the directory cannot be reached.

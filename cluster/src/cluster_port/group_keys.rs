@@ -1,22 +1,47 @@
 //! Looks up and claims group keys: the names that the application gives to groups. The directory
 //! stores them.
 
+use folkmoot_actions::watching::group_of;
 use folkmoot_chat::GROUP_KEY_REALM;
+use folkmoot_ports::ReadPort;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{
     ClaimGroupKey, Command, LookUpUser, Resolved, command, node_reply, node_request, outcome,
 };
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use crate::cluster_port::NodePort;
 use crate::write::outcome::judged;
 
 impl NodePort {
-    /// The group with this key. `None` if the key is unclaimed, or its group is not ready yet.
+    /// The group with this key. `None` if the key is unclaimed, or its group is not ready yet or
+    /// was deleted.
     pub(super) async fn look_up_group(&self, key: &str) -> Result<Option<GroupId>, Fault> {
+        // The directory names a deleted group until a new group takes the key over. The cache and a
+        // local voter name it even longer, so the second attempt asks the leader.
+        for needs_leader in [false, true] {
+            match self.holder_of_key(key, needs_leader).await? {
+                Some(group) if self.is_deleted(group).await => {}
+                found => return Ok(found),
+            }
+        }
+        Ok(None)
+    }
+
+    /// Whether the nearest replica knows that the group was deleted.
+    async fn is_deleted(&self, group: GroupId) -> bool {
+        let row = self.row(group, RowKey::Group).await.unwrap_or_default();
+        group_of(row).is_some_and(|value| value.deleted)
+    }
+
+    /// The ready group to which the directory maps this key.
+    async fn holder_of_key(&self, key: &str, needs_leader: bool) -> Result<Option<GroupId>, Fault> {
         let (read_router, shard) = (&self.read_router, self.shard_of_key(key)?);
         let cached = (shard.generation, key.to_owned());
-        if let Some(group) = self.groups_by_key.get(&cached) {
+        if needs_leader {
+            self.groups_by_key.invalidate(&cached);
+        } else if let Some(group) = self.groups_by_key.get(&cached) {
             return Ok(Some(group));
         }
         let look_up = LookUpUser {
@@ -29,7 +54,9 @@ impl NodePort {
             false => None,
         };
         // A voter that is not the leader may not have applied a recent claim yet.
-        let found = match here.filter(|here| here.is_ready || read_router.leads_home(&shard)) {
+        let here =
+            here.filter(|here| (here.is_ready && !needs_leader) || read_router.leads_home(&shard));
+        let found = match here {
             Some(found) => found,
             None => {
                 let request = node_request::Request::LookUpUser(look_up);

@@ -242,8 +242,8 @@ impl Cuts {
         Ok(has_more)
     }
 
-    /// Cuts those of `groups` that belong to this shard, can expire and are under no hold. Returns
-    /// whether there is more to delete at once.
+    /// Cuts those of `groups` that belong to this shard and can expire. Returns whether there is
+    /// more to delete at once.
     async fn cut_all(
         &self,
         round: &Round<'_>,
@@ -253,7 +253,7 @@ impl Cuts {
         let slots = self.voter.extent.slots();
         groups.retain(|group| {
             let can_expire = expiry::can_expire(group) || group.is_reports();
-            can_expire && has_slot(slots, group) && !round.retention.is_held(group)
+            can_expire && has_slot(slots, group)
         });
         let mut has_more = false;
         for groups in groups.chunks(GROUPS) {
@@ -355,6 +355,12 @@ impl Cuts {
         let first_owed = || self.first_owed(&keyspace, &group, &head, home.as_ref());
         let limits = round.retention.enforced.unwrap_or_default();
         let planner = Planner::new(&keyspace, group, &head, limits, round.now_ms)?;
+        if let Some(step) = planner.member_removal() {
+            return Ok((Plan::Cut(step), head));
+        }
+        if round.retention.is_held(&group) {
+            return Ok((Plan::Rest, head));
+        }
         let is_held = is_held_for_hook(self.view.placement().state(), &group, round.now_ms);
         let plan = planner.held_for_hook(is_held).plan(first_owed)?;
         let is_due = matches!(plan, Plan::Cut(_) | Plan::Blocked(_));

@@ -121,6 +121,12 @@ impl LocalReads {
         };
         let contains = |text: &str| search_form(text).contains(search);
         let (is_match, value, person) = match self.row(place, &key)?.and_then(|row| row.value) {
+            // Legal holds and erasures need a deleted group until only its blank row is left.
+            Some(row::Value::Group(value))
+                if value.deleted && self.full_head(place)?.is_none_or(|it| it.rows_count <= 1) =>
+            {
+                return Ok(None);
+            }
             Some(row::Value::Group(value)) => (contains(&value.name), Some(value), None),
             Some(row::Value::Person(person)) => (
                 contains(&person.name) || contains(&person.sub),

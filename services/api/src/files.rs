@@ -127,6 +127,8 @@ async fn download_file(
     Place((group, file)): Place<(String, String)>,
 ) -> Result<Response, Failure> {
     let group = api.chat(&application, &group).await?;
+    // A deleted group can still store its picture and its stickers.
+    api.group_value(group).await?;
     let response = api.download(group, file_id(&file)?).await?;
     tracing::info!(key = application.name, %group, file, "an application reads a file of a group");
     Ok(response)
@@ -201,7 +203,7 @@ fn file_id(text: &str) -> Result<ObjectId, Failure> {
         .map_err(|error| Failure::invalid(error.to_string()))
 }
 
-fn new_file(name: String, request: Request) -> Result<NewFile, Failure> {
+pub(crate) fn new_file(name: String, request: Request) -> Result<NewFile, Failure> {
     let (parts, body) = request.into_parts();
     let text = |name: HeaderName| parts.headers.get(name)?.to_str().ok();
     let size = text(header::CONTENT_LENGTH).and_then(|size| size.parse().ok());
@@ -251,7 +253,11 @@ impl Api {
         Ok(attachments)
     }
 
-    async fn download(&self, group: GroupId, file: ObjectId) -> Result<Response, Failure> {
+    pub(crate) async fn download(
+        &self,
+        group: GroupId,
+        file: ObjectId,
+    ) -> Result<Response, Failure> {
         // Check with `describe` first, because `download` also returns the files of expired
         // messages, for exports.
         self.media()?.describe(group, file).await?;

@@ -1,4 +1,4 @@
-//! Creates, shows, changes and dissolves groups.
+//! Creates, shows, changes, dissolves and deletes groups.
 
 use std::sync::Arc;
 
@@ -9,12 +9,12 @@ use folkmoot_actions::profile::profile_content;
 use folkmoot_actions::{commands, team};
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
 use folkmoot_wire::proto::{
-    self, Append, GroupDataBody, GroupFeature, GroupRules, GroupValue, Kind, SetOff,
+    self, Append, DeleteGroup, GroupDataBody, GroupFeature, GroupRules, GroupValue, Kind, SetOff,
     SettingsChange, SlowBody, command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
-use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, Slot, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
@@ -38,6 +38,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(create_group))
         .routes(routes!(open_direct_chat))
         .routes(routes!(get_group, change_group, dissolve_group))
+        .routes(routes!(delete_group))
 }
 
 /// A feature that can be turned off in a group.
@@ -81,6 +82,11 @@ pub(crate) enum Callers {
 pub(crate) struct Group {
     /// The id of the group.
     id: String,
+    /// Your key of the group. `null`: it has none, or an earlier release created the group and no
+    /// request to `/v1/group-keys/{key}` has named it since.
+    pub(crate) key: Option<String>,
+    /// The id of the group's picture, which changes with the picture. `null`: it has none.
+    picture: Option<String>,
     /// Only the devices of the members can read and write messages.
     encrypted: bool,
     name: String,
@@ -247,6 +253,7 @@ pub(crate) struct GroupChange {
 }
 
 /// A checked request for a new group.
+#[derive(Clone)]
 pub(crate) struct GroupPlan {
     pub(crate) id: GroupId,
     /// The first entry.
@@ -372,7 +379,8 @@ async fn change_group(
 
 /// Dissolve a group
 ///
-/// Its members can still read it, but nobody can change it any longer.
+/// Its members can still read it, but nobody can change it any longer. It keeps its messages and
+/// its key: `POST /v1/groups/{group}/delete` removes them.
 #[utoipa::path(
     delete, path = "/v1/groups/{group}",
     params(("group" = String, Path, description = "The id of the group")),
@@ -385,6 +393,27 @@ async fn dissolve_group(
 ) -> Result<StatusCode, Failure> {
     api.act(&attempt, group_id(&group)?, commands::dissolve())
         .await?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Delete a group with its messages
+///
+/// This cannot be undone. The group vanishes for its members and for this API, and its key is free
+/// for a new group at once. The nodes then remove its messages and files, unless a legal hold keeps
+/// them. A dissolved group can be deleted too, but no direct chat.
+#[utoipa::path(
+    post, path = "/v1/groups/{group}/delete",
+    params(("group" = String, Path, description = "The id of the group")),
+    responses((status = 204, description = "The group is deleted, or was deleted before")),
+)]
+async fn delete_group(
+    State(api): State<Arc<Api>>,
+    attempt: Attempt,
+    Place(group): Place<String>,
+) -> Result<StatusCode, Failure> {
+    let key_name = attempt.application.name;
+    let delete = command::Op::DeleteGroup(DeleteGroup { key_name });
+    api.propose(group_id(&group)?, delete).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -403,7 +432,18 @@ fn no_group() -> Failure {
     Failure::new(Code::NotFound, "there is no such group")
 }
 
-fn new_id(home: RegionId, bytes: [u8; 32]) -> GroupId {
+/// The key of a group, for an answer.
+pub(crate) fn key_text(value: &GroupValue) -> Option<String> {
+    Some(value.key.clone()).filter(|key| !key.is_empty())
+}
+
+/// The id of a group's picture, for an answer.
+pub(crate) fn picture_text(value: &GroupValue) -> Option<String> {
+    let picture = ObjectId::from_slice(&value.picture);
+    picture.ok().map(|id| id.to_string())
+}
+
+pub(crate) fn new_id(home: RegionId, bytes: [u8; 32]) -> GroupId {
     let mut unique = [0; 11];
     unique.copy_from_slice(&bytes[2..13]);
     let slot = Slot(u16::from_be_bytes([bytes[0], bytes[1]]));
@@ -495,7 +535,7 @@ impl Api {
         self.add(attempt, group, &plan.members).await
     }
 
-    async fn set_settings(
+    pub(crate) async fn set_settings(
         &self,
         attempt: &Attempt,
         place: u64,
@@ -547,7 +587,14 @@ impl Api {
         })
     }
 
+    /// Reads the row of a group. A deleted group is not found.
     pub(crate) async fn group_value(&self, group: GroupId) -> Result<GroupValue, Failure> {
+        let value = self.stored_value(group).await?;
+        (!value.deleted).then_some(value).ok_or_else(no_group)
+    }
+
+    /// Reads the row of a group, also of a deleted one.
+    pub(crate) async fn stored_value(&self, group: GroupId) -> Result<GroupValue, Failure> {
         match self.cluster_port.row_at_home(group, RowKey::Group).await {
             Ok(Some(row)) => Ok(row.content().ok_or(Code::Internal)?),
             Ok(None) => Err(no_group()),
@@ -572,6 +619,8 @@ impl Api {
         let rules = value.rules.unwrap_or_default();
         Ok(Json(Group {
             id: group.to_string(),
+            key: key_text(&value),
+            picture: picture_text(&value),
             encrypted: group.is_encrypted(),
             topic: profile.topic,
             announcement: profile.announcement,

@@ -15,6 +15,7 @@ mod erasure;
 mod export;
 mod files;
 mod group_keys;
+mod group_pictures;
 mod groups;
 mod incoming;
 mod lists;
@@ -212,6 +213,7 @@ pub fn routes(
 fn operations() -> OpenApiRouter<Arc<Api>> {
     let groups = groups::routes()
         .merge(group_keys::routes())
+        .merge(group_pictures::routes())
         .merge(lists::group_routes())
         .merge(members::routes())
         .merge(bots::routes());

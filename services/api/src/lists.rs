@@ -19,6 +19,7 @@ use crate::app_data::{self, AppData};
 use crate::arguments::{
     PAGE_MAX, PageQuery, Params, Place, next_page, page_limit, page_start, rows_after,
 };
+use crate::groups::{key_text, picture_text};
 use crate::subs::user_text;
 use crate::users::User;
 use crate::{Api, Application, Failure, Scope};
@@ -49,6 +50,10 @@ pub(crate) struct UserList {
 pub(crate) struct ListedGroup {
     /// The id of the group.
     id: String,
+    /// Your key of the group, if it has one.
+    key: Option<String>,
+    /// The id of the group's picture, if it has one.
+    picture: Option<String>,
     /// Empty for a direct chat.
     name: String,
     /// The group is a direct chat of two users.
@@ -159,7 +164,10 @@ async fn list_groups_of_user(
     let after = rows_after(query.page.as_deref(), RowKind::Listed)?;
     let user = api.user(&application, &user).await?;
     let (groups, next) = api.groups_of(&application, user, after, limit).await?;
-    let reads: Vec<_> = groups.iter().map(|group| api.group_value(*group)).collect();
+    let reads: Vec<_> = groups
+        .iter()
+        .map(|group| api.stored_value(*group))
+        .collect();
     let values: Vec<_> = stream::iter(reads).buffered(AT_ONCE).try_collect().await?;
     let groups = groups.into_iter().zip(values).collect();
     Ok(api.group_list(groups, &next).await)
@@ -205,7 +213,12 @@ impl Api {
         Ok(self.cluster_port.scan_groups(&wanted).await?)
     }
 
-    async fn group_list(&self, groups: Vec<(GroupId, GroupValue)>, next: &[u8]) -> Json<GroupList> {
+    async fn group_list(
+        &self,
+        mut groups: Vec<(GroupId, GroupValue)>,
+        next: &[u8],
+    ) -> Json<GroupList> {
+        groups.retain(|(_, value)| !value.deleted);
         let owners = groups
             .iter()
             .map(|(_, value)| value.owner.clone())
@@ -213,6 +226,8 @@ impl Api {
         let subs = self.subs(owners).await;
         let groups = groups.into_iter().map(|(group, value)| ListedGroup {
             id: group.to_string(),
+            key: key_text(&value),
+            picture: picture_text(&value),
             name: value.name,
             direct: group.is_direct(),
             encrypted: group.is_encrypted(),

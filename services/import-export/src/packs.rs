@@ -8,7 +8,7 @@ use bytes::Bytes;
 use folkmoot_api::PersonExports;
 use folkmoot_ports::media::FileBytes;
 use folkmoot_wire::limits::packs::{EXPORTS_AT_ONCE, OWN_EXPORTS_HOURLY, PATIENCE};
-use folkmoot_wire::proto::RetentionHold;
+use folkmoot_wire::proto::{GroupValue, RetentionHold, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::{self, StreamExt};
@@ -130,7 +130,8 @@ impl Packs {
     /// `not_found`, or `busy` while too many exports run. A later failure ends the stream with an error.
     pub async fn export_group(&self, group: GroupId) -> Result<FileBytes, Fault> {
         let value = self.services.read_row(group, RowKey::Group).await?;
-        if value.is_none() || group.self_user().is_some() {
+        let value: Option<GroupValue> = value.and_then(row::Value::content);
+        if value.is_none_or(|value| value.deleted) || group.self_user().is_some() {
             return Err(Fault::new(Code::NotFound, "there is no such group"));
         }
         self.download(move |services, zip| export::group(services, zip, group))

@@ -5,8 +5,8 @@ use folkmoot_outgoing::cloud_event as wrap;
 use folkmoot_ports::events::{Event, shown_seq};
 use folkmoot_wire::entry::chosen_nick;
 use folkmoot_wire::proto::{
-    Attachment, Cipher, Content, CreateBody, EntryHeader, JoinBody, Kind, MuteBody, ProfileBody,
-    RenameBody, Role, RoleBody, SlowBody,
+    Attachment, Cipher, Content, CreateBody, DissolveBody, EntryHeader, JoinBody, Kind, MuteBody,
+    ProfileBody, RenameBody, Role, RoleBody, SlowBody,
 };
 use folkmoot_wire::{GroupId, ObjectId, UserId, app_data};
 use prost::Message;
@@ -166,6 +166,11 @@ fn add_body(data: &mut Fields, header: &EntryHeader, body: Bytes) {
         Kind::Mute => {
             let mute = MuteBody::decode(body).unwrap_or_default();
             data.add("until_ms", mute.until_ms);
+        }
+        // A user can send any body when they dissolve a group.
+        Kind::Dissolve if header.sender.is_empty() => {
+            let dissolve = DissolveBody::decode(body).unwrap_or_default();
+            data.add("deleted", dissolve.deletes);
         }
         Kind::Slow => {
             let slow = SlowBody::decode(body).unwrap_or_default();

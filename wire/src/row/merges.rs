@@ -95,12 +95,14 @@ fn authority_order(authority: &MemberAuthority) -> impl Ord + use<> {
         banned_as_member,
         added_by_team,
         removed_by_team,
+        left_by_deletion,
     } = *authority;
     (
         (seq, quiet, status, role),
         (muted_until_ms, visible_from, cursor_base, posted_ms),
         (changed_seq, only_added, banned_until_ms, removed_from_call),
         (banned_as_member, added_by_team, removed_by_team),
+        left_by_deletion,
     )
 }
 

@@ -135,6 +135,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                         banned_as_member: flags[2],
                         added_by_team: flags[0].then_some(flags[1]),
                         removed_by_team: flags[2],
+                        left_by_deletion: flags[1],
                         removed_from_call: other / 5,
                     }),
                     self_: flags[2].then_some(MemberSelf {

@@ -49,9 +49,9 @@ pub fn tombstone_of(row: &Row) -> Tombstone {
 /// timestamp `log`.
 ///
 /// Returns `None` if the row still has information: a ban, even a lifted one that ended a
-/// membership; a removal by the team; a read-only role; a mute that has not ended at `log`; a
-/// recent message in slow mode; or settings with a timestamp after `log`, which could override
-/// those of a member who returns.
+/// membership; a removal by the team or by the group's deletion; a read-only role; a mute that has
+/// not ended at `log`; a recent message in slow mode; or settings with a timestamp after `log`,
+/// which could override those of a member who returns.
 #[must_use]
 pub fn tombstone(row: &Row, log: Hlc) -> Option<Tombstone> {
     let gone = match row.value.as_ref()? {
@@ -61,6 +61,7 @@ pub fn tombstone(row: &Row, log: Hlc) -> Option<Tombstone> {
             authority.status() == MemberStatus::Left
                 && !authority.banned_as_member
                 && !authority.removed_by_team
+                && !authority.left_by_deletion
                 && authority.role() != Role::ReadOnly
                 && authority.muted_until_ms <= log.millis()
                 && !spoke_lately(authority.posted_ms, log)

@@ -11,6 +11,7 @@ fn claim(home: &mut Home, key: &str, number: u8, is_ready: bool) -> Outcome {
         key: key.to_owned(),
         group: group(number).to_bytes(),
         is_ready,
+        ..ClaimGroupKey::default()
     };
     home.quiet(None, command::Op::ClaimGroupKey(claim))
 }
@@ -56,4 +57,29 @@ fn a_key_needs_its_apply_version_and_its_form() {
             answer
         );
     }
+}
+
+#[test]
+fn a_claim_takes_a_key_over_only_from_the_group_that_it_replaces() {
+    let mut home = Home::at(version::APPLY_17);
+    claim(&mut home, "a", 1, true);
+    let replace = |home: &mut Home, old: u8, new: u8| {
+        let claim = ClaimGroupKey {
+            key: "a".to_owned(),
+            group: group(new).to_bytes(),
+            is_ready: false,
+            replaces: group(old).to_bytes(),
+        };
+        match home.quiet(None, command::Op::ClaimGroupKey(claim)).result {
+            Some(outcome::Result::Resolved(found)) => (found.user, found.is_ready),
+            other => panic!("{other:?}"),
+        }
+    };
+    assert_eq!(replace(&mut home, 1, 2), (group(1).to_bytes(), true));
+    home.raise(version::APPLY_18);
+    assert_eq!(replace(&mut home, 1, 2), (group(2).to_bytes(), false));
+    claim(&mut home, "a", 2, true);
+    // A competing claim, and a late copy of the winning one.
+    assert_eq!(replace(&mut home, 1, 3), (group(2).to_bytes(), true));
+    assert_eq!(replace(&mut home, 1, 2), (group(2).to_bytes(), true));
 }

@@ -29,9 +29,12 @@ impl Proposal {
     ) -> Vec<Command> {
         let entries = match cut.step {
             Some(Step::Floor(seq)) => seq.saturating_sub(floor),
-            Some(Step::Timers(limit) | Step::LateImports(limit) | Step::Rows(limit)) => {
-                limit.into()
-            }
+            Some(
+                Step::Timers(limit)
+                | Step::LateImports(limit)
+                | Step::Rows(limit)
+                | Step::Members(limit),
+            ) => limit.into(),
             Some(Step::Newest(_)) | None => 1,
         };
         let full = match self.entries + entries > CUT_ENTRIES || self.bytes + bytes > CUT_BYTES {

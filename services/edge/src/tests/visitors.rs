@@ -49,6 +49,7 @@ async fn give_key(world: &World, key: &str, group: GroupId, is_ready: bool) {
         key: key.to_owned(),
         group: group.to_bytes(),
         is_ready,
+        ..ClaimGroupKey::default()
     };
     world.claim_group_key(claim).await.unwrap();
 }

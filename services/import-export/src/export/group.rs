@@ -153,6 +153,7 @@ fn describe(id: GroupId, value: GroupValue, profile: &Profile) -> Group {
     let rules = value.rules.unwrap_or_default();
     Group {
         id: id.to_string(),
+        key: value.key,
         direct: id.is_direct(),
         encrypted: id.is_encrypted(),
         // Older nodes stored a new name only in the profile.
@@ -305,7 +306,12 @@ fn members(services: &Services, id: GroupId, log: &Log) -> Result<Vec<Member>, F
             continue;
         };
         let authority = value.authority.unwrap_or_default();
-        let role = match (authority.status(), authority.role()) {
+        // The export of a legal hold lists the members that a deleted group had at its end.
+        let status = match authority.left_by_deletion {
+            true => MemberStatus::Member,
+            false => authority.status(),
+        };
+        let role = match (status, authority.role()) {
             (MemberStatus::None | MemberStatus::Left, _) => continue,
             (MemberStatus::Banned, _) => Role::Banned,
             (_, proto::Role::Owner) => Role::Owner,

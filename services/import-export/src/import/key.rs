@@ -3,8 +3,8 @@
 //! The import claims the key before it adds messages, and marks it as ready after the members. An
 //! application that creates the group meanwhile, or after an interruption, thus gets the same one.
 
-use folkmoot_wire::proto::{ClaimGroupKey, Resolved};
-use folkmoot_wire::{Fault, GroupId};
+use folkmoot_wire::proto::{ClaimGroupKey, Resolved, SetGroupKey, command};
+use folkmoot_wire::{Code, Fault, GroupId};
 
 use super::Import;
 use crate::format::Group;
@@ -38,17 +38,36 @@ pub(super) fn claim(
     let Some(key) = key_of(group) else {
         return Ok(None);
     };
-    let claim = ClaimGroupKey {
+    let mut claim = ClaimGroupKey {
         key: key.to_owned(),
         group: id.to_bytes(),
-        is_ready: false,
+        ..ClaimGroupKey::default()
     };
-    let held = propose(import, &claim)?;
+    let mut held = propose(import, &claim)?;
+    if let Ok(holder) = GroupId::from_slice(&held.user)
+        && holder != id
+        && (import.services.group(holder)?).is_some_and(|value| value.deleted)
+    {
+        claim.replaces = holder.to_bytes();
+        held = propose(import, &claim)?;
+    }
     if held.user != claim.group {
         import.note(group, "it does not get its key, which another group has");
         return Ok(None);
     }
+    store(import, id, key)?;
     Ok((!held.is_ready).then_some(claim))
+}
+
+/// Stores the key in the row of its group.
+fn store(import: &Import, id: GroupId, key: &str) -> Result<(), Fault> {
+    let port = &import.services.cluster_port;
+    let op = command::Op::SetGroupKey(SetGroupKey { key: key.into() });
+    match wait(patiently(|| port.propose(id, op.clone()))) {
+        // During a rolling upgrade the group cannot store its key. A later request tells it.
+        Err(fault) if fault.code != Code::UnknownRequest => Err(fault),
+        _ => Ok(()),
+    }
 }
 
 /// Lets applications and clients find the group by its key.

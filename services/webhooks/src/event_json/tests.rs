@@ -48,6 +48,14 @@ fn a_message_is_a_cloud_event() {
 }
 
 #[test]
+fn only_an_application_announces_the_deletion_of_a_group() {
+    let mut dissolved = event(Kind::Dissolve, &DissolveBody { deletes: true });
+    assert_eq!(cloud_event(&dissolved)["data"].get("deleted"), None);
+    dissolved.header.sender.clear();
+    assert_eq!(cloud_event(&dissolved)["data"]["deleted"], true);
+}
+
+#[test]
 fn an_event_has_the_kind_and_the_data_of_the_application() {
     let mut content = Content {
         text: "Order 7".into(),

@@ -1,0 +1,98 @@
+//! Sets, removes and downloads the pictures of groups.
+
+use std::sync::Arc;
+
+use axum::extract::{Extension, Request, State};
+use axum::http::StatusCode;
+use axum::response::Response;
+use folkmoot_ports::media::picture_id;
+use folkmoot_wire::proto::{Attachment, SettingsChange};
+use folkmoot_wire::{Code, GroupId, ObjectId};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::arguments::Place;
+use crate::attempt::Attempt;
+use crate::files::{FileContent, new_file};
+use crate::{Api, Application, Failure};
+
+pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new().routes(routes!(
+        download_group_picture,
+        set_group_picture,
+        remove_group_picture
+    ))
+}
+
+/// Download the picture of a group
+#[utoipa::path(
+    get, path = "/v1/groups/{group}/picture",
+    params(("group" = String, Path, description = "The id of the group")),
+    responses((status = 200, body = FileContent, content_type = "application/octet-stream", description = "The picture")),
+)]
+async fn download_group_picture(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(group): Place<String>,
+) -> Result<Response, Failure> {
+    let group = api.chat(&application, &group).await?;
+    let picture = ObjectId::from_slice(&api.group_value(group).await?.picture);
+    let picture = picture.map_err(|_| Failure::new(Code::NotFound, "the group has no picture"))?;
+    api.download(group, picture).await
+}
+
+/// Set the picture of a group
+///
+/// The body is the picture, and the request needs `Content-Length`. Of a large picture, members get
+/// a copy of at most 640 pixels. The group's admins can change the picture too.
+#[utoipa::path(
+    put, path = "/v1/groups/{group}/picture",
+    request_body(content = FileContent, content_type = "application/octet-stream"),
+    params(("group" = String, Path, description = "The id of the group")),
+    responses((status = 204, description = "The group has the picture")),
+)]
+async fn set_group_picture(
+    State(api): State<Arc<Api>>,
+    attempt: Attempt,
+    Place(group): Place<String>,
+    request: Request,
+) -> Result<StatusCode, Failure> {
+    let file = new_file("picture".into(), request)?;
+    let group = api.chat_to_write(&attempt.application, &group).await?;
+    if api.group_value(group).await?.dissolved {
+        return Err(Code::Dissolved.into());
+    }
+    let stored = api.media()?.store(group, file).await?;
+    picture_id(&stored)?;
+    // A repeated upload can get another id, which would conflict with the first attempt.
+    change_picture(&api, &attempt.without_key(), group, stored).await
+}
+
+/// Remove the picture of a group
+#[utoipa::path(
+    delete, path = "/v1/groups/{group}/picture",
+    params(("group" = String, Path, description = "The id of the group")),
+    responses((status = 204, description = "The group has no picture")),
+)]
+async fn remove_group_picture(
+    State(api): State<Arc<Api>>,
+    attempt: Attempt,
+    Place(group): Place<String>,
+) -> Result<StatusCode, Failure> {
+    let group = api.chat(&attempt.application, &group).await?;
+    change_picture(&api, &attempt, group, Attachment::default()).await
+}
+
+async fn change_picture(
+    api: &Api,
+    attempt: &Attempt,
+    group: GroupId,
+    picture: Attachment,
+) -> Result<StatusCode, Failure> {
+    let change = SettingsChange {
+        picture: Some(picture),
+        ..SettingsChange::default()
+    };
+    api.set_settings(attempt, 0, group, change).await?;
+    Ok(StatusCode::NO_CONTENT)
+}
