@@ -21,6 +21,7 @@ use crate::core::own::Owned;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::faces::FaceChanges;
+use crate::left_groups::forget_left_groups;
 use crate::open_groups::RowChange;
 
 /// Maximum number of groups that the edge accepts in one request.
@@ -398,6 +399,13 @@ impl Conversations {
             let row = self.computed(group, &row).unwrap_or(row);
             let row = self.with_stored_mark(group, row);
             self.groups.insert(group, row);
+        }
+        if self.client.archive().is_some() {
+            let is_gone = |group: &GroupId| !self.groups.contains_key(group);
+            let gone: Vec<GroupId> = before.keys().copied().filter(is_gone).collect();
+            for part in gone.chunks(AT_ONCE) {
+                tokio::spawn(forget_left_groups(self.client.clone(), part.to_vec()));
+            }
         }
         self.show();
     }

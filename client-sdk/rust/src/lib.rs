@@ -69,6 +69,7 @@ mod invites;
 #[cfg(feature = "encryption")]
 mod keyring;
 mod keys;
+mod left_groups;
 mod lifecycle;
 mod meetings;
 mod message;

@@ -657,6 +657,7 @@ export class Group extends GroupLive {
 
   #setLost(why: FolkmootError | undefined): void {
     this.#outside = why !== undefined;
+    if (why?.code === Code.NotFound) void this.#store?.forget(this.id); // the group may have been deleted
     if (why !== undefined) this.loseAccess(why, () => this.#outside && this.#session && this.attach(this.#session));
     if (why?.code !== this.#lost?.code) this.emit("lost", (this.#lost = why));
     if (why !== undefined) this.emit("error", why);

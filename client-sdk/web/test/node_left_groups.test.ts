@@ -1,0 +1,46 @@
+/** A store drops the messages of a group that its user has lost while the app was closed. */
+import assert from "node:assert/strict";
+import test from "node:test";
+import { SqliteStore } from "../src/store/sqlite.ts";
+import { eventually } from "./support/harness.ts";
+import { Phone } from "./support/phone.ts";
+import { RealNode } from "./support/real_node.ts";
+
+test("the list of conversations, and opening a group, each delete the messages of a lost group", async (t) => {
+  const [node, phone] = [await RealNode.start(), new Phone()];
+  const ends: (() => Promise<void>)[] = [];
+  t.after(async () => {
+    await ends.pop()?.();
+    await node.stop();
+    phone.remove();
+  });
+  const visit = async () => {
+    await ends.pop()?.();
+    const store = new SqliteStore(() => phone.expoSqlite("ann.db"));
+    const client = node.client({ urls: [`ws://${node.local}/v1/ws`], token: () => node.token("ann"), store });
+    ends.push(async () => {
+      client.close();
+      await store.close();
+    });
+    const has = async (group: string) => (await store.page(group, undefined, 9)).length > 0;
+    return { client, store, has };
+  };
+  const [bob, elsewhere] = await Promise.all([node.connect("bob"), node.connect("ann")]);
+  const create = async (name: string) => (await bob.createGroup({ name, nick: "bob", open: true })).id;
+  const groups = await Promise.all([create("listed"), create("opened"), create("kept")]);
+  const [listed, opened, kept] = groups;
+  const first = await visit();
+  for (const group of groups) {
+    await (await first.client.joinGroup(group, "ann")).send("hello").done;
+    await eventually(() => first.has(group), "the stored message");
+  }
+  await eventually(async () => first.client.conversations.list.length === 3 && (await first.store.groups())?.includes(kept), "the stored list");
+  await ends.pop()?.();
+  await Promise.all([elsewhere.leaveGroup(listed), elsewhere.leaveGroup(opened)]);
+
+  const second = await visit();
+  second.client.group(opened).on("error", () => undefined);
+  await eventually(async () => !(await second.has(opened)), "the opened group to go");
+  await eventually(async () => second.client.conversations.list.length === 1 && !(await second.has(listed)), "the listed group to go");
+  assert.equal(await second.has(kept), true);
+});
