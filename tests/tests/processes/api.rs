@@ -2,6 +2,7 @@
 
 mod app_data;
 mod conversation;
+mod deletion;
 mod examples;
 mod files;
 mod groups;
