@@ -34,7 +34,7 @@ test("the list of conversations, and opening a group, each delete the messages o
     await (await first.client.joinGroup(group, "ann")).send("hello").done;
     await eventually(() => first.has(group), "the stored message");
   }
-  await eventually(async () => first.client.conversations.list.length === 3 && (await first.store.groups())?.includes(kept), "the stored list");
+  await eventually(async () => first.client.conversations.list.length === 3 && (await first.store.groups())?.includes(kept) === true, "the stored list");
   await ends.pop()?.();
   await Promise.all([elsewhere.leaveGroup(listed), elsewhere.leaveGroup(opened)]);
 
