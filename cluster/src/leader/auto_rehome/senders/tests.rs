@@ -56,6 +56,16 @@ fn a_few_move_a_group_only_if_they_are_most_of_its_members() {
 }
 
 #[test]
+fn a_pair_in_two_regions_stays_wherever_it_is() {
+    for home in [HOME, OTHER, RegionId(3)] {
+        // On some days both write, and on others only one of them.
+        for (here, there) in [(1, 1), (1, 0), (0, 1)] {
+            assert_eq!(senders(here, there).better_home(home, 2), None);
+        }
+    }
+}
+
+#[test]
 fn only_the_last_region_of_a_sender_counts() {
     let mut senders = senders(2, 3);
     let traveller = UserId::new(HOME, Slot(1), [4; 11]);
