@@ -11,12 +11,12 @@ use folkmoot_wire::{Code, Fault, GroupId, version};
 
 use crate::answer::{Answer, Checked, TOO_NEW, done, refuse};
 use crate::deliveries;
-use crate::rules::blocks;
 use crate::rules::{
     access, applicants, application, archive, balances, bots, contacts, create, credentials, cut,
     history, invites, joins, members, messages, packets, person, polls, private, push, reactions,
     records, roles, row_commands, settings, slow, timers, tombstones,
 };
+use crate::rules::{blocks, pairs};
 use crate::rules::{calls, case_notices, cases, erasure, freeze, holds, rule_reports, sweeps};
 use crate::rules::{content_types, streamed, takedown};
 use crate::rules::{devices, encrypted, features, notes, rekeys, scheduled, stickers, threads};
@@ -98,6 +98,7 @@ commands! {
         SetPerson:      person::set,                APPLY_14;
         SetDetails:     person::set_details,        APPLY_15;
         SetContact:     contacts::set,              APPLY_14;
+        CopyBlock:      pairs::copy_block,          APPLY_18;
         SetOwn:         private::set,               APPLY_14;
         Tell:           private::send_notice,       APPLY_14;
         ChangePush:     push::change,               APPLY_14;
@@ -253,6 +254,9 @@ fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
         return Ok(outcome);
     }
     let answer = judge(group, &request);
+    if answer.is_ok() && pairs::depends_on(request.kind) {
+        pairs::update(group)?;
+    }
     group.remember_without_entry(&request, &answer)?;
     answer
 }

@@ -9,7 +9,7 @@ use folkmoot_wire::{Code, ShardId};
 
 use crate::answer::{Answer, done, refuse};
 use crate::rules::sweeps;
-use crate::rules::{contacts, create, group_list, invites, private};
+use crate::rules::{contacts, create, group_list, invites, pairs, private};
 use crate::state::group::Group;
 
 /// Applies an effect that another group has sent to this one.
@@ -23,7 +23,10 @@ pub(crate) fn deliver(group: &mut Group, delivery: OutboxDelivery) -> Answer {
             return refuse(Code::Invalid, "only self groups can receive deliveries");
         };
         group.require_existence()?;
-        contacts::receive_block(group, block)?;
+        match block.by.is_empty() {
+            true => contacts::receive_block(group, block)?,
+            false => pairs::receive_block(group, block)?,
+        }
         return done();
     };
     // The first delivery creates the group. Each shard delivers in its own

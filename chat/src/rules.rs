@@ -40,6 +40,7 @@ pub(crate) mod members;
 pub(crate) mod messages;
 pub(crate) mod notes;
 pub(crate) mod packets;
+pub(crate) mod pairs;
 pub(crate) mod person;
 pub(crate) mod polls;
 pub(crate) mod posting;

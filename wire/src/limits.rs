@@ -198,8 +198,12 @@ pub const FRIEND_REQUEST_MS: u64 = 30 * 24 * 3600 * 1000;
 /// A self group with this many rows accepts no new contacts. Requests from further users are
 /// dropped.
 pub const CONTACT_ROWS: u64 = 50_000;
-/// How long a blocked user cannot write in the direct group, in milliseconds.
+/// How long a blocked user cannot write in a direct group or a conversation of two, in
+/// milliseconds.
 pub const BLOCK_MS: u64 = 10 * 365 * 24 * 3600 * 1000;
+/// Number of member rows, including those of banned and former members, among which a group looks
+/// for its two members. If they are not among these, the group is no conversation of two.
+pub const PAIR_MEMBER_ROWS: usize = 1_000;
 /// Maximum length of a draft that all devices of a user share, in bytes. Beyond it: `too_large`.
 pub const DRAFT_MAX: usize = 4 * 1024;
 /// Maximum number of ranges of entries that a user can hide in a group; `HIDE_AT_ONCE` limits the

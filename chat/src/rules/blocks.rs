@@ -1,8 +1,9 @@
-//! Enforces a block in the direct group of the two users. The blocked user cannot add or change
-//! anything that the other user sees, but can still read, and recall their own messages.
+//! Enforces a block in the direct group of the two users, and in their conversations of two. The
+//! blocked user cannot add or change anything that the other user sees, but can still read, recall
+//! their own messages, and leave a conversation of two.
 //!
-//! The block is stored as a mute. No `match` here has a default arm, so the compiler demands a
-//! decision for each new command and kind of entry.
+//! Every check of a mute also refuses a blocked user. No `match` here has a default arm, so the
+//! compiler demands a decision for each new command and kind of entry.
 
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Kind, RekeyBody};
@@ -31,11 +32,13 @@ pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
         // These commands take nothing from the other user, and show no text.
         Op::Cursors(_) | Op::SelfRows(_) | Op::SetThread(_) | Op::Take(_) | Op::MoveScheduled(_)
         | Op::RestartNote(_) | Op::EndLeaves(_) => return None,
-        // Members never run these commands in a direct group.
+        // Members never run these commands in a direct group. In a conversation of two, they can
+        // only invite, and that rule refuses a blocked member.
         Op::Collect(_) | Op::CutLog(_) | Op::DropCopies(_) | Op::AddPart(_) | Op::ReplacePart(_)
         | Op::Delivery(_) | Op::TurnDown(_) | Op::NewDelivery(_) | Op::SettlePacket(_)
         | Op::ChangeAccount(_) | Op::SetInvite(_) | Op::AskToJoin(_) | Op::SetPerson(_)
-        | Op::SetDetails(_) | Op::SetContact(_) | Op::SetOwn(_) | Op::ChangePush(_)
+        | Op::SetDetails(_) | Op::SetContact(_) | Op::CopyBlock(_) | Op::SetOwn(_)
+        | Op::ChangePush(_)
         | Op::ChangePushWithKey(_) | Op::ChangePushWithCall(_) | Op::ChangeBots(_)
         | Op::ChangeSignIn(_) | Op::SetAccountInvite(_) | Op::SetGuestInvite(_) | Op::SetKind(_)
         | Op::SetQuietTime(_) | Op::SetOff(_) | Op::Refuse(_) | Op::SettleFiles(_) | Op::Freeze(_)
@@ -65,7 +68,8 @@ pub(crate) fn check_entry(group: &mut Group, request: &Request) -> Checked<()> {
         // The rules of these kinds already refuse muted members.
         Kind::Message | Kind::Action | Kind::Notice | Kind::Edit => false,
         Kind::Recall | Kind::Create => false,
-        // No member of a direct group may send these.
+        // No member of a direct group may send these. In a conversation of two, members can only
+        // leave or add somebody, and the rule for joins refuses a blocked member.
         Kind::Dissolve
         | Kind::Join
         | Kind::Leave
@@ -81,16 +85,18 @@ pub(crate) fn check_entry(group: &mut Group, request: &Request) -> Checked<()> {
     check(group, is_checked.then_some(request.sender))
 }
 
-/// In a direct group, refuses `user` if the other member has blocked them, with the same error that
-/// their messages get. `None` skips the check.
+/// Refuses `user` if the other member has blocked them, with the same error that their messages
+/// get. `None` skips the check.
 pub(crate) fn check(group: &mut Group, user: Option<UserId>) -> Checked<()> {
     // Before version 17, a mute in a direct chat is not checked here. From then on, it refuses the
     // command.
-    if let Some(user) = user
-        && group.id().is_direct()
-        && group.supports(version::APPLY_17)
-    {
-        group.member(user)?.require_unmuted(group.now()?)?;
+    let Some(user) = user.filter(|_| group.supports(version::APPLY_17)) else {
+        return Ok(());
+    };
+    let (member, now) = (group.member(user)?, group.now()?);
+    match group.id().is_direct() {
+        true => member.require_unmuted(now)?,
+        false => member.require_unblocked(now)?,
     }
     Ok(())
 }

@@ -39,8 +39,9 @@ pub fn running_call(group: &GroupValue, seq: u64) -> Result<RunningCall, Fault> 
 ///
 /// # Errors
 /// `forbidden` if the member may not talk in a direct conversation: nobody only listens there, and
-/// a block mutes the other member. Also `forbidden` after an admin has removed the member from the
-/// running call, and while the member has no keys of an encrypted conversation.
+/// a block mutes the other member. Also `forbidden` for a blocked member of a conversation of two,
+/// after an admin has removed the member from the running call, and while the member has no keys of
+/// an encrypted conversation.
 pub fn may_talk(group: &GroupValue, member: &MemberAuthority, now_ms: u64) -> Result<bool, Fault> {
     if member.waits_for_keys() {
         return Err(encrypted::not_let_in());
@@ -50,9 +51,9 @@ pub fn may_talk(group: &GroupValue, member: &MemberAuthority, now_ms: u64) -> Re
         return Err(Fault::new(Code::Forbidden, detail));
     }
     let may_talk = member.role >= Role::Member as i32
-        && member.muted_until_ms <= now_ms
+        && member.silenced_until_ms() <= now_ms
         && posting::may_post(group, member.role, false);
-    match may_talk || group.kind() != GroupKind::Direct {
+    match may_talk || (group.kind() != GroupKind::Direct && !member.is_blocked()) {
         true => Ok(may_talk),
         false => Err(Fault::new(
             Code::Forbidden,

@@ -11,7 +11,7 @@ use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
     BlockEffect, ContactEffect, ContactHalf, ContactValue, MemberValue, SetContact,
 };
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, safeguard};
 
 use crate::answer::{Answer, ApplyError, done, refuse};
@@ -28,7 +28,8 @@ pub(crate) fn set(group: &mut Group, set: SetContact) -> Answer {
     check_form(group, &set)?;
     group.require_self_group()?;
     let before = get(group, user)?;
-    if has_no_room(group, &before)? {
+    // A seller with very many conversations must still be able to block a buyer.
+    if has_no_room(group, &before)? && conversations_with(group, user, 1)?.is_empty() {
         return refuse(Code::TooLarge, "there are too many contacts and groups");
     }
     let after = decide(&before, set)?;
@@ -40,6 +41,10 @@ pub(crate) fn set(group: &mut Group, set: SetContact) -> Answer {
     }
     if after.blocked != before.blocked {
         send_block(group, me, user, &after)?;
+        for conversation in conversations_with(group, user, limits::CONTACT_ROWS as usize)? {
+            let block = after.block_effect(me, user);
+            group.send_effect(conversation, Effect::Block(block));
+        }
     }
     put(group, user, after)?;
     done()
@@ -99,15 +104,43 @@ pub(crate) fn receive_block(group: &mut Group, effect: &BlockEffect) -> Result<(
 }
 
 /// Resends an existing block of `peer`, after the user of this self group has got a new direct
-/// group with them. A block from before the group existed applies there too.
-pub(super) fn repeat_block(group: &mut Group, peer: UserId) -> Result<(), ApplyError> {
+/// group or conversation of two with them. A block from before that applies there too.
+pub(super) fn repeat_block(
+    group: &mut Group,
+    peer: UserId,
+    conversation: GroupId,
+) -> Result<(), ApplyError> {
+    let Some(me) = group.id().self_user() else {
+        return Ok(());
+    };
     let contact = get(group, peer)?;
-    if let Some(me) = group.id().self_user()
-        && contact.blocked
-    {
-        send_block(group, me, peer, &contact)?;
+    if conversation.is_direct() {
+        if contact.blocked {
+            send_block(group, me, peer, &contact)?;
+        }
+    } else if contact.blocked_hlc > 0 {
+        // Also send the end of a block, which the group has missed if the user was away.
+        let block = contact.block_effect(me, peer);
+        group.send_effect(conversation, Effect::Block(block));
     }
     Ok(())
+}
+
+/// The first `limit` conversations of two that the user of this self group has with `peer`,
+/// including those that have got further members since.
+fn conversations_with(
+    group: &Group,
+    peer: UserId,
+    limit: usize,
+) -> Result<Vec<GroupId>, ApplyError> {
+    let mut prefix = vec![RowKind::Pair as u8];
+    prefix.extend_from_slice(peer.as_bytes());
+    let keys = group.row_keys(&prefix, limit)?.into_iter();
+    let conversations = keys.filter_map(|key| match key {
+        RowKey::Pair(_, conversation) => Some(conversation),
+        _ => None,
+    });
+    Ok(conversations.collect())
 }
 
 /// Sends the other `user` a copy of whether `me` wants to be their friend.
@@ -130,6 +163,7 @@ fn send_block(
         user: user.to_bytes(),
         blocked: contact.blocked,
         hlc: contact.blocked_hlc,
+        ..BlockEffect::default()
     };
     // An encrypted chat that is not yet in the user's list gets the block when it is listed.
     let encrypted = GroupId::encrypted_direct(&me, &user);

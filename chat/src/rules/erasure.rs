@@ -263,6 +263,7 @@ fn leave(
     // Write this row first, so that the departure does not start the erasure again.
     group.put(RowKey::Forgotten(user), ForgottenValue {})?;
     members::depart(group, user, &member, age, MemberStatus::Left)?;
+    super::pairs::update(group)?;
     Ok(true)
 }
 

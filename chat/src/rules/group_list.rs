@@ -1,7 +1,10 @@
 //! The list of a user's groups: one row for each group, in the user's self group.
 
+use bytes::Bytes;
 use folkmoot_wire::proto::outbox_delivery::Effect;
-use folkmoot_wire::proto::{DepartureValue, ListedBody, ListedEffect, ListedValue, MemberStatus};
+use folkmoot_wire::proto::{
+    DepartureValue, ListedBody, ListedEffect, ListedValue, MemberStatus, PairValue,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, version};
 
@@ -41,6 +44,7 @@ fn send(
     // group by adding and removing its user.
     let has_traces = !is_removed && !member.authority.only_added;
     let notes_departure = !listed && has_traces && group.supports(version::APPLY_15);
+    let peer = peer.or_else(|| value.peer_of(user).filter(|_| listed));
     let effect = ListedEffect {
         user: user.to_bytes(),
         listed: Some(ListedBody {
@@ -74,6 +78,11 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
     {
         return Ok(());
     }
+    if let Some(peer) = held.as_ref().and_then(peer_in)
+        && peer.to_bytes() != change.peer
+    {
+        group.delete(RowKey::Pair(peer, source))?;
+    }
     let joined_seq = match held {
         _ if !change.listed || !group.supports(version::APPLY_16) => 0,
         // A request to join lists the group again for its owner.
@@ -86,7 +95,19 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
         source_quiet: change.source_quiet,
         listed: change.listed,
         name: change.name.clone(),
+        // The id of a direct group follows from its users, so it needs no index.
+        peer: match source.is_direct() {
+            true => Bytes::new(),
+            false => change.peer.clone(),
+        },
     };
+    if let Some(peer) = peer_in(&listed) {
+        let pair = PairValue {
+            source_seq: listed.source_seq,
+            source_quiet: listed.source_quiet,
+        };
+        group.put(RowKey::Pair(peer, source), pair)?;
+    }
     group.put(RowKey::Listed(source), listed)?;
     // Before version 15, a departure leaves no row. From then on, the user keeps a list of the
     // groups that they have left.
@@ -100,7 +121,11 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
         group.put(key, departure)?;
     }
     if let Ok(peer) = UserId::from_slice(&change.peer) {
-        contacts::repeat_block(group, peer)?;
+        contacts::repeat_block(group, peer, source)?;
     }
     Ok(())
+}
+
+fn peer_in(listed: &ListedValue) -> Option<UserId> {
+    UserId::from_slice(&listed.peer).ok()
 }

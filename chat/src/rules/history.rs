@@ -71,6 +71,7 @@ pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
     for member in history.members {
         admit(group, &mut value, member)?;
     }
+    super::pairs::update(group)?;
     done()
 }
 
@@ -128,7 +129,11 @@ fn change_group(group: &mut Group, past: &Past, limits: Option<RetentionLimits>)
     }
     require_importable(group)?;
     match request.kind {
-        Kind::Profile => settings::change(group, request),
+        Kind::Profile => {
+            let outcome = settings::change(group, request)?;
+            super::pairs::update(group)?;
+            Ok(outcome)
+        }
         Kind::Slow => slow::set(group, request),
         _ => refuse(Code::Invalid, "an import cannot add entries of this kind"),
     }

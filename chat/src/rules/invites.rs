@@ -106,6 +106,8 @@ fn change(group: &mut Group, set: SetInvite, accounts: bool) -> Answer {
     if value.kind() != GroupKind::Group || !may_invite(&value, member.rank()) {
         return refuse(Code::Forbidden, "only admins invite users into this group");
     }
+    // A third member would lift the block.
+    member.require_unblocked(group.now()?)?;
     let Some(mut invite) = check_new(group, invite)? else {
         return done();
     };

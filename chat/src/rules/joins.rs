@@ -124,6 +124,8 @@ fn admit(
         banned_as_member: false,
         added_by_team: added_by_team(group, request.writer.is_team),
         removed_by_team: false,
+        // `pairs::update` blocks the member again if the block still applies.
+        blocked_until_ms: 0,
         // A mute and the time of the last message outlast a departure.
         ..before.authority
     };
@@ -166,6 +168,8 @@ fn check_allowed(group: &mut Group, request: &Request) -> Checked<GroupValue> {
         };
     }
     if posting::may_add(&value, sender.rank()) {
+        // A third member would lift the block.
+        sender.require_unblocked(group.now()?)?;
         Ok(value)
     } else if sender.is_member() {
         Err(Code::Forbidden.into())

@@ -11,8 +11,8 @@ use crate::state::permissions::MemberState;
 /// Checks that a viewer may send a signal: a value if `is_value`, otherwise a count. A viewer who
 /// is no member (a watcher) may send only counts, and only if they could post after joining. In a
 /// group of over [`limits::SMALL_GROUP`] members, only admins may send values, unless the group has
-/// `members_send_values`. A user whom the other person of a direct group has blocked counts as
-/// muted there.
+/// `members_send_values`. A user whom the other person of a direct group or of a conversation of
+/// two has blocked counts as muted there.
 ///
 /// # Errors
 /// `forbidden` for a value from a viewer who may send only counts. Also the refusals that a message

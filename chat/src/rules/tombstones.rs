@@ -9,8 +9,8 @@ use folkmoot_wire::proto::{CollectRows, FollowedValue, Tombstone};
 use folkmoot_wire::row::{self, RowKey};
 use folkmoot_wire::{Code, GroupId, UserId, limits, version};
 
-use super::holds;
-use crate::answer::{Answer, ApplyError, TOO_NEW, done, refuse};
+use super::{holds, pairs};
+use crate::answer::{Answer, ApplyError, Checked, TOO_NEW, done, refuse};
 use crate::state::group::Group;
 
 /// Rows of a group that can be deleted.
@@ -54,6 +54,11 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
     }
     if !collect.authors.is_empty() {
         return tell_authors(group, &collect.authors);
+    }
+    if collect.find_pair {
+        require_upgrade(group)?;
+        pairs::update(group)?;
+        return done();
     }
     holds::require_known_holds(group, collect.meta_version)?;
     if group.is_leaving()? {
@@ -108,15 +113,21 @@ fn remember(group: &mut Group, users: &[Bytes]) -> Answer {
     done()
 }
 
+/// Refuses a step of the upgrade to apply version 18 that has arrived before that version.
+fn require_upgrade(group: &Group) -> Checked<()> {
+    match group.supports(version::APPLY_18) {
+        true => Ok(()),
+        false => refuse(
+            Code::Busy,
+            "the shard has not finished its upgrade: try again",
+        ),
+    }
+}
+
 /// Lets erasures and exports find this group for people who left it before their lists of groups
 /// recorded departures. An erasure that has missed the group runs again.
 fn tell_authors(group: &mut Group, users: &[Bytes]) -> Answer {
-    if !group.supports(version::APPLY_18) {
-        return refuse(
-            Code::Busy,
-            "the shard has not finished its upgrade: try again",
-        );
-    }
+    require_upgrade(group)?;
     for id in users.iter().take(limits::COLLECT_ROWS) {
         if let Ok(user) = UserId::from_slice(id)
             && !group.member(user)?.is_member()

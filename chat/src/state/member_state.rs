@@ -51,9 +51,17 @@ impl MemberState {
         }
     }
 
-    /// Refuses a member who is muted at this time.
+    /// Refuses a blocked member of a conversation of two, with the error that their messages get.
+    pub(crate) fn require_unblocked(&self, now: Hlc) -> Result<(), Fault> {
+        match self.authority.is_blocked() {
+            true => self.require_unmuted(now),
+            false => Ok(()),
+        }
+    }
+
+    /// Refuses a member who is muted or blocked at this time.
     pub(crate) fn require_unmuted(&self, now: Hlc) -> Result<(), Fault> {
-        let (now, until) = (now.millis(), self.authority.muted_until_ms);
+        let (now, until) = (now.millis(), self.authority.silenced_until_ms());
         if until > now {
             let detail = format!("muted until {until} ms");
             return Err(Fault::new(Code::Muted, detail).retry_after(until - now));

@@ -1,7 +1,8 @@
 //! Completes the users' lists of groups once, after an upgrade. Each user's self group lists the
 //! groups that have data of the user, but earlier releases left some out. The leader of the meta
 //! shard finds the users who have data in each old group, and that group notifies their self
-//! groups.
+//! groups. Earlier releases also did not list the other member of a conversation of two, by whom a
+//! block finds it.
 //!
 //! Each step is idempotent, so a new leader simply begins again. Until the lists are complete,
 //! erasures and exports read all groups.
@@ -61,6 +62,18 @@ async fn complete(port: &dyn ClusterPort, wanted: &mut GroupsWanted) -> Result<(
                 detail: format!("group {group}: {}", fault.detail),
                 ..fault
             })?;
+        }
+        for found in &page.groups {
+            if let (Ok(group), Some(value)) = (GroupId::from_slice(&found.group), &found.value)
+                && value.may_be_pair()
+                && value.pair.is_empty()
+            {
+                let find = CollectRows {
+                    find_pair: true,
+                    ..CollectRows::default()
+                };
+                port.propose(group, Op::Collect(find)).await?;
+            }
         }
         if page.next.is_empty() {
             break;

@@ -210,7 +210,7 @@ fn may_speak(
     };
     is_member(authority, pending)
         && role >= Role::Member as i32
-        && authority.muted_until_ms <= wall_ms
+        && authority.silenced_until_ms() <= wall_ms
         && (role >= Role::Admin as i32
             || (!message.append.mentions_all && message.append.kind() != Kind::Notice))
 }

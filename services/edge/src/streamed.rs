@@ -126,7 +126,7 @@ async fn check_writer(core: &Core, writer: Writer) -> Result<u64, Fault> {
     let authority = member.authority.unwrap_or_default();
     let found = core.cluster_port.row(writer.group, RowKey::Group).await?;
     let value = group_of(found).ok_or(Code::NotFound)?;
-    let muted_ms = (authority.muted_until_ms).saturating_sub(core.cluster_port.wall_ms());
+    let muted_ms = (authority.silenced_until_ms()).saturating_sub(core.cluster_port.wall_ms());
     if value.dissolved {
         Err(Code::Dissolved.into())
     } else if value.frozen || authority.role < Role::Member as i32 {

@@ -85,6 +85,7 @@ fn authority_order(authority: &MemberAuthority) -> impl Ord + use<> {
         status,
         role,
         muted_until_ms,
+        blocked_until_ms,
         visible_from,
         cursor_base,
         posted_ms,
@@ -101,6 +102,7 @@ fn authority_order(authority: &MemberAuthority) -> impl Ord + use<> {
         (muted_until_ms, visible_from, cursor_base, posted_ms),
         (changed_seq, only_added, banned_until_ms, removed_from_call),
         (banned_as_member, added_by_team, removed_by_team),
+        blocked_until_ms,
     )
 }
 

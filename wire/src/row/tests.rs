@@ -55,6 +55,7 @@ fn keys() -> Vec<RowKey> {
         RowKey::Scheduled(user(1)),
         RowKey::NoteVersions(7),
         RowKey::Departure(user(1).self_group()),
+        RowKey::Pair(user(2), user(1).self_group()),
         RowKey::GroupKeys,
         RowKey::KeyCopies(7),
         RowKey::Devices,
@@ -125,6 +126,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                         status: number,
                         role: number,
                         muted_until_ms: other,
+                        blocked_until_ms: u64::from(mask),
                         visible_from: 0,
                         quiet,
                         cursor_base: other,
@@ -160,6 +162,11 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     name,
                     source_quiet: quiet,
                     joined_seq: seq / 2,
+                    peer: Bytes::new(),
+                }),
+                RowKey::Pair(..) => Value::Pair(crate::proto::PairValue {
+                    source_seq: seq,
+                    source_quiet: quiet,
                 }),
                 RowKey::Departure(_) => {
                     Value::Departure(crate::proto::DepartureValue { left_ms: seq, name })

@@ -27,6 +27,7 @@ fn age(row: &Row) -> (u64, u64) {
         Some(Value::Cursor(cursor)) => (cursor.seq, 0),
         Some(Value::Delivered(delivered)) => (delivered.seq, 0),
         Some(Value::Listed(listed)) => (listed.source_seq, listed.source_quiet),
+        Some(Value::Pair(pair)) => (pair.source_seq, pair.source_quiet),
         Some(Value::Applicant(applicant)) => (applicant.seq, applicant.quiet),
         Some(Value::Followed(followed)) => (followed.changed, 0),
         Some(Value::StalePart(stale)) => (stale.changed, 0),

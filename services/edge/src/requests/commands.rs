@@ -112,7 +112,7 @@ async fn may_write(session: &Session, group: GroupId, thread: u64) -> Result<Str
     };
     let authority = member.authority.unwrap_or_default();
     let now = cluster_port.wall_ms();
-    let (role, until) = (authority.role, authority.muted_until_ms);
+    let (role, until) = (authority.role, authority.silenced_until_ms());
     if value.dissolved {
         return Err(Code::Dissolved.into());
     }

@@ -179,7 +179,7 @@ pub(crate) async fn check_may_type(
         .await?
         .authority
         .unwrap_or_default();
-    if me.muted_until_ms > core.cluster_port.wall_ms() {
+    if me.silenced_until_ms() > core.cluster_port.wall_ms() {
         return Err(Code::Muted.into());
     }
     Ok(())
