@@ -492,6 +492,7 @@ impl Api {
         self.set_data(attempt, DATA_PLACE, group, plan.data).await?;
         self.set_settings(attempt, SETTINGS_PLACE, group, plan.settings)
             .await?;
+        self.copy_blocks(group, &plan.members).await?;
         self.add(attempt, group, &plan.members).await
     }
 

@@ -7,6 +7,7 @@ mod answer;
 mod app_data;
 mod arguments;
 mod attempt;
+mod blocks;
 mod bots;
 mod commands;
 mod document;
@@ -70,7 +71,7 @@ const LOG_READS_EVERY: Duration = Duration::from_secs(60);
 /// What the key of an application allows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Scope {
-    /// List, create and change users.
+    /// List, create and change users, and whom they block.
     Users,
     /// List, create and change groups, and decide about their members, webhooks and bots.
     Groups,
@@ -217,6 +218,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
         .merge(bots::routes());
     let users = users::routes()
         .merge(lists::user_routes())
+        .merge(blocks::routes())
         .merge(erasure::routes())
         .merge(export::routes())
         .merge(files::picture_routes());

@@ -33,6 +33,7 @@ fn types_in_the_document_have_different_names() {
     let mut defined = BTreeMap::new();
     let sources = [
         include_str!("answer.rs"),
+        include_str!("blocks.rs"),
         include_str!("bots.rs"),
         include_str!("entries.rs"),
         include_str!("erasure.rs"),

@@ -1,6 +1,7 @@
 //! The HTTP API for application servers, with real keys and nodes.
 
 mod app_data;
+mod blocks;
 mod conversation;
 mod examples;
 mod files;
@@ -160,6 +161,7 @@ fn an_application_takes_part_in_conversations() {
         conversation::a_streamed_answer_keeps_its_data_and_fills_no_page(shop).await;
         conversation::recalled_and_expired_messages_and_anonymous_voters_stay_hidden(node, shop)
             .await;
+        blocks::a_block_stops_messages_in_all_conversations_of_two(node, shop).await;
         watching::the_next_request_finishes_the_group_of_a_key(shop).await;
         watching::the_token_of_a_visitor_opens_only_the_files_of_its_group(node, shop).await;
         watching::events_do_not_fill_the_first_page(shop).await;

@@ -31,6 +31,8 @@ const ACTIONS: &[(&str, &str)] = &[
     ("PATCH users/{user}", "person.change"),
     ("DELETE users/{user}", "person.erase"),
     ("DELETE users/{user}/sessions", "person.sign_out"),
+    ("PUT users/{user}/blocks/{other}", "person.block"),
+    ("DELETE users/{user}/blocks/{other}", "person.unblock"),
     ("PUT users/{user}/picture", "person.set_picture"),
     ("DELETE users/{user}/picture", "person.remove_picture"),
     ("POST groups", "group.create"),
@@ -121,7 +123,8 @@ pub(super) async fn watch(
     // Skip the path parameter `key`: a group key may contain a person's name. The group's id from
     // the response is logged instead.
     for (name, value) in variables.into_iter().filter(|(name, _)| name != "key") {
-        target.push(match name == "user" && value.parse::<UserId>().is_err() {
+        let is_user = matches!(name.as_str(), "user" | "other");
+        target.push(match is_user && value.parse::<UserId>().is_err() {
             true => watcher.user(&application, &value).await,
             false => value,
         });

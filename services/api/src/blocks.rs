@@ -1,0 +1,184 @@
+//! Reads and sets whom a user blocks.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, State};
+use axum::http::StatusCode;
+use folkmoot_wire::proto::{ContactValue, Row, SetContact, command};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use serde::Serialize;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::arguments::{PageQuery, Params, Place, next_page, rows_after};
+use crate::{Api, Application, Failure};
+
+pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new()
+        .routes(routes!(list_blocks))
+        .routes(routes!(block_user, unblock_user))
+}
+
+/// A blocked user.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct BlockedUser {
+    /// The id of the user.
+    id: String,
+    /// The id of the user in your application.
+    sub: Option<String>,
+}
+
+/// A page of blocked users.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct BlockList {
+    blocks: Vec<BlockedUser>,
+    /// `page` for the next request. `null`: these were the last blocked users.
+    next: Option<String>,
+}
+
+/// List whom a user blocks
+///
+/// A page can be short or empty although more follow.
+#[utoipa::path(
+    get, path = "/v1/users/{user}/blocks",
+    params(
+        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
+        PageQuery,
+    ),
+    responses((status = 200, body = BlockList, description = "A page of blocked users")),
+)]
+async fn list_blocks(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(user): Place<String>,
+    Params(query): Params<PageQuery>,
+) -> Result<Json<BlockList>, Failure> {
+    let limit = query.limit()?;
+    let after = rows_after(query.page.as_deref(), RowKind::Contact)?;
+    let own = api.user(&application, &user).await?.self_group();
+    let page = api
+        .cluster_port
+        .rows(own, Some(RowKind::Contact), after, limit);
+    let (rows, next) = page.await?;
+    let users: Vec<UserId> = rows.into_iter().filter_map(blocked_user).collect();
+    let ids = users.iter().map(UserId::to_bytes).collect();
+    let subs = api.subs(ids).await;
+    let blocks = users.into_iter().map(|user| BlockedUser {
+        id: user.to_string(),
+        sub: subs.of(user.as_bytes()),
+    });
+    Ok(Json(BlockList {
+        blocks: blocks.collect(),
+        next: next_page(&next),
+    }))
+}
+
+/// Block somebody for a user
+///
+/// This is the block that the user can also set in an SDK. A moment later, `other` can no longer
+/// write in their direct chat and their conversations of two. The block ends their friendship.
+#[utoipa::path(
+    put, path = "/v1/users/{user}/blocks/{other}",
+    params(
+        ("user" = String, Path, description = "The user who blocks: the id, or `sub:` and the `sub` of its tokens"),
+        ("other" = String, Path, description = "The blocked user: the id, or `sub:` and the `sub` of its tokens"),
+    ),
+    responses((status = 204, description = "The user blocks the other one")),
+)]
+async fn block_user(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place((user, other)): Place<(String, String)>,
+) -> Result<StatusCode, Failure> {
+    api.set_block(&application, &user, &other, true).await
+}
+
+/// End a user's block of somebody
+///
+/// A mute by a moderator stays.
+#[utoipa::path(
+    delete, path = "/v1/users/{user}/blocks/{other}",
+    params(
+        ("user" = String, Path, description = "The user who blocks: the id, or `sub:` and the `sub` of its tokens"),
+        ("other" = String, Path, description = "The blocked user: the id, or `sub:` and the `sub` of its tokens"),
+    ),
+    responses((status = 204, description = "The user does not block the other one")),
+)]
+async fn unblock_user(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place((user, other)): Place<(String, String)>,
+) -> Result<StatusCode, Failure> {
+    api.set_block(&application, &user, &other, false).await
+}
+
+/// Returns the user of a contact's row, if they are blocked.
+fn blocked_user(row: Row) -> Option<UserId> {
+    let Ok(RowKey::Contact(user)) = RowKey::from_slice(&row.key) else {
+        return None;
+    };
+    row.content::<ContactValue>()?.blocked.then_some(user)
+}
+
+impl Api {
+    async fn set_block(
+        &self,
+        application: &Application,
+        user: &str,
+        other: &str,
+        is_blocked: bool,
+    ) -> Result<StatusCode, Failure> {
+        let user = self.user(application, user).await?;
+        let other = self.user(application, other).await?;
+        if user == other {
+            return Err(Failure::invalid("other: users cannot block themselves"));
+        }
+        // The end of a friendship carries the name to the other user.
+        let name = self.person(user).await?.name;
+        let set = command::Op::SetContact(SetContact {
+            user: other.to_bytes(),
+            hlc: self.cluster_port.stamp()?.as_u64(),
+            name,
+            blocked: Some(is_blocked),
+            ..SetContact::default()
+        });
+        self.propose(user.self_group(), set).await?;
+        Ok(StatusCode::NO_CONTENT)
+    }
+
+    /// Copies the blocks between the two `members` of a new group into it. Otherwise a message that
+    /// follows the creation at once could overtake them. Does nothing for other numbers of members.
+    pub(crate) async fn copy_blocks(
+        &self,
+        group: GroupId,
+        members: &[UserId],
+    ) -> Result<(), Fault> {
+        let &[one, other] = members else {
+            return Ok(());
+        };
+        tokio::try_join!(
+            self.copy_block(group, one, other),
+            self.copy_block(group, other, one),
+        )
+        .map(drop)
+    }
+
+    async fn copy_block(&self, group: GroupId, by: UserId, user: UserId) -> Result<(), Fault> {
+        let row = self
+            .cluster_port
+            .row_at_home(by.self_group(), RowKey::Contact(user));
+        let contact = row.await?.and_then(Row::content::<ContactValue>);
+        let Some(contact) = contact.filter(|contact| contact.blocked) else {
+            return Ok(());
+        };
+        let copy = command::Op::CopyBlock(contact.block_effect(by, user));
+        match self.propose(group, copy).await {
+            // During an upgrade, the block arrives as soon as all nodes know conversations of two.
+            Err(fault) if fault.code == Code::UnknownRequest => Ok(()),
+            answer => answer.map(drop),
+        }
+    }
+}
