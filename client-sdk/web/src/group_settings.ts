@@ -7,7 +7,7 @@ import {
 import { dataFromWire, type AppData } from "./app_data.ts";
 import { attachmentOf, toWire, type Attachment } from "./attachments.ts";
 import { Code, FolkmootError } from "./errors.ts";
-import { objectIdText } from "./ids.ts";
+import { objectIdText, userIdText } from "./ids.ts";
 import type { Session } from "./session.ts";
 
 /** What members may do. The owner and admins may do all of this at any time. */
@@ -70,6 +70,8 @@ export interface GroupSettings {
   readonly frozen?: boolean | undefined;
   /** The group is a direct chat: both members pin messages. */
   readonly direct: boolean;
+  /** The two members, while the group is a conversation of two: a block then stops messages as in a direct chat. */
+  readonly pair?: readonly string[] | undefined;
   /** Replies are unread only for those who follow their thread: see `group.threads`. */
   readonly threadsApart?: boolean | undefined;
   /** Members pin messages, and not only admins. */
@@ -217,6 +219,7 @@ export class LiveSettings {
       membersSendValues: value.membersSendValues,
       off: value.off.flatMap((feature) => FEATURES[feature - 1] ?? []),
       version: profile.version,
+      ...(value.pair.length > 0 && { pair: value.pair.map(userIdText) }),
       ...(value.call && { call: { seq: Number(value.call.seq), camera: value.call.camera } }),
     };
   }

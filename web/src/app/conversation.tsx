@@ -7,9 +7,8 @@ import { useConversationMenu } from "./conversation_menu.tsx";
 import { attentionInAll } from "./counts.ts";
 import { Lock } from "./encryption/lock.tsx";
 import { BlockedPeer } from "./friends/blocked.tsx";
-import { useContact } from "./friends/contacts.ts";
 import { useWhyClosed } from "./group/closed.ts";
-import { isOnlyForOwner, useReadSettings, useRole, useSettings } from "./group/live.ts";
+import { isOnlyForOwner, useBlockedPeer, useReadSettings, useRole, useSettings } from "./group/live.ts";
 import { mayBeMember } from "./group/members.ts";
 import { useEvents } from "./hooks.ts";
 import { useHost, type Route } from "./host.ts";
@@ -95,8 +94,7 @@ export function Conversation({ group, route, target, onReached, options = {} }: 
   };
   const isOn = useFeatures(group);
   const bubbles = useBubbles(group);
-  const peer = conversation?.peer;
-  const blockedPeer = useContact(peer ?? "").blocked ? peer : undefined;
+  const blockedPeer = useBlockedPeer(group);
   useWriters(group, me);
   useEffect(() => {
     if (ownsPage && (route.panel === undefined || route.panel === "thread")) focusComposer(root);
@@ -142,7 +140,7 @@ export function Conversation({ group, route, target, onReached, options = {} }: 
             {isEncrypted(id) && !isDeparted && <Suspense><KeyBar key={id} group={group} /></Suspense>}
             {selection !== undefined ? <Suspense><SelectionBar group={group} selected={selection} onEnd={() => setSelection(undefined)} /></Suspense>
               : group.watching ? !client.isVisitor && <Suspense><JoinBar group={group} /></Suspense>
-              : blockedPeer !== undefined ? <BlockedPeer user={blockedPeer} name={title} />
+              : blockedPeer !== undefined ? <BlockedPeer group={group} user={blockedPeer} />
               : isDeparted ? <Suspense><Departure group={id} /></Suspense>
               : settings?.dissolved === true ? <Dissolved group={group} />
               : whyClosed !== undefined ? <p className="composer-gone" role="status">{whyClosed}</p>

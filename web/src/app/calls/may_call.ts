@@ -1,8 +1,7 @@
 /** Whether the user can start a call. */
 import { isSelfGroup } from "../../../../client-sdk/web/src/moderator_notice.ts";
 import { type Chat, useChat, useConversation } from "../chat.ts";
-import { useContact } from "../friends/contacts.ts";
-import { isOnlyForOwner, useRole, useSettings } from "../group/live.ts";
+import { isOnlyForOwner, useBlockedPeer, useRole, useSettings } from "../group/live.ts";
 import { useMayWrite } from "../group/may_write.ts";
 import { useMute } from "../group/muted.ts";
 import { useEvents } from "../hooks.ts";
@@ -28,10 +27,10 @@ export function useHasCalls(): boolean {
  */
 export function useMayCall(group: Group): boolean {
   const conversation = useConversation(group.id);
-  const { blocked } = useContact(conversation?.peer ?? "");
+  const blockedPeer = useBlockedPeer(group);
   const [hasCalls, mayWrite, mute, settings] = [useHasCalls(), useMayWrite(group), useMute(group), useSettings(group)];
   const isAlone = isSelfGroup(group.id) || isOnlyForOwner(settings);
-  const isAllowed = conversation !== undefined && mayWrite && mute === undefined && !blocked;
+  const isAllowed = conversation !== undefined && mayWrite && mute === undefined && blockedPeer === undefined;
   const isCaller =
     useRole(group) >= Role.ADMIN ? settings?.callers !== "nobody" : (settings?.callers ?? "everybody") === "everybody";
   return hasCalls && isAllowed && isCaller && !isAlone;

@@ -2,6 +2,7 @@
 import { Call } from "../../../../client-sdk/web/src/calls/call.ts";
 import { readCallSummary } from "../../../../client-sdk/web/src/calls/read.ts";
 import type { Chat } from "../chat.ts";
+import { canBlockStop } from "../group/muted.ts";
 import { PHONE, TOUCH } from "../hooks.ts";
 import { type AudioUse, announce, onAudioUse } from "../media/audio_focus.ts";
 import { retract, tell } from "../parts/popover.tsx";
@@ -34,7 +35,7 @@ export type Size = "bar" | "half" | "full";
 const RING_MS = 45_000;
 /** Maximum number of seats at which a tone announces that somebody has joined. */
 const TONE_SEATS_MOST = 10;
-/** Error codes that, in a direct chat, can mean that the peer has blocked the user, which the user must not learn. */
+/** Error codes that, between two people, can mean that the peer has blocked the user, which the user must not learn. */
 const SHUT_OUT: readonly number[] = [Code.Muted, Code.Forbidden, Code.Banned];
 
 /**
@@ -52,13 +53,13 @@ function keepScreenOn(until: AbortSignal): void {
   document.addEventListener("visibilitychange", () => void ask(), { signal: until });
 }
 
-function explainFailure(error: unknown, isDirect: boolean): string {
+function explainFailure(error: unknown, group: Group): string {
   if (!(error instanceof FolkmootError)) return t.somethingFailed(reason(error));
   const w = words();
   if (error.code === Code.SlowMode) return w.mustWait(Math.ceil(error.retryAfterMs / 60_000));
   if (error.code === Code.GroupFull) return w.full;
   const notSealed: Record<string, string> = w.notSealed;
-  const isShutOut = isDirect && SHUT_OUT.includes(error.code);
+  const isShutOut = canBlockStop(group) && SHUT_OUT.includes(error.code);
   return notSealed[error.name] ?? (isShutOut ? w.cannotCall : t.somethingFailed(reason(error)));
 }
 
@@ -112,7 +113,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
     addEventListener("beforeunload", askFirst, { signal: this.#hungUp.signal });
     for (const text of Object.values(words().microphoneProblem)) retract(text);
     this.#begin(plan).catch((error: unknown) => {
-      if (!this.isOver) tell(explainFailure(error, this.isDirect));
+      if (!this.isOver) tell(explainFailure(error, this.group));
       this.hangUp();
     });
   }
@@ -145,7 +146,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
   ring(users: readonly string[]): void {
     this.call?.ring(users).then(
       () => this.#expect(users),
-      (error: unknown) => tell(explainFailure(error, this.isDirect)),
+      (error: unknown) => tell(explainFailure(error, this.group)),
     );
   }
 
@@ -274,7 +275,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
   async #explainEnd({ end = "over", error, group, seq }: Call): Promise<string | undefined> {
     const w = words();
     if (end === "left") return undefined;
-    if (end === "refused") return explainFailure(error, this.isDirect);
+    if (end === "refused") return explainFailure(error, this.group);
     // Nobody removes anybody from a direct call, but a block ends it.
     if (end === "removed" && this.isDirect) return w.over;
     if (end !== "over") return w[end];

@@ -1,8 +1,9 @@
 /** What a block hides. Whatever shows a message outside its row takes the text from `useExcerpts`. */
 import { useChat } from "../chat.ts";
-import { isDirect, muteInWords } from "../group/muted.ts";
+import { canBlockStop, muteInWords } from "../group/muted.ts";
 import { plain } from "../markup.ts";
 import { inWords } from "../media/files.ts";
+import { useNamesIn } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { reason, t } from "../preferences.ts";
 import { Code, FolkmootError, type Group, isDirect as isDirectId, type Message } from "../sdk.ts";
@@ -23,7 +24,7 @@ export function useExcerpts(group: string): (message: Message) => string {
 /** The reason in the user's words. */
 export function whyNotSent(group: Group, error: unknown): string {
   if (!(error instanceof FolkmootError) || error.code !== Code.Muted) return reason(error);
-  return isDirect(group) ? t.friends.notAccepted : muteInWords(group) ?? reason(error);
+  return muteInWords(group) ?? (canBlockStop(group) ? t.friends.notAccepted : reason(error));
 }
 
 export function Collapsed({ onShow }: { onShow: () => void }) {
@@ -31,8 +32,9 @@ export function Collapsed({ onShow }: { onShow: () => void }) {
 }
 
 /** Stands in the place of the field to write when the user has blocked the other person. */
-export function BlockedPeer({ user, name }: { user: string; name: string }) {
+export function BlockedPeer({ group, user }: { group: Group; user: string }) {
   const { client } = useChat();
+  const name = useNamesIn(group)(user);
   return (
     <p className="composer-gone">
       {t.friends.youBlocked(name)} <button className="link-button" onClick={() => attempt(() => client.people.block(user, false))}>{t.friends.unblock}</button>

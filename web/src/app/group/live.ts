@@ -1,6 +1,7 @@
 /** The settings of a group, and what they allow this user. */
 import { useEffect } from "react";
-import { useChat } from "../chat.ts";
+import { useChat, useConversation } from "../chat.ts";
+import { useContact } from "../friends/contacts.ts";
 import { useEvents } from "../hooks.ts";
 import { useMe } from "../names.ts";
 import { Role, type Group, type GroupSettings, type Message } from "../sdk.ts";
@@ -27,6 +28,14 @@ export function useReadSettings(group: Group): void {
 export function useRole(group: Group): number {
   useEvents(group, "members");
   return group.members.get(useMe() ?? "")?.role ?? 0;
+}
+
+/** The other person of a direct chat or of a conversation of two, if this user has blocked them. */
+export function useBlockedPeer(group: Group): string | undefined {
+  const [conversation, settings, me] = [useConversation(group.id), useSettings(group), useMe()];
+  const pair = conversation === undefined || settings?.dissolved ? undefined : settings?.pair;
+  const peer = conversation?.peer ?? pair?.find((user) => user !== me);
+  return useContact(peer ?? "").blocked ? peer : undefined;
 }
 
 /** Only admins may mention all members. */

@@ -11,6 +11,9 @@ export const ENDLESS_MS = 10 * 365 * DAY_MS;
 /** In a direct chat, only the other person can mute the user: by blocking them. */
 export const isDirect = (group: Group): boolean => isDirectId(group.id);
 
+/** Whether a block stops messages and calls here: in a direct chat, and in a conversation of two. */
+export const canBlockStop = (group: Group): boolean => isDirect(group) || group.knownSettings?.pair !== undefined;
+
 const mutedUntil = (group: Group): number => (isDirect(group) ? 0 : group.members.get(group.me ?? "")?.mutedUntil ?? 0);
 
 /** Says until when this user is muted; undefined if they are not. */
