@@ -78,11 +78,7 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
     {
         return Ok(());
     }
-    if let Some(peer) = held.as_ref().and_then(peer_in)
-        && peer.to_bytes() != change.peer
-    {
-        group.delete(RowKey::Pair(peer, source))?;
-    }
+    let former_peer = held.as_ref().and_then(peer_in);
     let joined_seq = match held {
         _ if !change.listed || !group.supports(version::APPLY_16) => 0,
         // A request to join lists the group again for its owner.
@@ -101,13 +97,7 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
             false => change.peer.clone(),
         },
     };
-    if let Some(peer) = peer_in(&listed) {
-        let pair = PairValue {
-            source_seq: listed.source_seq,
-            source_quiet: listed.source_quiet,
-        };
-        group.put(RowKey::Pair(peer, source), pair)?;
-    }
+    index_by_peer(group, source, former_peer, &listed)?;
     group.put(RowKey::Listed(source), listed)?;
     // Before version 15, a departure leaves no row. From then on, the user keeps a list of the
     // groups that they have left.
@@ -124,6 +114,36 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
         contacts::repeat_block(group, peer, source)?;
     }
     Ok(())
+}
+
+/// Updates the row by which a block finds the conversation `source`, and the number of such rows.
+fn index_by_peer(
+    group: &mut Group,
+    source: GroupId,
+    former_peer: Option<UserId>,
+    listed: &ListedValue,
+) -> Result<(), ApplyError> {
+    let peer = peer_in(listed);
+    if let Some(former) = former_peer.filter(|former| Some(*former) != peer) {
+        group.delete(RowKey::Pair(former, source))?;
+    }
+    if let Some(peer) = peer {
+        let pair = PairValue {
+            source_seq: listed.source_seq,
+            source_quiet: listed.source_quiet,
+        };
+        group.put(RowKey::Pair(peer, source), pair)?;
+    }
+    if peer.is_some() == former_peer.is_some() {
+        return Ok(());
+    }
+    let mut value = group.value()?.unwrap_or_default();
+    value.pair_rows = match peer {
+        Some(_) => value.pair_rows + 1,
+        None => value.pair_rows.saturating_sub(1),
+    };
+    let age = group.next_age(&value)?;
+    group.put_value(age, value)
 }
 
 fn peer_in(listed: &ListedValue) -> Option<UserId> {
