@@ -12,9 +12,17 @@ impl GroupValue {
     pub fn may_be_pair(&self) -> bool {
         self.kind() == GroupKind::Group
             && self.member_count == 2
-            && self.owner.is_empty()
+            && (self.owner.is_empty() || self.may_have_admins_as_pair())
             && !self.open
             && !self.dissolved
+    }
+
+    /// Whether an owner or admin can be one of the two. This is so if an application has given the
+    /// group a key, or if it has no room for a third member. Any other group with an admin is one
+    /// that its users run, and that has only two members for now.
+    #[must_use]
+    pub fn may_have_admins_as_pair(&self) -> bool {
+        !self.key.is_empty() || self.member_cap == 2
     }
 
     /// The other member, if this is a conversation of two and `user` is one of them.

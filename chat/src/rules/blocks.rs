@@ -32,8 +32,8 @@ pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
         // These commands take nothing from the other user, and show no text.
         Op::Cursors(_) | Op::SelfRows(_) | Op::SetThread(_) | Op::Take(_) | Op::MoveScheduled(_)
         | Op::RestartNote(_) | Op::EndLeaves(_) => return None,
-        // Members never run these commands in a direct group. In a conversation of two, they can
-        // only invite, and that rule refuses a blocked member.
+        // Members never run these commands in a direct group. In a conversation of two, a blocked
+        // member cannot invite, and their webhooks cannot post.
         Op::Collect(_) | Op::CutLog(_) | Op::DropCopies(_) | Op::AddPart(_) | Op::ReplacePart(_)
         | Op::Delivery(_) | Op::TurnDown(_) | Op::NewDelivery(_) | Op::SettlePacket(_)
         | Op::ChangeAccount(_) | Op::SetInvite(_) | Op::AskToJoin(_) | Op::SetPerson(_)
@@ -68,18 +68,12 @@ pub(crate) fn check_entry(group: &mut Group, request: &Request) -> Checked<()> {
         // The rules of these kinds already refuse muted members.
         Kind::Message | Kind::Action | Kind::Notice | Kind::Edit => false,
         Kind::Recall | Kind::Create => false,
-        // No member of a direct group may send these. In a conversation of two, members can only
-        // leave or add somebody, and the rule for joins refuses a blocked member.
-        Kind::Dissolve
-        | Kind::Join
-        | Kind::Leave
-        | Kind::Ban
-        | Kind::Unban
-        | Kind::Role
-        | Kind::Mute
-        | Kind::Slow
-        | Kind::Listed
-        | Kind::Unspecified => false,
+        // A blocked admin could repeat these for ever, most of them with a reason that the other
+        // user reads. A direct group has no admins.
+        Kind::Ban | Kind::Unban | Kind::Role | Kind::Mute | Kind::Slow => !group.id().is_direct(),
+        // No member of a direct group may send these. A blocked member may end a conversation of
+        // two, and the rule for joins does not let them add anybody.
+        Kind::Dissolve | Kind::Join | Kind::Leave | Kind::Listed | Kind::Unspecified => false,
     };
     let is_checked = is_prevented && !request.by_application;
     check(group, is_checked.then_some(request.sender))

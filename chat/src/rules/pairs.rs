@@ -1,5 +1,5 @@
-//! Conversations of two: closed groups with exactly two members, of whom neither is an owner or an
-//! admin, or was added by the team. Nobody in such a group can mute the other, so a block does.
+//! Conversations of two: closed groups with exactly two members, of whom neither was added by the
+//! team. Neither may be an owner or admin, unless the group has a key or a member limit of two.
 //!
 //! When a group becomes one, it lists itself again for both members, with the other one as the
 //! peer. Their self groups index it by that peer, and from then on send it each block of the peer
@@ -92,7 +92,8 @@ fn find_pair(group: &mut Group, value: &GroupValue) -> Result<Vec<UserId>, Apply
         if let RowKey::Member(user) = key {
             let member = group.member(user)?;
             let is_team_member = member.authority.added_by_team == Some(true);
-            if member.is_member() && !member.is_admin() && !is_team_member {
+            let runs_group = member.is_admin() && !value.may_have_admins_as_pair();
+            if member.is_member() && !runs_group && !is_team_member {
                 pair.push(user);
             }
         }

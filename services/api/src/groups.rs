@@ -492,7 +492,9 @@ impl Api {
         self.set_data(attempt, DATA_PLACE, group, plan.data).await?;
         self.set_settings(attempt, SETTINGS_PLACE, group, plan.settings)
             .await?;
-        self.copy_blocks(group, &plan.members).await?;
+        let mut everybody = plan.members.clone();
+        everybody.extend(UserId::from_slice(&plan.create.subject));
+        self.copy_blocks(group, &everybody).await?;
         self.add(attempt, group, &plan.members).await
     }
 

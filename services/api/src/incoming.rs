@@ -104,8 +104,8 @@ async fn find(
     Ok(webhooks.find(|webhook| webhook.hash == hash))
 }
 
-/// Refuses a webhook whose creator is disabled, muted or no longer an admin. The last case covers
-/// creators who lost the role before the cluster began to revoke webhooks on such a loss.
+/// Refuses a webhook whose creator is disabled, muted, blocked or no longer an admin. The last case
+/// covers creators who lost the role before the cluster began to revoke webhooks on such a loss.
 async fn check_creator(
     cluster_port: &dyn ClusterPort,
     group: GroupId,
@@ -131,7 +131,7 @@ async fn check_creator(
     if authority.is_none_or(|authority| authority.role < Role::Admin as i32) {
         return Err(ToolError::UNKNOWN);
     }
-    if authority.is_some_and(|authority| authority.muted_until_ms > cluster_port.wall_ms()) {
+    if authority.is_some_and(|authority| authority.silenced_until_ms() > cluster_port.wall_ms()) {
         return Err(ToolError::PROHIBITED);
     }
     // Ignore a failed read: alerts must arrive while the creator's home is unreachable, just as

@@ -208,14 +208,45 @@ fn a_block_rests_while_the_group_has_a_third_member_or_an_admin_or_is_open() {
 }
 
 #[test]
+fn a_block_holds_against_the_owner_of_a_group_that_is_limited_to_two() {
+    let mut home = Home::new();
+    let id = create(&mut home, 1, &[1, 2]);
+    let owner = RoleBody {
+        role: Role::Owner as u32,
+    };
+    by_shop(&mut home, id, Kind::Role, Some(2), &owner);
+    let settings = SettingsChange {
+        member_cap: Some(2),
+        ..SettingsChange::default()
+    };
+    change(&mut home, id, settings);
+    block(&mut home, 1, 2, true);
+    assert!(!can_write(&mut home, id, 2) && can_write(&mut home, id, 1));
+    let mute = MuteBody {
+        until_ms: u64::MAX,
+        reason: "a threat".into(),
+    };
+    assert_eq!(home.act(id, Kind::Mute, user(2), user(1), &mute), REFUSED);
+    // The owner gets the group back by removing the other member.
+    assert_matches!(
+        home.act(id, Kind::Leave, user(2), user(1), &()),
+        Got::Seq(_)
+    );
+    assert!(can_write(&mut home, id, 2));
+    check_laws(&*home.store);
+}
+
+#[test]
 fn the_index_forgets_a_conversation_that_its_user_has_left() {
     let mut home = Home::new();
     let id = create(&mut home, 1, &[1, 2]);
     let (own, key) = (user(1).self_group(), RowKey::Pair(user(2), id));
     assert!(home.row(own, key).is_some());
+    assert_eq!(home.group_value(own).pair_rows, 1);
     remove(&mut home, id, 1);
     deliver(&mut home, None);
     assert_eq!(home.row(own, key), None);
+    assert_eq!(home.group_value(own).pair_rows, 0);
 }
 
 #[test]

@@ -10,11 +10,12 @@ use crate::people::until;
 const BLOCKS: &str = "/v1/users/sub:seller/blocks";
 
 /// Creates the conversation of the seller and the buyer about a listing, and returns its path.
-async fn conversation(shop: &App, listing: &str) -> String {
-    let new = json!({ "name": listing, "members": ["sub:seller", "sub:buyer"] });
+async fn conversation(shop: &App, listing: &str, owner: Option<&str>) -> String {
+    let new = json!({ "name": listing, "owner": owner, "members": ["sub:seller", "sub:buyer"] });
     let path = format!("/v1/group-keys/{listing}");
     let (status, group) = shop.ask(Method::PUT, &path, new).await;
-    assert_eq!((status, &group["owner"]), (201, &Value::Null), "{group}");
+    assert_eq!(status, 201, "{group}");
+    assert_eq!(group["owner"].is_null(), owner.is_none(), "{group}");
     format!("/v1/groups/{}", group["id"].as_str().expect("an id"))
 }
 
@@ -32,7 +33,7 @@ async fn block(shop: &App, other: &str) -> (u16, Value) {
 pub async fn a_block_stops_messages_in_all_conversations_of_two(node: &Node, shop: &App) {
     shop.user("seller", "Sam").await;
     let buyer = shop.user("buyer", "Bea").await;
-    let bicycle = &conversation(shop, "bicycle").await;
+    let bicycle = &conversation(shop, "bicycle", None).await;
     assert_eq!(say(shop, bicycle, "?as=sub:buyer").await.0, 201);
 
     for _ in 0..2 {
@@ -45,8 +46,9 @@ pub async fn a_block_stops_messages_in_all_conversations_of_two(node: &Node, sho
     })
     .await;
     // In a new conversation, even the first message is refused.
-    let lamp = &conversation(shop, "lamp").await;
-    for group in [lamp, bicycle] {
+    let lamp = &conversation(shop, "lamp", None).await;
+    let sofa = &conversation(shop, "sofa", Some("sub:buyer")).await;
+    for group in [sofa, lamp, bicycle] {
         let refusal = refused(say(shop, group, "?as=sub:buyer").await);
         assert_eq!(refusal, (403, "muted".into()));
         assert_eq!(say(shop, group, "?as=sub:seller").await.0, 201);
@@ -55,7 +57,7 @@ pub async fn a_block_stops_messages_in_all_conversations_of_two(node: &Node, sho
 
     assert_eq!(shop.delete(&format!("{BLOCKS}/{buyer}")).await.0, 204);
     assert_eq!(shop.get(BLOCKS).await.1["blocks"], json!([]));
-    for group in [lamp, bicycle] {
+    for group in [sofa, lamp, bicycle] {
         until("the end of the block", || async {
             (say(shop, group, "?as=sub:buyer").await.0 == 201).then_some(())
         })
