@@ -1,7 +1,10 @@
 //! The list of a user's groups: one row for each group, in the user's self group.
 
+use bytes::Bytes;
 use folkmoot_wire::proto::outbox_delivery::Effect;
-use folkmoot_wire::proto::{DepartureValue, ListedBody, ListedEffect, ListedValue, MemberStatus};
+use folkmoot_wire::proto::{
+    DepartureValue, ListedBody, ListedEffect, ListedValue, MemberStatus, PairValue,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, version};
 
@@ -41,6 +44,7 @@ fn send(
     // group by adding and removing its user.
     let has_traces = !is_removed && !member.authority.only_added;
     let notes_departure = !listed && has_traces && group.supports(version::APPLY_15);
+    let peer = peer.or_else(|| value.peer_of(user).filter(|_| listed));
     let effect = ListedEffect {
         user: user.to_bytes(),
         listed: Some(ListedBody {
@@ -78,6 +82,7 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
     {
         return Ok(());
     }
+    let former_peer = held.as_ref().and_then(peer_in);
     let joined_seq = match held {
         _ if !change.listed || !group.supports(version::APPLY_16) => 0,
         // A request to join lists the group again for its owner.
@@ -90,7 +95,13 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
         source_quiet: change.source_quiet,
         listed: change.listed,
         name: change.name.clone(),
+        // The id of a direct group follows from its users, so it needs no index.
+        peer: match source.is_direct() {
+            true => Bytes::new(),
+            false => change.peer.clone(),
+        },
     };
+    index_by_peer(group, source, former_peer, &listed)?;
     group.put(RowKey::Listed(source), listed)?;
     // Before version 15, a departure leaves no row. From then on, the user keeps a list of the
     // groups that they have left.
@@ -104,7 +115,41 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
         group.put(key, departure)?;
     }
     if let Ok(peer) = UserId::from_slice(&change.peer) {
-        contacts::repeat_block(group, peer)?;
+        contacts::repeat_block(group, peer, source)?;
     }
     Ok(())
+}
+
+/// Updates the row by which a block finds the conversation `source`, and the number of such rows.
+fn index_by_peer(
+    group: &mut Group,
+    source: GroupId,
+    former_peer: Option<UserId>,
+    listed: &ListedValue,
+) -> Result<(), ApplyError> {
+    let peer = peer_in(listed);
+    if let Some(former) = former_peer.filter(|former| Some(*former) != peer) {
+        group.delete(RowKey::Pair(former, source))?;
+    }
+    if let Some(peer) = peer {
+        let pair = PairValue {
+            source_seq: listed.source_seq,
+            source_quiet: listed.source_quiet,
+        };
+        group.put(RowKey::Pair(peer, source), pair)?;
+    }
+    if peer.is_some() == former_peer.is_some() {
+        return Ok(());
+    }
+    let mut value = group.value()?.unwrap_or_default();
+    value.pair_rows = match peer {
+        Some(_) => value.pair_rows + 1,
+        None => value.pair_rows.saturating_sub(1),
+    };
+    let age = group.next_age(&value)?;
+    group.put_value(age, value)
+}
+
+fn peer_in(listed: &ListedValue) -> Option<UserId> {
+    UserId::from_slice(&listed.peer).ok()
 }
