@@ -9,13 +9,20 @@ use folkmoot_wire::{Code, ShardId};
 
 use crate::answer::{Answer, done, refuse};
 use crate::rules::sweeps;
-use crate::rules::{contacts, create, group_list, invites, private};
+use crate::rules::{contacts, create, group_list, invites, names, private};
 use crate::state::group::Group;
 
 /// Applies an effect that another group has sent to this one.
 pub(crate) fn deliver(group: &mut Group, delivery: OutboxDelivery) -> Answer {
     let source = ShardId(delivery.source_shard);
     if delivery.number <= group.last_delivery(source)? {
+        return done();
+    }
+    if let Some(Effect::Renamed(renamed)) = &delivery.effect {
+        // A repeated delivery must not undo a later change back to the old name.
+        if names::receive(group, renamed)? {
+            group.put_last_delivery(source, delivery.number);
+        }
         return done();
     }
     let Some(user) = group.id().self_user() else {
@@ -36,7 +43,7 @@ pub(crate) fn deliver(group: &mut Group, delivery: OutboxDelivery) -> Answer {
         Some(Effect::Contact(effect)) => contacts::receive(group, effect)?,
         Some(Effect::Invite(effect)) => invites::receive(group, effect)?,
         Some(Effect::Told(effect)) => private::receive_notice(group, effect)?,
-        Some(Effect::CreateSelf(_) | Effect::Block(_)) | None => {}
+        Some(Effect::CreateSelf(_) | Effect::Block(_) | Effect::Renamed(_)) | None => {}
     }
     group.put_last_delivery(source, delivery.number);
     done()

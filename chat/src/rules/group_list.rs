@@ -5,7 +5,7 @@ use folkmoot_wire::proto::{DepartureValue, ListedBody, ListedEffect, ListedValue
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, version};
 
-use super::contacts;
+use super::{contacts, names};
 use crate::answer::ApplyError;
 use crate::state::group::Group;
 use crate::state::order::Age;
@@ -41,8 +41,18 @@ fn send(
     // group by adding and removing its user.
     let has_traces = !is_removed && !member.authority.only_added;
     let notes_departure = !listed && has_traces && group.supports(version::APPLY_15);
+    // Before version 18, the self group does not learn the nick of a new member.
+    let (nick_hash, joined_ms) = match listed && group.supports(version::APPLY_18) {
+        true => (
+            names::nick_hash(&member.own.nick),
+            group.proposed().millis(),
+        ),
+        false => (0, 0),
+    };
     let effect = ListedEffect {
         user: user.to_bytes(),
+        nick_hash,
+        joined_ms,
         listed: Some(ListedBody {
             group: group.id().to_bytes(),
             listed,
@@ -73,6 +83,9 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
         && (held.source_seq, held.source_quiet) >= (change.source_seq, change.source_quiet)
     {
         return Ok(());
+    }
+    if held.as_ref().is_none_or(|held| !held.listed) {
+        names::correct_late_join(group, source, effect)?;
     }
     let joined_seq = match held {
         _ if !change.listed || !group.supports(version::APPLY_16) => 0,

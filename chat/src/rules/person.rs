@@ -5,6 +5,7 @@ use folkmoot_wire::proto::{PersonValue, QuietTime, SetDetails, SetKind, SetPerso
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, ObjectId, app_data, limits, text};
 
+use super::names;
 use crate::answer::{Answer, done, invalid, refuse};
 use crate::state::group::Group;
 
@@ -33,9 +34,9 @@ pub(crate) fn set(group: &mut Group, set: SetPerson) -> Answer {
         chosen: person.chosen,
         unlisted: person.unlisted,
         friends_only: person.friends_only,
-        ..before
+        ..before.clone()
     };
-    group.merge(RowKey::Person, person)?;
+    names::merge_person(group, &before, person)?;
     done()
 }
 

@@ -189,6 +189,8 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     quiet_time: flags[1].then(Default::default),
                     quiet_hlc: seq,
                     erased_ms: other,
+                    former_names: vec![other.to_string()],
+                    renamed_ms: other,
                 }),
                 RowKey::Contact(_) => Value::Contact(ContactValue {
                     changed: seq,

@@ -11,6 +11,7 @@ use folkmoot_actions::commands;
 use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::media::picture_id;
+use folkmoot_wire::limits::names::{PAUSE_PER_ROW_MS, ROWS_WITHOUT_PAUSE};
 use folkmoot_wire::proto::{
     Content, FindUser, GetDetails, GetPeople, People, Person, PersonValue, QuietTime, Row, SetCard,
     SetDetails, SetPerson, SetQuietTime, UpdateDetails, command, server_frame,
@@ -201,10 +202,7 @@ pub(super) async fn set_card(
     }
     let name = text::clean_name(name);
     let may_rename = session.may(UserRight::Rename).await?;
-    let held = match (request.unlisted, request.friends_only) {
-        (Some(_), Some(_)) if may_rename => None,
-        _ => person(&*session.core.cluster_port, session.user).await?,
-    };
+    let held = person(&*session.core.cluster_port, session.user).await?;
     let held = held.unwrap_or_default();
     // An empty name resets the name to the one in the token.
     let keeps_name = match name.is_empty() {
@@ -225,10 +223,31 @@ pub(super) async fn set_card(
         ..PersonValue::default()
     };
     let name = card.name.clone();
+    if name != held.name {
+        check_rename_pause(session, &held).await?;
+    }
     let op = set_person(session, card, false)?;
     let answer = session.change_own(op).await?;
     name_stored(session, name);
     Ok(answer)
+}
+
+/// Refuses a change of name that follows the last one too soon. Each change costs a command in
+/// every group of the user, so the pause grows with their number.
+async fn check_rename_pause(session: &Session, held: &PersonValue) -> Result<(), Fault> {
+    if held.renamed_ms == 0 {
+        return Ok(());
+    }
+    let cluster_port = &session.core.cluster_port;
+    let head = cluster_port.head(session.user.self_group()).await?;
+    let rows = head.map_or(0, |head| head.rows_count);
+    let pause_ms = rows.saturating_sub(ROWS_WITHOUT_PAUSE) * PAUSE_PER_ROW_MS;
+    let passed_ms = cluster_port.wall_ms().saturating_sub(held.renamed_ms);
+    if passed_ms >= pause_ms {
+        return Ok(());
+    }
+    let detail = "the name has just changed in many groups: change it again later";
+    Err(Fault::new(Code::TooManyRequests, detail).retry_after(pause_ms - passed_ms))
 }
 
 pub(super) async fn update_details(
@@ -361,6 +380,7 @@ async fn store_missing(session: &Session, has_name: &mut bool) -> Result<(), Fau
     let lacks_sub = held.sub.is_empty();
     let mut ops = Vec::new();
     if !*has_name {
+        check_rename_pause(session, &held).await?;
         let name = session.token_nick.clone();
         ops.push(set_person(session, PersonValue { name, ..held }, true)?);
     }

@@ -59,8 +59,8 @@ async fn end_pictures(
     Ok(())
 }
 
-/// Removes picture and status, and gives the person a neutral name. Nicks in groups stay: changing
-/// one takes an entry by the member, which would show the old nick to the group once more.
+/// Removes picture and status, and gives the person a neutral name. Chosen nicks in groups stay:
+/// changing one takes an entry by the member, which would show the old nick to the group once more.
 pub(super) async fn clear(
     media: Option<&dyn MediaService>,
     lookup: &GroupLookup<'_>,
