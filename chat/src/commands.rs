@@ -126,9 +126,11 @@ commands! {
         SetAccess:      access::set,                APPLY_14;
         BeginSweep:     sweeps::begin,              APPLY_16;
         EraseUser:      sweeps::erase_user,         APPLY_16;
+        EraseUserKeepingMessages: sweeps::erase_user_keeping_messages, APPLY_18;
         AdvanceSweep:   sweeps::advance,            APPLY_16;
         ForgetUser:     erasure::forget_user,       APPLY_16;
         RecallAll:      erasure::recall_all,        APPLY_16;
+        RecallAllKeepingMessages: erasure::recall_all, APPLY_18;
         TakeDown:       takedown::take_down,        APPLY_17;
         RemoveItems:    content_types::remove_items,         APPLY_17;
         AddHistory:     history::add,               APPLY_15;

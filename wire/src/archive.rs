@@ -235,7 +235,9 @@ impl AddPart {
             files.extend(EntryFiles::of(header, entry));
             match (header.kind(), header.thread_root()) {
                 (Kind::Edit, _) => links.entry(header.target).or_default().edit = header.seq,
-                (Kind::Recall, _) => links.entry(header.target).or_default().recall = header.seq,
+                (Kind::Recall, _) if header.anonymizes.is_empty() => {
+                    links.entry(header.target).or_default().recall = header.seq;
+                }
                 (_, Some(root)) if !entry.is_erased() => {
                     links.entry(root).or_default().add_reply(header)
                 }
@@ -301,14 +303,18 @@ impl StalePartValue {
     }
 
     /// Returns an entry of the archived object as readers may see it: erased if its message was
-    /// recalled, and blank if it was forgotten.
+    /// recalled, blank if it was forgotten, and without its nick if it was anonymized.
     #[must_use]
     pub fn current(&self, seq: u64, entry: &SealedEntry) -> SealedEntry {
         let message = entry.edited_message().unwrap_or(seq);
-        if self.forgotten.contains(&message) {
+        let is_recalled = self.recalled.contains(&message);
+        let is_anonymized = self.anonymized.contains(&message);
+        if self.forgotten.contains(&message) || (is_recalled && is_anonymized) {
             entry.blanked()
-        } else if self.recalled.contains(&message) {
+        } else if is_recalled {
             entry.erased()
+        } else if is_anonymized {
+            entry.anonymized()
         } else {
             entry.clone()
         }

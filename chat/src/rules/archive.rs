@@ -9,6 +9,7 @@ use folkmoot_wire::{Code, expiry, safeguard, version};
 
 use super::cut;
 use crate::answer::{Answer, ApplyError, done, refuse};
+use crate::state::archive::Removed;
 use crate::state::group::Group;
 
 const OUTDATED: &str = "the entries have changed since their object was written";
@@ -51,7 +52,7 @@ pub(crate) fn add_part(group: &mut Group, add: AddPart) -> Answer {
     for (target, links) in part.value.targets.iter().zip(add.links) {
         // A cut may have deleted the message during the upload.
         if links.edit > 0 && *target <= head.floor_seq() {
-            group.mark_stale(last, *target, false)?;
+            group.mark_stale(last, *target, Removed::Text)?;
         }
         group.put(
             RowKey::Links(*target, last),

@@ -43,12 +43,13 @@ pub fn is_swept(header: &EntryHeader, user: &[u8], forgets: bool) -> bool {
     }
 }
 
-/// Recalls entries of a user, also in a dissolved group.
+/// Recalls entries of a user, also in a dissolved group. The messages that an erasure keeps only lose
+/// their nicks.
 pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
     if recall.seqs.len() > RECALLS {
         return refuse(Code::TooLarge, format!("at most {RECALLS} entries at once"));
     }
-    group.shared_value()?.ok_or(Code::NotFound)?;
+    let value = group.shared_value()?.ok_or(Code::NotFound)?;
     let forgets = recall.forgets;
     if forgets {
         UserId::from_slice(&recall.user).map_err(invalid)?;
@@ -56,11 +57,19 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
     }
     group.require_headers(recall.hold_check.as_ref(), &recall.seqs)?;
     let (mut messages, mut names, mut waiting) = (Vec::new(), Vec::new(), Vec::new());
-    for (seq, is_message) in targets(group, &recall)? {
+    // Messages are kept for the other members, and a user's saved messages have none.
+    let is_for_one = value.member_cap == 1 && value.member_count <= 1;
+    let is_own_chat =
+        UserId::from_slice(&recall.user).is_ok_and(|user| group.id().is_direct_of(&user, &user));
+    let may_keep = !is_for_one && !is_own_chat;
+    let mut kept = Vec::new();
+    for (seq, is_message, is_kept) in targets(group, &recall)? {
         let responses = reactions::of_message(group, seq)?;
         // Until a red packet ends, it has a task with the `sub` of its sender, even if it is empty.
         if packets::has_money(&responses) || (forgets && cut::has_open_packet(&responses)) {
             waiting.push(seq);
+        } else if is_message && is_kept && may_keep {
+            kept.push(seq);
         } else if is_message && !responses.closed {
             messages.push(seq);
         } else if forgets {
@@ -79,7 +88,7 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
         let held = holds::HeldItems::of(group, recall.hold_check.as_ref())?;
         content_types::sweep(group, user, &(times.since_ms..=times.until_ms), &held)?;
     }
-    if !messages.is_empty() || !names.is_empty() {
+    if !messages.is_empty() || !names.is_empty() || !kept.is_empty() {
         let limits = recall.hold_check.as_ref().and_then(|check| check.limits);
         expired_marks::before_sweep(group, limits)?;
     }
@@ -93,6 +102,15 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
             timers::recall_with(group, *seq, fields)?;
         }
     }
+    if !kept.is_empty() {
+        let header = EntryHeader {
+            kind: Kind::Recall as i32,
+            only_forgets: true,
+            anonymizes: kept,
+            ..EntryHeader::default()
+        };
+        group.commit_system(header, Bytes::new())?;
+    }
     swept(Swept {
         recalled: messages.len() as u32,
         waiting,
@@ -100,19 +118,22 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
     })
 }
 
-/// The seqs to recall, and whether each is a message.
-fn targets(group: &Group, recall: &RecallAll) -> Result<BTreeSet<(u64, bool)>, ApplyError> {
+/// The seqs to recall, whether each is a message, and whether it is from the time whose messages an
+/// erasure keeps.
+fn targets(group: &Group, recall: &RecallAll) -> Result<BTreeSet<(u64, bool, bool)>, ApplyError> {
     let mut targets = BTreeSet::new();
     for seq in &recall.seqs {
         let header = group.header(*seq)?;
         let own = header.filter(|header| is_swept(header, &recall.user, recall.forgets));
-        targets.extend(own.map(|header| match header.kind() {
-            Kind::Edit => (header.target, true),
-            kind => (
-                *seq,
-                matches!(kind, Kind::Message | Kind::Action | Kind::Notice),
-            ),
-        }));
+        let Some(header) = own else {
+            continue;
+        };
+        let is_kept = header.time_ms() < recall.keeps_before_ms;
+        targets.insert(match header.kind() {
+            Kind::Edit => (header.target, true, is_kept),
+            Kind::Message | Kind::Action | Kind::Notice => (*seq, true, is_kept),
+            _ => (*seq, false, false),
+        });
     }
     Ok(targets)
 }

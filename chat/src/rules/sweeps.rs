@@ -45,6 +45,9 @@ pub(crate) fn begin(group: &mut Group, begin: BeginSweep) -> Answer {
             if sweep.ended_ms == 0 {
                 sweep.since_ms = sweep.since_ms.min(begin.since_ms);
                 sweep.run += 1;
+            } else if sweep.keeps_messages && begin.since_ms < sweep.since_ms {
+                sweep.since_ms = begin.since_ms;
+                run_again_everywhere(sweep);
             }
         })?;
         return done();
@@ -78,13 +81,26 @@ fn widened(last: &SweepValue, since_ms: u64) -> u64 {
 }
 
 /// Starts an erasure, and disables the user for ever. Deletes nothing yet, because only the leader
-/// knows the holds.
+/// knows the holds. After an erasure that has kept the user's messages, it removes them.
 pub(crate) fn erase_user(group: &mut Group, erase: EraseUser) -> Answer {
+    begin_erasure(group, erase, false)
+}
+
+/// Like [`erase_user`], but the user's messages only lose their nicks. Changes nothing if an
+/// erasure has begun already.
+pub(crate) fn erase_user_keeping_messages(group: &mut Group, erase: EraseUser) -> Answer {
+    begin_erasure(group, erase, true)
+}
+
+fn begin_erasure(group: &mut Group, erase: EraseUser, keeps_messages: bool) -> Answer {
     if group.is_erased()? {
         update(group, |sweep| {
+            if sweep.keeps_messages && !keeps_messages {
+                sweep.keeps_messages = false;
+                run_again_everywhere(sweep);
+            }
             if erase.all_groups && !sweep.all_groups {
-                run_again(sweep);
-                sweep.all_groups = true;
+                run_again_everywhere(sweep);
             }
         })?;
         return done();
@@ -108,6 +124,7 @@ pub(crate) fn erase_user(group: &mut Group, erase: EraseUser) -> Answer {
         *sweep = SweepValue {
             run: sweep.run + 1,
             erases: true,
+            keeps_messages,
             all_groups: erase.all_groups || may_lack_traces,
             since_ms: widened(sweep, u64::MAX),
             begun_ms: now_ms,
@@ -255,6 +272,13 @@ fn run_again(sweep: &mut SweepValue) {
     sweep.all_groups &= sweep.ended_ms == 0;
     sweep.run += 1;
     (sweep.ended_ms, sweep.certificate) = (0, 0);
+}
+
+/// Like [`run_again`], but the sweep reads all groups of the cluster, because the erasure may have
+/// deleted the user's list of groups.
+fn run_again_everywhere(sweep: &mut SweepValue) {
+    run_again(sweep);
+    sweep.all_groups = true;
 }
 
 /// Changes the sweep's row, and updates the leader's task to match it.

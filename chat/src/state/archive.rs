@@ -12,6 +12,14 @@ use prost::Message;
 use super::group::Group;
 use crate::answer::{ApplyError, Checked};
 
+/// What an archived message and its edits lose.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Removed {
+    Text,
+    Nick,
+    TextAndNick,
+}
+
 impl Group<'_> {
     pub(crate) fn is_archived(&mut self, seq: u64) -> Result<bool, ApplyError> {
         let head = self.state.view.cached_head(&self.id)?;
@@ -92,15 +100,19 @@ impl Group<'_> {
     /// holds.
     pub(super) fn recall_in_archive(&mut self, recall: &EntryHeader) -> Result<(), ApplyError> {
         without!(PartRecalls => { return Ok(()); });
-        let (head, seq) = (self.head()?.unwrap_or_default(), recall.target);
-        if !head.has_archive() || seq > head.seq_before_stored() {
+        if !recall.anonymizes.is_empty() {
+            for seq in &recall.anonymizes {
+                self.remove_in_archive(*seq, Removed::Nick)?;
+            }
             return Ok(());
         }
-        self.erase_archived_edits(seq, seq, recall.forgets)?;
-        let Some(part) = self.part_with(seq)? else {
+        let (seq, removed) = match recall.forgets {
+            true => (recall.target, Removed::TextAndNick),
+            false => (recall.target, Removed::Text),
+        };
+        let Some(part) = self.remove_in_archive(seq, removed)? else {
             return Ok(());
         };
-        self.mark_stale(part.last, seq, recall.forgets)?;
         let roots = match self.header(seq)? {
             Some(header) => Vec::from_iter(header.thread_root()),
             None => part.value.targets,
@@ -117,6 +129,25 @@ impl Group<'_> {
         Ok(())
     }
 
+    /// Marks what the archive has of the message `seq` and its edits. Returns the part with the
+    /// message, if it is archived.
+    fn remove_in_archive(
+        &mut self,
+        seq: u64,
+        removed: Removed,
+    ) -> Result<Option<Part>, ApplyError> {
+        let head = self.head()?.unwrap_or_default();
+        if !head.has_archive() || seq > head.seq_before_stored() {
+            return Ok(None);
+        }
+        self.erase_archived_edits(seq, seq, removed)?;
+        let part = self.part_with(seq)?;
+        if let Some(part) = &part {
+            self.mark_stale(part.last, seq, removed)?;
+        }
+        Ok(part)
+    }
+
     /// Forgets the archived entries `first..=last`, which a cut deletes.
     pub(crate) fn cut_archive(&mut self, first: u64, last: u64) -> Result<(), ApplyError> {
         let (from, to) = (RowKey::Part(first), RowKey::Part(last + 1));
@@ -129,7 +160,7 @@ impl Group<'_> {
                 self.delete(key)?;
             }
         }
-        self.erase_archived_edits(first, last, false)
+        self.erase_archived_edits(first, last, Removed::Text)
     }
 
     /// Marks the archived edits of the messages `first..=last` for erasure, because an edit
@@ -138,33 +169,32 @@ impl Group<'_> {
         &mut self,
         first: u64,
         last: u64,
-        forgets: bool,
+        removed: Removed,
     ) -> Result<(), ApplyError> {
         let (from, to) = (RowKey::Links(first, 0), RowKey::Links(last, u64::MAX));
         for key in self.row_keys_between(from, to, LINK_ROWS)? {
             if let RowKey::Links(message, part) = key
                 && self.row_or_default::<LinksValue>(key)?.edit > last
             {
-                self.mark_stale(part, message, forgets)?;
+                self.mark_stale(part, message, removed)?;
             }
         }
         Ok(())
     }
 
-    /// Records that a message and its edits must be erased from the part of the archive that ends
-    /// at the seq `part`. With `forgets`, they become wholly blank; otherwise they only lose their
-    /// texts.
+    /// Records that a message and its edits must lose what is `removed` in the part of the archive
+    /// that ends at the seq `part`.
     pub(crate) fn mark_stale(
         &mut self,
         part: u64,
         message: u64,
-        forgets: bool,
+        removed: Removed,
     ) -> Result<(), ApplyError> {
         let mut stale: StalePartValue = self.row_or_default(RowKey::StalePart(part))?;
-        let messages = if forgets {
-            &mut stale.forgotten
-        } else {
-            &mut stale.recalled
+        let messages = match removed {
+            Removed::Text => &mut stale.recalled,
+            Removed::Nick => &mut stale.anonymized,
+            Removed::TextAndNick => &mut stale.forgotten,
         };
         if messages.contains(&message) {
             return Ok(());

@@ -58,12 +58,20 @@ function isBlank({ header, chain, bodyHash: hash }: SealedEntry): boolean {
   return blank && nick === "";
 }
 
-/** Returns whether the entry follows the chain value `previous`. A blank entry follows any. */
+/** Whether an erasure has removed the nick and kept the body. The salt is then a checksum, which shows damage. */
+export function isAnonymous({ header, salt, body, chain, bodyHash: hash }: SealedEntry): boolean {
+  if (hash.length > 0 || salt.length !== CHAIN_LEN || chain.length !== CHAIN_LEN) return false;
+  if (!sameBytes(salt, link(chain, header, bodyHash(new Uint8Array(), body)))) return false;
+  const { anonymous, nick } = fromBinary(EntryHeaderSchema, header);
+  return anonymous && nick === "";
+}
+
+/** Returns whether the entry follows the chain value `previous`. A blank or anonymous entry follows any. */
 export function follows(sealed: SealedEntry, previous: Uint8Array): boolean {
   const erased = sealed.bodyHash.length > 0;
   if (erased && sealed.bodyHash.length !== CHAIN_LEN) return false;
   const hash = erased ? sealed.bodyHash : bodyHash(sealed.salt, sealed.body);
-  return sameBytes(link(previous, sealed.header, hash), sealed.chain) || isBlank(sealed);
+  return sameBytes(link(previous, sealed.header, hash), sealed.chain) || isBlank(sealed) || isAnonymous(sealed);
 }
 
 /** The kind of an entry, named as in `folkmoot log --json`. */

@@ -106,6 +106,7 @@ function beginningOf(text: string): string {
 function changed(line: LastLine, entries: readonly Entry[]): LastLine {
   let { text, nick, recalled } = line;
   for (const entry of entries) {
+    if (entry.header.anonymizes.includes(BigInt(line.seq))) nick = "";
     if (Number(entry.header.target) !== line.seq) continue;
     if (entry.kind === "edit") text = entry.text;
     if (entry.header.forgets) nick = "";

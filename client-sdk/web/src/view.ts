@@ -290,6 +290,13 @@ export class View extends Emitter<ViewEvents> {
         answered.add(message.thread);
         continue;
       }
+      for (const seq of entry.header.anonymizes.map(Number)) {
+        const at = this.#place(messages, seq);
+        const named = at === undefined ? undefined : messages[at];
+        if (at === undefined || !named?.nick) continue;
+        messages[at] = { ...named, nick: "", entry: { ...named.entry, nick: "", header: { ...named.entry.header, nick: "" } } };
+        changes.push({ kind: "edited", seq });
+      }
       const target = Number(entry.header.target);
       this.#changes.set(target, [...(this.#changes.get(target) ?? []).filter((earlier) => !isOverwritten(earlier, entry)), entry]);
       const at = this.#place(messages, target);

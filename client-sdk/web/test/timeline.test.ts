@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { create, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
+import { create, fromBinary, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
+import { bodyHash, link } from "../src/entry.ts";
 import { EntryHeaderSchema, Kind, SealedEntrySchema } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { userIdBytes } from "../src/ids.ts";
 import { SCANNED_ENTRIES } from "../src/limits.ts";
@@ -108,4 +109,16 @@ test("replies do not displace the newest message outside of threads", () => {
   const timeline = new Timeline();
   timeline.start(unchained([2, { kind: Kind.MESSAGE }], [6_000, { kind: Kind.MESSAGE, thread: 1n }]));
   assert.equal(timeline.first, 2);
+});
+
+test("a timeline accepts a message that an erasure has kept without its nick, unless it is damaged", () => {
+  const log = filled(3);
+  const whole = log.entries[1]!;
+  const header = toBinary(EntryHeaderSchema, { ...fromBinary(EntryHeaderSchema, whole.header), nick: "", anonymous: true });
+  const kept = { ...whole, header, salt: link(whole.chain, header, bodyHash(new Uint8Array(), whole.body)) };
+  const timeline = new Timeline();
+  timeline.start(slice(log, 1, 1));
+  assert.throws(() => timeline.append({ from: 2, to: 2, entries: [{ ...kept, body: Uint8Array.of(1) }] }), /failed verification/);
+  timeline.append({ from: 2, to: 3, entries: [kept, log.entries[2]!] });
+  assert.deepEqual(timeline.entries.map(({ nick, text }) => [nick, text]), [["ann", "m1"], ["", "m2"], ["ann", "m3"]]);
 });

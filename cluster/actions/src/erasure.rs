@@ -27,17 +27,35 @@ pub async fn begin_sweep(port: &dyn ClusterPort, user: UserId, since_ms: u64) ->
     port.propose(user.self_group(), begin).await.map(drop)
 }
 
-/// Disables a person for ever, and begins their erasure. A repetition changes nothing.
+/// The command that begins an erasure. With `keeps_messages`, the person's messages stay without
+/// their name.
+#[must_use]
+pub fn command(keeps_messages: bool) -> Op {
+    match keeps_messages {
+        true => Op::EraseUserKeepingMessages(EraseUser::default()),
+        false => Op::EraseUser(EraseUser::default()),
+    }
+}
+
+/// Disables a person for ever, and begins their erasure. A repetition changes nothing, except that
+/// one without `keeps_messages` removes the messages that an earlier erasure has kept.
 ///
 /// # Errors
 /// `invalid` for the last owner; `forbidden` if an application names a person with a role; otherwise as
 /// [`begin_sweep`].
-pub async fn erase(port: &dyn ClusterPort, user: UserId, by: By) -> Result<(), Fault> {
+pub async fn erase(
+    port: &dyn ClusterPort,
+    user: UserId,
+    by: By,
+    keeps_messages: bool,
+) -> Result<(), Fault> {
     if role_record(port.placement().state(), &user.to_bytes()).is_some() {
         disable_role(port, user, by).await?;
     }
-    let erase = Op::EraseUser(EraseUser::default());
-    match port.propose(user.self_group(), erase).await {
+    match port
+        .propose(user.self_group(), command(keeps_messages))
+        .await
+    {
         Err(fault) if fault.code.temporary() => {
             let detail = format!(
                 "the home region of this person has not confirmed the erasure ({fault}): try again"

@@ -35,7 +35,7 @@ pub(super) fn is_unchecked(op: &Op) -> bool {
     let is_open =
         |append: &Append| append.kind == Kind::Recall as i32 && append.hold_check.is_none();
     match op {
-        Op::RecallAll(all) => all.hold_check.is_none(),
+        Op::RecallAll(all) | Op::RecallAllKeepingMessages(all) => all.hold_check.is_none(),
         Op::RemoveItems(remove) => remove.hold_check.is_none(),
         Op::RemoveNote(remove) => remove.hold_check.is_none(),
         Op::SetSticker(set) => set.removed && set.hold_check.is_none(),
@@ -48,7 +48,9 @@ pub(super) fn is_unchecked(op: &Op) -> bool {
 fn checked(op: &Op, check: &HoldCheck) -> Op {
     let mut op = op.clone();
     match &mut op {
-        Op::RecallAll(all) => all.hold_check = Some(check.clone()),
+        Op::RecallAll(all) | Op::RecallAllKeepingMessages(all) => {
+            all.hold_check = Some(check.clone())
+        }
         Op::RemoveItems(remove) => remove.hold_check = Some(check.clone()),
         Op::RemoveNote(remove) => remove.hold_check = Some(check.clone()),
         Op::SetSticker(set) if set.removed => set.hold_check = Some(check.clone()),
@@ -117,7 +119,7 @@ impl NodePort {
     ) -> Result<Outcome, Fault> {
         let head = self.confirmed_head(group).await?.ok_or(Code::Unavailable)?;
         let seqs = match op {
-            Op::RecallAll(all) => all.seqs.clone(),
+            Op::RecallAll(all) | Op::RecallAllKeepingMessages(all) => all.seqs.clone(),
             _ => Vec::from_iter(op.append().map(|append| append.target)),
         };
         for header in self.headers(group, &head, &seqs).await? {
@@ -160,7 +162,9 @@ impl NodePort {
         let head = self.confirmed_head(group).await?.ok_or(Code::Unavailable)?;
         let record = GroupId::held_copies(self.home_of(&group).ok_or(Code::Unavailable)?.region);
         let messages = match op {
-            Op::RecallAll(all) => self.messages_among(group, &head, &all.seqs).await?,
+            Op::RecallAll(all) | Op::RecallAllKeepingMessages(all) => {
+                self.messages_among(group, &head, &all.seqs).await?
+            }
             _ => Vec::from_iter(op.append().map(|append| append.target)),
         };
         let media = self.media_service()?;

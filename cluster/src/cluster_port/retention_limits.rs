@@ -22,7 +22,7 @@ impl NodePort {
         for op in ops {
             if let Op::AddHistory(history) = op {
                 history.limits = Some(self.view.placement().retention_limits());
-            } else if let Op::RecallAll(recall) = op {
+            } else if let Op::RecallAll(recall) | Op::RecallAllKeepingMessages(recall) = op {
                 let placement = self.view.placement();
                 if let Some(check) = &mut recall.hold_check
                     && !restored::is_paused(placement.state())

@@ -60,6 +60,9 @@ pub(super) struct EraseFlags {
     /// Erase the person. Without this flag, the command only shows who would be erased
     #[arg(long, conflicts_with = "status")]
     yes: bool,
+    /// Keep their messages and files for the other members, without the name
+    #[arg(long, conflicts_with = "status")]
+    keep_messages: bool,
     /// Has no effect
     #[arg(long = "all-groups", hide = true)]
     _all_groups: bool,
@@ -90,12 +93,19 @@ pub(super) async fn erase(api: &AdminClient, flags: EraseFlags) -> anyhow::Resul
     if !flags.yes {
         let person = api.read::<Person>(&path, &[]).await?.body;
         let (name, id) = (table::text(&person.name), table::text(&person.id));
+        let messages = match flags.keep_messages {
+            true => "but keep their messages",
+            false => "with all their messages",
+        };
         bail!(
-            "this would erase {name} ({id}) with all their messages, and nobody can undo it: repeat it with --yes"
+            "this would erase {name} ({id}) {messages}, and nobody can undo it: repeat it with --yes"
         );
     }
     let body = WithReason {
-        request: NewErasure::default(),
+        request: NewErasure {
+            keep_messages: flags.keep_messages,
+            ..NewErasure::default()
+        },
         reason: common.reason.unwrap_or_default(),
     };
     let answer = api

@@ -114,6 +114,11 @@ impl Verifier {
             body_hash: Bytes::new(),
             chain: bytes(&line.hash)?,
         };
+        // An anonymous entry would continue any chain.
+        ensure!(
+            !sealed.is_anonymous(),
+            "the chain does not prove this entry"
+        );
         sealed.verify(&previous, expected)?;
         if let Some(last) = self.records.last_mut().filter(|_| expected > 1) {
             (last.entries, last.hash) = (expected, line.hash.clone());

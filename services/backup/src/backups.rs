@@ -235,7 +235,12 @@ impl Backups {
     /// Records in the backup that `user` was erased, so that a restore erases them again. Returns
     /// whether it was recorded. Returns false if there is no backup, or if writing fails while the
     /// backup is turned off: it can still be restored, but its location may be gone.
-    pub async fn note_erasure(&self, user: UserId, wait: Duration) -> anyhow::Result<bool> {
+    pub async fn note_erasure(
+        &self,
+        user: UserId,
+        keeps_messages: bool,
+        wait: Duration,
+    ) -> anyhow::Result<bool> {
         let placement = self.node.cluster.view.placement();
         let Some(settings) = Settings::of(placement.state()) else {
             return Ok(false);
@@ -244,7 +249,7 @@ impl Backups {
         folkmoot_ports::restored::check_live(placement.state())?;
         let note = async {
             let repository = self.open(&settings).await?;
-            crate::erased::note(&repository, user).await
+            crate::erased::note(&repository, user, keeps_messages).await
         };
         let late = |_| Err(anyhow::anyhow!("the backup does not answer"));
         match timeout(wait, note).await.unwrap_or_else(late) {

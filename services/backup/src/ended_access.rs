@@ -152,7 +152,9 @@ impl LaterAccess {
             let access = match op {
                 command::Op::SetAccess(set) => Access::change(ms, set.disabled, set.end_sessions),
                 // The backup notes no erasure while a legal hold keeps the person.
-                command::Op::EraseUser(_) => Access::change(ms, Some(true), true),
+                command::Op::EraseUser(_) | command::Op::EraseUserKeepingMessages(_) => {
+                    Access::change(ms, Some(true), true)
+                }
                 _ => continue,
             };
             if let Some(user) = group.self_user() {

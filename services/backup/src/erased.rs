@@ -12,20 +12,30 @@ pub const FILE: &str = "erased.json";
 const ERASED: &str = "erased";
 /// A suffix of the user id in some erasure notes that earlier releases wrote.
 const ALL_GROUPS: &str = "-all";
+/// A suffix of the user id in the note of an erasure that keeps the messages.
+const KEEPS: &str = "-keep";
 
 /// An erasure, as a restore repeats it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Erased {
     /// The id of the person.
     pub user: String,
+    /// The person's messages stay, without their name.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_messages: bool,
 }
 
 /// Notes an erasure. A repetition writes the same object.
 ///
 /// # Errors
 /// When the repository fails.
-pub async fn note(repository: &Repository, user: UserId) -> anyhow::Result<()> {
-    let label = format!("{ERASED}/{user}");
+pub async fn note(
+    repository: &Repository,
+    user: UserId,
+    keeps_messages: bool,
+) -> anyhow::Result<()> {
+    let suffix = if keeps_messages { KEEPS } else { "" };
+    let label = format!("{ERASED}/{user}{suffix}");
     repository.put(&label, Vec::new()).await.map(drop)
 }
 
@@ -40,10 +50,15 @@ pub async fn list(repository: &Repository) -> anyhow::Result<Vec<Erased>> {
         let (label, hash) = object.name.rsplit_once('.')?;
         let (_, name) = label.split_once('/')?;
         (repository.key.hash(label, &[]) == hash).then(|| Erased {
-            user: name.trim_suffix(ALL_GROUPS).to_owned(),
+            user: name.trim_suffix(ALL_GROUPS).trim_suffix(KEEPS).to_owned(),
+            keeps_messages: name.ends_with(KEEPS),
         })
     });
-    Ok(noted.collect())
+    // Of two notes about one person, the one that removes the messages wins.
+    let mut noted: Vec<Erased> = noted.collect();
+    noted.sort_by(|a, b| (&a.user, a.keeps_messages).cmp(&(&b.user, b.keeps_messages)));
+    noted.dedup_by(|later, first| later.user == first.user);
+    Ok(noted)
 }
 
 /// Writes the erasures that the backup has recorded into a restored data folder, so that its node
@@ -70,7 +85,7 @@ mod tests {
         let [ann, bob] = [1, 2].map(|n| UserId::new(RegionId(1), Slot(1), [n; 11]));
         assert_eq!(list(&repository).await.unwrap(), []);
         for _ in 0..2 {
-            note(&repository, ann).await.unwrap();
+            note(&repository, ann, false).await.unwrap();
         }
         let storage = &repository.storage;
         let name = storage.list(ERASED).await.unwrap().remove(0).name;
@@ -80,7 +95,23 @@ mod tests {
         }
         let expected = Erased {
             user: ann.to_string(),
+            keeps_messages: false,
         };
         assert_eq!(list(&repository).await.unwrap(), [expected]);
+    }
+
+    #[tokio::test]
+    async fn a_restore_keeps_the_messages_unless_an_erasure_has_removed_them() {
+        let folder = tempfile::tempdir().unwrap();
+        let repository = backup_in(folder.path()).await.repository;
+        let ann = UserId::new(RegionId(1), Slot(1), [1; 11]);
+        for keeps_messages in [true, false] {
+            note(&repository, ann, keeps_messages).await.unwrap();
+            let expected = Erased {
+                user: ann.to_string(),
+                keeps_messages,
+            };
+            assert_eq!(list(&repository).await.unwrap(), [expected]);
+        }
     }
 }

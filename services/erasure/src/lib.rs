@@ -51,6 +51,8 @@ const STAYS: [&str; 7] = [
     "backups, until they expire",
     "what has left the cluster: devices, hooks, exports, logs, and the disks of removed nodes",
 ];
+/// The item that is added to [`STAYS`] if the erasure keeps the messages.
+const STAYS_IF_KEPT: &str = "the texts and files of the person's messages, without the name";
 /// The item that is added to [`STAYS`] in a cluster with an archive.
 const STAYS_IN_ARCHIVE: &str = "former objects of the archive, for about seven weeks";
 
@@ -135,8 +137,10 @@ impl Erasures {
     }
 
     /// Writes the note of an erasure to the backup. Returns whether a backup has the note.
-    async fn write_note(&self, user: UserId) -> Result<bool, Fault> {
-        let written = self.backups.note_erasure(user, BACKUP_WAIT);
+    async fn write_note(&self, user: UserId, sweep: &SweepValue) -> Result<bool, Fault> {
+        let written = self
+            .backups
+            .note_erasure(user, sweep.keeps_messages, BACKUP_WAIT);
         let written = written.await;
         let mut noted = self.noted.lock();
         if noted.len() >= NOTED_MAX {
@@ -194,7 +198,7 @@ impl ErasureProof for Erasures {
         if sweep.ended_ms == 0 && holds.is_some_and(|holds| holds.holds_user(&user)) {
             return Err(Fault::new(Code::Busy, "a hold names this person"));
         }
-        self.write_note(user).await.map(drop)
+        self.write_note(user, &sweep).await.map(drop)
     }
 
     async fn certify(&self, user: UserId) -> Result<Option<u64>, Fault> {
@@ -208,8 +212,11 @@ impl ErasureProof for Erasures {
             return Ok(None);
         };
         // Write the note again, because the backup may have been set up or moved since.
-        let is_noted = self.write_note(user).await?;
+        let is_noted = self.write_note(user, &sweep).await?;
         let mut stays = STAYS.to_vec();
+        if sweep.keeps_messages {
+            stays.push(STAYS_IF_KEPT);
+        }
         if setting_of(self.node.cluster.view.placement().state()).is_some() {
             stays.push(STAYS_IN_ARCHIVE);
         }

@@ -13,7 +13,7 @@ use std::time::Duration;
 use anyhow::Context;
 use async_trait::async_trait;
 use folkmoot_actions::access::{self, By, Change};
-use folkmoot_actions::erasure::progress;
+use folkmoot_actions::erasure::{self, progress};
 use folkmoot_backup::ended_access::{self, PendingChanges};
 use folkmoot_backup::erased::{Erased, FILE};
 use folkmoot_cluster::Cluster;
@@ -22,7 +22,7 @@ use folkmoot_ports::ClusterPort;
 use folkmoot_replication::meta::role_record;
 use folkmoot_transport::{Connection, Listener, PeerKind};
 use folkmoot_wire::holds::KEEPS_ITEMS;
-use folkmoot_wire::proto::{EraseUser, SweepWait, command};
+use folkmoot_wire::proto::{SweepWait, command};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use serde::de::DeserializeOwned;
 use tokio::task::JoinSet;
@@ -42,7 +42,8 @@ const GROUPS_AT_ONCE: usize = 256;
 /// node's listener, and refuses clients and joining nodes until all are repeated.
 pub struct RepeatedRemovals {
     file: PathBuf,
-    people: Vec<UserId>,
+    /// Each person, and whether their messages stay.
+    people: Vec<(UserId, bool)>,
     access_file: PathBuf,
     changes: Vec<(UserId, Change)>,
     commands: BTreeMap<GroupId, Vec<command::Op>>,
@@ -71,8 +72,12 @@ impl RepeatedRemovals {
         let file = folder.path().join(FILE);
         let noted: Vec<Erased> = read_json(&file).with_context(|| unreadable(&file))?;
         let mut people = Vec::new();
-        for Erased { user } in noted {
-            people.push(user.parse::<UserId>().with_context(|| unreadable(&file))?);
+        for erased in noted {
+            let user = erased.user.parse::<UserId>();
+            people.push((
+                user.with_context(|| unreadable(&file))?,
+                erased.keeps_messages,
+            ));
         }
         let access_file = folder.path().join(ended_access::FILE);
         let ended: PendingChanges =
@@ -160,12 +165,12 @@ impl RepeatedRemovals {
         while !left.is_empty() {
             sleep(LOOK_EVERY).await;
             let mut why = String::new();
-            for user in std::mem::take(&mut left) {
-                match check_erased(port, user).await {
+            for (user, keeps_messages) in std::mem::take(&mut left) {
+                match check_erased(port, user, keeps_messages).await {
                     Ok(ended_ms) => ended.extend(ended_ms.map(|ms| (user, ms))),
                     Err(fault) => {
                         why = format!("{user}: {fault}");
-                        left.push(user);
+                        left.push((user, keeps_messages));
                     }
                 }
             }
@@ -203,7 +208,11 @@ async fn end_credentials(port: Arc<dyn ClusterPort>, group: GroupId, ops: Vec<co
 /// Begins the erasure if necessary. Fails until the sweep has done what it can do now. Returns the
 /// time of its end, or `None` if the person does not exist, or if the sweep waits for a legal hold
 /// or for red packets.
-async fn check_erased(port: &dyn ClusterPort, user: UserId) -> Result<Option<u64>, Fault> {
+async fn check_erased(
+    port: &dyn ClusterPort,
+    user: UserId,
+    keeps_messages: bool,
+) -> Result<Option<u64>, Fault> {
     // The person, or even their region, may have been created after the restored time.
     let home = user.self_group();
     let has_home = (port.placement().shard_of_slot(home.region(), home.slot())).is_some();
@@ -211,9 +220,9 @@ async fn check_erased(port: &dyn ClusterPort, user: UserId) -> Result<Option<u64
         return Ok(None);
     }
     let sweep = progress(port, user).await?;
-    let sweep = sweep.filter(|sweep| sweep.erases);
+    let sweep = sweep.filter(|sweep| sweep.erases && (keeps_messages || !sweep.keeps_messages));
     let Some(sweep) = sweep else {
-        return match erase(port, user).await {
+        return match erase(port, user, keeps_messages).await {
             Err(fault) if fault.code == Code::NotFound => Ok(None),
             begun => begun.and(Err(Code::Busy.into())),
         };
@@ -238,11 +247,11 @@ async fn check_erased(port: &dyn ClusterPort, user: UserId) -> Result<Option<u64
 
 /// Begins the erasure of a person, even one who was the last owner at the restored time: an
 /// operator on the node's machine can appoint a new owner.
-async fn erase(port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
+async fn erase(port: &dyn ClusterPort, user: UserId, keeps_messages: bool) -> Result<(), Fault> {
     if role_record(port.placement().state(), &user.to_bytes()).is_some() {
         access::change(port, user, Change::Disable, By::Machine).await?;
     }
-    let erase = command::Op::EraseUser(EraseUser::default());
+    let erase = erasure::command(keeps_messages);
     port.propose(user.self_group(), erase).await.map(drop)
 }
 

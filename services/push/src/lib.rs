@@ -478,7 +478,8 @@ impl Consumer for Push {
     }
 
     fn wants(&self, _: &GroupId, header: &EntryHeader) -> bool {
-        Message::of(header).is_some() || matches!(header.kind(), Kind::Recall | Kind::Edit)
+        let is_change = matches!(header.kind(), Kind::Recall | Kind::Edit);
+        Message::of(header).is_some() || (is_change && header.anonymizes.is_empty())
     }
 
     async fn take(&self, events: &[Event]) -> Result<(), NotTaken> {

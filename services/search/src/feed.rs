@@ -338,19 +338,39 @@ impl Feed {
     /// added.
     fn index_entry(&mut self, place: &Place, entry: &SealedEntry) -> Result<bool, StepError> {
         let header = entry.decode_header().unwrap_or_default();
-        let document = match header.kind() {
-            Kind::Edit | Kind::Recall => {
-                let wanted = GetMessages {
-                    seqs: vec![header.target],
-                    ..GetMessages::default()
-                };
-                let found = messages(&*self.store, place, &wanted, 0)?;
-                self.writer.delete(place.group, header.target)?;
-                let message = find_in(&found, header.target);
-                message.and_then(|(entry, change)| Document::of(entry, change))
+        match header.kind() {
+            Kind::Recall if !header.anonymizes.is_empty() => {
+                let mut has_added = false;
+                for seq in &header.anonymizes {
+                    has_added |= self.index_again(place, *seq)?;
+                }
+                Ok(has_added)
             }
-            _ => Document::of(entry, None),
+            Kind::Edit | Kind::Recall => self.index_again(place, header.target),
+            _ => self.add_document(place, Document::of(entry, None)),
+        }
+    }
+
+    /// Replaces the document of a message that has changed. Returns whether it still has one.
+    fn index_again(&mut self, place: &Place, seq: u64) -> Result<bool, StepError> {
+        let wanted = GetMessages {
+            seqs: vec![seq],
+            ..GetMessages::default()
         };
+        let found = messages(&*self.store, place, &wanted, 0)?;
+        self.writer.delete(place.group, seq)?;
+        let message = find_in(&found, seq);
+        self.add_document(
+            place,
+            message.and_then(|(entry, change)| Document::of(entry, change)),
+        )
+    }
+
+    fn add_document(
+        &mut self,
+        place: &Place,
+        document: Option<Document>,
+    ) -> Result<bool, StepError> {
         if let Some(document) = &document {
             self.writer.add(place.group, document)?;
         }

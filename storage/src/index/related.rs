@@ -176,7 +176,7 @@ impl Refers {
 
 /// Whether an entry refers to another one.
 pub(super) fn concerns(outline: &Outline) -> bool {
-    Refers::by(outline).is_some()
+    Refers::by(outline).is_some() || !outline.header.anonymizes.is_empty()
 }
 
 /// The changes that a batch makes to table Related.
@@ -193,6 +193,8 @@ pub(super) struct RelatedEntries<'a> {
     withdrawn: BTreeSet<Bytes>,
     /// The keys in `withdrawn` whose entries also lose their sender's nick.
     forgotten: BTreeSet<Bytes>,
+    /// The keys of the entries that lose only their sender's nick.
+    anonymized: BTreeSet<Bytes>,
     /// For each group, the edits whose message the batch deletes, as a map from the edit's seq to
     /// the message's seq.
     orphans: BTreeMap<Bytes, BTreeMap<u64, u64>>,
@@ -207,6 +209,7 @@ impl<'a> RelatedEntries<'a> {
             cleared: Vec::new(),
             withdrawn: BTreeSet::new(),
             forgotten: BTreeSet::new(),
+            anonymized: BTreeSet::new(),
             orphans: BTreeMap::new(),
         }
     }
@@ -237,6 +240,10 @@ impl<'a> RelatedEntries<'a> {
         let (Some((place, seq)), Some(outline)) = (entry_of(key), Outline::of(stored)) else {
             return Ok(());
         };
+        for message in &outline.header.anonymizes {
+            let versions = self.versions(place, *message)?;
+            self.anonymized.extend(versions);
+        }
         match Refers::by(&outline) {
             Some(Refers::ToThread(root)) => {
                 self.roots.insert(key.clone(), root);
@@ -481,6 +488,17 @@ impl<'a> RelatedEntries<'a> {
         target: u64,
         forgets: bool,
     ) -> Result<(), StoreError> {
+        for key in self.versions(place, target)? {
+            if forgets {
+                self.forgotten.insert(key.clone());
+            }
+            self.withdrawn.insert(key);
+        }
+        Ok(())
+    }
+
+    /// The keys in table Log of a message and all its edits.
+    fn versions(&self, place: &[u8], target: u64) -> Result<Vec<Bytes>, StoreError> {
         let (from, to) = related::edits(place, target);
         let written = self.changed.range(from.clone()..to.clone());
         let written = written.filter(|(_, value)| value.is_some());
@@ -496,20 +514,18 @@ impl<'a> RelatedEntries<'a> {
                 Related::Change { seq, .. } => Some(seq),
                 _ => None,
             });
-        for seq in edits.chain([target]) {
-            let key = Bytes::from([place, &seq.to_be_bytes()].concat());
-            if forgets {
-                self.forgotten.insert(key.clone());
-            }
-            self.withdrawn.insert(key);
-        }
-        Ok(())
+        let key = |seq: u64| Bytes::from([place, &seq.to_be_bytes()].concat());
+        Ok(edits.chain([target]).map(key).collect())
     }
 
-    /// Adds the changed records, and removes the text of recalled messages.
+    /// Adds the changed records, and removes the text of recalled messages and the nicks of
+    /// anonymized ones.
     pub(super) fn finish(mut self, out: &mut Batch) -> Result<(), StoreError> {
-        if !self.withdrawn.is_empty() || !self.orphans.is_empty() {
+        if !self.withdrawn.is_empty() || !self.orphans.is_empty() || !self.anonymized.is_empty() {
             let mut after = After::new(self.read, out);
+            for key in &self.anonymized {
+                recalled::anonymize(&mut after, key, out)?;
+            }
             self.withdraw_orphans(&after)?;
             for key in &self.withdrawn {
                 without!(RecallErases => { break; });

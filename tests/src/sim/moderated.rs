@@ -336,7 +336,7 @@ impl Cast {
             Order::Sweep => erasure::begin_sweep(port, self.authors[SWEPT], 0).await,
             Order::Erase(author) => {
                 self.is_leaving[author].store(true, Ordering::Relaxed);
-                erasure::erase(port, self.authors[author], By::Application).await
+                erasure::erase(port, self.authors[author], By::Application, false).await
             }
         }
     }

@@ -125,7 +125,10 @@ fn a_stale_part_loses_messages_and_their_edits_but_no_replies() {
         changed: 1,
         recalled: vec![3, 4],
         forgotten: vec![4],
+        anonymized: vec![77],
     };
+    let kept = about(77, Kind::Message, 0, 1);
+    assert_eq!(stale.current(77, &kept), kept.anonymized());
     for (seq, kind, to) in [(3, Kind::Message, 0), (9, Kind::Edit, 3)] {
         let entry = about(seq, kind, to, 1);
         assert_eq!(stale.current(seq, &entry), entry.erased());

@@ -14,9 +14,10 @@ use prost::encoding::{self, DecodeContext, decode_key, skip_field};
 use super::{Chain, chain_from, link};
 use crate::proto::SealedEntry;
 
-/// The Protobuf field numbers of `nick` and `blank` in an entry's header.
+/// The Protobuf field numbers of `nick`, `blank` and `anonymous` in an entry's header.
 const NICK_FIELD: u32 = 7;
 const BLANK_FIELD: u32 = 461;
+pub(super) const ANONYMOUS_FIELD: u32 = 640;
 
 impl SealedEntry {
     /// Whether the entry is blank, and not damaged. A blank entry is also erased.
@@ -32,15 +33,18 @@ impl SealedEntry {
     /// only erased.
     #[must_use]
     pub fn blanked(&self) -> Self {
-        let blank = blank_header(&self.header).and_then(|header| {
-            Some(Self {
-                body_hash: Bytes::copy_from_slice(&checksum(&header, &self.chain)?),
-                header: header.into(),
-                chain: self.chain.clone(),
-                ..Self::default()
-            })
-        });
-        blank.unwrap_or_else(|| self.erased())
+        self.to_blank().unwrap_or_else(|| self.erased())
+    }
+
+    /// Like [`Self::blanked`], but `None` if the entry cannot be parsed.
+    pub(super) fn to_blank(&self) -> Option<Self> {
+        let header = without_nick(&self.header, BLANK_FIELD)?;
+        Some(Self {
+            body_hash: Bytes::copy_from_slice(&checksum(&header, &self.chain)?),
+            header: header.into(),
+            chain: self.chain.clone(),
+            ..Self::default()
+        })
     }
 }
 
@@ -48,18 +52,18 @@ fn checksum(header: &[u8], chain: &[u8]) -> Option<Chain> {
     Some(link(&chain_from(chain).ok()?, header, &[0; 32]))
 }
 
-/// Removes the nick from an encoded header and sets `blank`. Copies field by field, so that nodes
-/// of all versions get the same bytes.
-fn blank_header(mut rest: &[u8]) -> Option<Vec<u8>> {
+/// Removes the nick from an encoded header and sets the field `mark`, which is `blank` or
+/// `anonymous`. Copies field by field, so that nodes of all versions get the same bytes.
+pub(super) fn without_nick(mut rest: &[u8], mark: u32) -> Option<Vec<u8>> {
     let mut blank = Vec::with_capacity(rest.len());
     while !rest.is_empty() {
         let before = rest;
         let (field, wire_type) = decode_key(&mut rest).ok()?;
         skip_field(wire_type, field, &mut rest, DecodeContext::default()).ok()?;
-        if field != NICK_FIELD && field != BLANK_FIELD {
+        if ![NICK_FIELD, BLANK_FIELD, ANONYMOUS_FIELD].contains(&field) {
             blank.extend_from_slice(&before[..before.len() - rest.len()]);
         }
     }
-    encoding::bool::encode(BLANK_FIELD, &true, &mut blank);
+    encoding::bool::encode(mark, &true, &mut blank);
     Some(blank)
 }

@@ -14,8 +14,9 @@ use folkmoot_wire::proto::{
     AddScheduled, AdvanceSweep, Append, AskToJoin, BeginSweep, ChangeAccount, Command, CreateBody,
     EditNote, EraseUser, FenceCuts, ForgetSubjects, ForgetUser, GroupKind, Invite, JoinBody, Kind,
     MemberStatus, PacketRules, PacketState, Payment, PaymentStep, RecallAll, RenameBody,
-    ResolveUser, Role, ScheduledMessage, SetAccess, SetContact, SetInvite, SetOwn, SetSticker,
-    SettlePacket, Sticker, SweepProgress, SweepValue, Swept, Tell, WriteNote, outcome, row,
+    ResolveUser, Role, ScheduledMessage, SealedEntry, SetAccess, SetContact, SetInvite, SetOwn,
+    SetSticker, SettlePacket, Sticker, SweepProgress, SweepValue, Swept, Tell, WriteNote, outcome,
+    row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, RegionId, Slot, UserId, version};
@@ -673,4 +674,69 @@ fn an_erasure_learns_of_a_group_that_was_left_before_lists_noted_it() {
             .is_some()
     };
     assert_eq!([ann(), user(2)].map(has_trace), [true, false]);
+}
+
+fn stored(home: &Home, seq: u64) -> SealedEntry {
+    let entry = log::read_entry(&*home.store, &group(1), seq).expect("reads");
+    entry.expect("an entry")
+}
+
+#[test]
+fn an_erasure_can_keep_messages_without_their_nicks_and_remove_them_later() {
+    let mut home = home();
+    home.raise(version::APPLY_18);
+    assert_eq!(rename(&mut home, group(1)), Got::Seq(4));
+    home.say(group(1), ann());
+    home.on(group(1), Kind::Edit, ann(), 5);
+    home.say(group(1), ann());
+    home.on(group(1), Kind::Recall, ann(), 7);
+    // A moderator's sweep covers the last message.
+    let keeps_before_ms = home.ms + 1;
+    assert_eq!(home.say(group(1), ann()), Got::Seq(9));
+    let keeping = RecallAll {
+        user: ann().to_bytes(),
+        seqs: (1..=9).collect(),
+        forgets: true,
+        keeps_before_ms,
+        ..RecallAll::default()
+    };
+    let swept = step(
+        &mut home,
+        Some(group(1)),
+        Op::RecallAllKeepingMessages(keeping),
+    );
+    assert_eq!(swept.expect("swept").recalled, 1);
+    for seq in [5, 6] {
+        let entry = stored(&home, seq);
+        assert!(entry.is_anonymous() && entry.body == "hello", "{seq}");
+    }
+    for seq in [1, 4, 7, 8, 9] {
+        assert!(stored(&home, seq).is_blank(), "{seq}");
+    }
+    for seq in 1..=home.head(group(1)).seq {
+        let bytes = stored(&home, seq).encode_to_vec();
+        assert!(!String::from_utf8_lossy(&bytes).contains(SECRET), "{seq}");
+    }
+    assert_eq!(recall(&mut home, &[5], true).expect("swept").recalled, 1);
+    assert!(stored(&home, 5).is_blank() && stored(&home, 6).is_blank());
+}
+
+#[test]
+fn only_an_erasure_that_removes_the_messages_replaces_one_that_keeps_them() {
+    let mut home = home();
+    let keep = |home: &mut Home| {
+        let op = Op::EraseUserKeepingMessages(EraseUser::default());
+        run(home, ann().self_group(), op)
+    };
+    assert_eq!(keep(&mut home), Got::No(Code::UnknownRequest));
+    home.raise(version::APPLY_18);
+    let state = |home: &Home| (sweep(home).run, sweep(home).keeps_messages);
+    for _ in 0..2 {
+        assert_eq!(keep(&mut home), Got::Done);
+        assert_eq!(state(&home), (1, true));
+    }
+    erase(&mut home);
+    assert_eq!(keep(&mut home), Got::Done);
+    assert_eq!(state(&home), (2, false));
+    assert!(sweep(&home).all_groups);
 }

@@ -465,6 +465,11 @@ impl Messages {
     fn add(&mut self, entry: Entry) -> Option<Change> {
         match entry.kind() {
             Kind::Edit | Kind::Recall => {
+                for seq in &entry.header.anonymizes {
+                    if let Some(at) = self.place(*seq) {
+                        self.messages[at].entry.header.nick.clear();
+                    }
+                }
                 let target = entry.header.target;
                 let place = self.place(target);
                 let change = place.and_then(|at| self.messages[at].change(&entry));

@@ -243,6 +243,7 @@ impl OpenGroup {
                         (last.text, last.recalled) = (String::new(), true);
                         !header.sender.is_empty() && !header.forgets
                     }
+                    Some(last) if header.anonymizes.contains(&last.seq) => false,
                     last => last.is_some(),
                 };
                 // If the recalled message was unread, the header does not say whether it counted as

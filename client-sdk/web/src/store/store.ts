@@ -4,7 +4,7 @@
  */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { NO_EXTRAS } from "../attachments.ts";
-import { blanked, bodyHash, follows, readEntry } from "../entry.ts";
+import { blanked, bodyHash, follows, isAnonymous, readEntry } from "../entry.ts";
 import { asError } from "../errors.ts";
 import { SealedEntrySchema, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { hex, isEncrypted, randomBytes, sameBytes } from "../ids.ts";
@@ -62,6 +62,7 @@ const KEY_CHECK = new TextEncoder().encode("folkmoot");
 /** The same entry without its text. The chain still proves the others. */
 function erased(sealed: SealedEntry): SealedEntry {
   if (sealed.bodyHash.length > 0) return sealed;
+  if (isAnonymous(sealed)) return blanked(sealed);
   const hash = bodyHash(sealed.salt, sealed.body);
   return create(SealedEntrySchema, { header: sealed.header, bodyHash: hash, chain: sealed.chain });
 }

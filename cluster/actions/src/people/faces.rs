@@ -15,7 +15,7 @@ use crate::access::person_of;
 #[must_use]
 pub fn may_change(op: &Op) -> bool {
     match op {
-        Op::SetPerson(_) | Op::EraseUser(_) => true,
+        Op::SetPerson(_) | Op::EraseUser(_) | Op::EraseUserKeepingMessages(_) => true,
         Op::SetDetails(set) => set.picture.is_some(),
         _ => false,
     }
@@ -50,7 +50,7 @@ fn changes(op: &Op, held: &PersonValue) -> bool {
         Op::SetPerson(set) if held.name.is_empty() || (set.by_token && held.chosen) => false,
         Op::SetPerson(set) => set.person.as_ref().is_some_and(|new| new.name != held.name),
         Op::SetDetails(set) => set.picture.as_ref().is_some_and(|new| *new != held.picture),
-        Op::EraseUser(_) => true,
+        Op::EraseUser(_) | Op::EraseUserKeepingMessages(_) => true,
         _ => false,
     }
 }

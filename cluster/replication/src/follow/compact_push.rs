@@ -55,8 +55,9 @@ pub(super) fn shrink(push: &GroupPush, before: Option<&Head>) -> Option<GroupPus
     if !moved && push.rows.is_empty() {
         return None;
     }
-    // Nobody can derive the chain of a blank entry.
-    if push.entries.iter().any(SealedEntry::is_blank) {
+    // Nobody can derive the chain of a blank or anonymous entry.
+    let is_unproven = |entry: &SealedEntry| entry.is_blank() || entry.is_anonymous();
+    if push.entries.iter().any(is_unproven) {
         return None;
     }
     let tombstones = before.map_or(0, |before| before.tombstones);

@@ -79,5 +79,6 @@ async fn rows_after(
 
 /// Whether the row marks an archive part that still contains entries of an erased person.
 fn has_forgotten(row: &Row) -> bool {
-    matches!(&row.value, Some(row::Value::StalePart(stale)) if !stale.forgotten.is_empty())
+    matches!(&row.value, Some(row::Value::StalePart(stale))
+        if !stale.forgotten.is_empty() || !stale.anonymized.is_empty())
 }

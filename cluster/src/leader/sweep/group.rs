@@ -34,6 +34,9 @@ pub(super) struct Scope<'a> {
     pub(super) user: UserId,
     /// Whether the sweep erases the person. Otherwise it only recalls their messages and items.
     pub(super) erases: bool,
+    /// The erasure keeps the messages from before this time, in milliseconds since 1970, and only
+    /// removes their nicks. 0: it keeps none.
+    pub(super) keeps_before_ms: u64,
     /// The time range of the messages to remove, in milliseconds since 1970.
     pub(super) times: RangeInclusive<u64>,
     /// The time range of the notes, stickers and similar items to remove. `None` if no moderator
@@ -256,7 +259,7 @@ impl Scope<'_> {
         let mut open = Vec::new();
         for part in found.chunks(RECALLS) {
             let (mut seqs, mut files) = (Vec::new(), Vec::new());
-            for (header, entry) in part {
+            for (header, entry) in part.iter().filter(|(header, _)| !self.may_keep(header)) {
                 seqs.push(header.seq);
                 seqs.extend((header.kind() == Kind::Edit).then_some(header.target));
                 files.extend(files_of(entry));
@@ -275,21 +278,33 @@ impl Scope<'_> {
     fn covers(&self, group: GroupId, header: &EntryHeader, entry: &SealedEntry) -> bool {
         let has_content = !entry.body.is_empty() || (self.erases && !header.nick.is_empty());
         let creates_self = header.kind() == Kind::Create && group.self_user().is_some();
+        let is_done = header.anonymous && self.may_keep(header);
         has_content
             && !creates_self
+            && !is_done
             && self.times.contains(&header.time_ms())
             && is_swept(header, self.user.as_bytes(), self.erases)
     }
 
+    /// Whether an entry is from the time whose messages the erasure keeps.
+    fn may_keep(&self, header: &EntryHeader) -> bool {
+        header.time_ms() < self.keeps_before_ms
+    }
+
     /// Recalls the entries `seqs`. Returns the seqs of the red packets that cannot be recalled yet.
     async fn recall(&self, group: GroupId, seqs: Vec<u64>) -> Result<Vec<u64>, Fault> {
-        let recall = Op::RecallAll(RecallAll {
+        let recall = RecallAll {
             user: self.user.to_bytes(),
             seqs,
             forgets: self.erases,
             meta_version: self.meta_version()?,
+            keeps_before_ms: self.keeps_before_ms,
             ..RecallAll::default()
-        });
+        };
+        let recall = match self.keeps_before_ms {
+            0 => Op::RecallAll(recall),
+            _ => Op::RecallAllKeepingMessages(recall),
+        };
         let swept = swept(self.node.port.propose(group, recall).await?)?;
         self.progress.lock().recalled += u64::from(swept.recalled);
         Ok(swept.waiting)

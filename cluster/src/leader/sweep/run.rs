@@ -238,6 +238,10 @@ impl<'a> Run<'a> {
                 node,
                 user,
                 erases,
+                keeps_before_ms: match erases && sweep.keeps_messages {
+                    true => sweep.since_ms,
+                    false => 0,
+                },
                 times,
                 items: (sweep.since_ms != u64::MAX).then_some(SweptTimes {
                     since_ms: sweep.since_ms,

@@ -160,7 +160,7 @@ fn of_people() -> Vec<Route> {
         Route::change("/people/{user}/disable", Right::ManagePeople, "person.disable", "Disables a person, or enables them again. Disabling pauses the keys, hooks and bots that the person has created, unless the caller sets `adopt`", person_access::disable),
         Route::read("/people/{user}/sweep", Right::ManagePeople, "Shows how far the sweep or the erasure of a person is", console::sweeps::show),
         Route::change("/people/{user}/sweep", Right::Moderate, "person.sweep", "Recalls the recent messages of a person, or all of them", console::sweeps::begin),
-        Route::change("/people/{user}/erase", Right::ManageAccess, "person.erase", "Erases a person with their messages, for ever", console::sweeps::erase),
+        Route::change("/people/{user}/erase", Right::ManageAccess, "person.erase", "Erases a person for ever, by default with their messages", console::sweeps::erase),
         Route::change("/people/{user}/password-link", Right::MakePasswordLinks, "person.password_link", "Makes a link with which a person sets a new password", person_access::password_link),
         Route::change("/people/{user}/email", Right::ManageAccess, "person.email", "Changes or removes the e-mail address of an account", person_access::set_email).hiding(&["email"]),
         Route::change("/people/{user}/kind", Right::ManageAccess, "person.kind", "Sets the kind of a person, and when their access ends", person_access::set_kind),

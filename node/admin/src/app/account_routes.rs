@@ -198,7 +198,7 @@ async fn delete_account(
     // Erase in its own task, because the page may close as soon as the person is disabled.
     let erased = tokio::spawn(async move {
         let port = &*running.node.cluster.cluster_port;
-        erasure::erase(port, own.user, By::Admin(None)).await?;
+        erasure::erase(port, own.user, By::Admin(None), false).await?;
         // The entry omits the IP address, which the audit log would keep for ever.
         let entry = Entry::by_person(own.user, "account.delete");
         record(&running, entry.target(own.user.to_string())).await;

@@ -181,6 +181,7 @@ fn archived(floor: u64, recalled: &[u64], forgotten: &[u64]) -> NamedFiles {
         changed: 1,
         recalled: recalled.to_vec(),
         forgotten: forgotten.to_vec(),
+        ..StalePartValue::default()
     };
     let rows = vec![
         (RowKey::Part(6), row::Value::Part(part.value)),

@@ -8,12 +8,14 @@ use std::collections::HashMap;
 use std::ops::Range;
 
 use bytes::Bytes;
+use folkmoot_wire::UserId;
 use folkmoot_wire::proto::{Kind, SealedEntry, StoredDedup};
+use folkmoot_wire::row::RowKey;
 
 use super::{RelatedEntries, latest_change};
 use crate::index::deleted;
 use crate::index::outline::{Outline, entry_of};
-use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, value};
+use crate::{Batch, Direction, Op, Place, Read, StoreError, Table, keys, log, value};
 
 /// Length of the hash in a deduplication record.
 const HASH_LEN: usize = 16;
@@ -58,10 +60,34 @@ pub(super) fn blank(after: &After, key: &Bytes, out: &mut Batch) -> Result<(), S
     let Some(sealed) = sealed.filter(|sealed| !sealed.is_blank()) else {
         return Ok(());
     };
+    out.put(
+        Table::Log,
+        key.clone(),
+        value::encode_value(&sealed.blanked()),
+    );
+    note_again(after, key, out)
+}
+
+/// Takes the nick out of an entry, and keeps its text. Like [`erase`], it notes that the files of
+/// the store may still have the former entry.
+pub(super) fn anonymize(after: &mut After, key: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
+    let stored = after.get(Table::Log, key)?;
+    let sealed = stored.and_then(|stored| value::decode_value::<SealedEntry>(stored).ok());
+    let Some(sealed) = sealed.filter(|sealed| !sealed.is_blank() && !sealed.is_anonymous()) else {
+        return Ok(());
+    };
+    let anonymous = value::encode_value(&sealed.anonymized());
+    out.put(Table::Log, key.clone(), anonymous.clone());
+    out.put(Table::Node, keys::node::erased(key), Bytes::new());
+    let last = (usize::MAX, Some(anonymous));
+    after.changed.insert((Table::Log, key.clone()), last);
+    note_again(after, key, out)
+}
+
+/// Gives the change of an entry its own note if there is one of an earlier recall, which a running
+/// purge may be about to delete.
+fn note_again(after: &After, key: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
     let (table, key) = (Table::Log, key.clone());
-    out.put(table, key.clone(), value::encode_value(&sealed.blanked()));
-    // A running purge may be about to delete the note of an earlier recall, so this change needs
-    // its own note.
     match after.read.get(Table::Node, &keys::node::erased(&key))? {
         Some(_) => deleted::note(after.read, &Op::Delete { table, key }, out),
         None => Ok(()),
@@ -126,7 +152,8 @@ impl<'a> After<'a> {
     }
 }
 
-/// Returns an entry from another node, erased if this replica has a recall for it.
+/// Returns an entry from another node, erased if this replica has a recall for it, and without its
+/// nick if the erasure of its sender has reached the group.
 ///
 /// # Errors
 /// If the store fails.
@@ -136,13 +163,29 @@ pub fn without_recalled(
     seq: u64,
     sealed: &SealedEntry,
 ) -> Result<SealedEntry, StoreError> {
-    let target = match sealed.decode_header() {
-        Ok(header) if header.kind() == Kind::Edit => header.target,
+    let header = sealed.decode_header().unwrap_or_default();
+    let target = match header.kind() {
+        Kind::Edit => header.target,
         _ => seq,
     };
+    let mut sealed = sealed.clone();
+    if let Ok(sender) = UserId::from_slice(&header.sender)
+        && matches!(
+            header.kind(),
+            Kind::Message | Kind::Action | Kind::Notice | Kind::Edit
+        )
+        && log::read_row(
+            &place.keyspace(read),
+            &place.group,
+            &RowKey::Forgotten(sender),
+        )?
+        .is_some()
+    {
+        sealed = sealed.anonymized();
+    }
     let at = place.key();
     if !RelatedEntries::over(read).is_recalled(&at, target)? {
-        return Ok(sealed.clone());
+        return Ok(sealed);
     }
     let recall = latest_change(read, place, target)?.unwrap_or_default();
     let recall = read.get(Table::Log, &[&at[..], &recall.to_be_bytes()].concat())?;

@@ -81,7 +81,7 @@ pub(in crate::admin) async fn erase(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-    Json(_): Json<NewErasure>,
+    Json(new): Json<NewErasure>,
 ) -> Result<Json<PersonSweep>, Refusal> {
     let user = target(&admin, &caller, &id).await?;
     if caller.user == Some(user) {
@@ -89,6 +89,6 @@ pub(in crate::admin) async fn erase(
         return Err(Fault::new(Code::Invalid, detail).into());
     }
     let port = &*admin.running.node.cluster.cluster_port;
-    erasure::erase(port, user, caller.by()).await?;
+    erasure::erase(port, user, caller.by(), new.keep_messages).await?;
     Ok(answer(user, Some(erasure::just_begun(port, user).await)))
 }
