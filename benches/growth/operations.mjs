@@ -112,6 +112,7 @@ const SDK_CALLS = [
 /** @type {Operation[]} */
 export const REPEATED = [
   http("POST /v1/users", () => ({ sub: `guest${serial++}`, name: "Guest" }), { keep: "guest" }),
+  http("PATCH /v1/users", () => ({ users: [{ sub: "synced", name: `Synced ${serial++}` }] })),
   http("GET /v1/users"),
   http("GET /v1/users?search=bob", undefined, { scans: USERS }),
   http("GET /v1/users/{ann}"),

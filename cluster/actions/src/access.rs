@@ -192,6 +192,16 @@ pub fn with_mark(state: &MetaState, user: UserId, mut person: PersonValue) -> Pe
     person
 }
 
+/// Whether this change would leave the user's access as it is. `person` is their row as stored.
+#[must_use]
+pub fn is_in_effect(state: &MetaState, user: UserId, person: &PersonValue, change: Change) -> bool {
+    match change {
+        Change::Disable => person.disabled,
+        Change::Enable => !with_mark(state, user, person.clone()).disabled,
+        Change::SignOut => false,
+    }
+}
+
 /// Whether the rows of this person were lost with their home.
 #[must_use]
 pub fn is_lost(state: &MetaState, user: UserId) -> bool {

@@ -106,6 +106,18 @@ pub(crate) struct ErrorDetails {
     retry_after_ms: u64,
 }
 
+impl From<Failure> for ErrorDetails {
+    fn from(failure: Failure) -> Self {
+        Self {
+            code: failure.code as u32,
+            name: failure.code.name(),
+            message: failure.message,
+            temporary: failure.code.temporary(),
+            retry_after_ms: failure.retry_after_ms,
+        }
+    }
+}
+
 fn status(code: Code) -> StatusCode {
     match code {
         Code::NotFound | Code::TargetNotFound | Code::UnknownRegion | Code::Gone => {
@@ -131,15 +143,8 @@ fn status(code: Code) -> StatusCode {
 impl IntoResponse for Failure {
     fn into_response(self) -> Response {
         let status = status(self.code);
-        let answer = ErrorAnswer {
-            error: ErrorDetails {
-                code: self.code as u32,
-                name: self.code.name(),
-                message: self.message,
-                temporary: self.code.temporary(),
-                retry_after_ms: self.retry_after_ms,
-            },
-        };
+        let retry_after_ms = self.retry_after_ms;
+        let answer = ErrorAnswer { error: self.into() };
         let mut response = (status, Json(answer)).into_response();
         if status == StatusCode::UNAUTHORIZED {
             let scheme = HeaderValue::from_static("Bearer realm=\"folkmoot\"");
@@ -151,7 +156,7 @@ impl IntoResponse for Failure {
             StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE
         );
         if waits {
-            let seconds = self.retry_after_ms.div_ceil(1_000).max(1);
+            let seconds = retry_after_ms.div_ceil(1_000).max(1);
             response
                 .headers_mut()
                 .insert(header::RETRY_AFTER, seconds.into());

@@ -31,6 +31,7 @@ mod subs;
 mod surrogates;
 mod tool_error;
 mod unread;
+mod user_batches;
 mod users;
 
 use std::sync::Arc;
@@ -216,6 +217,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
         .merge(members::routes())
         .merge(bots::routes());
     let users = users::routes()
+        .merge(user_batches::routes())
         .merge(lists::user_routes())
         .merge(erasure::routes())
         .merge(export::routes())

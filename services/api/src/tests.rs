@@ -47,6 +47,7 @@ fn types_in_the_document_have_different_names() {
         include_str!("signals.rs"),
         include_str!("streamed.rs"),
         include_str!("unread.rs"),
+        include_str!("user_batches.rs"),
         include_str!("users.rs"),
     ];
     for line in sources.iter().flat_map(|source| source.lines()) {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
-use folkmoot_actions::access::Change;
+use folkmoot_actions::access::{Change, is_in_effect};
 use folkmoot_actions::{commands, kinds};
 use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson, command};
 use folkmoot_wire::row::RowKey;
@@ -18,7 +18,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Body, DataChange, Place};
+use crate::arguments::{Body, DataChange, Place, check_number};
 use crate::{Api, Application, Failure};
 
 /// The pauses between checks whether a new user's self group exists.
@@ -92,15 +92,26 @@ impl User {
     }
 }
 
+/// A user to create or update. Missing fields stay as they are.
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewUser {
     /// The id of the user in your application: the `sub` of its tokens. 1 to 512 bytes.
     #[schema(min_length = 1)]
     sub: String,
-    /// The name that others see, if the user has none yet. At most 64 characters.
+    /// The name that others see. At most 64 characters. Empty: the name stays as it is.
     #[schema(max_length = 64)]
     name: Option<String>,
+    /// True: the sessions of the user end, and all nodes refuse its tokens.
+    disabled: Option<bool>,
+    /// A line that others see. At most 140 characters. The user can change it too.
+    #[schema(max_length = 140)]
+    status: Option<String>,
+    /// Replaces your own data: at most 1 KiB as JSON. `null` removes it. All users can read it, and
+    /// only this API changes it.
+    #[serde(default)]
+    #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
+    data: DataChange,
     /// A kind from `folkmoot kind ls`. It replaces the user's current kind.
     kind: Option<String>,
     /// When the user loses all access, in milliseconds since 1970. 0: never.
@@ -111,7 +122,8 @@ pub(crate) struct NewUser {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct UserChange {
-    /// The name that others see. At most 64 characters.
+    /// The name that others see, also in the groups in which the user has not chosen a nick. At most
+    /// 64 characters.
     #[schema(max_length = 64)]
     name: Option<String>,
     /// True: the sessions of the user end, and all nodes refuse its tokens.
@@ -130,7 +142,37 @@ pub(crate) struct UserChange {
     until_ms: Option<u64>,
 }
 
-/// Create a user, or find it
+/// The checked form of a [`UserChange`].
+struct CheckedChange {
+    name: Option<String>,
+    access: Option<Change>,
+    status: Option<String>,
+    data: Option<String>,
+    kind: Option<String>,
+    until_ms: Option<u64>,
+}
+
+impl UserChange {
+    fn checked(self) -> Result<CheckedChange, Failure> {
+        let status = self.status.as_deref().map(text::clean_name);
+        text::check_length(
+            "status",
+            status.as_deref().unwrap_or_default(),
+            limits::STATUS_MAX,
+        )?;
+        check_number("until_ms", self.until_ms)?;
+        Ok(CheckedChange {
+            name: self.name.as_deref().map(clean_name).transpose()?,
+            access: self.disabled.map(Change::to_disabled),
+            status,
+            data: self.data.checked()?,
+            kind: self.kind,
+            until_ms: self.until_ms,
+        })
+    }
+}
+
+/// Create or update a user
 ///
 /// The same `sub` always gives the same user, so you can repeat the request. A user also exists
 /// after its first connection.
@@ -140,35 +182,7 @@ async fn create_user(
     Extension(application): Extension<Application>,
     Body(new): Body<NewUser>,
 ) -> Result<Json<User>, Failure> {
-    let set_sub = commands::set_sub(&new.sub)?;
-    let name = new.name.as_deref().map(clean_name).transpose()?;
-    if new.kind.is_some() || new.until_ms.is_some() {
-        let kind = new.kind.as_deref().unwrap_or_default();
-        kinds::check(api.cluster_port.placement().state(), kind)?;
-    }
-    let user = api.cluster_port.resolve_user(&application.realm, &new.sub);
-    let user = user.await?;
-    let claim = api
-        .cluster_port
-        .user_claim(&application.realm, &new.sub, user);
-    api.wait_for(user).await?;
-    if let Some(set_kind) = api.kind_change(user, new.kind, new.until_ms)? {
-        api.propose(user.self_group(), set_kind).await?;
-    }
-    let person = api.person(user).await?;
-    if person.sub.is_empty() {
-        api.propose(user.self_group(), set_sub).await?;
-    }
-    match name {
-        Some(name) if person.name.is_empty() && !name.is_empty() => {
-            api.rename(user, person, name).await?;
-        }
-        _ => {}
-    }
-    Ok(Json(User {
-        folkmoot_user: claim,
-        ..User::new(user, api.person(user).await?)
-    }))
+    api.create_or_update_user(&application, new).await.map(Json)
 }
 
 /// Show a user
@@ -198,29 +212,10 @@ async fn change_user(
     Place(user): Place<String>,
     Body(change): Body<UserChange>,
 ) -> Result<Json<User>, Failure> {
-    let name = change.name.as_deref().map(clean_name).transpose()?;
-    let details = SetDetails {
-        status: change.status.as_deref().map(text::clean_name),
-        data: change.data.checked()?,
-        ..SetDetails::default()
-    };
+    let change = change.checked()?;
     let user = api.user(&application, &user).await?;
-    let set_kind = api.kind_change(user, change.kind, change.until_ms)?;
-    // Set the details first, so that nothing has changed if they are refused.
-    if details != SetDetails::default() {
-        api.set_details(user, details).await?;
-    }
-    if let Some(set_kind) = set_kind {
-        api.propose(user.self_group(), set_kind).await?;
-    }
-    if let Some(name) = name {
-        let person = api.person(user).await?;
-        api.rename(user, person, name).await?;
-    }
-    if let Some(disabled) = change.disabled {
-        api.change_access(user, Change::to_disabled(disabled))
-            .await?;
-    }
+    api.update_user(user, api.person(user).await?, change)
+        .await?;
     api.describe(user).await
 }
 
@@ -255,6 +250,93 @@ fn clean_name(name: &str) -> Result<String, Failure> {
 }
 
 impl Api {
+    /// Creates the user with this `sub` if there is none, and stores the fields that differ. A
+    /// request of the wrong form creates no user.
+    pub(crate) async fn create_or_update_user(
+        &self,
+        application: &Application,
+        new: NewUser,
+    ) -> Result<User, Failure> {
+        let (port, realm, sub) = (&*self.cluster_port, &application.realm, new.sub);
+        let set_sub = commands::set_sub(&sub)?;
+        let change = UserChange {
+            name: new.name,
+            disabled: new.disabled,
+            status: new.status,
+            data: new.data,
+            kind: new.kind,
+            until_ms: new.until_ms,
+        };
+        let mut change = change.checked()?;
+        if change.kind.is_some() || change.until_ms.is_some() {
+            let kind = change.kind.as_deref().unwrap_or_default();
+            kinds::check(port.placement().state(), kind)?;
+        }
+        let user = port.resolve_user(realm, &sub).await?;
+        self.wait_for(user).await?;
+        let mut person = self.person(user).await?;
+        if person.erased_ms > 0 {
+            let message = "this user is being erased: afterwards, the `sub` creates a new user";
+            return Err(Failure::new(Code::UserDisabled, message));
+        }
+        let lacks_sub = person.sub.is_empty();
+        if lacks_sub {
+            self.propose(user.self_group(), set_sub).await?;
+        }
+        let is_needed =
+            |access: &Change| !is_in_effect(port.placement().state(), user, &person, *access);
+        change.access = change.access.filter(is_needed);
+        change.name = change.name.filter(|name| !name.is_empty());
+        if self.update_user(user, person.clone(), change).await? || lacks_sub {
+            person = self.person(user).await?;
+        }
+        Ok(User {
+            folkmoot_user: port.user_claim(realm, &sub, user),
+            ..User::new(user, person)
+        })
+    }
+
+    /// Stores `access`, and the other fields of `change` that differ from `held`, the user's row.
+    /// Returns whether it has proposed a command.
+    async fn update_user(
+        &self,
+        user: UserId,
+        held: PersonValue,
+        change: CheckedChange,
+    ) -> Result<bool, Fault> {
+        // The first kind is stored even if it is the default one: it admits a person who has
+        // returned after an erasure.
+        let has_kind = held.kind_hlc > 0
+            && change.kind.as_ref().is_none_or(|kind| *kind == held.kind)
+            && change.until_ms.is_none_or(|ms| ms == held.until_ms);
+        let set_kind = self.kind_change(user, change.kind, change.until_ms)?;
+        let set_kind = set_kind.filter(|_| !has_kind);
+        let details = SetDetails {
+            status: change.status.filter(|status| *status != held.status),
+            data: change.data.filter(|data| *data != held.data),
+            ..SetDetails::default()
+        };
+        // A name from a token is stored again, so that no later token replaces it.
+        let name =
+            (change.name).filter(|name| *name != held.name || name.is_empty() == held.chosen);
+        let has_details = details != SetDetails::default();
+        let writes = has_details || set_kind.is_some() || name.is_some() || change.access.is_some();
+        // Set the details first, so that nothing has changed if they are refused.
+        if has_details {
+            self.set_details(user, details).await?;
+        }
+        if let Some(set_kind) = set_kind {
+            self.propose(user.self_group(), set_kind).await?;
+        }
+        if let Some(name) = name {
+            self.rename(user, held, name).await?;
+        }
+        if let Some(access) = change.access {
+            self.change_access(user, access).await?;
+        }
+        Ok(writes)
+    }
+
     async fn describe(&self, user: UserId) -> Result<Json<User>, Failure> {
         Ok(Json(User::new(user, self.person(user).await?)))
     }

@@ -7,6 +7,7 @@ mod files;
 mod groups;
 mod lists;
 mod streamed;
+mod sync;
 mod users;
 mod watching;
 

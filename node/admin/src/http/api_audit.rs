@@ -17,7 +17,7 @@ use folkmoot_audit::{AuditLog, Entry, HIDDEN, Way};
 use folkmoot_node_core::node::Node;
 use folkmoot_outgoing::Networks;
 use folkmoot_wire::{Code, UserId};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::app::accounts::behind_proxies;
 
@@ -26,6 +26,7 @@ use crate::app::accounts::behind_proxies;
 /// and path.
 const ACTIONS: &[(&str, &str)] = &[
     ("POST users", "person.create"),
+    ("PATCH users", "person.sync"),
     ("GET users/{user}/export", "person.export"),
     ("HEAD users/{user}/export", "person.export"),
     ("PATCH users/{user}", "person.change"),
@@ -167,6 +168,14 @@ impl Watcher {
         let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
         if let Some(id) = answer["id"].as_str().filter(|_| entry.target.is_empty()) {
             id.clone_into(&mut entry.target);
+        }
+        // The ids of a batch of users are too many for the target.
+        if let Some(users) = answer["users"].as_array() {
+            let id = |user: &Value| user["id"].clone();
+            let stored: Vec<Value> = users.iter().map(id).collect();
+            let disabled = users.iter().filter(|user| user["disabled"] == true);
+            let disabled: Vec<Value> = disabled.map(id).collect();
+            entry.new = json!({ "stored": stored, "disabled": disabled });
         }
         // Log only the error's name, because its message may contain the name of a person.
         let error = answer["error"]["name"].as_str().unwrap_or_default();

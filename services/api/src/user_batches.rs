@@ -1,0 +1,116 @@
+//! Creates or updates many users in one request.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, State};
+use futures_util::future::join_all;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::answer::ErrorDetails;
+use crate::arguments::Body;
+use crate::users::{NewUser, User};
+use crate::{Api, Application, Failure};
+
+/// Maximum number of users in a batch.
+const BATCH_MAX: usize = 100;
+
+pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new().routes(routes!(sync_users))
+}
+
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct UserBatch {
+    /// At most 100 users, each with another `sub`.
+    #[schema(value_type = Vec<NewUser>)]
+    users: Vec<Value>,
+}
+
+/// The result of a batch of users.
+#[derive(Debug, Default, Serialize, ToSchema)]
+pub(crate) struct SyncedUsers {
+    /// The users that are stored as you have sent them, in the order of the request.
+    users: Vec<User>,
+    /// The other users. Empty: the whole batch is stored.
+    failed: Vec<FailedUser>,
+}
+
+/// A user of a batch that is not stored as you have sent it.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct FailedUser {
+    /// The position in the request, from 0.
+    index: usize,
+    /// The `sub` in the request, if it has one.
+    sub: Option<String>,
+    /// Why the user has failed. After a temporary error, some fields may be stored: send the user
+    /// again.
+    error: ErrorDetails,
+}
+
+/// Create or update up to 100 users
+///
+/// Treats each user like `POST /v1/users`, and stores only what differs. A user that fails does not
+/// stop the others, and the status is still 200: check `failed`.
+#[utoipa::path(patch, path = "/v1/users", request_body = UserBatch, responses((status = 200, body = SyncedUsers, description = "The stored users, and those that have failed")))]
+async fn sync_users(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Body(batch): Body<UserBatch>,
+) -> Result<Json<SyncedUsers>, Failure> {
+    if batch.users.len() > BATCH_MAX {
+        let message = format!("users: at most {BATCH_MAX} in one request, so none was stored");
+        return Err(Failure::invalid(message));
+    }
+    let sub_of = |user: &Value| user["sub"].as_str().map(str::to_owned);
+    let subs: Vec<Option<String>> = batch.users.iter().map(sub_of).collect();
+    let (mut seen, mut repeated) = (BTreeSet::new(), BTreeSet::new());
+    for sub in subs.iter().flatten() {
+        if !seen.insert(sub) {
+            repeated.insert(sub.clone());
+        }
+    }
+    let mut syncs = Vec::new();
+    for (user, sub) in batch.users.into_iter().zip(&subs) {
+        let is_repeated = sub.as_ref().is_some_and(|sub| repeated.contains(sub));
+        syncs.push(sync_user(&api, &application, user, is_repeated));
+    }
+    // The users run concurrently, so that their commands share writes to the disk.
+    let results = join_all(syncs).await;
+    let mut answer = SyncedUsers::default();
+    for (index, (result, sub)) in results.into_iter().zip(subs).enumerate() {
+        match result {
+            Ok(user) => answer.users.push(user),
+            Err(failure) => {
+                let error = failure.into();
+                answer.failed.push(FailedUser { index, sub, error });
+            }
+        }
+    }
+    Ok(Json(answer))
+}
+
+/// Stores one user of a batch. `is_repeated` says that another one has the same `sub`.
+async fn sync_user(
+    api: &Api,
+    application: &Application,
+    user: Value,
+    is_repeated: bool,
+) -> Result<User, Failure> {
+    if is_repeated {
+        let message = "sub: occurs more than once in this batch, so this user was not changed";
+        return Err(Failure::invalid(message));
+    }
+    // Serde would also accept an array of the field values.
+    if !user.is_object() {
+        return Err(Failure::invalid("a user must be a JSON object"));
+    }
+    let new = serde_json::from_value::<NewUser>(user);
+    let new = new.map_err(|error| Failure::invalid(error.to_string()))?;
+    api.create_or_update_user(application, new).await
+}

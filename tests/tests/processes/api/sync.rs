@@ -1,0 +1,108 @@
+//! An application keeps its users up to date, and erases one but keeps their messages.
+
+use serde_json::{Value, json};
+
+use super::{ALL, App, refused};
+use crate::node::Node;
+use crate::people::{runtime, until};
+
+async fn sync(shop: &App, users: Vec<Value>) -> Value {
+    let (status, answer) = shop.patch("/v1/users", json!({ "users": users })).await;
+    assert_eq!(status, 200, "{answer}");
+    answer
+}
+
+async fn a_batch_stores_its_good_users_and_names_the_bad_ones(shop: &App) {
+    let user = |n: usize| json!({ "sub": format!("u{n}"), "name": format!("User {n}"), "data": { "n": n } });
+    let first = sync(shop, (0..100).map(user).collect()).await;
+    assert_eq!(first["failed"], json!([]));
+    let last = &first["users"][99];
+    assert_eq!(
+        (&last["name"], &last["data"]),
+        (&json!("User 99"), &json!({ "n": 99 }))
+    );
+    assert_eq!(sync(shop, (0..100).map(user).collect()).await, first);
+
+    let mixed = vec![
+        json!({ "sub": "u0", "name": "Renamed" }),
+        json!({ "sub": "long", "name": "x".repeat(65) }),
+        json!({ "sub": "u1", "name": "One" }),
+        json!({ "sub": "u1", "name": "Other" }),
+        json!({ "sub": "u2", "nmae": "Two" }),
+        json!(["u3"]),
+    ];
+    let answer = sync(shop, mixed).await;
+    let failed = answer["failed"].as_array().expect("a list");
+    let indexes = Vec::from_iter(failed.iter().map(|one| one["index"].clone()));
+    assert_eq!(json!(indexes), json!([1, 2, 3, 4, 5]));
+    assert_eq!(
+        [&failed[0]["sub"], &failed[0]["error"]["name"]],
+        ["long", "invalid"]
+    );
+    let stored = &answer["users"][0];
+    assert_eq!(
+        (&stored["name"], &stored["data"]),
+        (&json!("Renamed"), &json!({ "n": 0 }))
+    );
+    assert_eq!(shop.get("/v1/users/sub:long").await.0, 404);
+    assert_eq!(shop.get("/v1/users/sub:u1").await.1["name"], "User 1");
+
+    let many = json!({ "users": Vec::from_iter((100..201).map(user)) });
+    assert_eq!(refused(shop.patch("/v1/users", many).await).0, 400);
+    assert_eq!(shop.get("/v1/users/sub:u100").await.0, 404);
+}
+
+async fn a_new_name_shows_and_an_erasure_keeps_only_the_texts(shop: &App) {
+    let buyer = shop.user("buyer", "Zerlina").await;
+    let new = json!({ "name": "Red bike", "members": ["sub:u5", "sub:buyer"] });
+    let group = shop.post("/v1/groups", new).await.1;
+    let group = format!("/v1/groups/{}", group["id"].as_str().expect("an id"));
+    let say = async |text: &str| {
+        let path = format!("{group}/messages?as={buyer}");
+        let sent = shop.post(&path, json!({ "text": text })).await.1;
+        format!("{group}/messages/{}", sent["seq"])
+    };
+    let earlier = say("Still for sale?").await;
+    assert_eq!(shop.user("buyer", "Zerlina B.").await, buyer);
+    let member = format!("{group}/members/{buyer}");
+    until("the new name", || async {
+        (shop.get(&member).await.1["name"] == "Zerlina B.").then_some(())
+    })
+    .await;
+    let later = say("I have paid").await;
+    assert_eq!(shop.get(&earlier).await.1["name"], "Zerlina");
+    assert_eq!(shop.get(&later).await.1["name"], "Zerlina B.");
+
+    let user = format!("/v1/users/{buyer}");
+    let erase = async |query: &str| {
+        assert_eq!(shop.delete(&format!("{user}{query}")).await.0, 200);
+        let progress = format!("{user}/erasure");
+        until("the end of the erasure", || async {
+            (shop.get(&progress).await.1["state"] == "done").then_some(())
+        })
+        .await;
+        shop.get(&format!("{group}/messages")).await.1.to_string()
+    };
+    let misspelt = shop.delete(&format!("{user}?keep_message=true")).await;
+    assert_eq!(refused(misspelt).0, 400);
+    let kept = erase("?keep_messages=true").await;
+    assert!(
+        kept.contains("Still for sale?") && kept.contains("I have paid"),
+        "{kept}"
+    );
+    assert!(!kept.contains("Zerlina"), "{kept}");
+    let removed = erase("").await;
+    assert!(!removed.contains("I have paid"), "{removed}");
+}
+
+#[test]
+fn an_application_syncs_renames_and_erases_users() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let flags = ["--shards=2", "--link-previews=off"];
+    let node = &Node::start(&folder.path().join("node"), &flags, &[]);
+    runtime().block_on(async {
+        let shop = &App::new(node, "shop", ALL);
+        a_batch_stores_its_good_users_and_names_the_bad_ones(shop).await;
+        a_new_name_shows_and_an_erasure_keeps_only_the_texts(shop).await;
+    });
+}
