@@ -127,9 +127,11 @@ commands! {
         SetAccess:      access::set,                APPLY_14;
         BeginSweep:     sweeps::begin,              APPLY_16;
         EraseUser:      sweeps::erase_user,         APPLY_16;
+        EraseUserKeepingMessages: sweeps::erase_user_keeping_messages, APPLY_18;
         AdvanceSweep:   sweeps::advance,            APPLY_16;
         ForgetUser:     erasure::forget_user,       APPLY_16;
         RecallAll:      erasure::recall_all,        APPLY_16;
+        RecallAllKeepingMessages: erasure::recall_all, APPLY_18;
         TakeDown:       takedown::take_down,        APPLY_17;
         DeleteGroup:    deletion::delete,           APPLY_18;
         SetGroupKey:    group_key::set,             APPLY_18;

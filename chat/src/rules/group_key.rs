@@ -17,6 +17,7 @@ pub(crate) fn set(group: &mut Group, set: SetGroupKey) -> Answer {
         value.key = set.key;
         let age = group.next_age(&value)?;
         group.put_value(age, value)?;
+        super::pairs::update(group)?;
     }
     done()
 }

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, version};
 
-use super::contacts;
+use super::{contacts, names};
 use crate::answer::ApplyError;
 use crate::state::group::Group;
 use crate::state::order::Age;
@@ -45,8 +45,18 @@ fn send(
     let has_traces = !is_removed && !member.authority.only_added;
     let notes_departure = !listed && has_traces && group.supports(version::APPLY_15);
     let peer = peer.or_else(|| value.peer_of(user).filter(|_| listed));
+    // Before version 18, the self group does not learn the nick of a new member.
+    let (nick_hash, joined_ms) = match listed && group.supports(version::APPLY_18) {
+        true => (
+            names::nick_hash(&member.own.nick),
+            group.proposed().millis(),
+        ),
+        false => (0, 0),
+    };
     let effect = ListedEffect {
         user: user.to_bytes(),
+        nick_hash,
+        joined_ms,
         listed: Some(ListedBody {
             group: group.id().to_bytes(),
             listed,
@@ -83,6 +93,9 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
         return Ok(());
     }
     let former_peer = held.as_ref().and_then(peer_in);
+    if held.as_ref().is_none_or(|held| !held.listed) {
+        names::correct_late_join(group, source, effect)?;
+    }
     let joined_seq = match held {
         _ if !change.listed || !group.supports(version::APPLY_16) => 0,
         // A request to join lists the group again for its owner.

@@ -33,6 +33,7 @@ mod subs;
 mod surrogates;
 mod tool_error;
 mod unread;
+mod user_batches;
 mod users;
 
 use std::sync::Arc;
@@ -219,6 +220,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
         .merge(members::routes())
         .merge(bots::routes());
     let users = users::routes()
+        .merge(user_batches::routes())
         .merge(lists::user_routes())
         .merge(blocks::routes())
         .merge(erasure::routes())
