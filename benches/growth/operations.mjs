@@ -174,6 +174,9 @@ export const REPEATED = [
   http(`POST ${GROUP}/messages (to all)`, { text: "Listen", mention_all: true }),
   http(`POST ${GROUP}/messages`, { text: "Hello" }, { keep: "posted" }),
   http(`DELETE ${GROUP}/messages/{posted}`),
+  http(`POST ${GROUP}/migrated-messages`, () => ({
+    messages: [{ id: `old ${serial++}`, time_ms: Date.now(), text: "Long ago" }],
+  })),
   http(`POST ${GROUP}/streamed-messages`, "An answer", { keep: "streamed" }),
   http(`POST ${GROUP}/messages/{streamed}/stop`),
   http(`POST ${GROUP}/files?name=notes.txt`, ({ file }) => Buffer.from(`${serial++}${file}`), {

@@ -98,7 +98,7 @@ export async function firstPage(group) {
 export async function build(growing, count) {
   /** @param {Size} name */
   const size = (name) => (name === growing ? count : 2);
-  const scopes = "users,groups,messages,moderation";
+  const scopes = "users,groups,messages,migrate,moderation";
   for (let n = 0; n < 8; n++)
     keys[n] = (await command("key", "create", "--name", `key${n}`, "--scope", scopes)).match(/fmk_\S+/)?.[0] ?? "";
   const group = await importGroup(

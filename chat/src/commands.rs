@@ -18,7 +18,7 @@ use crate::rules::{
     records, roles, row_commands, settings, slow, timers, tombstones,
 };
 use crate::rules::{calls, case_notices, cases, erasure, freeze, holds, rule_reports, sweeps};
-use crate::rules::{content_types, streamed, takedown};
+use crate::rules::{content_types, migration, streamed, takedown};
 use crate::rules::{devices, encrypted, features, notes, rekeys, scheduled, stickers, threads};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
@@ -132,6 +132,7 @@ commands! {
         TakeDown:       takedown::take_down,        APPLY_17;
         RemoveItems:    content_types::remove_items,         APPLY_17;
         AddHistory:     history::add,               APPLY_15;
+        MigrateMessages: migration::migrate,        APPLY_18;
         AppendRecord:   records::append,            APPLY_15;
         FileReport:     cases::report,              APPLY_16;
         DecideCase:     cases::decide,              APPLY_16;

@@ -9,7 +9,6 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::{Direction, Read, StoreError, Table, archive, keys, log};
 use folkmoot_wire::archive::Part;
 use folkmoot_wire::expiry::{self, Period};
-use folkmoot_wire::id::Class;
 use folkmoot_wire::limits::retention::{
     CUT_ENTRIES, CUT_ROWS, CUT_TIMERS, HOOK_WAIT_MS, SCAN_EVERY_MS, SHORT_PERIOD_MS,
 };
@@ -161,8 +160,7 @@ impl<'a> Planner<'a> {
     /// number of imported messages, which the running count in the headers omits, and the number of
     /// entries after `last` that have expired by their original time.
     fn imports(&self, last: u64) -> Result<(u64, u64), StoreError> {
-        // An import can also add messages to a direct chat that it did not create.
-        if !self.value.imported && self.group.class() != Class::Direct {
+        if !expiry::may_have_imports(&self.group, &self.value) {
             return Ok((0, 0));
         }
         let (late_messages, late) = self.late_imports(last)?;

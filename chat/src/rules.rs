@@ -38,6 +38,7 @@ pub(crate) mod joins;
 mod late_imports;
 pub(crate) mod members;
 pub(crate) mod messages;
+pub(crate) mod migration;
 pub(crate) mod notes;
 pub(crate) mod packets;
 pub(crate) mod person;

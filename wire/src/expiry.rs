@@ -5,6 +5,7 @@ use folkmoot_crdt::hlc::Hlc;
 use prost::Message;
 
 use crate::entry::{APPEND_EXPIRING, APPEND_LIVE_SETTINGS, APPEND_NEW_SETTINGS, APPEND_SETTINGS};
+use crate::id::Class;
 use crate::limits::retention::KEEP_MS;
 use crate::proto::{
     EntryHeader, Floor, FormerLimits, GroupValue, Head, Kind, Retention, RetentionLimits,
@@ -206,6 +207,13 @@ fn at_least_ms(limits: &RetentionLimits) -> u64 {
 #[must_use]
 pub fn can_expire(group: &GroupId) -> bool {
     group.self_user().is_none() && !group.is_record()
+}
+
+/// Whether a group with this row can contain imported or migrated messages.
+#[must_use]
+pub fn may_have_imports(group: &GroupId, value: &GroupValue) -> bool {
+    // Before apply version 16, an import left no sign in a direct chat that it did not create.
+    value.imported || value.imported_messages > 0 || group.class() == Class::Direct
 }
 
 /// When nodes erase a message whose timer ends at `erase_at_ms`. Until then they only hide it.

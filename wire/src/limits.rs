@@ -6,6 +6,7 @@ pub mod erasure;
 pub mod faces;
 pub mod keys;
 pub mod live;
+pub mod migration;
 pub mod packs;
 pub mod search;
 pub mod splits;

@@ -41,6 +41,7 @@ pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
         | Op::SetQuietTime(_) | Op::SetOff(_) | Op::Refuse(_) | Op::SettleFiles(_) | Op::Freeze(_)
         | Op::SetAccess(_) | Op::BeginSweep(_) | Op::EraseUser(_) | Op::AdvanceSweep(_)
         | Op::ForgetUser(_) | Op::RecallAll(_) | Op::AddHistory(_) | Op::AppendRecord(_)
+        | Op::MigrateMessages(_)
         | Op::FileReport(_) | Op::DecideCase(_) | Op::AnswerCase(_) | Op::MarkNotice(_)
         | Op::KeepEvidence(_) | Op::ChangeDevices(_) | Op::BeginMove(_) | Op::FenceGroup(_)
         | Op::EndMove(_) | Op::AbortMove(_) | Op::SetRedirect(_) | Op::DropGroup(_)

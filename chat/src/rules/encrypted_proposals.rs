@@ -20,7 +20,7 @@ pub fn refuse_plain(op: &Op) -> Result<(), Fault> {
         Op::EditNote(_) => Some("notes"),
         Op::SetSticker(_) => Some("stickers"),
         Op::AddScheduled(_) | Op::ReplaceScheduled(_) => Some("scheduled messages"),
-        Op::AddHistory(_) => Some("imports"),
+        Op::AddHistory(_) | Op::MigrateMessages(_) => Some("imports"),
         _ => op.append().and_then(plain_in),
     };
     what.map_or(Ok(()), |what| {

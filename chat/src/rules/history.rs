@@ -19,20 +19,17 @@ use crate::state::order::Age;
 use crate::state::request::{Request, Source, Writer};
 
 /// An imported entry whose form has been validated.
-struct Past {
-    request: Request,
+pub(super) struct Past {
+    pub(super) request: Request,
     /// The entry's original time, in milliseconds since 1970.
-    said_ms: u64,
+    pub(super) said_ms: u64,
     is_poll_closed: bool,
 }
 
 /// Applies one batch of an import: either messages, reactions, votes and members, or a single entry
 /// that creates or changes the group.
 pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
-    if group.id().is_record() || group.id().class() == Class::SelfGroup {
-        return Err(Code::NotFound.into());
-    }
-    encrypted::refuse_feature(group, "imports")?;
+    require_plain_conversation(group)?;
     let count = history.entries.len() + history.responses.len() + history.members.len();
     if count > limits::BATCH_COMMANDS {
         return refuse(Code::TooLarge, "this part of an import is too large");
@@ -58,13 +55,7 @@ pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
         UserId::from_slice(&member.user).map_err(invalid)?;
         joins::check_nick(group, &member.nick)?;
     }
-    if !entries.is_empty() {
-        expired_marks::before_import(group, &mut value, history.limits)?;
-    }
-    for past in &entries {
-        append(group, past)?;
-    }
-    count_messages(group, &mut value, &entries)?;
+    append_all(group, &mut value, &entries, history.limits)?;
     for response in history.responses {
         respond(group, response)?;
     }
@@ -74,6 +65,31 @@ pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
     done()
 }
 
+/// Refuses the groups that take no history: records, self groups and encrypted conversations.
+pub(super) fn require_plain_conversation(group: &Group) -> Checked<()> {
+    if group.id().is_record() || group.id().class() == Class::SelfGroup {
+        return Err(Code::NotFound.into());
+    }
+    encrypted::refuse_feature(group, "imports")?;
+    Ok(())
+}
+
+/// Appends old messages. If it refuses them, it has written nothing.
+pub(super) fn append_all(
+    group: &mut Group,
+    value: &mut GroupValue,
+    entries: &[Past],
+    limits: Option<RetentionLimits>,
+) -> Checked<()> {
+    if !entries.is_empty() {
+        expired_marks::before_import(group, value, limits)?;
+    }
+    for past in entries {
+        append(group, past)?;
+    }
+    Ok(count_messages(group, value, entries)?)
+}
+
 fn is_message(kind: Kind) -> bool {
     matches!(
         kind,
@@ -81,7 +97,7 @@ fn is_message(kind: Kind) -> bool {
     )
 }
 
-fn check(group: &Group, entry: PastEntry) -> Checked<Past> {
+pub(super) fn check(group: &Group, entry: PastEntry) -> Checked<Past> {
     let Some(mut append) = entry.append.filter(|_| entry.said_ms > 0) else {
         return refuse(Code::Invalid, "an entry or its time is missing");
     };
@@ -91,7 +107,8 @@ fn check(group: &Group, entry: PastEntry) -> Checked<Past> {
         writer: Writer::default(),
     };
     let mut request = Request::check(append, poll, &source)?;
-    // `AddHistory.after` makes retries harmless, so these entries need no dedup records.
+    // `AddHistory.after` or a `SourceId` row makes retries harmless, so these entries need no dedup
+    // records.
     request.client_msg_id = None;
     Ok(Past {
         request,
@@ -100,14 +117,20 @@ fn check(group: &Group, entry: PastEntry) -> Checked<Past> {
     })
 }
 
-/// Returns the group's row if the group may receive an import. The id of an imported group is no
-/// secret, and a user who has created a group with that id in another way must not receive the
-/// history.
-fn require_importable(group: &mut Group) -> Checked<GroupValue> {
+/// Returns the group's row, unless the group is missing or dissolved.
+pub(super) fn require_undissolved(group: &mut Group) -> Checked<GroupValue> {
     let value = group.value()?.ok_or(Code::NotFound)?;
     if value.dissolved {
         return Err(Code::Dissolved.into());
     }
+    Ok(value)
+}
+
+/// Returns the group's row if the group may receive an import. The id of an imported group is no
+/// secret, and a user who has created a group with that id in another way must not receive the
+/// history.
+fn require_importable(group: &mut Group) -> Checked<GroupValue> {
+    let value = require_undissolved(group)?;
     if !value.imported && group.id().class() != Class::Direct {
         return refuse(Code::Forbidden, "no import has created this group");
     }
@@ -233,7 +256,7 @@ fn respond(group: &mut Group, mut response: PastResponse) -> Result<(), ApplyErr
 
 /// Imports a member, a banned user or a former member. Appends no entry, so that the log still ends
 /// in the past and a later import can continue it.
-fn admit(group: &mut Group, value: &mut GroupValue, member: PastMember) -> Checked<()> {
+pub(super) fn admit(group: &mut Group, value: &mut GroupValue, member: PastMember) -> Checked<()> {
     let user = UserId::from_slice(&member.user).map_err(invalid)?;
     let before = group.member(user)?;
     if before.is_member() {
@@ -294,7 +317,7 @@ fn put_member(
 }
 
 /// Moves a member's read cursor to the end of the log, unless the member has unread messages.
-fn skip_history(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
+pub(super) fn skip_history(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
     let head = group.head()?.unwrap_or_default();
     let held: Option<CursorValue> = group.row(RowKey::Cursor(user))?;
     let is_new = group.member(user)?.authority.cursor_base == head.seq && held.is_none();

@@ -81,6 +81,7 @@ pub fn got(outcome: &Outcome) -> Got {
         | outcome::Result::Resolved(_)
         | outcome::Result::HomeState(_)
         | outcome::Result::Swept(_)
+        | outcome::Result::MigratedSeqs(_)
         | outcome::Result::Taken(_) => Got::Done,
         outcome::Result::Moved(moved) => Got::Moved(moved.shard),
         outcome::Result::Accepted(_) => panic!("apply accepts nothing"),

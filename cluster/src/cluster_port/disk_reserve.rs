@@ -33,9 +33,11 @@ impl NodePort {
 /// Whether a command adds content. Recalls, moderation and changes of members do not count, so they
 /// may use the reserved space.
 pub(super) fn adds_content(op: &command::Op) -> bool {
-    use command::Op::{AddHistory, AddScheduled, EditNote, SetSticker};
-    if matches!(op, AddHistory(_) | AddScheduled(_) | EditNote(_))
-        || matches!(op, SetSticker(set) if !set.removed)
+    use command::Op::{AddHistory, AddScheduled, EditNote, MigrateMessages, SetSticker};
+    if matches!(
+        op,
+        AddHistory(_) | MigrateMessages(_) | AddScheduled(_) | EditNote(_)
+    ) || matches!(op, SetSticker(set) if !set.removed)
     {
         return true;
     }

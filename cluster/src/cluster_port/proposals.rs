@@ -34,7 +34,10 @@ impl Proposal {
         };
         Self {
             commands: EncodedCommands::for_group(group, ops),
-            awaited: positions(effect_is_awaited),
+            // An application checks its migration by reading the messages back.
+            awaited: positions(|op| {
+                effect_is_awaited(op) || matches!(op, command::Op::MigrateMessages(_))
+            }),
             changes: positions(RecentChanges::concerns),
             acceptable: ops.iter().take_while(|op| may_be_tentative(op)).count(),
         }
@@ -45,6 +48,7 @@ impl Proposal {
 fn newest_seq(outcomes: &[Outcome], positions: &[usize]) -> Option<u64> {
     let seq = |at: &usize| match &outcomes.get(*at)?.result {
         Some(outcome::Result::Committed(committed)) => Some(committed.seq),
+        Some(outcome::Result::MigratedSeqs(migrated)) => migrated.seqs.iter().copied().max(),
         _ => None,
     };
     positions.iter().filter_map(seq).max()

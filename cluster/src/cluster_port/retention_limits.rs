@@ -22,6 +22,8 @@ impl NodePort {
         for op in ops {
             if let Op::AddHistory(history) = op {
                 history.limits = Some(self.view.placement().retention_limits());
+            } else if let Op::MigrateMessages(batch) = op {
+                batch.limits = Some(self.view.placement().retention_limits());
             } else if let Op::RecallAll(recall) = op {
                 let placement = self.view.placement();
                 if let Some(check) = &mut recall.hold_check

@@ -7,7 +7,6 @@ use std::collections::BTreeSet;
 use folkmoot_storage::{Place, archive, log};
 use folkmoot_wire::archive::Part;
 use folkmoot_wire::expiry::{self, Period};
-use folkmoot_wire::id::Class;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
     EntryHeader, ExpiryCheck, Floor, GroupPush, GroupValue, Head, Row, SealedEntry,
@@ -88,10 +87,7 @@ impl LocalReads {
             head,
             &check.limits.unwrap_or_default(),
         );
-        Ok((
-            period,
-            value.imported || place.group.class() == Class::Direct,
-        ))
+        Ok((period, expiry::may_have_imports(&place.group, &value)))
     }
 
     /// Whether the group has a retention period, so that its entries can expire.

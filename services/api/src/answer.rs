@@ -41,6 +41,12 @@ impl Failure {
         self
     }
 
+    /// Says which field of the request the refusal concerns.
+    pub(crate) fn in_field(mut self, field: &str) -> Self {
+        self.message = format!("{field}: {}", self.message);
+        self
+    }
+
     pub(crate) fn retry_after(mut self, wait: Duration) -> Self {
         self.retry_after_ms = wait.as_millis() as u64;
         self

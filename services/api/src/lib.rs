@@ -20,6 +20,7 @@ mod incoming;
 mod lists;
 mod members;
 mod messages;
+mod migration;
 mod moderation;
 mod rate_limit;
 mod reactions;
@@ -84,6 +85,9 @@ pub enum Scope {
     As,
     /// Read or post in direct chats too.
     Direct,
+    /// Add old messages in the name of any user, with any time, and without events or moderation.
+    /// `Messages` does not contain this.
+    Migrate,
     /// Mute and ban users in groups.
     Moderation,
 }
@@ -98,6 +102,7 @@ impl Scope {
         Self::Post,
         Self::As,
         Self::Direct,
+        Self::Migrate,
         Self::Moderation,
     ];
 
@@ -112,6 +117,7 @@ impl Scope {
             Self::Post => "post",
             Self::As => "as",
             Self::Direct => "direct",
+            Self::Migrate => "migrate",
             Self::Moderation => "moderation",
         }
     }
@@ -234,6 +240,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
         .merge(scoped(Scope::Groups, groups))
         .merge(scoped(Scope::Read, reads))
         .merge(scoped(Scope::Post, posts))
+        .merge(scoped(Scope::Migrate, migration::routes()))
         .merge(scoped(Scope::Read, search::routes()))
         .merge(scoped(Scope::Moderation, moderation::routes()))
 }

@@ -137,21 +137,9 @@ async fn post_message(
     Body(new): Body<NewMessage>,
 ) -> Result<(StatusCode, Json<Posted>), Failure> {
     let group = api.chat_to_write(&attempt.application, &group).await?;
-    let attachments = api.attachments(group, &new.files).await?;
-    let fallback = new.text.trim().is_empty();
-    let text = match fallback {
-        true => files_in_words(&attachments),
-        false => new.text,
-    };
-    let content = Content {
-        fallback,
-        attachments,
-        ..checked_content(text, new.kind, new.data)?
-    };
-    if new.mentions.len() > limits::MENTIONS_MAX {
-        let message = format!("mentions: at most {}", limits::MENTIONS_MAX);
-        return Err(Failure::new(Code::TooLarge, message));
-    }
+    let content = api.new_content(group, new.text, &new.files, new.kind, new.data);
+    let content = content.await?;
+    check_mentions(&new.mentions)?;
     let mentions = api.users(&attempt.application, &new.mentions).await?;
     let append = api.author(&attempt.application, &author).await?;
     let append = with_bot(append, new.bot.as_deref())?;
@@ -382,6 +370,14 @@ async fn react(
     Ok(StatusCode::NO_CONTENT)
 }
 
+pub(crate) fn check_mentions(mentions: &[String]) -> Result<(), Failure> {
+    if mentions.len() > limits::MENTIONS_MAX {
+        let message = format!("mentions: at most {}", limits::MENTIONS_MAX);
+        return Err(Failure::new(Code::TooLarge, message));
+    }
+    Ok(())
+}
+
 fn checked_content(
     text: String,
     kind: Option<String>,
@@ -411,7 +407,7 @@ pub(crate) fn message(append: Append, text: &str) -> Append {
     with_content(append, &only_text(text.to_owned()))
 }
 
-fn with_content(append: Append, content: &Content) -> Append {
+pub(crate) fn with_content(append: Append, content: &Content) -> Append {
     Append {
         kind: Kind::Message as i32,
         holds: holds(content),
@@ -421,6 +417,29 @@ fn with_content(append: Append, content: &Content) -> Append {
 }
 
 impl Api {
+    /// Checks and builds the content of a new message. One with only files gets their names as its
+    /// text.
+    pub(crate) async fn new_content(
+        &self,
+        group: GroupId,
+        text: String,
+        files: &[String],
+        kind: Option<String>,
+        data: Option<AppData>,
+    ) -> Result<Content, Failure> {
+        let attachments = self.attachments(group, files).await?;
+        let fallback = text.trim().is_empty();
+        let text = match fallback {
+            true => files_in_words(&attachments),
+            false => text,
+        };
+        Ok(Content {
+            fallback,
+            attachments,
+            ..checked_content(text, kind, data)?
+        })
+    }
+
     /// Parses the id of a group whose messages a request uses, and checks that the API key has the
     /// scope `direct` if it is a direct chat.
     pub(crate) async fn chat(

@@ -41,6 +41,7 @@ fn types_in_the_document_have_different_names() {
         include_str!("lists.rs"),
         include_str!("members.rs"),
         include_str!("messages.rs"),
+        include_str!("migration.rs"),
         include_str!("moderation.rs"),
         include_str!("reactions.rs"),
         include_str!("search.rs"),

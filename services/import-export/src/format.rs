@@ -2,6 +2,7 @@
 //! can add some. Times are in milliseconds since 1970.
 
 use anyhow::{Context, bail};
+pub(crate) use folkmoot_wire::entry::import_key as key_of;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -26,17 +27,6 @@ pub(crate) fn members_path(position: usize) -> String {
 /// The file with the messages of the group at this position in [`GROUPS`], from 0 on.
 pub(crate) fn messages_path(position: usize) -> String {
     format!("groups/{}/messages.jsonl", position + 1)
-}
-
-/// Returns the numeric key by which a group recognises the message with this id. An exported
-/// message has its key as id, in hex, and so keeps it through any number of exports and imports.
-pub(crate) fn key_of(id: &str) -> u64 {
-    if let Some(key) = u64::from_str_radix(id, 16).ok().filter(|_| id.len() == 16) {
-        return key;
-    }
-    let mut key = [0; 8];
-    key.copy_from_slice(&blake3::hash(id.as_bytes()).as_bytes()[..8]);
-    u64::from_be_bytes(key)
 }
 
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {

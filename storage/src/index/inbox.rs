@@ -6,7 +6,8 @@ use folkmoot_wire::UserId;
 use folkmoot_wire::limits::MENTIONS_KEPT;
 use folkmoot_wire::limits::threads::UNREAD_REPLIES;
 use folkmoot_wire::proto::{
-    FollowedThread, FollowedValue, GroupInbox, MemberAuthority, MemberStatus, ThreadState, row,
+    FollowedThread, FollowedValue, GroupInbox, GroupValue, MemberAuthority, MemberStatus,
+    ThreadState, row,
 };
 use folkmoot_wire::row::RowKey;
 
@@ -69,6 +70,48 @@ pub fn inbox(
     }))
 }
 
+/// Counts the stored replies after the seq `after`, until it has `UNREAD_REPLIES`. Imported ones are
+/// never unread, but only their headers tell them apart.
+fn unread_replies(
+    read: &dyn Read,
+    place: &Place,
+    root: u64,
+    mut after: u64,
+) -> Result<usize, StoreError> {
+    let (at, keyspace) = (place.key(), place.keyspace(read));
+    let value = log::read_row(&keyspace, &place.group, &RowKey::Group)?;
+    let value = value.and_then(|row| row.content::<GroupValue>());
+    let has_imports = value.is_some_and(|value| value.imported_messages > 0);
+    let (_, to) = keys::related::replies(&at, root);
+    let mut unread = 0;
+    loop {
+        let seq = after + 1;
+        let from = Related::Reply { root, seq }.key(&at);
+        let found = read.scan(
+            Table::Related,
+            &from,
+            &to,
+            UNREAD_REPLIES,
+            Direction::Forward,
+        )?;
+        if !has_imports {
+            return Ok(found.len());
+        }
+        for (key, _) in &found {
+            let Some(Related::Reply { seq, .. }) = Related::parse(&key[at.len()..]) else {
+                return Ok(unread);
+            };
+            let entry = log::read_entry(&keyspace, &place.group, seq)?;
+            let header = entry.and_then(|entry| entry.decode_header().ok());
+            unread += usize::from(header.is_none_or(|header| header.said_ms == 0));
+            after = seq;
+        }
+        if found.len() < UNREAD_REPLIES || unread >= UNREAD_REPLIES {
+            return Ok(unread);
+        }
+    }
+}
+
 fn thread_state(
     read: &dyn Read,
     place: &Place,
@@ -96,15 +139,8 @@ fn thread_state(
     let last = last.filter(|seq| *seq >= member.visible_from).unwrap_or(0);
     let mut unread = 0;
     if last > position && !thread.off {
-        let (from, (_, to)) = (reply(position + 1), keys::related::replies(&at, root));
-        let found = read.scan(
-            Table::Related,
-            &from,
-            &to,
-            UNREAD_REPLIES,
-            Direction::Forward,
-        )?;
-        unread = (found.len() + in_archive.len()).min(UNREAD_REPLIES) as u32;
+        let stored = unread_replies(read, place, root, position)?;
+        unread = (stored + in_archive.len()).min(UNREAD_REPLIES) as u32;
     }
     let is_named = thread.named >= member.visible_from.max(1)
         && (in_archive.contains(&thread.named)

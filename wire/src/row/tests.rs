@@ -49,6 +49,7 @@ fn keys() -> Vec<RowKey> {
         RowKey::Sessions,
         RowKey::Timer(9, 7),
         RowKey::LateImport(9, 7),
+        RowKey::SourceId(7),
         RowKey::Delivered(user(1)),
         RowKey::Note(7),
         RowKey::Stickers,
@@ -381,6 +382,10 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                 RowKey::Links(..) => Value::Links(crate::proto::LinksValue::default()),
                 RowKey::StalePart(_) => Value::StalePart(crate::proto::StalePartValue::default()),
                 RowKey::LateImport(..) => Value::LateImport(crate::proto::LateImportValue {}),
+                RowKey::SourceId(_) => Value::SourceId(crate::proto::SourceIdValue {
+                    seq,
+                    ..Default::default()
+                }),
                 RowKey::Sessions => Value::Sessions(SessionsValue {
                     change: seq,
                     sessions: vec![AccountSession {

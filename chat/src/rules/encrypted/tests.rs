@@ -228,6 +228,7 @@ fn nothing_readable_enters() {
         }),
         Op::ChangeBots(ChangeBots::default()),
         Op::AddHistory(AddHistory::default()),
+        Op::MigrateMessages(folkmoot_wire::proto::MigrateMessages::default()),
     ] {
         assert_eq!(chat.run(op.clone()), FORBIDDEN, "{op:?}");
     }

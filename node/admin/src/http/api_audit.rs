@@ -56,6 +56,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ),
     ("DELETE groups/{group}/messages/{seq}", "message.recall"),
     ("POST groups/{group}/messages/{seq}/stop", "message.stop"),
+    ("POST groups/{group}/migrated-messages", "message.migrate"),
     ("POST groups/{group}/messages", ""),
     ("POST groups/{group}/streamed-messages", ""),
     ("PATCH groups/{group}/messages/{seq}", ""),
@@ -218,6 +219,9 @@ fn hide_texts(value: &mut Value) {
             for (name, value) in fields {
                 if name == "data" {
                     *value = HIDDEN.into();
+                } else if name == "messages" {
+                    // The entry of a migration has only the number of its messages.
+                    *value = value.as_array().map_or(0, Vec::len).into();
                 } else if !KEPT.contains(&name.as_str()) {
                     hide_texts(value);
                 }

@@ -137,6 +137,7 @@ export const keys = {
     post: text("Post messages", "发送消息"),
     as: text("Act in the name of users", "以用户名义操作"),
     direct: text("Use direct chats", "使用私聊"),
+    migrate: text("Add old messages with any author and time", "以任意作者和时间迁入旧消息"),
     moderation: text("Ban, mute and recall", "封禁、禁言和撤回"),
     metrics: text("Read metrics", "读取指标"),
   },

@@ -1,0 +1,339 @@
+//! Moves old messages from another system into a group.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, State};
+use bytes::Bytes;
+use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::media::files;
+use folkmoot_wire::entry::import_key;
+use folkmoot_wire::limits::migration::{AHEAD_MS, EARLIEST_MS, MESSAGES};
+use folkmoot_wire::proto::{Append, MigrateMessages, OldMessage, SourceIdValue, command, outcome};
+use folkmoot_wire::row::RowKey;
+use folkmoot_wire::{ClientMsgId, Code, GroupId, ObjectId, UserId, expiry, limits};
+use futures_util::stream::{self, StreamExt};
+use prost::Message;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use utoipa::ToSchema;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::app_data::AppData;
+use crate::arguments::{Body, Place};
+use crate::attempt::identified;
+use crate::messages::{check_mentions, with_bot, with_content};
+use crate::{Api, Application, Failure};
+
+/// Maximum number of users or messages that one request looks up at the same time.
+const AT_ONCE: usize = 32;
+
+pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new().routes(routes!(migrate_messages))
+}
+
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct MigrationBatch {
+    /// Up to 500 messages, in any order. Those with the same time keep their order.
+    // Each is parsed by itself, so that an error can name its position.
+    #[schema(value_type = Vec<SourceMessage>)]
+    messages: Vec<Value>,
+    /// Also takes messages that are older than those of earlier requests. They show after those.
+    #[serde(default)]
+    allow_older: bool,
+    /// Needed in a group with `history_from_join`. Confirms that all present members may read these
+    /// messages, whenever they have joined.
+    #[serde(default)]
+    show_to_all_members: bool,
+}
+
+/// A message of another system. It is written like a new message, but has an id, a time and an author.
+#[derive(Debug, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SourceMessage {
+    /// Its id in the other system, unique in this group.
+    #[schema(min_length = 1)]
+    id: String,
+    /// When it was written, in milliseconds since 1970.
+    time_ms: u64,
+    /// The user who wrote it, who need not be a member and may be disabled. Missing: the
+    /// application itself.
+    #[serde(rename = "as")]
+    user: Option<String>,
+    /// The name of a bot that wrote it. Only without `as`. Missing: the name of the key.
+    bot: Option<String>,
+    /// The text. It may be empty only if the message has files.
+    #[serde(default)]
+    text: String,
+    /// The ids of up to 10 files that you have uploaded to this group.
+    #[serde(default)]
+    files: Vec<String>,
+    /// What the message is in your application. At most 64 bytes.
+    kind: Option<String>,
+    /// Your own data, at most 8 KiB as JSON.
+    #[schema(value_type = Option<BTreeMap<String, serde_json::Value>>)]
+    data: Option<AppData>,
+    /// The `id` of the earlier message to which this one replies.
+    reply_to: Option<String>,
+    /// The `id` of the earlier message with which the thread begins.
+    thread: Option<String>,
+    /// Up to 64 users. They are not notified.
+    #[serde(default)]
+    mentions: Vec<String>,
+    /// The message disappears this long after `time_ms`. Missing or 0: it has no timer.
+    #[schema(value_type = Option<u64>)]
+    keep_seconds: Option<u32>,
+    /// Has no effect, because a migration notifies nobody.
+    #[serde(default, rename = "mention_all")]
+    _mention_all: bool,
+}
+
+/// Where the messages of a request are, in the order of the request.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct MigratedMessages {
+    messages: Vec<MigratedMessage>,
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct MigratedMessage {
+    /// Its id in the other system.
+    id: String,
+    /// The number of the message in the group. `null`: it was left out, because it is older than
+    /// retention or its timer allows.
+    seq: Option<u64>,
+    /// False: the group had the message already, or it was left out.
+    added: bool,
+}
+
+/// Migrate old messages
+///
+/// Adds the messages whose ids the group does not know yet, sorted by time, at the end of the group.
+/// You can repeat this at any time, also with other batches. Send the batches of a group one after
+/// the other, the oldest first. Nobody is notified, and nothing counts as unread. If one message is
+/// refused, none is added, and the error names its position.
+#[utoipa::path(
+    post, path = "/v1/groups/{group}/migrated-messages", request_body = MigrationBatch,
+    params(("group" = String, Path, description = "The id of the group")),
+    responses((status = 200, body = MigratedMessages, description = "The place of each message")),
+)]
+async fn migrate_messages(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(group): Place<String>,
+    Body(batch): Body<MigrationBatch>,
+) -> Result<Json<MigratedMessages>, Failure> {
+    let sources = parse(batch.messages, api.cluster_port.wall_ms())?;
+    let group = api.chat_to_write(&application, &group).await?;
+    if api.group_value(group).await?.history_from_join && !batch.show_to_all_members {
+        return Err(Failure::invalid(
+            "this group has `history_from_join`, but its present members would see all migrated \
+             messages, also those from before they joined: set `show_to_all_members` if they may",
+        ));
+    }
+    let migration = Migration::new(&api, &application, group, &sources).await;
+    // Boxed, because the compiler cannot show that the closure lives long enough.
+    let prepared = sources.iter().map(|source| migration.prepare(source));
+    let prepared: Vec<_> = prepared.map(Box::pin).collect();
+    let prepared: Vec<_> = stream::iter(prepared).buffered(AT_ONCE).collect().await;
+    let (mut messages, mut attached) = (Vec::new(), Vec::new());
+    for (at, result) in prepared.into_iter().enumerate() {
+        let (message, files) = result.map_err(|failure| about(at, failure))?;
+        messages.push(message);
+        attached.push(files);
+    }
+    let command = MigrateMessages {
+        messages,
+        key_name: application.name.clone(),
+        allows_older: batch.allow_older,
+        limits: None,
+    };
+    // The descriptions of files can be much larger than their ids in the request.
+    if command.encoded_len() > limits::BATCH_BYTES / 2 {
+        let message = "these messages are too large together: send fewer in each request";
+        return Err(Failure::new(Code::TooLarge, message));
+    }
+    let op = command::Op::MigrateMessages(command);
+    let Some(outcome::Result::MigratedSeqs(placed)) = api.propose(group, op).await?.result else {
+        return Err(Code::Internal.into());
+    };
+    let mut messages = Vec::new();
+    for ((source, files), seq) in sources.iter().zip(attached).zip(placed.seqs) {
+        let added = seq > placed.after;
+        if added && !files.is_empty() {
+            api.media()?.named(seq, files);
+        }
+        messages.push(MigratedMessage {
+            id: source.id.clone(),
+            seq: (seq > 0).then_some(seq),
+            added,
+        });
+    }
+    Ok(Json(MigratedMessages { messages }))
+}
+
+/// Names the message that a refusal concerns, by its position in the request.
+fn about(at: usize, failure: Failure) -> Failure {
+    failure.in_field(&format!("messages[{at}]"))
+}
+
+/// Parses the messages of a request, and checks their ids and times.
+fn parse(messages: Vec<Value>, now_ms: u64) -> Result<Vec<SourceMessage>, Failure> {
+    if messages.len() > MESSAGES {
+        let message = format!("messages: at most {MESSAGES} in one request");
+        return Err(Failure::new(Code::TooLarge, message));
+    }
+    let (mut sources, mut ids) = (Vec::new(), BTreeSet::new());
+    for (at, message) in messages.into_iter().enumerate() {
+        let invalid = |why: &str| about(at, Failure::invalid(why));
+        let source: SourceMessage =
+            serde_json::from_value(message).map_err(|error| invalid(&error.to_string()))?;
+        if source.id.is_empty() {
+            return Err(invalid("id: must not be empty"));
+        }
+        if !ids.insert(import_key(&source.id)) {
+            return Err(invalid("id: another message of this request has it too"));
+        }
+        if source.time_ms < EARLIEST_MS {
+            return Err(invalid("time_ms: must be in milliseconds, not in seconds"));
+        }
+        if source.time_ms > now_ms + AHEAD_MS {
+            return Err(invalid("time_ms: is in the future, or not in milliseconds"));
+        }
+        sources.push(source);
+    }
+    Ok(sources)
+}
+
+/// What the messages of one request have in common.
+struct Migration<'a> {
+    api: &'a Api,
+    application: &'a Application,
+    group: GroupId,
+    /// The id and the name of each author and mentioned user, by the text that names them.
+    people: BTreeMap<String, Result<(UserId, String), Failure>>,
+}
+
+impl<'a> Migration<'a> {
+    /// Looks up each user once.
+    async fn new(
+        api: &'a Api,
+        application: &'a Application,
+        group: GroupId,
+        sources: &[SourceMessage],
+    ) -> Self {
+        let mut named = BTreeSet::new();
+        for source in sources {
+            named.extend(source.user.clone());
+            named.extend(source.mentions.iter().take(limits::MENTIONS_MAX).cloned());
+        }
+        let mut lookups = Vec::new();
+        for text in named {
+            lookups.push(Box::pin(async move {
+                let found = find_person(api, application, &text).await;
+                (text, found)
+            }));
+        }
+        let people: BTreeMap<_, _> = stream::iter(lookups).buffered(AT_ONCE).collect().await;
+        Self {
+            api,
+            application,
+            group,
+            people,
+        }
+    }
+
+    fn person(&self, text: &str) -> Result<(UserId, String), Failure> {
+        let found = self.people.get(text).cloned();
+        found.unwrap_or_else(|| Err(Code::Internal.into()))
+    }
+
+    /// Returns a message as the command has it, and its files.
+    async fn prepare(
+        &self,
+        source: &SourceMessage,
+    ) -> Result<(OldMessage, Vec<ObjectId>), Failure> {
+        let key = import_key(&source.id);
+        let (append, files) = match self.append(source).await {
+            Ok((append, files)) => (Some(append), files),
+            Err(failure) if failure.is_temporary() => return Err(failure),
+            // A repetition must also work after the author was erased, or the files were deleted.
+            Err(failure) => match self.has(key).await? {
+                true => (None, Vec::new()),
+                false => return Err(failure),
+            },
+        };
+        let message = OldMessage {
+            key,
+            said_ms: source.time_ms,
+            append,
+            reply_to: source.reply_to.as_deref().map(import_key),
+            thread: source.thread.as_deref().map(import_key),
+        };
+        Ok((message, files))
+    }
+
+    /// Whether an earlier request has added the message with this key.
+    async fn has(&self, key: u64) -> Result<bool, Failure> {
+        let port = &self.api.cluster_port;
+        let row = port.row_at_home(self.group, RowKey::SourceId(key)).await?;
+        let known = row.and_then(|row| row.content::<SourceIdValue>());
+        Ok(known.is_some_and(|known| known.seq > 0))
+    }
+
+    async fn append(&self, source: &SourceMessage) -> Result<(Append, Vec<ObjectId>), Failure> {
+        let (sender, sender_name) = match &source.user {
+            Some(text) => self
+                .person(text)
+                .map(|(user, name)| (user.to_bytes(), name))?,
+            None => (Bytes::new(), self.application.name.clone()),
+        };
+        check_mentions(&source.mentions)?;
+        let mut mentions = Vec::new();
+        for text in &source.mentions {
+            mentions.push(self.person(text)?.0.to_bytes());
+        }
+        let keep_ms = u64::from(source.keep_seconds.unwrap_or_default()) * 1_000;
+        expiry::check_length("keep_seconds", keep_ms)?;
+        // Exports and imports recognise an old message by the key in this id.
+        let id = ClientMsgId::new(Hlc::from_parts(source.time_ms, 0), import_key(&source.id));
+        let append = Append {
+            sender,
+            sender_name,
+            client_msg_id: id.to_bytes(),
+            mentions,
+            keep_ms,
+            ..Append::default()
+        };
+        let append = with_bot(append, source.bot.as_deref())?;
+        let (text, kind, data) = (
+            source.text.clone(),
+            source.kind.clone(),
+            source.data.clone(),
+        );
+        let content = (self.api).new_content(self.group, text, &source.files, kind, data);
+        let content = content.await?;
+        let append = identified(&*self.api.cluster_port, with_content(append, &content))?;
+        Ok((append, files(&content.attachments)))
+    }
+}
+
+/// Returns the id and the name of a user. A disabled one is found too, but not an erased one.
+async fn find_person(
+    api: &Api,
+    application: &Application,
+    text: &str,
+) -> Result<(UserId, String), Failure> {
+    let user = api.user(application, text).await?;
+    let person = api.person(user).await?;
+    if person.erased_ms > 0 {
+        let message = format!("the user {user} is erased");
+        return Err(Failure::new(Code::Forbidden, message));
+    }
+    Ok((user, person.name))
+}
+
+#[cfg(test)]
+mod tests;
