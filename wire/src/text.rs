@@ -117,11 +117,19 @@ pub fn check_reaction(emoji: &str) -> Result<(), Fault> {
     Err(Fault::new(Code::Invalid, detail))
 }
 
-/// If a streamed text has more than `most` bytes, returns the part that fills one message. That
-/// ends after a line or a word if it can, and leaves more than white space for the next message.
+/// The start of a streamed text that a message of `most` bytes can hold. Unless the text has a
+/// [`full_message`], this lacks only white space at its end.
+#[must_use]
+pub fn fitting(text: &str, most: usize) -> &str {
+    &text[..text.floor_char_boundary(most)]
+}
+
+/// If a streamed text has more than white space after `most` bytes, returns the part that fills one
+/// message. That ends after a line or a word if it can.
 #[must_use]
 pub fn full_message(text: &str, most: usize) -> Option<&str> {
-    if text.len() <= most {
+    // White space alone would make an empty next message.
+    if text.trim_end().len() <= most {
         return None;
     }
     let start = text.ceil_char_boundary(most - limits::live::STREAM_CUT_RANGE);

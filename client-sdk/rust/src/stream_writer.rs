@@ -315,7 +315,7 @@ impl StreamWriter {
                 if let Some(end) = self.begin_end().await {
                     return end;
                 }
-                let text = self.draft.borrow().text.clone();
+                let text = self.draft.borrow().fitting().to_owned();
                 let edit = self.group.finish_stream(self.seq(), &self.content, text);
                 edit.await?
             }

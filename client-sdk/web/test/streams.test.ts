@@ -142,6 +142,29 @@ test("a full message ends after a line, a word or a character", () => {
   );
 });
 
+test("white space at the end of a full message begins no next one, and no message is blank", async (t) => {
+  const { open, pass, written } = scene(t);
+  const [bob, start, gap] = [await open("bob"), "x".repeat(STREAM_TEXT_MAX - 2_000), "\n".repeat(3_000)];
+  for (const end of ["", "end"]) {
+    const writer = await bob.stream();
+    for (const piece of [start, gap, end]) {
+      writer.append(piece);
+      await pass(500);
+    }
+    await writer.end();
+  }
+  const [alone, ...divided] = finishedIn(written());
+  assert.ok(alone === (start + gap).slice(0, STREAM_TEXT_MAX));
+  assert.ok(divided.length === 2 && divided.join("") === `${start}${gap}end`);
+
+  await (await bob.stream()).end(`${" ".repeat(STREAM_TEXT_MAX)}end`);
+  const texts = finishedIn(written()).slice(3);
+  assert.deepEqual(
+    texts.map((text) => String(text).trim()),
+    ["…", "end"],
+  );
+});
+
 for (const way of ["append", "replace", "end"]) {
   test(`a long text continues in further messages, with ${way}`, async (t) => {
     const { open, pass, log, written } = scene(t);

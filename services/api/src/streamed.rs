@@ -284,7 +284,7 @@ impl Writing<'_> {
     async fn pass_on(&self, received: &mut Received<BodyDataStream>) -> Result<End, Failure> {
         let mut taken = 0;
         loop {
-            let text = received.text();
+            let text = received.fitting();
             let end = match received.full_message() {
                 Some(full) => Some(End::Full(full.to_owned())),
                 None if received.is_complete == Ok(true) => Some(End::Last(text.to_owned())),

@@ -53,3 +53,28 @@ fn a_reaction_is_one_grapheme() {
         assert!(check_reaction(wrong).is_err(), "{wrong:?}");
     }
 }
+
+#[test]
+fn white_space_at_the_cut_of_a_stream_loses_no_text_and_begins_no_message() {
+    let (most, range) = (4_096, limits::live::STREAM_CUT_RANGE);
+    for space in [" ", "\n", "\t", "\u{3000}"] {
+        for words in [1, most - range - 1, most - range + 1, most] {
+            for spaces in [range, 2 * range, 3 * most] {
+                let start = "x".repeat(words);
+                let blank_end = start.clone() + &space.repeat(spaces);
+                assert_eq!(full_message(&blank_end, most), None);
+                let last = fitting(&blank_end, most);
+                assert!(last.len() <= most && last.trim_end() == start);
+
+                let whole = blank_end + "end";
+                let mut rest = whole.as_str();
+                while let Some(full) = full_message(rest, most) {
+                    // A repeated stream recognises a full message by this length.
+                    assert!((most - range..=most).contains(&full.len()));
+                    rest = rest.strip_prefix(full).expect("the start of the text");
+                }
+                assert!(rest.len() <= most && rest.ends_with('d'));
+            }
+        }
+    }
+}

@@ -1,7 +1,7 @@
 //! The text of a writer, how much of it the edge has, and its division into messages.
 
 use folkmoot_wire::proto::{Appended, Streaming};
-use folkmoot_wire::text::full_message;
+use folkmoot_wire::text::{fitting, full_message};
 
 use crate::error::{ClientError, Result};
 
@@ -72,12 +72,17 @@ impl Draft {
         matches!(self.phase, Phase::Writing)
     }
 
+    /// The text of the current message, if that is not full.
+    pub(super) fn fitting(&self) -> &str {
+        fitting(&self.text, self.most)
+    }
+
     pub(super) fn has_unsent(&self) -> bool {
-        self.sent < self.text.len() || self.needs_next_message()
+        self.sent < self.fitting().len() || self.needs_next_message()
     }
 
     pub(super) fn needs_next_message(&self) -> bool {
-        self.text.len() > self.most || self.handover != Handover::None
+        full_message(&self.text, self.most).is_some() || self.handover != Handover::None
     }
 
     /// Replaces the whole text. If it does not begin with the text of the finished messages, all of
@@ -136,7 +141,7 @@ impl Draft {
         let end = if only_asks {
             self.sent
         } else {
-            self.text.len()
+            self.fitting().len()
         };
         let piece = Piece {
             offset: self.sent,

@@ -18,15 +18,20 @@ export function afterBytes(text: string, bytes: number): string {
   return text.slice(at);
 }
 
-/**
- * Returns the start of a long text that fills a message of `most` bytes. It ends after a line or a word if it can, and
- * leaves more than white space for the next message.
- */
-export function fullPart(text: string, most: number): string {
-  const start = text.length - afterBytes(text, most - STREAM_CUT_RANGE).length;
+/** Whether a text has nothing but white space, as nodes define it. */
+export const isBlank = (text: string): boolean => !/\P{White_Space}/u.test(text);
+
+/** Returns the start of a text of more than `most` bytes that a message can hold. */
+export function fitting(text: string, most: number): string {
   // `afterBytes` skips the whole character in which its bytes end.
   const over = text.length - afterBytes(text, most + 1).length;
-  const characters = [...[...text.slice(start, over)].slice(0, -1).join("").trimEnd()];
+  return [...text.slice(0, over)].slice(0, -1).join("");
+}
+
+/** Returns the start of a long text that fills a message of `most` bytes. It ends after a line or a word if it can. */
+export function fullPart(text: string, most: number): string {
+  const start = text.length - afterBytes(text, most - STREAM_CUT_RANGE).length;
+  const characters = [...fitting(text, most).slice(start).trimEnd()];
   const afterBreak = characters.lastIndexOf("\n") + 1 || characters.lastIndexOf(" ") + 1;
   return text.slice(0, start) + characters.slice(0, afterBreak || -1).join("");
 }

@@ -18,7 +18,7 @@ import {
 import { extrasOf, sendOf } from "../posts.ts";
 import type { Session } from "../session.ts";
 import { refuseEncrypted } from "./requests.ts";
-import { byteLength, fullPart, tooLarge } from "./text.ts";
+import { byteLength, fitting, fullPart, isBlank, tooLarge } from "./text.ts";
 import type { StreamOptions, StreamPost, StreamWriter } from "./types.ts";
 
 const PLACEHOLDER = "…";
@@ -181,7 +181,7 @@ class Messages {
 
   /** Stores the whole text of the current message. Rejects with `stopped` if somebody has ended it first. */
   async finish(text: string): Promise<void> {
-    const body = toBinary(ContentSchema, { ...this.content, text: text || this.content.text });
+    const body = toBinary(ContentSchema, { ...this.content, text: isBlank(text) ? this.content.text : text });
     const edit = { group: this.group, kind: Kind.EDIT, target: BigInt(this.seq), streaming: Streaming.FINISHED, body };
     try {
       await sendEntry(this.#start.last, create(SendSchema, edit));
@@ -337,8 +337,15 @@ class Writer implements StreamWriter {
     this.#isRunning = false;
   }
 
+  /** The text of the current message, if that is not full. */
+  get #fitting(): string {
+    return this.#bytes > this.#messages.most ? fitting(this.#text, this.#messages.most) : this.#text;
+  }
+
   get #needsNextMessage(): boolean {
-    return this.#bytes > this.#messages.most || this.#isBetween || this.#handover !== undefined;
+    // White space alone would make an empty next message.
+    const isFull = !isBlank(this.#text.slice(this.#fitting.length));
+    return isFull || this.#isBetween || this.#handover !== undefined;
   }
 
   /** Finishes the current message, which is full, and begins the next one. Concurrent calls share the work. */
@@ -381,11 +388,12 @@ class Writer implements StreamWriter {
     const { group, seq, content } = this.#messages;
     // An empty piece only asks for the state, so an empty text is sent as the placeholder.
     const isCleared = this.#hasNews && this.#text === "";
-    const text = isCleared ? content.text : this.#text.slice(from.length);
+    const whole = this.#fitting;
+    const text = isCleared ? content.text : whole.slice(from.length);
     const value = create(AppendPieceSchema, { group, seq: BigInt(seq), offset: from.bytes, text });
     const hadNews = this.#hasNews;
     this.#hasNews = false;
-    this.#sent = { session, length: this.#text.length, bytes: this.#bytes };
+    this.#sent = { session, length: whole.length, bytes: this.#bytes - byteLength(this.#text.slice(whole.length)) };
     try {
       const { length, streaming } = await session.request({ case: "appendPiece", value }, "appended");
       if (streaming === Streaming.STOPPED) this.#abort(ending("stopped"));
@@ -405,7 +413,7 @@ class Writer implements StreamWriter {
     this.#half = "";
     try {
       while (this.#needsNextMessage) await this.#handOver();
-      await this.#messages.finish(this.#text);
+      await this.#messages.finish(this.#fitting);
     } catch (thrown) {
       const error = asError(thrown);
       if (!isEnding(error)) throw thrown;

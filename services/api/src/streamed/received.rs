@@ -50,6 +50,11 @@ impl<E, Chunks: Stream<Item = Result<Bytes, E>> + Unpin> Received<Chunks> {
         text::full_message(self.text(), STREAM_TEXT_MAX)
     }
 
+    /// The text of the current message, if it is not full.
+    pub(super) fn fitting(&self) -> &str {
+        text::fitting(self.text(), STREAM_TEXT_MAX)
+    }
+
     /// Forgets the first `length` bytes of the text, which a finished message has.
     pub(super) fn drop_first(&mut self, length: usize) {
         self.bytes.drain(..length);
@@ -59,7 +64,7 @@ impl<E, Chunks: Stream<Item = Result<Bytes, E>> + Unpin> Received<Chunks> {
     /// Skips the text of a message that an earlier request has finished, if the body repeats it.
     /// Returns whether any text is left for a next message.
     pub(super) async fn skip(&mut self, stored: &str) -> Result<bool, Failure> {
-        while stored.starts_with(self.text()) {
+        while stored.starts_with(self.text().trim_end()) {
             if self.is_complete.clone()? {
                 return Ok(false);
             }

@@ -55,7 +55,8 @@ async fn a_full_message_ends_after_a_line_a_word_or_a_character() {
         ("a\nb c defg", Some("a\n")),
         ("a b c defg", Some("a b c ")),
         ("好好好好", Some("好")),
-        ("a b    \n\n", Some("a ")),
+        ("a b    \n\nc", Some("a ")),
+        ("a b    \n\n", None),
         ("12345678", None),
     ] {
         let mut received = body(&[start.as_bytes(), end.as_bytes()]);
@@ -71,6 +72,7 @@ async fn a_repeated_request_skips_only_the_text_that_it_repeats() {
         ("one two", Some("two")),
         ("other", Some("other")),
         ("one ", None),
+        ("one \n\n", None),
     ] {
         let mut received = body(&[text.as_bytes()]);
         let has_more = received.skip("one ").await.unwrap();
