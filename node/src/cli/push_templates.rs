@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
 use clap::Subcommand;
-use clap::builder::NonEmptyStringValueParser;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::push_templates::{NewPushTemplates, PushLanguages, PushTemplates};
 use folkmoot_wire::limits::push_templates::SETTING_BYTES;
@@ -31,14 +30,14 @@ pub(super) enum Action {
     #[group(skip)]
     Show {
         /// A language tag, such as de or pt-BR
-        #[arg(value_name = None, value_parser = NonEmptyStringValueParser::new())]
+        #[arg(value_name = None, value_parser = language_tag)]
         language: String,
     },
     /// Replace the templates of a language
     #[group(skip)]
     Set {
         /// A language tag, such as de or pt-BR
-        #[arg(value_name = None, value_parser = NonEmptyStringValueParser::new())]
+        #[arg(value_name = None, value_parser = language_tag)]
         language: String,
         /// A JSON file with a template for each text, such as {"new_message": "Neue Nachricht"}
         #[arg(value_name = None)]
@@ -48,9 +47,17 @@ pub(super) enum Action {
     #[group(skip)]
     Rm {
         /// A language tag, such as de or pt-BR
-        #[arg(value_name = None, value_parser = NonEmptyStringValueParser::new())]
+        #[arg(value_name = None, value_parser = language_tag)]
         language: String,
     },
+}
+
+/// The node checks a tag, but one such as `..` would not reach it: it changes the request's path.
+fn language_tag(text: &str) -> Result<String, &'static str> {
+    match text.starts_with(|first: char| first.is_ascii_alphabetic()) {
+        true => Ok(text.to_owned()),
+        false => Err("must be a language tag, such as `de`, `pt-BR` or `zh-Hant`"),
+    }
 }
 
 pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {

@@ -72,6 +72,8 @@ fn each_device_gets_the_templates_of_its_language_from_any_node() {
         why.contains("group_title: the placeholder {name} is unknown"),
         "{why}"
     );
+    let dots = eu.ask(&["push-templates", "show", ".."]);
+    assert!(String::from_utf8_lossy(&dots.stderr).contains("must be a language tag"));
     wait_for_languages(us, &["de", "pl"]);
     assert_eq!(
         us.json(&["push-templates", "show", "de"])["templates"],
