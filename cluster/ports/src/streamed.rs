@@ -1,6 +1,7 @@
 //! Streamed messages, as the HTTP API sees them.
 
 use async_trait::async_trait;
+use folkmoot_wire::limits::streamed::StreamLimits;
 use folkmoot_wire::proto::Appended;
 use folkmoot_wire::{Fault, GroupId, UserId};
 
@@ -24,6 +25,9 @@ pub trait StreamPort: Send + Sync {
     /// # Errors
     /// As that request.
     async fn append_piece(&self, by: Writer, offset: usize, text: &str) -> Result<Appended, Fault>;
+
+    /// The current limits of this node.
+    fn stream_limits(&self) -> StreamLimits;
 
     /// Notes that the writer has gone. Unless the message `has_ended`, it is marked as interrupted
     /// within a second.

@@ -6,6 +6,7 @@
 mod environment;
 mod error;
 mod keys;
+mod message_limits;
 mod paths;
 mod portable;
 #[cfg(test)]
@@ -293,6 +294,8 @@ impl Config {
         self.push()?;
         self.user_limits()?;
         self.api_rate()?;
+        self.stream_limits()?;
+        self.push_templates_bytes()?;
         self.window()?;
         Ok(())
     }

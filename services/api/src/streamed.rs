@@ -66,7 +66,7 @@ pub(crate) struct Streamed {
 /// KiB, it continues in a next message. The answer comes at the end of the body, or as soon as
 /// somebody stops the message. After an error, a lost connection or an hour without text, the
 /// message is marked as interrupted. Revoking the key, and disabling or banning the user, are such
-/// errors.
+/// errors. The settings `stream_text_kib` and `stream_pause_seconds` change the size and the hour.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/streamed-messages",
     request_body(content = String, content_type = "text/plain"),
@@ -123,7 +123,9 @@ struct StreamedText<'a> {
 impl StreamedText<'_> {
     /// Writes one message after the other, until the body ends or somebody stops a message.
     async fn write(&self, body: Body) -> Result<Streamed, Failure> {
-        let (mut received, mut seqs) = (Received::new(body.into_data_stream()), Vec::new());
+        let limits = self.api.signals.streams().stream_limits();
+        let mut received = Received::new(body.into_data_stream(), limits);
+        let mut seqs = Vec::new();
         loop {
             let (place, placeholder) = (seqs.len() as u64, self.placeholder.clone());
             let begun = self

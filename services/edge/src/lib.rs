@@ -64,6 +64,7 @@ use folkmoot_ports::streamed::{StreamPort, Writer};
 use folkmoot_ports::{ClusterPort, EdgePort, FaceChange, MediaService, Sessions};
 use folkmoot_steering::Median;
 use folkmoot_transport::Connection;
+use folkmoot_wire::limits::streamed::StreamLimits;
 use folkmoot_wire::proto::send_signal::Signal;
 use folkmoot_wire::proto::{
     Appended, GroupPush, NetworkMedians, SealedEntry, Settled, SignalReply, SignalRequest,
@@ -356,6 +357,11 @@ impl Edge {
         self.core.quotas.set_limits(limits, Instant::now());
     }
 
+    /// Changes the limits of the streamed messages that begin from now on.
+    pub fn set_stream_limits(&self, limits: StreamLimits) {
+        self.core.streams.set_limits(limits);
+    }
+
     /// Changes [`EdgeOptions::find_users`].
     pub fn set_find_users(&self, is_on: bool) {
         self.core.find_users.store(is_on, Ordering::Relaxed);
@@ -396,6 +402,10 @@ impl StreamPort for Edge {
             quota: None,
         };
         streamed::append(&self.core, by, piece).await
+    }
+
+    fn stream_limits(&self) -> StreamLimits {
+        self.core.streams.limits()
     }
 
     fn leave_stream(&self, writer: Writer, has_ended: bool) {

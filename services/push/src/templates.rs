@@ -8,7 +8,6 @@ mod text;
 use std::collections::BTreeMap;
 
 use folkmoot_ports::restored::setting;
-use folkmoot_wire::limits::push_templates::SETTING_BYTES;
 use folkmoot_wire::proto::{MetaState, Setting};
 use folkmoot_wire::{Code, Fault};
 use icu_locale_core::LanguageIdentifier;
@@ -116,12 +115,12 @@ impl Templates {
     /// Encodes the templates for the meta shard.
     ///
     /// # Errors
-    /// `too_large` if all languages together exceed their limit.
-    pub fn to_setting(&self) -> Result<Setting, Fault> {
+    /// `too_large` if all languages together have more than `most` bytes.
+    pub fn to_setting(&self, most: usize) -> Result<Setting, Fault> {
         let value = serde_json::to_string(&self.0).map_err(|_| Code::Internal)?;
-        if value.len() > SETTING_BYTES {
+        if value.len() > most {
             let detail = format!(
-                "the templates of all languages would have {} bytes, at most {SETTING_BYTES}: remove a language",
+                "the templates of all languages would have {} bytes, at most {most}: remove a language, or raise the setting `push_templates_kib`",
                 value.len()
             );
             return Err(Fault::new(Code::TooLarge, detail));

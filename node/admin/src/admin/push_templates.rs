@@ -8,6 +8,7 @@ use folkmoot_audit::Notes;
 use folkmoot_ops::api::push_templates::{NewPushTemplates, PushLanguages, PushTemplates};
 use folkmoot_push::templates::{Sources, Templates};
 use folkmoot_wire::Fault;
+use folkmoot_wire::limits::push_templates::SETTING_BYTES;
 use serde_json::json;
 
 use super::settings;
@@ -33,13 +34,14 @@ async fn change(
     admin: &Admin,
     notes: &Notes,
     language: &str,
+    most_bytes: usize,
     edit: impl Fn(&mut Templates) -> Result<Option<Sources>, Fault>,
 ) -> Answer<PushTemplates> {
     let changed = settings::replace(admin, None, |state| {
         let mut templates = Templates::of(state)?;
         let former = edit(&mut templates)?;
         let shown = view(&templates, language)?;
-        Ok((templates.to_setting()?, (former, shown)))
+        Ok((templates.to_setting(most_bytes)?, (former, shown)))
     });
     let (former, shown) = changed.await?;
     if let Some(former) = former {
@@ -67,7 +69,16 @@ pub(super) async fn set(
     Json(new): Json<NewPushTemplates>,
 ) -> Answer<PushTemplates> {
     let edit = |all: &mut Templates| all.set(&language, new.templates.clone());
-    change(&admin, &notes, &language, edit).await
+    // A node uses only values that it has checked.
+    let most_bytes = admin.running.current_config().push_templates_bytes();
+    change(
+        &admin,
+        &notes,
+        &language,
+        most_bytes.unwrap_or(SETTING_BYTES),
+        edit,
+    )
+    .await
 }
 
 pub(super) async fn remove(
@@ -76,5 +87,6 @@ pub(super) async fn remove(
     Path(language): Path<String>,
 ) -> Answer<PushTemplates> {
     let edit = |all: &mut Templates| all.remove(&language).map(Some);
-    change(&admin, &notes, &language, edit).await
+    // A removal must also work after the limit was lowered.
+    change(&admin, &notes, &language, usize::MAX, edit).await
 }

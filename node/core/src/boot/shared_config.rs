@@ -195,6 +195,17 @@ fn has_users(node: Option<Arc<Node>>) -> Result<bool, Fault> {
     Ok(!first.map_err(|_| Code::Unavailable)?.is_empty())
 }
 
+impl Running {
+    /// The configuration with the values that the cluster shares now. It does not check those of
+    /// external services, so use it only for limits.
+    #[must_use]
+    pub fn current_config(&self) -> Config {
+        let placement = self.node.cluster.view.placement();
+        let values = values_for(&self.own_config, placement.state());
+        self.own_config.with_shared(&values, |_| Ok(())).config
+    }
+}
+
 /// Applies changes of the shared configuration to a running node.
 struct Follower {
     node: Arc<Node>,
@@ -291,6 +302,9 @@ impl Follower {
         }
         if let Ok(rate) = config.api_rate() {
             self.key_limits.set_rate(rate);
+        }
+        if let Ok(limits) = config.stream_limits() {
+            edge.set_stream_limits(limits);
         }
         edge.set_find_users(config.is_on("find_users"));
         edge.set_link_previews(config.is_on("link_previews"));

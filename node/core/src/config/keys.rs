@@ -399,6 +399,26 @@ pub const KEYS: &[Key] = &[
         "requests per second that a key may send to the HTTP API of this node, on average; five times as many at once",
     ),
     key(
+        "user_streams",
+        "256",
+        "messages that a user may stream through this node at the same time",
+    ),
+    key(
+        "node_streams",
+        "2048",
+        "messages that all writers may stream through this node at the same time",
+    ),
+    key(
+        "stream_text_kib",
+        "1024",
+        "size of the text, in KiB, that one request of the HTTP API may stream",
+    ),
+    key(
+        "stream_pause_seconds",
+        "3600",
+        "how long a request of the HTTP API that streams a message may send no text",
+    ),
+    key(
         "find_users",
         "on",
         "`off`: users cannot look up others by their ids in your application, such as phone numbers",
@@ -549,6 +569,11 @@ pub const KEYS: &[Key] = &[
     secret(
         "push_makers",
         "keys for the push channels of Huawei, Honor, Xiaomi, OPPO and vivo, as JSON",
+    ),
+    key(
+        "push_templates_kib",
+        "128",
+        "size of the push templates of all languages together, in KiB; at most 512",
     ),
     key(
         "push_url",

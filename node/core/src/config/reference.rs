@@ -18,6 +18,7 @@ const SECTIONS: &[(&str, &str)] = &[
     ("log", "Logs and traces"),
     ("sends_per_second", "Limits per user"),
     ("api_requests_per_second", "Limits per API key"),
+    ("user_streams", "Limits of streamed messages"),
     ("find_users", "Features"),
     ("media", "Files and S3"),
     ("opening_balance", "Red packets"),

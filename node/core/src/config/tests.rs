@@ -270,6 +270,31 @@ fn a_list_can_be_an_array_or_text_with_commas() {
 }
 
 #[test]
+fn streams_and_templates_have_their_default_limits_unless_they_are_set() {
+    use folkmoot_wire::limits::push_templates::SETTING_BYTES;
+    use folkmoot_wire::limits::streamed::StreamLimits;
+
+    let limits = |text: &str| {
+        let config = layers(text, &[], &[]).expect("a valid configuration");
+        let streams = config.stream_limits().expect("numbers");
+        (streams, config.push_templates_bytes().expect("a number"))
+    };
+    assert_eq!(limits(""), (StreamLimits::default(), SETTING_BYTES));
+    let text = "user_streams = 3\nnode_streams = 4\nstream_text_kib = 2\n\
+                stream_pause_seconds = 5\npush_templates_kib = 512\n";
+    let set = StreamLimits {
+        of_user: 3,
+        of_edge: 4,
+        request_bytes: 2_048,
+        request_pause: Duration::from_secs(5),
+    };
+    assert_eq!(limits(text), (set, 512 * 1024));
+    for wrong in [("push_templates_kib", "513"), ("node_streams", "0")] {
+        assert!(layers("", &[], &[wrong]).is_err(), "{wrong:?}");
+    }
+}
+
+#[test]
 fn user_limits_have_the_defaults_of_the_edge_unless_they_are_set() {
     let config = layers("", &[], &[]).expect("a valid configuration");
     assert_eq!(

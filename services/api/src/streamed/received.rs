@@ -1,25 +1,21 @@
 //! The body of a request that streams a text, and its division into messages.
 
-use std::time::Duration;
-
 use bytes::Bytes;
 use folkmoot_wire::limits::live::{SIGNAL_INTERVAL, STREAM_CUT_RANGE, STREAM_TEXT_MAX};
+use folkmoot_wire::limits::streamed::StreamLimits;
 use folkmoot_wire::{Code, text};
 use futures_util::stream::{Stream, StreamExt};
 use tokio::time::{Instant, timeout_at};
 
 use crate::Failure;
 
-/// Maximum size of a body, in bytes. Beyond it: `too_large`, and the last message is interrupted.
-const BODY_MAX: usize = 1024 * 1024;
-/// Maximum time without text. Beyond it: `invalid`, and the last message is interrupted.
-const SILENCE_MAX: Duration = Duration::from_hours(1);
 /// Minimum size of a message whose text continues in a next one, in bytes.
 pub(super) const FULL_MIN: usize = STREAM_TEXT_MAX - STREAM_CUT_RANGE;
 
 /// The part of a body that has arrived, and that no finished message has yet.
 pub(super) struct Received<Chunks> {
     chunks: Chunks,
+    limits: StreamLimits,
     bytes: Vec<u8>,
     /// Number of earlier bytes, which are in finished messages.
     dropped: usize,
@@ -29,9 +25,10 @@ pub(super) struct Received<Chunks> {
 }
 
 impl<E, Chunks: Stream<Item = Result<Bytes, E>> + Unpin> Received<Chunks> {
-    pub(super) fn new(chunks: Chunks) -> Self {
+    pub(super) fn new(chunks: Chunks, limits: StreamLimits) -> Self {
         Self {
             chunks,
+            limits,
             bytes: Vec::new(),
             dropped: 0,
             last_chunk: Instant::now(),
@@ -90,8 +87,11 @@ impl<E, Chunks: Stream<Item = Result<Bytes, E>> + Unpin> Received<Chunks> {
                 Ok(None) => break true,
                 Err(_) => break false,
             };
-            if self.dropped + self.bytes.len() + chunk.len() > BODY_MAX {
-                let why = format!("a streamed text can have at most {BODY_MAX} bytes");
+            let most = self.limits.request_bytes;
+            if self.dropped + self.bytes.len() + chunk.len() > most {
+                let why = format!(
+                    "a streamed text can have at most {most} bytes: the setting `stream_text_kib` changes this"
+                );
                 return Err(Failure::new(Code::TooLarge, why));
             }
             self.bytes.extend_from_slice(&chunk);
@@ -105,9 +105,13 @@ impl<E, Chunks: Stream<Item = Result<Bytes, E>> + Unpin> Received<Chunks> {
             return Err(Failure::new(Code::NotUtf8, why));
         }
         let is_empty = self.dropped == 0 && self.text().trim().is_empty();
+        let pause = self.limits.request_pause;
         let why = match is_complete {
-            true if is_empty => "the body must not be empty",
-            false if self.last_chunk.elapsed() >= SILENCE_MAX => "no text came for an hour",
+            true if is_empty => "the body must not be empty".to_owned(),
+            false if self.last_chunk.elapsed() >= pause => format!(
+                "no text came for {} seconds: the setting `stream_pause_seconds` changes this",
+                pause.as_secs()
+            ),
             _ => return Ok(is_complete),
         };
         Err(Failure::invalid(why))

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use folkmoot_actions::streamed::StreamedMessage;
 use folkmoot_ports::streamed::Writer;
 use folkmoot_wire::limits::live::{STREAM_SAVE_INTERVAL, STREAM_SILENCE};
-use folkmoot_wire::limits::{self, streamed};
+use folkmoot_wire::limits::{self, streamed::StreamLimits};
 use folkmoot_wire::proto::StreamPiece;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use parking_lot::Mutex;
@@ -100,11 +100,22 @@ impl Stream {
 pub(crate) type SharedStream = Arc<Mutex<Stream>>;
 
 #[derive(Default)]
-pub(crate) struct Streams(Mutex<BTreeMap<StreamKey, SharedStream>>);
+pub(crate) struct Streams {
+    all: Mutex<BTreeMap<StreamKey, SharedStream>>,
+    limits: Mutex<StreamLimits>,
+}
 
 impl Streams {
+    pub(crate) fn limits(&self) -> StreamLimits {
+        *self.limits.lock()
+    }
+
+    pub(crate) fn set_limits(&self, limits: StreamLimits) {
+        *self.limits.lock() = limits;
+    }
+
     pub(crate) fn get(&self, key: StreamKey) -> Option<SharedStream> {
-        self.0.lock().get(&key).cloned()
+        self.all.lock().get(&key).cloned()
     }
 
     /// Adds a stream. This replaces and ends an existing stream with the same key.
@@ -112,16 +123,17 @@ impl Streams {
     /// # Errors
     /// When the user or the edge has too many other streams.
     pub(crate) fn add(&self, key: StreamKey, stream: &SharedStream) -> Result<(), Fault> {
-        let mut all = self.0.lock();
+        let most = self.limits();
+        let mut all = self.all.lock();
         let others = all.len() - usize::from(all.contains_key(&key));
         let of_user = all
             .keys()
             .filter(|other| other.0 == key.0 && **other != key)
             .count();
-        let (code, who, most) = if key.0.is_some() && of_user >= streamed::OF_USER {
-            (Code::TooManyRequests, "a user", streamed::OF_USER)
-        } else if others >= streamed::OF_EDGE {
-            (Code::Busy, "a node", streamed::OF_EDGE)
+        let (code, who, most) = if key.0.is_some() && of_user >= most.of_user {
+            (Code::TooManyRequests, "a user", most.of_user)
+        } else if others >= most.of_edge {
+            (Code::Busy, "a node", most.of_edge)
         } else {
             all.insert(key, Arc::clone(stream));
             return Ok(());
@@ -131,7 +143,7 @@ impl Streams {
     }
 
     pub(crate) fn remove(&self, key: StreamKey) -> Option<SharedStream> {
-        self.0.lock().remove(&key)
+        self.all.lock().remove(&key)
     }
 
     /// Whether `stream` is still the one under `key`: it was neither removed nor replaced.

@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use folkmoot_wire::limits::push_templates::TEMPLATE_BYTES;
+use folkmoot_wire::limits::push_templates::{SETTING_BYTES, TEMPLATE_BYTES};
 use serde_json::json;
 
 use super::*;
@@ -41,7 +41,7 @@ pub(crate) fn longest(letter: &str) -> Arc<Wording> {
 fn state(version: u64, templates: &Templates) -> MetaState {
     MetaState {
         version,
-        settings: vec![templates.to_setting().expect("small enough")],
+        settings: vec![templates.to_setting(SETTING_BYTES).expect("small enough")],
         ..MetaState::default()
     }
 }
@@ -216,9 +216,10 @@ fn all_languages_together_have_a_limit() {
         templates.set(&language, long.clone()).expect("valid");
     }
     assert_eq!(
-        templates.to_setting().expect_err("full").code,
+        templates.to_setting(SETTING_BYTES).expect_err("full").code,
         Code::TooLarge
     );
+    assert!(templates.to_setting(2 * SETTING_BYTES).is_ok());
 }
 
 #[test]

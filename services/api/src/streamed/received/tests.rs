@@ -6,7 +6,7 @@ use super::*;
 
 fn body(chunks: &[&[u8]]) -> Received<impl Stream<Item = Result<Bytes, ()>> + Unpin + use<>> {
     let chunks = Vec::from_iter(chunks.iter().map(|chunk| Ok(Bytes::copy_from_slice(chunk))));
-    Received::new(stream::iter(chunks))
+    Received::new(stream::iter(chunks), StreamLimits::default())
 }
 
 async fn read(chunks: &[&[u8]]) -> (Result<bool, Failure>, String) {
@@ -23,7 +23,7 @@ async fn a_character_is_joined_across_chunks() {
 
 #[tokio::test]
 async fn a_bad_body_is_refused_and_its_beginning_stays() {
-    let large = vec![b'x'; BODY_MAX];
+    let large = vec![b'x'; StreamLimits::default().request_bytes];
     for (rest, status) in [
         (&b"\xffb"[..], StatusCode::BAD_REQUEST),
         (&b"\xf0\x9f"[..], StatusCode::BAD_REQUEST),
@@ -37,15 +37,19 @@ async fn a_bad_body_is_refused_and_its_beginning_stays() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_writer_may_think_for_an_hour() {
-    let mut received = Received::new(stream::pending::<Result<Bytes, ()>>());
+async fn a_writer_may_think_as_long_as_the_limit_says() {
+    let limits = StreamLimits {
+        request_pause: 100 * SIGNAL_INTERVAL,
+        ..StreamLimits::default()
+    };
+    let mut received = Received::new(stream::pending::<Result<Bytes, ()>>(), limits);
     let mut reads = 0;
     while received.is_complete == Ok(false) {
         received.read().await;
         reads += 1;
     }
     assert!(received.is_complete.is_err());
-    assert_eq!(reads, SILENCE_MAX.as_millis() / SIGNAL_INTERVAL.as_millis());
+    assert_eq!(reads, 100);
 }
 
 #[tokio::test]

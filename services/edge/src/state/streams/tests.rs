@@ -9,10 +9,15 @@ fn a_replaced_stream_does_not_count_against_the_limits() {
     let stream = Stream::new(StreamedMessage::default(), 1, "bot");
     let stream = Arc::new(Mutex::new(stream));
     for (writer, most, code) in [
-        (Some(user), streamed::OF_USER, Code::TooManyRequests),
-        (None, streamed::OF_EDGE, Code::Busy),
+        (Some(user), 3, Code::TooManyRequests),
+        (None, 5, Code::Busy),
     ] {
         let streams = Streams::default();
+        streams.set_limits(StreamLimits {
+            of_user: 3,
+            of_edge: 5,
+            ..StreamLimits::default()
+        });
         let add = |seq: usize| {
             let added = streams.add((writer, group, seq as u64), &stream);
             added.map_err(|fault| fault.code)
