@@ -181,7 +181,7 @@ fn check_author(group: &mut Group, past: &Past) -> Checked<()> {
     Ok(())
 }
 
-/// Points the authors to this group, so that their exports and erasures find these messages although
+/// Points the authors to this group, so that their exports, holds and erasures find these messages although
 /// their lists of groups may not have it.
 fn note_authors(group: &mut Group, value: &mut GroupValue, entries: &[Past]) -> Checked<()> {
     for author in BTreeSet::from_iter(entries.iter().filter_map(author_of)) {
@@ -192,8 +192,10 @@ fn note_authors(group: &mut Group, value: &mut GroupValue, entries: &[Past]) -> 
                 ..PastMember::default()
             };
             history::admit(group, value, former)?;
-        } else if member.authority.only_added {
-            // The departure of such a member leaves no row in their self group.
+        }
+        // A trace also restarts an erasure that has begun meanwhile. And the departure of a member
+        // who was only added leaves no row in their self group.
+        if !member.is_member() || member.authority.only_added {
             group.send_trace(author, author);
         }
     }
