@@ -6,6 +6,7 @@ mod examples;
 mod files;
 mod groups;
 mod lists;
+mod migration;
 mod streamed;
 mod users;
 mod watching;
