@@ -18,7 +18,7 @@ use crate::rules::{
 };
 use crate::rules::{blocks, pairs};
 use crate::rules::{calls, case_notices, cases, erasure, freeze, holds, rule_reports, sweeps};
-use crate::rules::{content_types, deletion, group_key, streamed, takedown};
+use crate::rules::{content_types, deletion, group_key, migration, streamed, takedown};
 use crate::rules::{devices, encrypted, features, notes, rekeys, scheduled, stickers, threads};
 use crate::shard::{acks, directory, import_group, moves, positions, split};
 use crate::state::group::Group;
@@ -137,6 +137,7 @@ commands! {
         SetGroupKey:    group_key::set,             APPLY_18;
         RemoveItems:    content_types::remove_items,         APPLY_17;
         AddHistory:     history::add,               APPLY_15;
+        MigrateMessages: migration::migrate,        APPLY_18;
         AppendRecord:   records::append,            APPLY_15;
         FileReport:     cases::report,              APPLY_16;
         DecideCase:     cases::decide,              APPLY_16;

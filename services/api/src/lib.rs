@@ -22,6 +22,7 @@ mod incoming;
 mod lists;
 mod members;
 mod messages;
+mod migration;
 mod moderation;
 mod rate_limit;
 mod reactions;
@@ -87,6 +88,9 @@ pub enum Scope {
     As,
     /// Read or post in direct chats too.
     Direct,
+    /// Add old messages in the name of any user, with any time, and without events or moderation.
+    /// `Messages` does not contain this.
+    Migrate,
     /// Mute and ban users in groups.
     Moderation,
 }
@@ -101,6 +105,7 @@ impl Scope {
         Self::Post,
         Self::As,
         Self::Direct,
+        Self::Migrate,
         Self::Moderation,
     ];
 
@@ -115,6 +120,7 @@ impl Scope {
             Self::Post => "post",
             Self::As => "as",
             Self::Direct => "direct",
+            Self::Migrate => "migrate",
             Self::Moderation => "moderation",
         }
     }
@@ -240,6 +246,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
         .merge(scoped(Scope::Groups, groups))
         .merge(scoped(Scope::Read, reads))
         .merge(scoped(Scope::Post, posts))
+        .merge(scoped(Scope::Migrate, migration::routes()))
         .merge(scoped(Scope::Read, search::routes()))
         .merge(scoped(Scope::Moderation, moderation::routes()))
 }

@@ -8,6 +8,7 @@ mod examples;
 mod files;
 mod groups;
 mod lists;
+mod migration;
 mod streamed;
 mod sync;
 mod users;
