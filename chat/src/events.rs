@@ -8,7 +8,7 @@
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_storage::{Direction, Read, StoreError, Table, keys, log, value};
 use folkmoot_wire::proto::{EntryHeader, Epoch, EventPosition, Head, KeptPosition, StoredHome};
-use folkmoot_wire::{GroupId, ShardId};
+use folkmoot_wire::{GroupId, ShardId, hooks};
 
 /// The position of a batch in a shard's Raft log. Later batches compare as greater.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -160,7 +160,11 @@ pub fn owed(
     home: &StoredHome,
 ) -> Result<u64, StoreError> {
     let mut owed = None;
-    for (_, at) in kept_positions(read, shard)? {
+    for (consumer, at) in kept_positions(read, shard)? {
+        // Such consumers exist only from version 18 on.
+        if hooks::takes_rows(consumer) {
+            continue;
+        }
         let missing = first_missing(read, group, head, Some(home), Start::After(at))?;
         owed = owed.into_iter().chain(missing).min();
     }

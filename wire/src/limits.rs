@@ -4,6 +4,7 @@
 pub mod calls;
 pub mod erasure;
 pub mod faces;
+pub mod hooks;
 pub mod keys;
 pub mod live;
 pub mod packs;
@@ -103,7 +104,7 @@ pub const HOLDS_MAX: usize = 20;
 /// Maximum number of hooks. The next two limits are the maximum numbers of event kinds and of
 /// groups that one hook can select. Beyond them: `too_large`.
 pub const HOOKS_MAX: usize = 50;
-pub const HOOK_KINDS_MAX: usize = 20;
+pub const HOOK_KINDS_MAX: usize = 40;
 pub const HOOK_GROUPS_MAX: usize = 1_000;
 /// Maximum number of skipped events that a hook remembers. A new leader may deliver an older one
 /// again.
@@ -140,8 +141,8 @@ pub const BOT_COMMANDS_BYTES: usize = 10 * 1024;
 pub const COMMAND_WAIT: Duration = Duration::from_secs(3);
 /// Maximum number of bot commands that a node runs at the same time. Beyond it: `busy`.
 pub const COMMANDS_AT_ONCE: usize = 256;
-/// Maximum number of consumers of events: the hooks, and services of the nodes.
-pub const CONSUMERS_MAX: usize = 100;
+/// Maximum number of consumers of events: three for each hook, and services of the nodes.
+pub const CONSUMERS_MAX: usize = 200;
 /// Maximum number of messages in one request for reactions and replies; `MESSAGES` limits a request
 /// for the messages themselves.
 pub const RESPONSES: u64 = 1_000;

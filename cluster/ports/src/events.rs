@@ -4,15 +4,20 @@
 //! each group, and at least once. After a change of the leader, the new one continues at the last
 //! stored position and repeats the entries since then. A shard without consumers does no work
 //! for this.
+//!
+//! A consumer whose id has [`ROWS_BIT`](folkmoot_wire::hooks::ROWS_BIT) gets the keys of changed
+//! rows instead of entries, also at least once.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::meta::creators::Credential;
 use folkmoot_wire::proto::{Content, EntryHeader, Kind, MetaState, SealedEntry, Streaming};
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId};
 use prost::Message;
 use tokio::sync::watch;
@@ -87,11 +92,17 @@ impl Event {
         mentions.extend_from_slice(&edit.mentions);
         header.mentions_all &= !edit.removes_mention_of_all;
         self.header = header;
-        // An edit without files of its own keeps those of the message.
+        let edited = std::mem::replace(&mut self.body, message.body.clone());
+        self.replace_body(edited);
+    }
+
+    /// Gives a message the body of its edit. An edit without files keeps those of the message.
+    pub fn replace_body(&mut self, edited: Bytes) {
+        let original = std::mem::replace(&mut self.body, edited);
         let content = |body: &Bytes| Content::decode(body.clone()).unwrap_or_default();
         let mut current = content(&self.body);
         if !self.body.is_empty() && current.attachments.is_empty() {
-            current.attachments = content(&message.body).attachments;
+            current.attachments = content(&original).attachments;
             self.body = current.encode_to_vec().into();
         }
     }
@@ -157,6 +168,41 @@ pub trait Consumer: Send + Sync + 'static {
     /// The stream repeats the events that the consumer did not take, after a growing pause. Other
     /// groups do not wait for them.
     async fn take(&self, events: &[Event]) -> Result<(), NotTaken>;
+
+    /// How much longer the stream must hold back this event, and with it the later ones of its
+    /// group. The consumer's position waits too, so the next leader finds the event again.
+    fn wait_for(&self, _event: &Event) -> Duration {
+        Duration::ZERO
+    }
+
+    /// Whether a consumer of rows needs the changes of this row. As [`Consumer::wants`].
+    fn wants_row(&self, _group: &GroupId, _key: &RowKey) -> bool {
+        false
+    }
+
+    /// Finds the wanted rows of a group that may have changed since `since_ms`, in milliseconds
+    /// since 1970. Called when the stream knows only that the group has changed, as after a change
+    /// of the leader.
+    ///
+    /// # Errors
+    /// The stream repeats the call after a growing pause.
+    async fn find_rows(&self, _group: &GroupId, _since_ms: u64) -> Result<Vec<RowKey>, Fault> {
+        Ok(Vec::new())
+    }
+
+    /// Takes the keys of a group's rows that may have changed since `since_ms`. Returns whether any
+    /// of them made an event.
+    ///
+    /// # Errors
+    /// As [`Consumer::take`].
+    async fn take_rows(
+        &self,
+        _group: &GroupId,
+        _keys: &[RowKey],
+        _since_ms: u64,
+    ) -> Result<bool, NotTaken> {
+        Ok(false)
+    }
 
     /// When the consumer took the oldest events that it still has only in memory. No shard stores a
     /// position after them, so the next leader delivers them again.

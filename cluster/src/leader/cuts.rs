@@ -21,6 +21,7 @@ use folkmoot_replication::meta::is_held_for_hook;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{Keyspace, Read, Store, StoreError, keys, log};
+use folkmoot_wire::hooks::hook_of;
 use folkmoot_wire::limits::retention::{CUT_EVERY, DEADLINES, SCAN_EVERY_MS};
 use folkmoot_wire::proto::{
     Command, CutLog, Head, HomePhase, MetaState, Retention, RetentionHold, StoredHome,
@@ -388,12 +389,15 @@ impl Cuts {
         Ok(first)
     }
 
-    /// Where a new leader would continue the delivery to each hook. Push notifications are left
-    /// out: they are of no use for expired messages, so a cut does not wait for them.
+    /// Where a new leader would continue the delivery to each hook. Push notifications and a hook's
+    /// further consumers are left out: they have no use for expired messages, so a cut does not wait
+    /// for them.
     fn starts_of_hooks(&self) -> Result<Vec<Start>, StoreError> {
         let kept = kept_positions(&*self.store, self.voter.id)?;
         let consumers = Arc::clone(&self.consumers.watch().borrow());
-        let hooks = consumers.iter().filter(|(id, _)| **id != PUSH);
+        let hooks = consumers
+            .iter()
+            .filter(|(id, _)| **id != PUSH && hook_of(**id) == **id);
         let starts = hooks.map(|(id, hook)| match kept.iter().find(|(of, _)| of == id) {
             Some((_, at)) => Start::After(*at),
             None => Start::Since(hook.since_ms()),

@@ -8,6 +8,7 @@
 //! behind.
 
 mod backlog;
+mod changed_rows;
 mod reached;
 mod stream;
 
@@ -20,6 +21,7 @@ use folkmoot_chat::events::{Position, kept_positions};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::events::{Consumer, ConsumerId, Consumers};
 use folkmoot_storage::Store;
+use folkmoot_wire::hooks::{UNREAD_BIT, hook_of};
 use folkmoot_wire::proto::{
     Command, ConsumerStatus, KeepPositions, KeptPosition, StuckEvent, command,
 };
@@ -147,6 +149,7 @@ impl EventStream {
             id,
             consumer: Arc::clone(&consumer),
             progress: Arc::clone(&progress),
+            rows: Mutex::default(),
         };
         Running {
             consumer,
@@ -163,7 +166,8 @@ impl EventStream {
         };
         // This node may not know the newest hooks yet.
         let is_gone = |id: &ConsumerId| {
-            (1..=hooks.last).contains(id) && !hooks.hooks.iter().any(|hook| hook.id == *id)
+            let id = hook_of(*id);
+            (1..=hooks.last).contains(&id) && !hooks.hooks.iter().any(|hook| hook.id == id)
         };
         let kept = kept_positions(&*self.store, self.voter.id).unwrap_or_default();
         let kept = kept.into_iter().map(|(id, _)| id);
@@ -234,7 +238,7 @@ impl EventProgress {
         progress
     }
 
-    /// The status of each consumer, over all shards.
+    /// The status of each consumer, over all shards. The consumers of one hook count as one.
     #[must_use]
     pub fn status(&self) -> Vec<ConsumerStatus> {
         let mut by_consumer: BTreeMap<ConsumerId, ConsumerStatus> = BTreeMap::new();
@@ -243,15 +247,18 @@ impl EventProgress {
                 continue;
             };
             let shard = progress.0.lock();
-            let status = by_consumer.entry(*consumer).or_default();
-            status.consumer = *consumer;
-            status.waiting += shard.waiting;
+            let status = by_consumer.entry(hook_of(*consumer)).or_default();
+            status.consumer = hook_of(*consumer);
             status.stuck_groups += shard.stuck_groups;
             status.stuck.extend_from_slice(&shard.stuck);
             status.stuck.sort_by_key(|one| Reverse(one.attempts));
             status.stuck.truncate(limits::HOOK_STUCK_LISTED);
-            let behind = [status.behind_ms, shard.behind_ms].into_iter();
-            status.behind_ms = behind.filter(|ms| *ms > 0).min().unwrap_or(0);
+            // The consumer that looks for unread messages is behind on purpose.
+            if *consumer & UNREAD_BIT == 0 {
+                status.waiting += shard.waiting;
+                let behind = [status.behind_ms, shard.behind_ms].into_iter();
+                status.behind_ms = behind.filter(|ms| *ms > 0).min().unwrap_or(0);
+            }
             if !shard.error.is_empty() {
                 status.error.clone_from(&shard.error);
             }

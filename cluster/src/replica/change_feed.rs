@@ -14,6 +14,7 @@ use folkmoot_storage::keys::slots::Slots;
 use folkmoot_storage::{Read, Store, StoreError};
 use folkmoot_wire::id::Class;
 use folkmoot_wire::proto::{FollowOpen, FollowPush, FollowUpdate, GroupPush};
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, ShardId, limits};
 use parking_lot::Mutex;
 use tokio::sync::{broadcast, mpsc, oneshot, watch};
@@ -95,6 +96,7 @@ pub struct FeedHandle {
     status: watch::Receiver<FeedStatus>,
     wanted: watch::Receiver<BTreeSet<GroupId>>,
     news: broadcast::Sender<Arc<NewEntries>>,
+    row_news: broadcast::Sender<Arc<NewEntries>>,
 }
 
 /// Says to which groups a batch of the shard's Raft log has added entries.
@@ -106,6 +108,8 @@ pub struct NewEntries {
     pub groups: Vec<(GroupId, (u64, u64))>,
     /// Whether the batch has changed the head of a group, with or without an entry.
     pub changes_heads: bool,
+    /// The changed rows. Only [`FeedHandle::row_news`] has them, instead of `groups`.
+    pub rows: Vec<(GroupId, RowKey)>,
 }
 
 /// The status of a feed.
@@ -167,6 +171,12 @@ impl FeedHandle {
     #[must_use]
     pub fn news(&self) -> broadcast::Receiver<Arc<NewEntries>> {
         self.news.subscribe()
+    }
+
+    /// Like [`FeedHandle::news`], but about changed rows.
+    #[must_use]
+    pub fn row_news(&self) -> broadcast::Receiver<Arc<NewEntries>> {
+        self.row_news.subscribe()
     }
 
     /// Opens a subscription. Each push that arrives on its receiver must be confirmed with
@@ -252,6 +262,7 @@ impl ChangeFeeds {
         let (status_tx, status) = watch::channel(FeedStatus::default());
         let (wanted_tx, wanted) = watch::channel(BTreeSet::new());
         let news = broadcast::Sender::new(NEWS_QUEUE);
+        let row_news = broadcast::Sender::new(NEWS_QUEUE);
         let traffic = Arc::new(Mutex::new(Traffic::new(Instant::now())));
         let task = FeedTask {
             traffic: Arc::clone(&traffic),
@@ -265,6 +276,7 @@ impl ChangeFeeds {
             status: status_tx,
             wanted: wanted_tx,
             news: news.clone(),
+            row_news: row_news.clone(),
         };
         let handle = FeedHandle {
             traffic,
@@ -273,6 +285,7 @@ impl ChangeFeeds {
             status,
             wanted,
             news,
+            row_news,
         };
         self.feeds.lock().insert(shard.id, handle.clone());
         let run = tokio::spawn(task.run(requests, published, self.stop.clone()));
@@ -303,6 +316,7 @@ struct FeedTask {
     status: watch::Sender<FeedStatus>,
     wanted: watch::Sender<BTreeSet<GroupId>>,
     news: broadcast::Sender<Arc<NewEntries>>,
+    row_news: broadcast::Sender<Arc<NewEntries>>,
 }
 
 impl FeedTask {
@@ -361,6 +375,9 @@ impl FeedTask {
         // Skip this work if the shard has no consumers of events.
         if self.news.receiver_count() > 0 {
             let _ = self.news.send(Arc::new(applied.new_entries()));
+        }
+        if self.row_news.receiver_count() > 0 {
+            let _ = self.row_news.send(Arc::new(applied.changed_rows()));
         }
         let news = FeedEvent::Pushes(&applied.pushes);
         self.publisher.publish(self.shard.id, news);
@@ -531,6 +548,23 @@ impl Applied {
             groups: groups
                 .filter(|(group, _)| group.self_user().is_none())
                 .collect(),
+            rows: Vec::new(),
+        }
+    }
+
+    fn changed_rows(&self) -> NewEntries {
+        let mut rows = Vec::new();
+        for push in &self.pushes {
+            if let Ok(group) = GroupId::from_slice(&push.group) {
+                let keys = push.rows.iter().map(|row| RowKey::from_slice(&row.key));
+                rows.extend(keys.flatten().map(|key| (group, key)));
+            }
+        }
+        NewEntries {
+            at: self.position,
+            changes_heads: !self.pushes.is_empty(),
+            groups: Vec::new(),
+            rows,
         }
     }
 }

@@ -301,10 +301,13 @@ pub fn gets_direct_chats(hook: &Hook) -> bool {
     }
 }
 
-/// Whether only an owner may create this hook: it gets direct chats, or a record such as the audit log.
+/// Whether only an owner may create this hook: it gets direct chats, blocks, changed users, or a
+/// record such as the audit log.
 #[must_use]
 pub fn needs_owner(hook: &Hook) -> bool {
-    gets_direct_chats(hook) || named_groups(hook).any(|group| group.is_record())
+    gets_direct_chats(hook)
+        || hook.gets_users()
+        || named_groups(hook).any(|group| group.is_record())
 }
 
 /// The groups to which a hook is limited.

@@ -1,5 +1,6 @@
 //! The hooks: other systems that receive the events of groups.
 
+use folkmoot_wire::hooks::OPTIONAL_KINDS;
 use folkmoot_wire::limits::retention::HOOK_WAIT_MS;
 use folkmoot_wire::proto::{ChangeHook, Hook, MetaState, SkipEvent};
 use folkmoot_wire::{Code, Fault, GroupId, limits, version};
@@ -7,8 +8,17 @@ use folkmoot_wire::{Code, Fault, GroupId, limits, version};
 use super::checks::{check_supported, supports};
 use super::creators::{Credential, named_groups};
 
+/// The maximum number of kinds of a hook before [`version::APPLY_18`].
+const EARLIER_KINDS_MAX: usize = 20;
+
 /// Adds a hook, and returns its id. If a hook with the same secret exists, only returns its id.
-pub(super) fn add(state: &mut MetaState, now: u64, hook: Hook) -> Result<u32, Fault> {
+pub(super) fn add(state: &mut MetaState, now: u64, mut hook: Hook) -> Result<u32, Fault> {
+    // Before version 18, a hook has fewer kinds, and no settings for them. From then on, it has.
+    let mut kinds_max = limits::HOOK_KINDS_MAX;
+    if !supports(state, version::APPLY_18) {
+        kinds_max = EARLIER_KINDS_MAX;
+        (hook.unread_after_seconds, hook.small_group) = (0, 0);
+    }
     let hooks = state.hooks.get_or_insert_default();
     let known = hooks.hooks.iter().find(|held| held.secret == hook.secret);
     if let Some(known) = known {
@@ -23,13 +33,12 @@ pub(super) fn add(state: &mut MetaState, now: u64, hook: Hook) -> Result<u32, Fa
         return too_large(format!("a cluster can have at most {most} hooks"));
     }
     if hook.url.len() > limits::HOOK_URL_MAX
-        || hook.kinds.len() > limits::HOOK_KINDS_MAX
+        || hook.kinds.len() > kinds_max
         || hook.groups.len() > limits::HOOK_GROUPS_MAX
     {
         return too_large(format!(
-            "a hook can have a URL of {} bytes, {} kinds and {} groups",
+            "a hook can have a URL of {} bytes, {kinds_max} kinds and {} groups",
             limits::HOOK_URL_MAX,
-            limits::HOOK_KINDS_MAX,
             limits::HOOK_GROUPS_MAX
         ));
     }
@@ -41,6 +50,20 @@ pub(super) fn add(state: &mut MetaState, now: u64, hook: Hook) -> Result<u32, Fa
         ..hook
     });
     Ok(hooks.last)
+}
+
+/// Checks, before a hook is proposed, that all nodes know its kinds and settings. An older node
+/// would skip such events while it leads a shard.
+///
+/// # Errors
+/// `unavailable` during an upgrade.
+pub fn check_hook_supported(state: &MetaState, hook: &Hook) -> Result<(), Fault> {
+    let is_new = hook.small_group > 0 || OPTIONAL_KINDS.iter().any(|kind| hook.names(kind));
+    if is_new && !supports(state, version::APPLY_18) {
+        let detail = "some nodes do not know these kinds or settings of a hook yet: finish the upgrade first";
+        return Err(Fault::new(Code::Unavailable, detail));
+    }
+    Ok(())
 }
 
 /// Removes a hook if `change.off` is empty, and otherwise switches it off. Returns its id.

@@ -95,6 +95,8 @@ pub(super) struct Backlog {
     ready: VecDeque<GroupId>,
     /// Groups whose last delivery failed, by the time of the next attempt.
     paused: BTreeSet<(Instant, GroupId)>,
+    /// Groups whose next entry the consumer wants only later, by that time.
+    postponed: BTreeSet<(Instant, GroupId)>,
     /// The number of deliveries in progress. `retrying` counts those that are retries.
     delivering: usize,
     retrying: usize,
@@ -123,6 +125,7 @@ impl Backlog {
             groups: BTreeMap::new(),
             ready: VecDeque::new(),
             paused: BTreeSet::new(),
+            postponed: BTreeSet::new(),
             delivering: 0,
             retrying: 0,
             kept: scan.base,
@@ -164,6 +167,11 @@ impl Backlog {
     /// Records that notifications about new entries were lost, so that a scan is needed.
     pub(super) fn miss(&mut self) {
         self.missed.get_or_insert(self.seen);
+    }
+
+    /// Whether the group has recorded entries that the consumer lacks.
+    pub(super) fn waits_for(&self, group: &GroupId) -> bool {
+        self.groups.contains_key(group)
     }
 
     /// Whether the scan has not reached this group yet.
@@ -234,6 +242,10 @@ impl Backlog {
     /// Begins a delivery: returns a group that is due, with the seqs of its first and last waiting
     /// entry. `None` if no delivery may begin now.
     pub(super) fn next(&mut self, now: Instant) -> Option<(GroupId, (u64, u64))> {
+        while let Some(&(_, group)) = self.postponed.first().filter(|(due, _)| *due <= now) {
+            self.postponed.pop_first();
+            self.ready.push_back(group);
+        }
         if self.delivering >= AT_ONCE || self.asked_until.is_some_and(|until| now < until) {
             return None;
         }
@@ -251,6 +263,8 @@ impl Backlog {
     pub(super) fn wakes_at(&self) -> Option<Instant> {
         let first_attempt = self.asked_until.filter(|_| !self.ready.is_empty());
         let at = first_attempt.or_else(|| self.retry_at());
+        let postponed = self.postponed.first().map(|(due, _)| *due);
+        let at = at.into_iter().chain(postponed).min();
         at.filter(|_| self.delivering < AT_ONCE)
     }
 
@@ -283,6 +297,15 @@ impl Backlog {
         self.forget_failure(group);
         if self.advance(group, next) {
             self.ready.push_back(group);
+        }
+    }
+
+    /// Holds back the remaining entries of the group whose delivery has just ended without a
+    /// failure.
+    pub(super) fn postpone(&mut self, group: GroupId, until: Instant) {
+        if self.ready.back() == Some(&group) {
+            self.ready.pop_back();
+            self.postponed.insert((until, group));
         }
     }
 

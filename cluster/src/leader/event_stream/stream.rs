@@ -1,21 +1,25 @@
-//! Delivers the entries of a shard to one consumer.
+//! Delivers the entries of a shard, or its changed rows, to one consumer.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_chat::events::{Start, first_missing, kept_positions};
+use folkmoot_chat::events::{Position, Start, first_missing, kept_positions};
 use folkmoot_chat::{away, home_record};
+use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken};
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{Keyspace, StoreError, keys, log};
+use folkmoot_wire::hooks::{hook_of, takes_rows};
 use folkmoot_wire::proto::EventPlace;
 use folkmoot_wire::{Fault, GroupId};
 use futures_util::stream::{FuturesUnordered, StreamExt};
+use parking_lot::Mutex;
 use tokio::sync::broadcast;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{Instant, interval, sleep_until};
 
 use super::backlog::{Backlog, Failure};
+use super::changed_rows::{ChangedRows, Changes};
 use super::reached::Reached;
 use super::{EventStream, Progress};
 use crate::read::local_reads::storage;
@@ -31,6 +35,8 @@ const HEADS: usize = 500;
 const REPORT_EVERY: Duration = Duration::from_secs(1);
 /// The pause after an error of the store.
 const STORE_PAUSE: Duration = Duration::from_secs(1);
+/// Shortest time for which a group is postponed, so that a busy group is read in pages.
+const POSTPONE_MIN: Duration = Duration::from_secs(1);
 /// Longest text of an error that is kept, in bytes.
 const ERROR_MAX: usize = 300;
 
@@ -40,6 +46,8 @@ pub(super) struct Stream {
     pub(super) id: ConsumerId,
     pub(super) consumer: Arc<dyn Consumer>,
     pub(super) progress: Arc<Progress>,
+    /// Empty unless the consumer takes rows.
+    pub(super) rows: Mutex<ChangedRows>,
 }
 
 /// The result of one delivery.
@@ -49,6 +57,8 @@ struct Delivered {
     next: u64,
     /// `Ok(true)` if the consumer has accepted events, `Ok(false)` if none were meant for it.
     result: Result<bool, Failure>,
+    /// When the consumer wants the entry `next`, if not at once.
+    postponed: Option<Instant>,
 }
 
 fn failure(event: Option<EventPlace>, fault: &Fault) -> Failure {
@@ -75,7 +85,10 @@ impl Stream {
     pub(super) async fn run(self) {
         // Subscribe first: entries that are applied from now on are announced, and the scan finds
         // the earlier ones.
-        let news = self.of.feed.news();
+        let news = match takes_rows(self.id) {
+            true => self.of.feed.row_news(),
+            false => self.of.feed.news(),
+        };
         let start = loop {
             match self.start() {
                 Ok(start) => break start,
@@ -90,8 +103,23 @@ impl Stream {
         let mut kept = kept.into_iter();
         Ok(match kept.find(|(id, _)| *id == self.id) {
             Some((_, at)) => Start::After(at),
+            None if takes_rows(self.id) => Start::After(self.first_position()),
             None => Start::Since(self.consumer.since_ms()),
         })
+    }
+
+    /// Where a new consumer of rows starts: here and now, because a head does not say when its rows
+    /// have changed. The shard stores this position even if no delivery succeeds.
+    fn first_position(&self) -> Position {
+        let status = self.of.feed.status();
+        let index = status.borrow().watermark;
+        let position = Position {
+            index,
+            hlc: Hlc::from_parts(self.consumer.since_ms(), 0),
+            ..Position::default()
+        };
+        self.progress.0.lock().keep = Some(position);
+        position
     }
 
     async fn wait_for_store(&self, error: &StoreError) {
@@ -111,12 +139,14 @@ impl Stream {
             tokio::select! {
                 biased;
                 new = news.recv() => match new {
-                    Ok(new) => backlog.add(&new),
+                    Ok(new) => self.add(&mut backlog, &new),
                     Err(RecvError::Lagged(_)) => backlog.miss(),
                     Err(RecvError::Closed) => return,
                 },
                 Some(done) = deliveries.next(), if !deliveries.is_empty() => {
+                    let group = done.group;
                     error = self.ended(&mut backlog, done);
+                    self.rows.lock().forget_if_done(&backlog, &group);
                 }
                 _ = report.tick() => {
                     for event in self.skipped(|_| true) {
@@ -139,17 +169,32 @@ impl Stream {
         }
     }
 
+    fn add(&self, backlog: &mut Backlog, news: &NewEntries) {
+        if takes_rows(self.id) {
+            let mut rows = self.rows.lock();
+            rows.add(backlog, news, |group, key| {
+                self.consumer.wants_row(group, key)
+            });
+        } else {
+            backlog.add(news);
+        }
+    }
+
     /// Records the result of a delivery. Returns the error text, which is empty after a success.
     fn ended(&self, backlog: &mut Backlog, done: Delivered) -> String {
         let Delivered {
             group,
             next,
             result,
+            postponed,
         } = done;
         let Err(failure) = result else {
             match result {
                 Ok(true) => backlog.delivered(group, next, Instant::now()),
                 _ => backlog.passed(group, next),
+            }
+            if let Some(until) = postponed {
+                backlog.postpone(group, until);
             }
             return String::new();
         };
@@ -174,6 +219,15 @@ impl Stream {
         let last = page.last().map(|(group, _)| *group);
         let is_last = page.len() < HEADS;
         for (group, head) in page {
+            // A consumer of rows reads them wherever the group is, so also after a move.
+            if takes_rows(self.id) {
+                if let Start::After(at) = start
+                    && head.version > at.index
+                {
+                    self.rows.lock().found(backlog, group, at.hlc.millis());
+                }
+                continue;
+            }
             if group.self_user().is_some() {
                 continue;
             }
@@ -197,23 +251,76 @@ impl Stream {
 
     /// Delivers entries of a group, as many as fit into one delivery.
     async fn deliver(&self, group: GroupId, (first, last): (u64, u64)) -> Delivered {
-        let mut next = first;
-        let result = self.deliver_page(&group, &mut next, last).await;
+        let (mut next, mut postponed) = (first, None);
+        let result = match takes_rows(self.id) {
+            true => self.deliver_rows(&group, &mut next, last).await,
+            false => {
+                self.deliver_page(&group, &mut next, last, &mut postponed)
+                    .await
+            }
+        };
         Delivered {
             group,
             next,
             result,
+            postponed,
         }
+    }
+
+    /// Offers the consumer the changed rows of a group, and moves `next` past the change `last` if
+    /// it takes them all. Operators know these changes as one event with the seq 0.
+    async fn deliver_rows(
+        &self,
+        group: &GroupId,
+        next: &mut u64,
+        last: u64,
+    ) -> Result<bool, Failure> {
+        let mut changes = self.rows.lock().take(group);
+        let event = EventPlace {
+            group: group.to_bytes(),
+            seq: 0,
+            // Later changes must not match a skipped event.
+            hlc: Hlc::from_parts(changes.since_ms, 0).as_u64() + *next,
+        };
+        let offered = match self.skipped(|skipped| *skipped == event).is_empty() {
+            true => self.offer_rows(group, &mut changes).await,
+            false => Ok(false),
+        };
+        match offered {
+            Ok(_) => *next = last + 1,
+            Err(_) => self.rows.lock().put_back(group, changes),
+        }
+        offered.map_err(|fault| failure(Some(event), &fault))
+    }
+
+    /// After a failure, `changes` has what the consumer did not take.
+    async fn offer_rows(&self, group: &GroupId, changes: &mut Changes) -> Result<bool, Fault> {
+        if changes.needs_search {
+            let found = self.consumer.find_rows(group, changes.since_ms).await?;
+            changes.keys.extend(found);
+            changes.needs_search = false;
+        }
+        let keys: Vec<_> = changes.keys.iter().copied().collect();
+        let result = self
+            .consumer
+            .take_rows(group, &keys, changes.since_ms)
+            .await;
+        result.map_err(|NotTaken { taken, why }| {
+            changes.keys = keys.iter().skip(taken).copied().collect();
+            why
+        })
     }
 
     /// Offers the consumer the events in one page of the entries from `next` to `last`, and moves
     /// `next` past the entries that are done. Returns `true` if the consumer has accepted events,
-    /// and `false` if there were none to offer: the entries are gone, unwanted or skipped.
+    /// and `false` if there were none to offer: the entries are gone, unwanted, skipped or
+    /// `postponed`.
     async fn deliver_page(
         &self,
         group: &GroupId,
         next: &mut u64,
         last: u64,
+        postponed: &mut Option<Instant>,
     ) -> Result<bool, Failure> {
         let of_store = |error| failure(None, &storage(error));
         let keyspace = Keyspace::new(&*self.of.store, self.of.region);
@@ -234,7 +341,7 @@ impl Stream {
             self.report_lost(group, first - 1).await?;
         }
         *next = first;
-        let after = page.last().map_or(*next, |(seq, _)| seq + 1);
+        let mut after = page.last().map_or(*next, |(seq, _)| seq + 1);
         let mut events: Vec<Event> = Vec::new();
         for (_, entry) in page {
             let event = Event::of(*group, entry, |seq| log::read_entry(&keyspace, group, seq));
@@ -243,6 +350,15 @@ impl Stream {
         }
         for skipped in self.skipped(|event| event.group[..] == group.as_bytes()[..]) {
             events.retain(|event| place_of(event) != skipped);
+        }
+        let early = events.iter().find_map(|event| {
+            let wait = self.consumer.wait_for(event);
+            (!wait.is_zero()).then_some((event.header.seq, wait))
+        });
+        if let Some((seq, wait)) = early {
+            events.retain(|event| event.header.seq < seq);
+            after = seq;
+            *postponed = Some(Instant::now() + wait.max(POSTPONE_MIN));
         }
         if !events.is_empty()
             && let Err(NotTaken { taken, why }) = self.consumer.take(&events).await
@@ -274,7 +390,7 @@ impl Stream {
         let placement = self.of.view.placement();
         let hooks = placement.state().hooks.iter().flat_map(|all| &all.hooks);
         let events = hooks
-            .filter(|hook| hook.id == self.id)
+            .filter(|hook| hook.id == hook_of(self.id))
             .flat_map(|hook| &hook.skipped);
         events.filter(|event| is_wanted(event)).cloned().collect()
     }

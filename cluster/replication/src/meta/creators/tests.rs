@@ -460,6 +460,14 @@ fn only_owners_create_hooks_for_direct_chats_and_records() {
         })
     });
     assert_eq!(needs, [false, true, true]);
+    let needs = ["read", "unread", "block", "user"].map(|kind| {
+        needs_owner(&Hook {
+            kinds: vec![kind.to_owned()],
+            without_direct_chats: true,
+            ..Hook::default()
+        })
+    });
+    assert_eq!(needs, [false, false, true, true]);
 }
 
 fn set_provider(user: &'static str, issuer: &str) -> Op {

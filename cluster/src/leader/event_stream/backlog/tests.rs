@@ -24,6 +24,7 @@ fn news(index: u64, groups: &[(u8, u64)]) -> NewEntries {
         at: at(index),
         changes_heads: !groups.is_empty(),
         groups: groups.iter().map(one).collect(),
+        rows: Vec::new(),
     }
 }
 
@@ -56,6 +57,25 @@ fn a_position_waits_for_all_entries_before_it() {
     backlog.add(&news(15, &[]));
     assert_eq!(backlog.next_kept(), None);
     assert_eq!(backlog.status(), (0, 0));
+}
+
+#[test]
+fn a_postponed_group_holds_back_the_position_and_no_other_group() {
+    let (mut backlog, now) = (caught_up(), Instant::now());
+    let later = now + Duration::from_secs(600);
+    backlog.add(&news(11, &[(1, 5)]));
+    assert_eq!(backlog.next(now), Some((group(1), (5, 5))));
+    backlog.passed(group(1), 5);
+    backlog.postpone(group(1), later);
+    backlog.add(&news(12, &[(1, 6), (2, 1)]));
+    assert_eq!(backlog.next(now), Some((group(2), (1, 1))));
+    backlog.delivered(group(2), 2, now);
+    assert_eq!(backlog.next(now), None);
+    assert_eq!(backlog.wakes_at(), Some(later));
+    assert_eq!(backlog.next_kept(), None);
+    assert_eq!(backlog.next(later), Some((group(1), (5, 6))));
+    backlog.delivered(group(1), 7, later);
+    assert_eq!(backlog.next_kept(), Some(at(12)));
 }
 
 #[test]
