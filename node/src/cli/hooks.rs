@@ -13,6 +13,10 @@ const HOOKS: &[Column<HookStatus>] = &[
     ("hook", |row| table::text(&row.hook)),
     ("URL", |row| table::text(&row.url)),
     ("kinds", |row| table::text(&row.kinds)),
+    ("unread after (s)", |row| {
+        table::text(&row.unread_after_seconds)
+    }),
+    ("small group", |row| table::text(&row.small_group)),
     ("groups", |row| table::text(&row.groups)),
     ("direct chats", |row| table::text(&row.direct_chats)),
     ("made by", |row| table::text(&row.made_by)),
@@ -37,7 +41,8 @@ pub(super) enum Action {
     /// Send the events of groups to another system
     #[command(
         long_about = "Send the events of groups to another system: new messages, edits, \
-        recalls, changes of members and others. Each event is a CloudEvent in JSON. The events \
+        recalls, changes of members and others. Reads, reactions, blocks, changed users and \
+        unread messages need --kind. Each event is a CloudEvent in JSON. The events \
         of a group arrive in order, and at least once; a repetition has the same id. To an \
         https:// or http:// URL, each event is a signed call (Standard Webhooks); the command \
         prints the secret once. Answer 2xx within 10 seconds, otherwise the call is repeated; \

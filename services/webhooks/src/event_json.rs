@@ -4,6 +4,7 @@ use bytes::Bytes;
 use folkmoot_outgoing::cloud_event as wrap;
 use folkmoot_ports::events::{Event, shown_seq};
 use folkmoot_wire::entry::chosen_nick;
+use folkmoot_wire::hooks::OPTIONAL_KINDS;
 use folkmoot_wire::proto::{
     Attachment, Cipher, Content, CreateBody, EntryHeader, JoinBody, Kind, MuteBody, ProfileBody,
     RenameBody, Role, RoleBody, SlowBody,
@@ -11,6 +12,9 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{GroupId, ObjectId, UserId, app_data};
 use prost::Message;
 use serde_json::{Map, Value, json};
+
+/// The id of an event, and the event as JSON.
+pub(crate) type Outgoing = (String, Value);
 
 /// The kinds of entries that make events, and the types of these events. Programs read the names, so
 /// they never change.
@@ -42,7 +46,7 @@ pub fn event_name(kind: Kind) -> &'static str {
 
 /// All types of events, without `folkmoot.`.
 pub fn event_names() -> impl Iterator<Item = &'static str> {
-    NAMES.iter().map(|(_, name)| *name)
+    NAMES.iter().map(|(_, name)| *name).chain(OPTIONAL_KINDS)
 }
 
 /// Collects the fields of a JSON object, without those that are null, false, 0 or empty.
@@ -100,7 +104,7 @@ pub(crate) fn cloud_event(event: &Event) -> Value {
 
 /// Returns the id and the JSON of the event `lost`. It tells a hook that the group's events up to
 /// the seq `up_to` were deleted before the hook received them.
-pub(crate) fn lost_event(group: &GroupId, up_to: u64) -> (String, Value) {
+pub(crate) fn lost_event(group: &GroupId, up_to: u64) -> Outgoing {
     let id = format!("{group}-lost-{up_to}");
     let data = json!({ "group": group.to_string(), "up_to": up_to });
     let event = wrap(&id, "lost", data);
@@ -177,7 +181,7 @@ fn add_body(data: &mut Fields, header: &EntryHeader, body: Bytes) {
 
 /// Parses the application's data as a JSON object. That can fail, because an edge of an older
 /// version may have accepted any text.
-fn json_object(data: &str) -> Option<Map<String, Value>> {
+pub(crate) fn json_object(data: &str) -> Option<Map<String, Value>> {
     serde_json::from_str(data).ok()
 }
 

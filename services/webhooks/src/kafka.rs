@@ -8,15 +8,15 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
-use folkmoot_ports::events::{Event, NotTaken};
+use folkmoot_ports::events::NotTaken;
 use folkmoot_wire::{Code, Fault, GroupId};
 use serde_json::Value;
 use tokio::sync::Mutex;
 
+use crate::event_json::Outgoing;
 use crate::server::{Server, in_time, unavailable};
-use crate::subs::Subs;
 use crate::target::Target;
-use connection::{Connection, Outgoing};
+use connection::Connection;
 
 /// The port of a Kafka broker.
 pub(crate) const PORT: u16 = 9092;
@@ -24,7 +24,7 @@ pub(crate) const PORT: u16 = 9092;
 /// belong, and all nodes must soon agree about that.
 const PARTITIONS_LIFE: Duration = Duration::from_secs(10);
 /// The fields that an event loses if it is too large for the topic.
-const LARGE_FIELDS: [&str; 7] = [
+const LARGE_FIELDS: [&str; 10] = [
     "text",
     "data",
     "files",
@@ -32,6 +32,9 @@ const LARGE_FIELDS: [&str; 7] = [
     "mention_subs",
     "topic",
     "announcement",
+    "group_data",
+    "recipients",
+    "message",
 ];
 
 /// The producer for one Kafka topic.
@@ -194,15 +197,8 @@ impl Target for Kafka {
         self.write(group, vec![(id.to_owned(), event)]).await
     }
 
-    async fn send_all(&self, events: &[Event], subs: &Subs) -> Result<(), NotTaken> {
-        let Some(first) = events.first() else {
-            return Ok(());
-        };
-        let mut records = Vec::with_capacity(events.len());
-        for event in events {
-            records.push((event.id(), subs.cloud_event(event).await));
-        }
-        write_in_batches(records, |batch| self.write(&first.group, batch)).await
+    async fn send_all(&self, group: &GroupId, events: Vec<Outgoing>) -> Result<(), NotTaken> {
+        write_in_batches(events, |batch| self.write(group, batch)).await
     }
 }
 

@@ -3,12 +3,19 @@
 //! The meta shard has the list of hooks. Each node turns it into consumers of the event stream, which
 //! then gives them the events of the shards that this node leads.
 
+mod consumer;
 mod event_json;
+mod group;
 mod kafka;
 mod nats;
+mod reads;
+mod row_events;
+mod sender;
 mod server;
 mod subs;
 mod target;
+mod unread;
+mod wanted;
 mod webhook;
 
 use std::collections::BTreeMap;
@@ -20,15 +27,19 @@ use folkmoot_outgoing::{Caller, Networks, Reach, SigningKey};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::call_log::{CallLog, LastCalls};
 use folkmoot_ports::events::{ConsumerId, Consumers, check_hook};
-use folkmoot_wire::proto::{EntryHeader, Hook, Kind};
+use folkmoot_wire::hooks::{ROWS_BIT, UNREAD_BIT};
+use folkmoot_wire::proto::Hook;
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
 pub use event_json::{event_name, event_names};
 use kafka::Kafka;
 use nats::Nats;
+use sender::Sender;
 use server::Server;
 use subs::Subs;
-use target::{Logged, Target};
+use target::Target;
+use unread::Unread;
+use wanted::Wanted;
 use webhook::Webhook;
 
 /// How long a webhook may take for its answer.
@@ -102,7 +113,7 @@ impl Hooks {
             groups: groups.collect::<Result<_, Fault>>()?,
             ..Hook::default()
         };
-        self.consumer(&hook).map(|_| hook)
+        self.sender(&hook).map(|_| hook)
     }
 
     /// Keeps the event stream's consumers in step with the list of hooks. Runs until the future is
@@ -119,7 +130,9 @@ impl Hooks {
             known.retain(|id, _| {
                 let stays = hooks.iter().filter(is_on).any(|hook| hook.id == *id);
                 if !stays {
-                    self.consumers.remove(*id);
+                    for bit in [0, ROWS_BIT, UNREAD_BIT] {
+                        self.consumers.remove(*id | bit);
+                    }
                 }
                 stays
             });
@@ -132,8 +145,8 @@ impl Hooks {
                 if worked.is_some_and(|worked| worked || !works) {
                     continue;
                 }
-                match self.consumer(hook) {
-                    Ok(consumer) => self.consumers.add(hook.id, Arc::new(consumer)),
+                match self.sender(hook) {
+                    Ok(sender) => self.add_consumers(hook, Arc::new(sender)),
                     Err(fault) => {
                         self.calls.note(hook.id, now_ms, Some(&fault.detail));
                         tracing::error!(hook = hook.id, %fault, "this node cannot use the hook, so its events wait: remove the hook, or change the configuration of this node and restart it");
@@ -143,6 +156,22 @@ impl Hooks {
             let version = placement.state().version;
             self.cluster_port.placement_newer_than(version).await;
         }
+    }
+
+    /// Adds the consumers that the hook's kinds of events need.
+    fn add_consumers(&self, hook: &Hook, sender: Arc<Sender>) {
+        if !sender.wanted.rows.is_empty() {
+            let rows: Arc<Sender> = Arc::clone(&sender);
+            self.consumers.add(hook.id | ROWS_BIT, rows);
+        }
+        if let Some(seconds) = hook.unread_after() {
+            let unread = Unread {
+                hook: Arc::clone(&sender),
+                after_ms: u64::from(seconds) * 1_000,
+            };
+            self.consumers.add(hook.id | UNREAD_BIT, Arc::new(unread));
+        }
+        self.consumers.add(hook.id, sender);
     }
 
     /// The outcomes of this node's most recent deliveries to each hook.
@@ -156,11 +185,11 @@ impl Hooks {
     /// # Errors
     /// Why the other system has not taken it.
     pub async fn test(&self, hook: &Hook) -> Result<(), Fault> {
-        self.consumer(hook)?.test().await
+        self.sender(hook)?.test().await
     }
 
-    fn consumer(&self, hook: &Hook) -> Result<Logged, Fault> {
-        Ok(Logged {
+    fn sender(&self, hook: &Hook) -> Result<Sender, Fault> {
+        Ok(Sender {
             wanted: Wanted::of(hook),
             subs: Arc::clone(&self.subs),
             target: self.target(hook)?,
@@ -197,53 +226,3 @@ impl Hooks {
         )))
     }
 }
-
-/// The events that a hook selects.
-#[derive(Debug, Clone)]
-struct Wanted {
-    hook: ConsumerId,
-    /// The time from which the hook gets events, in milliseconds since 1970.
-    since_ms: u64,
-    /// The types of events that the hook wants; empty: all.
-    kinds: Vec<String>,
-    /// The groups that the hook wants. If empty, it wants all but the records (logs that only nodes
-    /// write, such as the audit log), and direct chats as `without_direct_chats` says.
-    groups: Vec<GroupId>,
-    without_direct_chats: bool,
-}
-
-impl Wanted {
-    fn of(hook: &Hook) -> Self {
-        let groups = hook.groups.iter();
-        Self {
-            hook: hook.id,
-            // The clocks of two nodes differ a little, and no event may be lost.
-            since_ms: hook.created_ms.saturating_sub(limits::CLOCK_OFF_MS),
-            kinds: hook.kinds.clone(),
-            groups: groups
-                .filter_map(|group| GroupId::from_slice(group).ok())
-                .collect(),
-            without_direct_chats: hook.without_direct_chats,
-        }
-    }
-
-    fn has_group(&self, group: &GroupId) -> bool {
-        if !self.groups.is_empty() {
-            return self.groups.contains(group) && *group != GroupId::held_copies(group.region());
-        }
-        // A hook gets the entries of a record only if it names the record.
-        let is_left_out = self.without_direct_chats && group.is_direct();
-        !(is_left_out || group.is_record())
-    }
-
-    /// Whether the hook wants an event for the entry with this header.
-    fn has(&self, group: &GroupId, header: &EntryHeader) -> bool {
-        let kind = event_name(header.kind());
-        let has_kind = self.kinds.is_empty() || self.kinds.iter().any(|wanted| wanted == kind);
-        let is_event = !header.only_forgets && header.kind() != Kind::Rekey;
-        has_kind && is_event && self.has_group(group)
-    }
-}
-
-#[cfg(test)]
-mod tests;

@@ -38,6 +38,8 @@ enum Known {
     Sub(String, Instant),
     /// The user's `sub` is missing or could not be read. The node reads it again from this time on.
     MissingUntil(Instant),
+    /// Like `MissingUntil`, after a read that did not wait. An event that may wait reads again.
+    NotAwaitedUntil(Instant),
 }
 
 /// Where the `sub` of users is stored.
@@ -87,12 +89,20 @@ impl Subs {
         json
     }
 
+    /// The `sub` of a user, without waiting for a first session that is about to store it.
+    pub(crate) async fn stored_sub(&self, user: UserId) -> Option<String> {
+        self.sub_of(user, 0).await
+    }
+
     async fn sub_of(&self, user: UserId, event_ms: u64) -> Option<String> {
         let known = self.known.lock().get(&user).cloned();
         let former = match known {
             Some(Known::Sub(sub, until)) if Instant::now() < until => return Some(sub),
             Some(Known::Sub(sub, _)) => Some(sub),
             Some(Known::MissingUntil(until)) if Instant::now() < until => return None,
+            Some(Known::NotAwaitedUntil(until)) if event_ms == 0 && Instant::now() < until => {
+                return None;
+            }
             _ => None,
         };
         let missing = |time| Known::MissingUntil(Instant::now() + time);
@@ -101,6 +111,10 @@ impl Subs {
             Ok(Some(sub)) => (
                 Some(sub.clone()),
                 Known::Sub(sub, Instant::now() + SUB_CACHED),
+            ),
+            Ok(None) if event_ms == 0 => (
+                None,
+                Known::NotAwaitedUntil(Instant::now() + NOT_STORED_FOR),
             ),
             Ok(None) => (None, missing(NOT_STORED_FOR)),
             Err(_) => (None, missing(UNREACHABLE_FOR)),

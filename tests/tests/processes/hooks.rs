@@ -1,5 +1,7 @@
 //! Hooks: other systems receive the events of groups, whatever happens to them and to the nodes.
 
+mod optional_kinds;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::net::TcpStream;
@@ -99,10 +101,11 @@ impl Receiver {
         let mut by_group: BTreeMap<String, Vec<Value>> = BTreeMap::new();
         for call in self.calls.lock().iter().filter(|call| call.path == path) {
             let id = call.event["id"].as_str().expect("an id").to_owned();
-            // The node may learn the `sub` of a user between two calls.
+            // The node may learn the `sub` of a user between two calls, and members may come and go.
             let mut event = call.event.clone();
             let data = event["data"].as_object_mut().expect("data");
             data.retain(|field, _| !field.ends_with("sub") && field != "mention_subs");
+            data.remove("recipients");
             if let Some(before) = by_id.insert(id, event.clone()) {
                 assert_eq!(before, event, "a repetition is equal");
                 continue;
@@ -244,6 +247,14 @@ fn wrong_hooks_are_refused_with_the_reason() {
         (
             &["https://example.org", "--group", "lounge"],
             "not the id of a group",
+        ),
+        (
+            &["https://example.org", "--unread-after-seconds=60"],
+            "with the kind `unread`",
+        ),
+        (
+            &["https://example.org", "--small-group=1000000"],
+            "between 1 and 2000",
         ),
     ] {
         let refused = node.ask(&[&["hook", "add"], args].concat());

@@ -11,9 +11,12 @@ use folkmoot_ops::api::connections::{
     AddedHook, EventToSkip, HookList, HookStatus, NewHook, RemovedHook, SkippedEvent, StuckDelivery,
 };
 use folkmoot_ports::PlacementPort;
+use folkmoot_replication::meta::check_hook_supported;
 use folkmoot_replication::meta::creators::{
     Credential, gets_direct_chats, named_groups, needs_owner,
 };
+use folkmoot_wire::hooks::UNREAD;
+use folkmoot_wire::limits::hooks::{SMALL_GROUP_MAX, UNREAD_AFTER_MAX};
 use folkmoot_wire::proto::{
     ChangeHook, ConsumerStatus, EventPlace, Hook, MetaState, SkipEvent, StuckEvent,
     meta_command::Op,
@@ -37,6 +40,8 @@ pub(super) async fn add(
         kinds,
         groups,
         direct_chats,
+        unread_after_seconds,
+        small_group,
     } = request;
     if direct_chats.is_some() && !groups.is_empty() {
         let detail = "direct_chats: is for a hook without groups";
@@ -45,9 +50,17 @@ pub(super) async fn add(
     let mut hook = admin.running.hooks.prepare(&url, kinds, &groups)?;
     hook.by = caller.as_creator(&admin.running);
     hook.without_direct_chats = groups.is_empty() && !direct_chats.unwrap_or(false);
+    hook.unread_after_seconds = setting(
+        "unread_after_seconds",
+        unread_after_seconds,
+        UNREAD_AFTER_MAX,
+    )?;
+    hook.small_group = setting("small_group", small_group, SMALL_GROUP_MAX)?;
+    check_kinds(&hook)?;
     check_may_manage(&caller, &hook)?;
     let direct_chats = gets_direct_chats(&hook);
     let cluster = &admin.running.node.cluster;
+    check_hook_supported(cluster.view.placement().state(), &hook)?;
     // Only HTTP requests are signed, so a stream needs no secret.
     let secret = hook.url.starts_with("http").then(|| hook.secret.clone());
     let added = cluster
@@ -62,13 +75,34 @@ pub(super) async fn add(
     }))
 }
 
+/// Checks the range of a setting. Returns 0, which selects the default, if it is missing.
+fn setting(name: &str, value: Option<u32>, max: u32) -> Result<u32, Fault> {
+    if value.is_some_and(|value| !(1..=max).contains(&value)) {
+        let detail = format!("{name}: must be between 1 and {max}");
+        return Err(Fault::new(Code::Invalid, detail));
+    }
+    Ok(value.unwrap_or(0))
+}
+
+/// Checks that the kinds of a hook fit its other settings.
+fn check_kinds(hook: &Hook) -> Result<(), Fault> {
+    let detail = if hook.unread_after_seconds > 0 && !hook.names(UNREAD) {
+        "unread_after_seconds: is for a hook with the kind `unread`"
+    } else if hook.gets_users() && !hook.groups.is_empty() {
+        "the kinds `block` and `user` belong to no group: add a hook without groups for them"
+    } else {
+        return Ok(());
+    };
+    Err(Fault::new(Code::Invalid, detail))
+}
+
 /// Checks that the caller may add, change, remove or test this hook. The rule is the same for all
 /// four.
 fn check_may_manage(caller: &Caller, hook: &Hook) -> Result<(), Fault> {
     if !needs_owner(hook) || caller.may(Right::ManageAccess) {
         return Ok(());
     }
-    let detail = "only an owner may add, change or remove a hook that gets direct chats or a record, such as the audit log";
+    let detail = "only an owner may add, change or remove a hook that gets direct chats, blocks, changed users or a record, such as the audit log";
     Err(Fault::new(Code::Forbidden, detail))
 }
 
@@ -240,6 +274,8 @@ pub(super) fn view(
         hook: hook.id,
         url: shown_url(caller, &hook.url),
         kinds: hook.kinds.clone(),
+        unread_after_seconds: hook.unread_after(),
+        small_group: hook.small_group_max(),
         made_by: creator_name(hook.by.as_ref()),
         groups: named_groups(hook).map(|group| group.to_string()).collect(),
         direct_chats: gets_direct_chats(hook),
@@ -262,8 +298,8 @@ pub(super) fn view(
 fn stuck_view(caller: &Caller, stuck: &StuckEvent) -> Option<StuckDelivery> {
     let event = stuck.event.as_ref()?;
     let group = GroupId::from_slice(&event.group).ok()?;
-    // The id of a direct chat tells who writes to whom.
-    if group.is_direct() && !caller.may(Right::ManageAccess) {
+    // The id of a direct chat tells who writes to whom, and a self group has a user's blocks.
+    if (group.is_direct() || group.self_user().is_some()) && !caller.may(Right::ManageAccess) {
         return None;
     }
     Some(StuckDelivery {

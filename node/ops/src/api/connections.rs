@@ -25,11 +25,12 @@ pub struct RecentRequests {
 pub struct NewHook {
     #[arg(value_name = None, help = "Address of the other system")]
     pub url: String,
-    /// Only events of these kinds. Empty: all kinds.
+    /// Only events of these kinds. Empty: all kinds except `read`, `reaction`, `block`, `user` and
+    /// `unread`.
     #[serde(default)]
     #[arg(long = "kind", value_name = "KIND")]
     #[arg(
-        help = "Only events of this kind, such as `message` or `joined`; can be repeated [default: all]"
+        help = "Only events of this kind, such as `message` or `joined`; can be repeated [default: all except `read`, `reaction`, `block`, `user` and `unread`]"
     )]
     pub kinds: Vec<String>,
     /// Only events of the groups with these ids. Empty: all groups.
@@ -42,6 +43,17 @@ pub struct NewHook {
     #[arg(value_parser = clap::builder::BoolishValueParser::new(), hide_possible_values = true)]
     #[arg(help = "Also the events of direct chats, which only an owner may ask for [default: no]")]
     pub direct_chats: Option<bool>,
+    /// How long a message is unread before the event `unread`: at most 7 days, by default 600 seconds.
+    #[arg(long, value_name = "SECONDS")]
+    #[arg(help = "How long a message is unread before the event `unread` [default: 600]")]
+    pub unread_after_seconds: Option<u32>,
+    /// Groups of up to this many members have `recipients`, and the events `read`, `reaction` and
+    /// `unread`: at most 2,000, by default 100.
+    #[arg(long, value_name = "MEMBERS")]
+    #[arg(
+        help = "Groups of up to this many members have recipients, and the events `read`, `reaction` and `unread` [default: 100]"
+    )]
+    pub small_group: Option<u32>,
 }
 
 /// A hook that was just added.
@@ -91,8 +103,15 @@ pub struct HookStatus {
     pub hook: u32,
     /// The URL, without secrets. Only callers who may add hooks see its path.
     pub url: String,
-    /// The kinds of events that the hook gets. Empty: all.
+    /// The kinds of events that the hook gets. Empty: all that need not be named.
     pub kinds: Vec<String>,
+    /// How long a message is unread before the event `unread`. Null: the hook lacks that kind.
+    #[schema(required)]
+    pub unread_after_seconds: Option<u32>,
+    /// Groups of up to this many members have `recipients`, and the events `read`, `reaction` and
+    /// `unread`.
+    #[serde(default)]
+    pub small_group: u32,
     /// The hook's creator: the id of a person, or `key:NAME`.
     #[schema(required)]
     pub made_by: Option<String>,

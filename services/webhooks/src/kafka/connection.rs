@@ -29,12 +29,12 @@ use rskafka::protocol::record::{
 };
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, RootCertStore};
-use serde_json::Value;
 use tokio::io::{AsyncRead, AsyncWrite, BufStream};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep_until, timeout_at};
 use tokio_rustls::TlsConnector;
 
+use crate::event_json::Outgoing;
 use crate::server::{ANSWER_WAIT, Login, Mechanism, Server, unavailable};
 
 /// Brokers and load balancers close an idle connection, so one that was idle this long is replaced.
@@ -47,9 +47,6 @@ const ANSWER_MAX: usize = 16 * 1024 * 1024;
 const ALL_REPLICAS: Int16 = Int16(-1);
 /// How long a broker may wait for the in-sync replicas, in milliseconds.
 const REPLICAS_WAIT_MS: Int32 = Int32(30_000);
-
-/// The id of an event, and the event as JSON.
-pub(super) type Outgoing = (String, Value);
 
 /// TCP, with or without TLS.
 trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}

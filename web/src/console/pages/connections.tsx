@@ -27,7 +27,9 @@ function stateOfHook(hook: Connections["hooks"][number]) {
 }
 
 async function addHook(form: FormData) {
-  const { secret } = await change<AddedHook>("/hooks", { url: textOf(form, "url"), kinds: itemsOf(textOf(form, "kinds")) } satisfies NewHook);
+  const minutes = textOf(form, "unread_after");
+  const hook: NewHook = { url: textOf(form, "url"), kinds: itemsOf(textOf(form, "kinds")), unread_after_seconds: minutes === "" ? null : Number(minutes) * 60 };
+  const { secret } = await change<AddedHook>("/hooks", hook);
   return secret === null ? words.hookAdded : <><p>{words.hookSecret} {t.shownOnce}</p><Copyable value={secret} /></>;
 }
 
@@ -37,6 +39,7 @@ function Hooks({ hooks }: Pick<Connections, "hooks">) {
     <FormButton label={words.addHook} title={words.addHook} submit={addHook}>
       <Field label={t.address} name="url" type="url" placeholder="https://" required />
       <Field label={words.kinds} help={words.kindsHelp} name="kinds" />
+      <Field label={words.unreadAfter} help={words.unreadAfterHelp} name="unread_after" type="number" min={1} max={10_080} />
     </FormButton>
   );
   const buttons = ({ hook, url }: Connections["hooks"][number]) => (

@@ -121,7 +121,12 @@ export const connections = {
   noHooks: text("No hooks.", "没有钩子。"),
   addHook: text("Add a hook", "添加钩子"),
   kinds: text("Kinds of events", "事件类型"),
-  kindsHelp: text("Separate them with commas. Empty: all.", "用逗号分隔，留空表示全部。"),
+  kindsHelp: text(
+    "Separate them with commas. Empty: all except read, reaction, block, user and unread. Only owners can choose block and user.",
+    "用逗号分隔。留空表示除 read、reaction、block、user 和 unread 之外的全部类型。只有所有者可以选择 block 和 user。",
+  ),
+  unreadAfter: text("Minutes until the event unread", "触发 unread 事件前的分钟数"),
+  unreadAfterHelp: text("Only with the kind unread. Empty: 10.", "仅适用于 unread 类型，留空表示 10 分钟。"),
   hookAdded: text("The hook gets events from now on.", "该钩子从现在起接收事件。"),
   hookSecret: text("This secret signs the calls of the hook.", "此密钥用于为钩子的调用签名。"),
   removeHook: text("Remove this hook?", "移除此钩子？"),

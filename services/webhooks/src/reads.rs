@@ -1,0 +1,81 @@
+//! Reads the rows and messages that events are made of.
+
+use bytes::Bytes;
+use folkmoot_ports::ClusterPort;
+use folkmoot_ports::events::Event;
+use folkmoot_wire::proto::{GetMessages, Kind, Row};
+use folkmoot_wire::row::{RowKey, RowKind, RowValue};
+use folkmoot_wire::{Code, Fault, GroupId, limits};
+
+/// Treats a group that does not exist like an empty one, because no retry can help.
+pub(crate) fn or_empty<T: Default>(read: Result<T, Fault>) -> Result<T, Fault> {
+    match read {
+        Err(fault) if fault.code == Code::NotFound => Ok(T::default()),
+        read => read,
+    }
+}
+
+/// The content of a row at its home. A missing row has the default content.
+pub(crate) async fn row<V: RowValue + Default>(
+    cluster_port: &dyn ClusterPort,
+    group: GroupId,
+    key: RowKey,
+) -> Result<V, Fault> {
+    let found = or_empty(cluster_port.row_at_home(group, key).await)?;
+    Ok(found.and_then(Row::content).unwrap_or_default())
+}
+
+/// Reads all rows of one kind, and collects what `pick` returns for them.
+pub(crate) async fn rows<T>(
+    cluster_port: &dyn ClusterPort,
+    group: GroupId,
+    kind: RowKind,
+    pick: impl Fn(Row) -> Option<T>,
+) -> Result<Vec<T>, Fault> {
+    let (mut picked, mut after) = (Vec::new(), Bytes::new());
+    loop {
+        let page = cluster_port.rows(group, Some(kind), after, limits::PAGE_ROWS);
+        let (page, next) = or_empty(page.await)?;
+        picked.extend(page.into_iter().filter_map(&pick));
+        if next.is_empty() {
+            return Ok(picked);
+        }
+        after = next;
+        // A long history must not keep a thread for itself.
+        tokio::task::yield_now().await;
+    }
+}
+
+/// The message `seq` with its latest text. `None` if it was recalled or has expired.
+pub(crate) async fn message(
+    cluster_port: &dyn ClusterPort,
+    group: GroupId,
+    seq: u64,
+) -> Result<Option<Event>, Fault> {
+    let wanted = GetMessages {
+        group: group.to_bytes(),
+        seqs: vec![seq],
+        ..GetMessages::default()
+    };
+    let mut found = or_empty(cluster_port.messages(group, wanted, 0).await)?;
+    let Some(entry) = found.entries.pop().filter(|entry| !entry.is_erased()) else {
+        return Ok(None);
+    };
+    let Ok(header) = entry.decode_header() else {
+        return Ok(None);
+    };
+    let mut message = Event {
+        group,
+        header,
+        body: entry.body,
+    };
+    if let Some(change) = found.changes.pop() {
+        if change.kind() == Kind::Recall {
+            return Ok(None);
+        }
+        message.replace_body(change.body);
+        // The header of a streamed message says for ever that it is being written.
+        message.header.streaming = 0;
+    }
+    Ok(Some(message))
+}
