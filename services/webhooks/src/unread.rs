@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use folkmoot_actions::access::{Credential, judge, with_mark};
 use folkmoot_outgoing::cloud_event as wrap;
 use folkmoot_ports::LogRange;
 use folkmoot_ports::events::{Consumer, Event, NotTaken, shown_seq};
@@ -71,6 +72,7 @@ impl Reader<'_> {
         if seq <= self.read
             || has_expired
             || !concerns(self.member, header)
+            // This covers the messages from before the mute, also after it has ended.
             || header.hlc_ms() < self.own.muted_until_ms
             || is_hidden(&self.own.hidden, seq)
         {
@@ -117,11 +119,15 @@ impl Reader<'_> {
         Ok(false)
     }
 
-    /// The event for `message`, unless the user has read everything meanwhile.
+    /// The event for `message`, unless the user has no access or has read everything meanwhile.
     async fn event(&self, group: &Group, message: &Event) -> Result<Option<Outgoing>, Fault> {
         let (cluster_port, id, user) = (&*self.hook.cluster_port, self.group, self.member.user);
         let person: PersonValue =
             reads::row(cluster_port, user.self_group(), RowKey::Person).await?;
+        let person = with_mark(cluster_port.placement().state(), user, person);
+        if judge(Credential::Standing, &person, cluster_port.wall_ms()).is_err() {
+            return Ok(None);
+        }
         let state = cluster_port.read_states(user, &[id]).await.pop().flatten();
         let state = state.ok_or_else(|| Fault::from(Code::Unavailable))?;
         let count = state
@@ -139,7 +145,6 @@ impl Reader<'_> {
             "user": user.to_string(),
             "sub": (!person.sub.is_empty()).then_some(&person.sub),
             "user_name": person.name,
-            "disabled": person.disabled,
             "unread": count,
             "message": shown,
         });

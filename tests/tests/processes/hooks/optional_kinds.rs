@@ -8,9 +8,9 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use super::super::api::App;
-use super::super::node::{Node, until};
+use super::super::node::{Cluster, Node, until};
 use super::super::people::{connect, runtime};
-use super::{LOCAL, Receiver, add, hooks};
+use super::{LOCAL, Receiver, add, hooks, leader};
 
 const FLAGS: [&str; 3] = [LOCAL, "--shards=1", "--link-previews=off"];
 const SCOPES: &str = "users,groups,messages,moderation";
@@ -169,8 +169,11 @@ fn an_unread_message_makes_one_event_for_each_person_who_waits_for_it_also_after
 
     let runtime = runtime();
     let shop = App::new(&node, "shop", SCOPES);
-    let group = runtime.block_on(listing(&shop, &["ann", "bob", "cid", "dan", "eve"]));
+    let subs = ["ann", "bob", "cid", "dan", "eve", "fay"];
+    let group = runtime.block_on(listing(&shop, &subs));
     runtime.block_on(async {
+        let fay = format!("/v1/users/{}", shop.user("fay", "FAY").await);
+        assert_eq!(shop.patch(&fay, json!({ "disabled": true })).await.0, 200);
         let cid = connect(&node, "cid", Carrier::Quic).await.group(group);
         cid.mute_for(Duration::from_secs(3_600))
             .await
@@ -209,4 +212,38 @@ fn an_unread_message_makes_one_event_for_each_person_who_waits_for_it_also_after
     let expected = [r#""bob" "four""#, r#""bob" "one""#, r#""eve" "three""#];
     assert_eq!(Vec::from_iter(heard), expected);
     assert!(received(&receiver, "/slow", "unread").is_empty());
+}
+
+#[test]
+fn the_next_leader_reports_an_unread_message_under_the_same_id() {
+    let mut cluster = Cluster::start(&["eu"; 3], &FLAGS);
+    let (receiver, at) = Receiver::start();
+    let (node, url) = (&cluster.nodes[0], format!("{at}{PATH}"));
+    add_when_supported(node, &[&url, "--kind=unread", "--unread-after-seconds=1"]);
+    let runtime = runtime();
+    let shop = App::new(node, "shop", SCOPES);
+    let group = runtime.block_on(listing(&shop, &["ann", "bob"]));
+    runtime.block_on(ann_says(&shop, group, "one"));
+    runtime.block_on(ann_says(&shop, group, "two"));
+    // The receiver refuses the event, so it is still due when the leader dies.
+    event_with(&receiver, "unread", "sub", &json!("bob"));
+    let killed = until("a leader", || leader(node, &group.to_string()));
+    let shop = shop.at(&cluster.nodes[(killed + 1) % 3]);
+    cluster.nodes[killed].kill();
+    let refused = receiver.calls.lock().len();
+    receiver.repaired.lock().insert(PATH.to_owned());
+    until("the event from the next leader", || {
+        (receiver.calls.lock().len() > refused).then_some(())
+    });
+
+    // Events of a group come in order, so a later one proves that "two" has made none.
+    runtime.block_on(async {
+        let path = format!("/v1/groups/{group}/messages?as=sub:bob");
+        let (status, posted) = shop.post(&path, json!({ "text": "Sorry" })).await;
+        assert_eq!(status, 201, "{posted}");
+    });
+    event_with(&receiver, "unread", "sub", &json!("ann"));
+    let events = receiver.calls.lock().clone();
+    let ids: BTreeSet<&String> = events.iter().map(|call| &call.signature.0).collect();
+    assert_eq!(ids.len(), 2, "{ids:?}");
 }
