@@ -1,5 +1,6 @@
 //! Reads groups, either from this node's store or from the group's home region.
 
+mod activity;
 pub(crate) mod archive;
 pub(crate) mod archived_entries;
 pub mod authority_lease;

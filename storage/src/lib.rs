@@ -7,6 +7,7 @@
 //! ([`StoreError::Failed`]): nobody knows what is on the disk after a failed fsync, so the
 //! store could otherwise acknowledge writes that are lost.
 
+mod activity;
 pub mod archive;
 mod batch;
 mod commit;
@@ -32,6 +33,7 @@ pub mod value;
 mod write_back;
 mod write_hook;
 
+pub use activity::activities;
 pub use batch::{Batch, Op};
 #[cfg(any(test, feature = "testing"))]
 pub use commit::TaskCommit;

@@ -96,13 +96,25 @@ impl proto::EntryHeader {
     #[must_use]
     pub fn time_ms(&self) -> u64 {
         match self.said_ms {
-            0 => Hlc::from_u64(self.hlc).millis(),
+            0 => self.stored_ms(),
             said_ms => said_ms,
         }
+    }
+
+    /// The time of the entry's timestamp, in milliseconds since 1970. It never falls along a log.
+    #[must_use]
+    pub fn stored_ms(&self) -> u64 {
+        Hlc::from_u64(self.hlc).millis()
     }
 }
 
 impl proto::Head {
+    /// The time of the last entry's timestamp, in milliseconds since 1970.
+    #[must_use]
+    pub fn time_ms(&self) -> u64 {
+        Hlc::from_u64(self.hlc).millis()
+    }
+
     /// The last entry before this replica of the log: the group's floor, the end of its archive, or
     /// the start of a partial replica. `None` if the replica begins with the first entry.
     #[must_use]

@@ -2,6 +2,7 @@
 //! says what happens beyond it. Names and short texts are limited in [characters](crate::text).
 
 pub mod calls;
+pub mod conversations;
 pub mod erasure;
 pub mod faces;
 pub mod keys;

@@ -93,6 +93,13 @@ pub fn is_in_timeline(header: &EntryHeader) -> bool {
     !changes_another && !is_hidden && (header.thread == 0 || header.also_in_group)
 }
 
+/// Whether a list of conversations can show an entry as the last message. It can show a reply too,
+/// if that counts as unread in the group and not only in its thread.
+#[must_use]
+pub fn can_be_last_message(header: &EntryHeader) -> bool {
+    matches!(header.kind(), Kind::Message | Kind::Action | Kind::Notice) && !header.in_thread
+}
+
 /// Whether a reader of the timeline can skip an entry. Of a message's edits, the reader needs only
 /// the latest, which it can request, and those whose files or mentions outlast the next edit.
 #[must_use]

@@ -8,6 +8,7 @@ pub mod blocks;
 pub mod cases;
 pub mod commands;
 pub mod consent;
+pub mod conversations;
 mod entrance;
 pub mod erasure;
 pub mod evidence;

@@ -6,7 +6,9 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_storage::{ReadersOf, Sorted};
 use folkmoot_wire::page::LogPage;
-use folkmoot_wire::proto::{GetMessages, Head, MemberPage, Messages, Row, Threads};
+use folkmoot_wire::proto::{
+    Activity, ActivityQuery, GetMessages, Head, MemberPage, Messages, Row, Threads,
+};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, GroupId, UserId, limits};
 
@@ -157,6 +159,18 @@ pub trait ReadPort: Send + Sync + 'static {
     /// edits have added.
     async fn inboxes(&self, user: UserId, groups: &[GroupId]) -> Vec<Option<ReadState>> {
         self.read_states(user, groups).await
+    }
+
+    /// The newest message of each group that `query` selects, in the order of `groups`. The query's
+    /// limit may apply to each part of the groups separately. `None`: no node that has the group
+    /// can tell, which is also the default.
+    async fn activities(
+        &self,
+        _user: UserId,
+        groups: &[GroupId],
+        _query: &ActivityQuery,
+    ) -> Vec<Option<Activity>> {
+        vec![None; groups.len()]
     }
 
     /// Reads one row.

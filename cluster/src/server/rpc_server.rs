@@ -527,7 +527,7 @@ impl RpcServer {
     }
 
     /// Answers with the head, the read cursor and the mentions of one user in each of several
-    /// groups.
+    /// groups, or with their newest messages.
     fn standings(&self, fetch: &FetchStandings) -> Reply {
         if fetch.groups.len() > crate::cluster_port::read_states::at_once(fetch.inbox) {
             return Err(Code::TooLarge.into());
@@ -541,6 +541,18 @@ impl RpcServer {
             .collect::<Result<_, _>>()
             .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
         let mut standings = Vec::with_capacity(groups.len());
+        if let Some(query) = &fetch.activity {
+            let read = self.shared.reads.activities(&shard, user, &groups, query)?;
+            let keeps = self.shared.local_replicas.kept(shard.id);
+            for (group, activity) in groups.iter().zip(read) {
+                standings.push(Standing {
+                    moved: self.shared.reads.moved(&shard, group, keeps)?.is_some(),
+                    activity: Some(activity),
+                    ..Standing::default()
+                });
+            }
+            return Ok(node_reply::Reply::Standings(Standings { standings }));
+        }
         let read = self
             .shared
             .reads
@@ -565,6 +577,7 @@ impl RpcServer {
                     mentions: read.mentions,
                     recalls: has_runs.then_some(read.recalls),
                     inbox: read.inbox.map(|inbox| *inbox),
+                    activity: None,
                 },
             });
         }

@@ -376,7 +376,7 @@ impl Api {
 
     /// Pairs the entries with their `changes`. Leaves out expired messages, and the edit and recall
     /// entries themselves, because edits contain former texts.
-    fn visible(
+    pub(crate) fn visible(
         &self,
         entries: &[SealedEntry],
         mut changes: BTreeMap<u64, SealedEntry>,
@@ -398,7 +398,7 @@ impl Api {
         visible.collect()
     }
 
-    async fn describe_entries(&self, entries: &[Visible]) -> Vec<Entry> {
+    pub(crate) async fn describe_entries(&self, entries: &[Visible]) -> Vec<Entry> {
         let users = entries.iter().flat_map(|Visible { header, .. }| {
             [&header.sender, &header.subject]
                 .into_iter()

@@ -9,6 +9,7 @@ mod arguments;
 mod attempt;
 mod bots;
 mod commands;
+mod conversations;
 mod document;
 mod entries;
 mod erasure;
@@ -222,6 +223,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
         .merge(files::picture_routes());
     let reads = entries::routes()
         .merge(reactions::routes())
+        .merge(conversations::routes())
         .merge(unread::routes())
         .merge(signals::read_routes())
         .merge(files::read_routes());

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, State};
 use bytes::Bytes;
+use folkmoot_actions::conversations::Audience;
 use folkmoot_ports::GroupsWanted;
 use folkmoot_wire::proto::{GroupValue, Row, ScannedGroups, row};
 use folkmoot_wire::row::{RowKey, RowKind};
@@ -186,10 +187,8 @@ impl Api {
             .cluster_port
             .rows(user.self_group(), Some(RowKind::Listed), after, limit);
         let (rows, next) = rows.await?;
-        let is_shown = |group: &GroupId| {
-            group.is_group() || (group.is_direct() && application.has(Scope::Direct))
-        };
-        let groups = rows.into_iter().filter_map(listed_group).filter(is_shown);
+        let groups = rows.into_iter().filter_map(listed_group);
+        let groups = groups.filter(|group| application.shows(group));
         Ok((groups.collect(), next))
     }
 

@@ -34,6 +34,7 @@ fn types_in_the_document_have_different_names() {
     let sources = [
         include_str!("answer.rs"),
         include_str!("bots.rs"),
+        include_str!("conversations.rs"),
         include_str!("entries.rs"),
         include_str!("erasure.rs"),
         include_str!("files.rs"),

@@ -4,11 +4,10 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, State};
-use folkmoot_ports::ReadState;
-use folkmoot_wire::proto::row;
-use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Fault, GroupId, UserId};
-use futures_util::stream::{self, StreamExt, TryStreamExt};
+use folkmoot_actions::conversations::unread_counts;
+use folkmoot_wire::proto::UnreadCount;
+use folkmoot_wire::row::RowKind;
+use folkmoot_wire::{GroupId, UserId};
 use serde::Serialize;
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
@@ -16,9 +15,6 @@ use utoipa_axum::routes;
 
 use crate::arguments::{PageQuery, Params, Place, next_page, rows_after};
 use crate::{Api, Application, Failure, Scope};
-
-/// Number of the user's rows that are read at the same time.
-const AT_ONCE: usize = 16;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new().routes(routes!(count_unread))
@@ -74,44 +70,43 @@ async fn count_unread(
     let (groups, next) = api
         .groups_of(&application, user, after, query.limit()?)
         .await?;
-    let states = api.cluster_port.inboxes(user, &groups).await;
-    let (mut counts, mut unknown) = (Vec::new(), Vec::new());
-    for (group, state) in groups.into_iter().zip(states) {
-        match state.filter(|state| state.head.is_some()) {
-            Some(state) => counts.push(api.unread_in(group, user, state)),
-            None => unknown.push(group.to_string()),
-        }
-    }
-    let mut groups: Vec<_> = stream::iter(counts).buffered(AT_ONCE).try_collect().await?;
+    let (counts, unknown) = api.unread_in(user, &groups).await;
+    let describe = |(group, count, threads): (GroupId, UnreadCount, u64)| UnreadGroup {
+        id: group.to_string(),
+        direct: group.is_direct(),
+        unread: count.unread,
+        mentions: count.mentions,
+        mentions_of_all: count.at_all,
+        threads,
+    };
+    let mut groups: Vec<_> = counts.into_iter().map(describe).collect();
     groups.retain(|group| group.unread > 0 || group.threads > 0);
     Ok(Json(UnreadList {
         groups,
-        unknown,
+        unknown: unknown.iter().map(GroupId::to_string).collect(),
         next: next_page(&next),
     }))
 }
 
 impl Api {
-    async fn unread_in(
+    /// Returns each group with its counts and its number of unread threads, and separately the
+    /// groups that cannot be reached.
+    pub(crate) async fn unread_in(
         &self,
-        group: GroupId,
         user: UserId,
-        state: ReadState,
-    ) -> Result<UnreadGroup, Fault> {
-        let mut unread = state.unread();
-        if unread > 0 {
-            let own = self.cluster_port.row(user.self_group(), RowKey::Own(group));
-            if let Some(row::Value::Own(own)) = own.await?.and_then(|row| row.value) {
-                unread = unread.saturating_sub(state.unread_among(&own.hidden));
+        groups: &[GroupId],
+    ) -> (Vec<(GroupId, UnreadCount, u64)>, Vec<GroupId>) {
+        let states = self.cluster_port.inboxes(user, groups).await;
+        let (mut known, mut unknown) = (Vec::new(), Vec::new());
+        for (group, state) in groups.iter().zip(states) {
+            match state.filter(|state| state.head.is_some()) {
+                Some(state) => known.push((*group, state)),
+                None => unknown.push(*group),
             }
         }
-        Ok(UnreadGroup {
-            id: group.to_string(),
-            direct: group.is_direct(),
-            unread,
-            mentions: state.mentions.min(unread),
-            mentions_of_all: state.unread_at_all().min(unread),
-            threads: state.unread_threads().count() as u64,
-        })
+        let counts = unread_counts(&*self.cluster_port, user, &mut known).await;
+        let counts = (known.into_iter().zip(counts))
+            .map(|((group, state), count)| (group, count, state.unread_threads().count() as u64));
+        (counts.collect(), unknown)
     }
 }

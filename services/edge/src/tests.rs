@@ -24,6 +24,7 @@ mod meetings;
 mod members;
 mod merged_pushes;
 mod new_people;
+mod newest_first;
 mod notes;
 mod opening;
 mod own;

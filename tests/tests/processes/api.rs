@@ -5,6 +5,7 @@ mod conversation;
 mod examples;
 mod files;
 mod groups;
+mod inbox;
 mod lists;
 mod streamed;
 mod users;

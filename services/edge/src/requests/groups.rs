@@ -8,19 +8,21 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_actions::blocks::hide_mentions;
-use folkmoot_ports::{HeadCounters, ReadState};
-use folkmoot_wire::proto::{
-    GetUnread, GroupInfo, GroupSummary, Groups, HiddenRange, ListGroups, ListedValue, Row,
-    ThreadState, Unread, UnreadCount, row, server_frame,
+use folkmoot_actions::conversations::{
+    self, Audience, Conversations, hidden_in_groups, missing_groups, unread_counts,
 };
-use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_ports::{Counts, HeadCounters, ReadState};
+use folkmoot_wire::proto::{
+    GetUnread, GroupFilter, GroupInfo, GroupSummary, Groups, HiddenRange, ListGroups, ListedValue,
+    ThreadState, Unread, row, server_frame,
+};
+use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, hiding, limits};
 use tokio::time::{sleep, timeout};
 
 use super::arguments::{check_count, group_id, invalid};
 use super::changed_since::Token;
 use super::last_messages::{add_last_messages, drop_entries_beyond_page};
-use super::private::hidden_in_groups;
 use crate::session::Session;
 
 /// Maximum number of groups in one reply, so that their heads and names fit into a frame.
@@ -76,20 +78,7 @@ async fn list_page(
     after: Bytes,
     limit: u32,
 ) -> Result<(Vec<(GroupId, ListedValue)>, Bytes), Fault> {
-    let own = session.user.self_group();
-    let cluster_port = &session.core.cluster_port;
-    let page = cluster_port.rows(own, Some(RowKind::Listed), after, limit);
-    let (rows, next) = match page.await {
-        Ok(page) => page,
-        // A new user's self group is created shortly after the user.
-        Err(fault) if fault.code == Code::NotFound => return Ok((Vec::new(), Bytes::new())),
-        Err(fault) => return Err(fault),
-    };
-    let listed = |row: Row| match (RowKey::from_slice(&row.key), row.value) {
-        (Ok(RowKey::Listed(group)), Some(row::Value::Listed(value))) => Some((group, value)),
-        _ => None,
-    };
-    Ok((rows.into_iter().filter_map(listed).collect(), next))
+    conversations::list_page(&*session.core.cluster_port, session.user, after, limit).await
 }
 
 /// Reads these groups' rows in the user's list of groups. Groups without a row are left out.
@@ -181,7 +170,7 @@ async fn correct_counts(session: &Session, groups: &mut [ListedGroup]) {
         .iter()
         .filter(|one| one.standing.unread() > 0 || has_edits(&one.standing));
     let unread: Vec<GroupId> = unread.map(|one| one.group).collect();
-    let hidden = hidden_in_groups(session, &unread).await;
+    let hidden = hidden_in_groups(&*session.core.cluster_port, session.user, &unread).await;
     for one in groups {
         one.deleted = deleted(&hidden, &one.group, &one.standing);
         if let (Some(inbox), Some(hidden)) = (&mut one.standing.inbox, hidden.get(&one.group)) {
@@ -353,6 +342,7 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         next,
         whole,
         withheld,
+        ..Groups::default()
     })
 }
 
@@ -474,12 +464,41 @@ fn page_after(page: &[u8]) -> Result<Bytes, Fault> {
         .map_err(|_| invalid("page: use the token of the previous reply"))
 }
 
+impl Audience for Session {
+    fn shows(&self, group: &GroupId) -> bool {
+        self.recipient.outbound.shows(group)
+    }
+
+    fn with_newest_cursor(&self, group: &GroupId, state: ReadState<Counts>) -> ReadState<Counts> {
+        newest(self, group, state)
+    }
+}
+
+fn matching<'a>(session: &'a Session, filter: Option<&GroupFilter>) -> Conversations<'a> {
+    Conversations {
+        cluster_port: &*session.core.cluster_port,
+        user: session.user,
+        audience: session,
+        filter: filter.cloned().unwrap_or_default(),
+    }
+}
+
 /// The unread counts of up to [`limits::UNREAD_GROUPS`] groups. The count of a group is the
 /// running count at its head minus the one at the user's cursor, without what is deleted.
 pub(super) async fn get_unread(
     session: &Session,
     request: &GetUnread,
 ) -> Result<server_frame::Body, Fault> {
+    if request.total {
+        let list = matching(session, request.filter.as_ref());
+        return Ok(server_frame::Body::Unread(Unread {
+            total: Some(list.unread_total().await?),
+            ..Unread::default()
+        }));
+    }
+    if request.filter.is_some() {
+        return Err(invalid("filter: requires `total`"));
+    }
     let mut after = page_after(&request.page)?;
     let (mut groups, mut next) = (Vec::new(), Bytes::new());
     while groups.len() < limits::UNREAD_GROUPS {
@@ -516,30 +535,9 @@ pub(super) async fn get_unread(
             Some(_) => {}
         }
     }
-    let states = with_unread
-        .iter_mut()
-        .map(|(group, state)| (*group, state))
-        .collect();
-    Box::pin(hide_mentions(
-        &*session.core.cluster_port,
-        session.user,
-        states,
-    ))
-    .await;
-    let groups: Vec<GroupId> = with_unread.iter().map(|(group, _)| *group).collect();
-    let hidden = hidden_in_groups(session, &groups).await;
-    for (group, known) in with_unread {
-        let deleted = deleted(&hidden, &group, &known);
-        let count = known.unread().saturating_sub(deleted);
-        if count > 0 {
-            unread.groups.push(UnreadCount {
-                group: group.to_bytes(),
-                unread: count,
-                at_all: known.unread_at_all().min(count),
-                mentions: known.mentions.min(count),
-            });
-        }
-    }
+    let cluster_port = &*session.core.cluster_port;
+    unread.groups = unread_counts(cluster_port, session.user, &mut with_unread).await;
+    unread.groups.retain(|count| count.unread > 0);
     Ok(server_frame::Body::Unread(unread))
 }
 
@@ -547,14 +545,20 @@ pub(super) async fn list_groups(
     session: &Session,
     request: &ListGroups,
 ) -> Result<server_frame::Body, Fault> {
+    let limit = match request.limit as usize {
+        0 => PAGE_GROUPS,
+        limit => limit.min(PAGE_GROUPS),
+    } as u32;
+    if request.newest_first {
+        let page = Box::pin(newest_first(session, request, limit)).await?;
+        return Ok(server_frame::Body::Groups(page));
+    }
+    if request.filter.is_some() {
+        return Err(invalid("filter: requires `newest_first`"));
+    }
     let (groups, mut next) = match request.groups.is_empty() {
         true => {
-            let after = page_after(&request.page)?;
-            let limit = match request.limit as usize {
-                0 => PAGE_GROUPS,
-                limit => limit.min(PAGE_GROUPS),
-            };
-            let (groups, more) = list_page(session, after, limit as u32).await?;
+            let (groups, more) = list_page(session, page_after(&request.page)?, limit).await?;
             let next = match groups.last() {
                 Some((last, _)) if !more.is_empty() => last.to_bytes(),
                 _ => Bytes::new(),
@@ -563,38 +567,71 @@ pub(super) async fn list_groups(
         }
         false => (named_groups(session, &request.groups).await?, Bytes::new()),
     };
-    let listed = groups
+    let listed: Vec<_> = groups
         .into_iter()
         .filter(|(_, value)| value.listed)
         .collect();
+    let count = listed.len();
+    let groups = summaries(session, request, listed).await;
+    if let Some(last) = groups.last().filter(|_| groups.len() < count) {
+        next = last.group.clone();
+    }
+    Ok(server_frame::Body::Groups(Groups {
+        groups,
+        next,
+        ..Groups::default()
+    }))
+}
+
+/// A page of the list that is sorted by the newest message.
+async fn newest_first(
+    session: &Session,
+    request: &ListGroups,
+    limit: u32,
+) -> Result<Groups, Fault> {
+    if !request.groups.is_empty() {
+        return Err(invalid("groups: not together with `newest_first`"));
+    }
+    let list = matching(session, request.filter.as_ref());
+    let page = list.page(&request.page, limit).await?;
+    let listed: Vec<_> = (page.conversations.iter())
+        .map(|one| (one.group, one.listed.clone()))
+        .collect();
+    let groups = summaries(session, request, listed).await;
+    Ok(Groups {
+        next: page.next(groups.len()),
+        groups,
+        newest_first: true,
+        missing: missing_groups(list.cluster_port, &page.missing).map(Box::new),
+        ..Groups::default()
+    })
+}
+
+/// The rows of as many of the `listed` groups as fit into a frame. Only a page of many groups with
+/// long names and much data is too large. A request by id has fewer groups.
+async fn summaries(
+    session: &Session,
+    request: &ListGroups,
+    listed: Vec<(GroupId, ListedValue)>,
+) -> Vec<GroupSummary> {
+    let ids: Vec<GroupId> = listed.iter().map(|(group, _)| *group).collect();
     let mut groups = with_standings(session, listed, request.threads).await;
     correct_counts(session, &mut groups).await;
     let mut groups: Vec<GroupSummary> = groups.into_iter().map(ListedGroup::summary).collect();
-    if request.last_messages {
-        add_last_messages(session, &mut groups).await;
+    if request.last_messages || request.newest_first {
+        add_last_messages(session, &ids, &mut groups).await;
     }
     if !request.groups.is_empty() {
         drop_entries_beyond_page(&mut groups);
     }
-    // Shorten the page to fit into a frame. Only a page of many groups with long names and much
-    // data is too large. A request by id has fewer groups.
     let mut bytes = 0;
     let fitting = groups.iter().take_while(|summary| {
         bytes += prost::Message::encoded_len(*summary);
         bytes <= limits::PAGE_BYTES
     });
     let fitting = fitting.count();
-    if (1..groups.len()).contains(&fitting) {
-        groups.truncate(fitting);
-        next = groups[fitting - 1].group.clone();
-    }
-    Ok(server_frame::Body::Groups(Groups {
-        groups,
-        changed_since: Bytes::new(),
-        next,
-        whole: false,
-        withheld: 0,
-    }))
+    groups.truncate(fitting.max(1));
+    groups
 }
 
 pub(super) async fn get_group(

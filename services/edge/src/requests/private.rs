@@ -1,7 +1,6 @@
 //! A user's private data about a group: drafts, deleted messages, private notices, and the time
 //! until which notifications are muted. The user's self group stores this data.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -239,43 +238,4 @@ async fn own_page(
             ))
         }
     }
-}
-
-/// The entries that the user has deleted in a group, as far as this node can read them.
-pub(super) async fn hidden_in(session: &Session, group: GroupId) -> Vec<HiddenRange> {
-    let row = session
-        .core
-        .cluster_port
-        .row(session.user.self_group(), RowKey::Own(group));
-    let own = row.await.ok().flatten().and_then(Row::content::<OwnValue>);
-    own.unwrap_or_default().hidden
-}
-
-/// Like [`hidden_in`], but for several groups. Groups without deleted entries can be missing from
-/// the result.
-pub(super) async fn hidden_in_groups(
-    session: &Session,
-    groups: &[GroupId],
-) -> BTreeMap<GroupId, Vec<HiddenRange>> {
-    if groups.len() <= AT_ONCE {
-        let read = |group: &GroupId| {
-            let group = *group;
-            async move { (group, hidden_in(session, group).await) }
-        };
-        let reads: Vec<_> = groups.iter().map(read).collect();
-        let reads = stream::iter(reads);
-        return reads.buffered(AT_ONCE).collect().await;
-    }
-    let (mut all, mut after) = (BTreeMap::new(), Bytes::new());
-    while let Ok((page, more)) = own_page(session, after, limits::PAGE_ROWS).await {
-        after = match page.last() {
-            Some((last, _)) if more => RowKey::Own(*last).to_bytes(),
-            _ => Bytes::new(),
-        };
-        all.extend(page.into_iter().map(|(group, own)| (group, own.hidden)));
-        if after.is_empty() {
-            break;
-        }
-    }
-    all
 }

@@ -1,6 +1,7 @@
 //! The threads that a user follows, and the inbox.
 
 use folkmoot_actions::blocks::hide_mentions;
+use folkmoot_actions::conversations::hidden_in_groups;
 use folkmoot_wire::limits::threads::INBOX_GROUPS;
 use folkmoot_wire::proto::{GetInbox, Inbox, MarkThread, SetThread, command, server_frame};
 use folkmoot_wire::{Fault, GroupId, hiding, limits};
@@ -8,7 +9,6 @@ use prost::Message;
 
 use super::arguments::{check_count, group_id, invalid};
 use super::groups::newest;
-use super::private::hidden_in_groups;
 use crate::session::Session;
 
 /// Sets how far the user has read a thread, and whether they follow it.
@@ -48,7 +48,7 @@ pub(super) async fn inbox(session: &Session, request: &GetInbox) -> Result<Inbox
     let groups = request.groups.iter().map(|group| group_id(group));
     let groups: Vec<GroupId> = groups.collect::<Result<_, _>>()?;
     let states = session.core.cluster_port.inboxes(session.user, &groups);
-    let hidden = hidden_in_groups(session, &groups).await;
+    let hidden = hidden_in_groups(&*session.core.cluster_port, session.user, &groups).await;
     let (mut answer, mut bytes) = (Inbox::default(), 0);
     let mut known = Vec::new();
     for (group, state) in groups.iter().zip(states.await) {

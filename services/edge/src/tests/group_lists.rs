@@ -106,7 +106,10 @@ async fn one_reply_contains_all_unread_counts() {
     }
     let one = unread(bob.call(ask()).await);
     assert!(one.len() == 20 && one.values().all(|count| *count == 1));
-    let forged = GetUnread { page: "?".into() };
+    let forged = GetUnread {
+        page: "?".into(),
+        ..GetUnread::default()
+    };
     let (code, _) = error(bob.call(Request::GetUnread(forged)).await);
     assert_eq!(code, Code::Invalid);
 }

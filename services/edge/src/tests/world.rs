@@ -64,6 +64,8 @@ pub(super) struct World {
     pub(super) silent_at_home: Mutex<BTreeSet<RowKey>>,
     /// Groups for whose single rows no copy answers.
     pub(super) silent_groups: Mutex<BTreeSet<GroupId>>,
+    /// The number of pages of logs that were read.
+    pub(super) log_reads: AtomicU64,
     /// The age of rows when they arrive.
     pub(super) row_latency: Mutex<Duration>,
     /// If set, the age of the rows of contacts instead.
@@ -133,6 +135,7 @@ impl World {
             not_yet_at_home: Mutex::default(),
             silent_at_home: Mutex::default(),
             silent_groups: Mutex::default(),
+            log_reads: AtomicU64::new(0),
             row_latency: Mutex::default(),
             contact_latency: Mutex::default(),
             person_latency: Mutex::default(),

@@ -5,21 +5,22 @@ use std::sync::atomic::Ordering;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use folkmoot_actions::conversations::DataFilter;
 use folkmoot_actions::people::faces;
 use folkmoot_chat::{GROUP_KEY_REALM, directory_place};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::presence::{Answer, PresenceUpdate};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{
-    Direction, Place, Table, find_readers, inbox, keys, log, member_counts, members, mentions,
-    messages, readers, recalls, threads, value,
+    Direction, Place, Table, activities, find_readers, inbox, keys, log, member_counts, members,
+    mentions, messages, readers, recalls, threads, value,
 };
 use folkmoot_wire::id::Class;
 use folkmoot_wire::page::LogPage;
 use folkmoot_wire::proto::{
-    CallReply, CallRequest, ClaimGroupKey, Command, Covers, CursorBatch, GetMessages, Head,
-    LogSlice, Messages, Outcome, ResolveUser, Resolved, Row, ScannedGroup, ScannedGroups,
-    SealedEntry, StoredUser, Threads, Visit, Visited, command, outcome, row,
+    Activity, ActivityQuery, CallReply, CallRequest, ClaimGroupKey, Command, Covers, CursorBatch,
+    GetMessages, Head, LogSlice, Messages, Outcome, ResolveUser, Resolved, Row, ScannedGroup,
+    ScannedGroups, SealedEntry, StoredUser, Threads, Visit, Visited, command, outcome, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, ShardId, Slot, UserId, entry};
@@ -277,6 +278,22 @@ impl ReadPort for World {
         states
     }
 
+    async fn activities(
+        &self,
+        user: UserId,
+        groups: &[GroupId],
+        query: &ActivityQuery,
+    ) -> Vec<Option<Activity>> {
+        let wanted = DataFilter::of(query.filter.as_ref()).unwrap();
+        let accepts = |_: &GroupId, data: &str| wanted.matches(data);
+        let found = activities(&*self.store, user, groups, query, &accepts).unwrap();
+        let silent = self.silent_groups.lock().clone();
+        let found = groups.iter().zip(found);
+        found
+            .map(|(group, activity)| (!silent.contains(group)).then_some(activity))
+            .collect()
+    }
+
     async fn row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {
         if self.silent_groups.lock().contains(&group) {
             return Err(Code::Unavailable.into());
@@ -410,6 +427,7 @@ impl ReadPort for World {
     }
 
     async fn log(&self, group: GroupId, range: LogRange) -> Result<LogPage, Fault> {
+        self.log_reads.fetch_add(1, Ordering::SeqCst);
         let head = self.head_of(&group).ok_or(Code::NotFound)?;
         let LogRange {
             after,

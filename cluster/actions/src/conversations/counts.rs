@@ -1,0 +1,91 @@
+//! Turns read states into the unread counts that a user sees.
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use folkmoot_ports::{ClusterPort, HeadCounters, ReadState};
+use folkmoot_wire::proto::{HiddenRange, OwnValue, Row, UnreadCount};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{GroupId, UserId, limits};
+use futures_util::future::join_all;
+
+use crate::blocks::hide_mentions;
+
+/// Up to this many groups, the user's rows about them are read one by one.
+const FEW: usize = 16;
+
+/// The counts of `states`, in the same order: without the entries that the user has deleted, and
+/// without the mentions by users whom the user has blocked, which it also removes from `states`.
+pub async fn unread_counts<H: HeadCounters>(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    states: &mut [(GroupId, ReadState<H>)],
+) -> Vec<UnreadCount> {
+    let (mut all, mut with_unread) = (Vec::new(), Vec::new());
+    for (group, state) in states.iter_mut() {
+        if state.unread() > 0 {
+            with_unread.push(*group);
+        }
+        all.push((*group, state));
+    }
+    Box::pin(hide_mentions(cluster_port, user, all)).await;
+    let hidden = hidden_in_groups(cluster_port, user, &with_unread).await;
+    let count = |(group, state): &(GroupId, ReadState<H>)| {
+        let deleted = hidden.get(group).map_or(0, |it| state.unread_among(it));
+        let unread = state.unread().saturating_sub(deleted);
+        UnreadCount {
+            group: group.to_bytes(),
+            unread,
+            at_all: state.unread_at_all().min(unread),
+            mentions: state.mentions.min(unread),
+        }
+    };
+    states.iter().map(count).collect()
+}
+
+/// The entries that the user has deleted in these groups, as far as this node can read them. Groups
+/// without deleted entries can be missing from the result, and other groups can be in it.
+pub async fn hidden_in_groups(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    groups: &[GroupId],
+) -> BTreeMap<GroupId, Vec<HiddenRange>> {
+    if groups.len() <= FEW {
+        return hidden_in_each(cluster_port, user, groups).await;
+    }
+    let (own, kind) = (user.self_group(), Some(RowKind::Own));
+    let (mut all, mut after) = (BTreeMap::new(), Bytes::new());
+    while let Ok((rows, next)) = cluster_port.rows(own, kind, after, limits::PAGE_ROWS).await {
+        all.extend(rows.into_iter().filter_map(hidden_of));
+        if next.is_empty() {
+            break;
+        }
+        after = next;
+    }
+    all
+}
+
+/// Like [`hidden_in_groups`], but always reads one row for each group.
+pub(super) async fn hidden_in_each(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    groups: &[GroupId],
+) -> BTreeMap<GroupId, Vec<HiddenRange>> {
+    let mut all = BTreeMap::new();
+    for part in groups.chunks(FEW) {
+        let mut reads = Vec::new();
+        for group in part {
+            reads.push(cluster_port.row(user.self_group(), RowKey::Own(*group)));
+        }
+        let rows = join_all(reads).await;
+        all.extend(rows.into_iter().filter_map(|row| hidden_of(row.ok()??)));
+    }
+    all
+}
+
+fn hidden_of(row: Row) -> Option<(GroupId, Vec<HiddenRange>)> {
+    let Ok(RowKey::Own(group)) = RowKey::from_slice(&row.key) else {
+        return None;
+    };
+    Some((group, row.content::<OwnValue>()?.hidden))
+}

@@ -1,0 +1,352 @@
+//! Lists the conversations of a user, the one with the newest message first.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Extension, State};
+use folkmoot_actions::conversations::{Audience, Conversations, Details, details, missing_groups};
+use folkmoot_wire::limits::conversations::WAIT;
+use folkmoot_wire::proto::{GroupFilter, MissingGroups, NotifyAbout, PersonValue, UnreadCount};
+use folkmoot_wire::{GroupId, ObjectId, UserId};
+use futures_util::future::join;
+use futures_util::stream::{self, StreamExt};
+use serde::{Deserialize, Serialize};
+use tokio::time::{Instant, sleep};
+use utoipa::{IntoParams, ToSchema};
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
+
+use crate::app_data::{self, AppData};
+use crate::arguments::{PAGE_MAX, Params, Place, next_page, page_limit, page_start};
+use crate::entries::Entry;
+use crate::{Api, Application, Failure, Scope};
+
+/// Number of users who are read at the same time.
+const AT_ONCE: usize = 64;
+
+pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
+    OpenApiRouter::new()
+        .routes(routes!(list_conversations))
+        .routes(routes!(sum_unread))
+}
+
+/// A page of conversations, the one with the newest message first.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ConversationList {
+    conversations: Vec<Conversation>,
+    /// `null`: no conversation is missing.
+    missing: Option<MissingConversations>,
+    /// `page` for the next request. `null`: these were the last conversations.
+    next: Option<String>,
+}
+
+/// The conversations whose home cannot be reached now. They may or may not match the filter.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct MissingConversations {
+    count: u32,
+    /// The names of their home regions.
+    regions: Vec<String>,
+}
+
+impl From<MissingGroups> for MissingConversations {
+    fn from(MissingGroups { count, regions }: MissingGroups) -> Self {
+        Self { count, regions }
+    }
+}
+
+/// A group or a direct chat, as one of its members sees it.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct Conversation {
+    /// The id of the group.
+    id: String,
+    /// Your own key for the group.
+    key: Option<String>,
+    /// Empty for a direct chat.
+    name: String,
+    /// The id of the group's picture.
+    picture: Option<String>,
+    /// Your own data.
+    #[schema(value_type = Option<BTreeMap<String, serde_json::Value>>)]
+    data: Option<AppData>,
+    /// The group is a direct chat of two users.
+    direct: bool,
+    /// Only the devices of the members can read and write messages.
+    encrypted: bool,
+    /// The group has ended. Its members can still read it.
+    dissolved: bool,
+    /// The number of members.
+    member_count: u32,
+    /// The other members. Empty if the group has more than 10 members.
+    others: Vec<ConversationMember>,
+    /// When the newest message was sent or, without one, when the user joined. In milliseconds
+    /// since 1970.
+    active_ms: u64,
+    /// The newest message that the user can see.
+    last_message: Option<Entry>,
+    /// The number of unread messages, without recalled ones and those that the user has deleted.
+    unread: u64,
+    /// How many unread messages mention the user.
+    mentions: u64,
+    /// How many unread messages mention all members.
+    mentions_of_all: u64,
+    /// The user has muted the conversation.
+    muted: bool,
+    /// The user has pinned the conversation.
+    pinned: bool,
+    /// The user has hidden the conversation.
+    hidden: bool,
+    /// Which messages notify the user: `default`, `all`, `mentions` or `nothing`.
+    notify: String,
+}
+
+/// Another member of a conversation.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct ConversationMember {
+    /// The id of the user.
+    id: String,
+    /// `null` if the user has none, or if the user's home cannot be reached.
+    sub: Option<String>,
+    /// The user's current name. `null` like `sub`.
+    name: Option<String>,
+}
+
+/// What a user has not read in all conversations that match the filter.
+#[derive(Debug, Serialize, ToSchema)]
+pub(crate) struct UnreadTotal {
+    /// The number of unread messages.
+    unread: u64,
+    /// How many of them mention the user.
+    mentions: u64,
+    /// How many of them mention all members.
+    mentions_of_all: u64,
+    /// The number of conversations with unread messages.
+    conversations: u32,
+    /// `null`: the sums are complete.
+    missing: Option<MissingConversations>,
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct ConversationsQuery {
+    /// Only conversations with, or without, unread messages.
+    unread: Option<bool>,
+    /// Only conversations that the user has, or has not, muted.
+    muted: Option<bool>,
+    /// Only conversations that the user has, or has not, hidden.
+    hidden: Option<bool>,
+    /// A JSON object, such as `{"state":"open"}`. Only conversations whose `data` has each of its
+    /// fields with an equal value. `null` also matches a missing field.
+    data: Option<String>,
+    /// `next` of the previous answer to the same request.
+    page: Option<String>,
+    /// Maximum number of items in the page. Missing: 100.
+    #[param(minimum = 1, maximum = 100)]
+    limit: Option<u32>,
+}
+
+#[derive(Debug, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub(crate) struct UnreadTotalQuery {
+    /// Only conversations that the user has, or has not, muted.
+    muted: Option<bool>,
+    /// Only conversations that the user has, or has not, hidden.
+    hidden: Option<bool>,
+    /// A JSON object, as for the list of conversations.
+    data: Option<String>,
+}
+
+impl Audience for Application {
+    fn shows(&self, group: &GroupId) -> bool {
+        group.is_group() || (group.is_direct() && self.has(Scope::Direct))
+    }
+}
+
+/// List the conversations of a user
+///
+/// The one with the newest message comes first. Further pages keep the order of the first request,
+/// so new messages neither skip nor repeat a conversation. The key also needs the scope `as`, and
+/// sees direct chats only with `direct`.
+#[utoipa::path(
+    get, path = "/v1/users/{user}/conversations",
+    params(
+        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
+        ConversationsQuery,
+    ),
+    responses((status = 200, body = ConversationList, description = "A page of conversations")),
+)]
+async fn list_conversations(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(user): Place<String>,
+    Params(query): Params<ConversationsQuery>,
+) -> Result<Json<ConversationList>, Failure> {
+    let limit = page_limit(query.limit.unwrap_or(PAGE_MAX), PAGE_MAX)?;
+    let start = page_start(query.page.as_deref())?;
+    let filter = GroupFilter {
+        unread: query.unread,
+        muted: query.muted,
+        hidden: query.hidden,
+        data: query.data.unwrap_or_default(),
+    };
+    let list = api.conversations_of(&application, &user, filter).await?;
+    let (cluster_port, user) = (list.cluster_port, list.user);
+    let reader = (application.name.clone(), user.self_group());
+    if api.logged_reads.take(reader, Instant::now()).is_ok() {
+        tracing::info!(key = application.name, %user, "an application reads the conversations of a user");
+    }
+    let page = list.page(&start, limit).await?;
+    let groups: Vec<GroupId> = page.conversations.iter().map(|one| one.group).collect();
+    let next = next_page(&page.next(groups.len()));
+    let found = details(cluster_port, user, &groups);
+    let (found, (counts, _)) = join(found, api.unread_in(user, &groups)).await;
+    let mut counts: BTreeMap<GroupId, UnreadCount> = (counts.into_iter())
+        .map(|(group, count, _)| (group, count))
+        .collect();
+    let (mut rows, mut missing) = (Vec::new(), page.missing);
+    for (group, details) in groups.into_iter().zip(found) {
+        match details.zip(counts.remove(&group)) {
+            Some((details, count)) => rows.push((group, details, count)),
+            None => missing.push(group),
+        }
+    }
+    Ok(Json(ConversationList {
+        conversations: api.describe_conversations(rows).await,
+        missing: missing_groups(cluster_port, &missing).map(Into::into),
+        next,
+    }))
+}
+
+/// Add up the unread messages of a user
+///
+/// The key also needs the scope `as`. Direct chats count only with `direct`.
+#[utoipa::path(
+    get, path = "/v1/users/{user}/unread/total",
+    params(
+        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
+        UnreadTotalQuery,
+    ),
+    responses((status = 200, body = UnreadTotal, description = "The sums")),
+)]
+async fn sum_unread(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(user): Place<String>,
+    Params(query): Params<UnreadTotalQuery>,
+) -> Result<Json<UnreadTotal>, Failure> {
+    let filter = GroupFilter {
+        unread: None,
+        muted: query.muted,
+        hidden: query.hidden,
+        data: query.data.unwrap_or_default(),
+    };
+    let list = api.conversations_of(&application, &user, filter).await?;
+    let total = list.unread_total().await?;
+    Ok(Json(UnreadTotal {
+        unread: total.unread,
+        mentions: total.mentions,
+        mentions_of_all: total.at_all,
+        conversations: total.groups,
+        missing: total.missing.map(Into::into),
+    }))
+}
+
+impl Api {
+    async fn conversations_of<'a>(
+        &'a self,
+        application: &'a Application,
+        user: &str,
+        filter: GroupFilter,
+    ) -> Result<Conversations<'a>, Failure> {
+        application.require(Scope::As)?;
+        let user = self.user(application, user).await?;
+        Ok(Conversations {
+            cluster_port: &*self.cluster_port,
+            user,
+            audience: application,
+            filter,
+        })
+    }
+
+    async fn describe_conversations(
+        &self,
+        rows: Vec<(GroupId, Details, UnreadCount)>,
+    ) -> Vec<Conversation> {
+        let (mut users, mut messages, mut has_message) = (BTreeSet::new(), Vec::new(), Vec::new());
+        for (_, details, _) in &rows {
+            users.extend(details.others.iter().copied());
+            let seq = details.last.as_ref().map_or(0, |last| last.seq);
+            let changes = details.change.iter().map(|change| (seq, change.clone()));
+            let visible = self.visible(details.entry.as_slice(), changes.collect());
+            has_message.push(!visible.is_empty());
+            messages.extend(visible);
+        }
+        let (people, messages) =
+            join(self.people_in_time(users), self.describe_entries(&messages)).await;
+        let mut messages = messages.into_iter();
+        let describe = |((group, details, count), has_message)| {
+            let last = if has_message { messages.next() } else { None };
+            conversation(group, details, count, last, &people)
+        };
+        rows.into_iter().zip(has_message).map(describe).collect()
+    }
+
+    /// The rows of those users whose homes answer in time.
+    async fn people_in_time(&self, users: BTreeSet<UserId>) -> BTreeMap<UserId, PersonValue> {
+        let mut reads = Vec::new();
+        for user in users {
+            reads.push(async move { Some((user, self.person(user).await.ok()?)) });
+        }
+        let reads = stream::iter(reads).buffer_unordered(AT_ONCE);
+        let people: Vec<_> = reads.take_until(sleep(WAIT)).collect().await;
+        people.into_iter().flatten().collect()
+    }
+}
+
+fn conversation(
+    group: GroupId,
+    details: Details,
+    mut count: UnreadCount,
+    last_message: Option<Entry>,
+    people: &BTreeMap<UserId, PersonValue>,
+) -> Conversation {
+    let named = |text: &str| (!text.is_empty()).then(|| text.to_owned());
+    let other = |user: &UserId| ConversationMember {
+        id: user.to_string(),
+        sub: people.get(user).and_then(|person| named(&person.sub)),
+        name: people.get(user).and_then(|person| named(&person.name)),
+    };
+    if details.authority.waits_for_keys() {
+        count = UnreadCount::default();
+    }
+    let (value, own) = (details.value, details.own);
+    let notify = match own.notify() {
+        NotifyAbout::Default => "default",
+        NotifyAbout::All => "all",
+        NotifyAbout::Mentions => "mentions",
+        NotifyAbout::Nothing => "nothing",
+    };
+    Conversation {
+        id: group.to_string(),
+        key: named(&value.key),
+        name: details.name.unwrap_or(value.name),
+        picture: (ObjectId::from_slice(&value.picture).ok()).map(|picture| picture.to_string()),
+        data: app_data::parse(&value.data),
+        direct: group.is_direct(),
+        encrypted: group.is_encrypted(),
+        dissolved: value.dissolved,
+        member_count: value.member_count,
+        others: details.others.iter().map(other).collect(),
+        active_ms: details.active_ms,
+        last_message,
+        unread: count.unread,
+        mentions: count.mentions,
+        mentions_of_all: count.at_all,
+        muted: own.muted,
+        pinned: own.pinned,
+        hidden: own.hidden,
+        notify: notify.to_owned(),
+    }
+}
