@@ -22,7 +22,7 @@ use crate::arguments::{
 };
 use crate::subs::user_text;
 use crate::users::User;
-use crate::{Api, Application, Failure, Scope};
+use crate::{Api, Application, Failure};
 
 /// Number of groups that are read at the same time.
 const AT_ONCE: usize = 16;
