@@ -10,6 +10,7 @@ mod attempt;
 mod blocks;
 mod bots;
 mod commands;
+mod conversations;
 mod document;
 mod entries;
 mod erasure;
@@ -234,6 +235,7 @@ fn operations() -> OpenApiRouter<Arc<Api>> {
         .merge(files::picture_routes());
     let reads = entries::routes()
         .merge(reactions::routes())
+        .merge(conversations::routes())
         .merge(unread::routes())
         .merge(signals::read_routes())
         .merge(files::read_routes());

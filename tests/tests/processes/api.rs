@@ -7,6 +7,7 @@ mod deletion;
 mod examples;
 mod files;
 mod groups;
+mod inbox;
 mod lists;
 mod migration;
 mod streamed;
