@@ -19,9 +19,16 @@ export function useConnection(): { readonly state: ClientState; readonly error: 
   };
 }
 
-/** The conversations of the user: the pinned ones first, and then the one with the newest message. */
-export function useConversations(): readonly Conversation[] {
-  return useLive(useOpenGroups()?.client.conversations, watchList, ({ list }) => list, EMPTY_LIST);
+/**
+ * The conversations of the user: the pinned ones first, and then the one with the newest message. `limit` calls
+ * `client.limitConversations`, so it holds for all components. Raise it to load more.
+ */
+export function useConversations({ limit }: { readonly limit?: number | undefined } = {}): readonly Conversation[] {
+  const client = useOpenGroups()?.client;
+  useEffect(() => {
+    if (limit !== undefined) client?.limitConversations(limit);
+  }, [client, limit]);
+  return useLive(client?.conversations, watchList, ({ list }) => list, EMPTY_LIST);
 }
 
 const watchNotices: Watch<Reports> = (reports, changed) => [reports.on("notices", changed)];

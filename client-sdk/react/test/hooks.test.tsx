@@ -53,6 +53,18 @@ test("the connection and the conversations follow the client, and another user's
   assert.deepEqual([screen.current.list, screen.current.error?.temporary], [[], false]);
 });
 
+test("a limit loads only the newest conversations, and a higher one loads more", async (t) => {
+  const writer = await node.connect("seller");
+  for (const name of ["old", "new"]) await (await writer.createGroup({ name, nick: "seller" })).send("paid").done;
+  await eventually(async () => (await writer.groups()).length === 2, "both conversations");
+  const client = await node.connect("seller");
+  const names = (limit: number) => () => useConversations({ limit }).map(({ name }) => name).join();
+  const screen = await mount(t, client, names(1));
+  await eventually(() => screen.current === "new", "the newest conversation");
+  screen.update(client, names(2));
+  await eventually(() => screen.current === "new,old", "the older conversation");
+});
+
 test("a timeline shows unsent, new and edited messages, keeps unchanged ones, and follows its id", async (t) => {
   const [id, other] = [await node.createGroup("one", "cy"), await node.createGroup("other", "cy")];
   let signIn!: (token: string) => void;

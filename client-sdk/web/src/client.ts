@@ -76,7 +76,7 @@ export class Folkmoot extends ClientRequests {
   readonly #streams: IncomingHost["streams"] = new Map();
   readonly #host: IncomingHost;
   readonly #kept: Own;
-  readonly #faces = new Faces((faces) => this.emit("faces", faces));
+  readonly #faces = new Faces((faces) => (this.#conversations?.renamed(faces), this.emit("faces", faces)));
   readonly #threadMarks = new ThreadMarks();
   readonly #outbox: Outbox;
   readonly #first = new FirstSession();
@@ -85,6 +85,8 @@ export class Folkmoot extends ClientRequests {
   readonly #storeOpened: Promise<void>;
   /** @internal */
   readonly addToDraft = (group: string, text: string): Promise<void> => this.#kept.addToDraft(group, text);
+  /** @internal */
+  protected readonly ownState = (): Own => this.#kept;
   #device: bigint;
   readonly #owner: StoreOwner;
   /** The latest attempt to unlock the store. */

@@ -1,6 +1,8 @@
-/** The client's methods that only send requests to a server, and need none of the client's state. */
+/** The client's methods that only send requests to a server, and keep no state of their own. */
 import { create } from "@bufbuild/protobuf";
 import type { ClientEvents, NewGroup } from "./client_types.ts";
+import type { ConversationFilter, ConversationPage, ConversationQuery, UnreadTotal } from "./conversation_query.ts";
+import type { Conversations } from "./conversations.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, Code } from "./errors.ts";
 import { whenOpen } from "./first_session.ts";
@@ -14,6 +16,7 @@ import type { Media, MediaKeys } from "./media.ts";
 import { mediaRequest } from "./media_http.ts";
 import type { Meeting, Place } from "./meetings.ts";
 import { findMembers, type MemberPage, type MemberQuery } from "./members.ts";
+import type { Own } from "./own.ts";
 import type { FileData } from "./platform/platform.ts";
 import type { SearchOptions, SearchPage } from "./search_pages.ts";
 import type { Reply, ReplyCase, RequestShape, Session } from "./session.ts";
@@ -29,6 +32,7 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   }
 
   abstract get store(): Store | undefined;
+  abstract get conversations(): Conversations;
   abstract group(id: string): Group;
   abstract media(group: string): Media;
   abstract request<K extends ReplyCase>(request: RequestShape, expect: K): Promise<Reply<K>>;
@@ -38,6 +42,8 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   protected abstract get hasEncryption(): boolean;
   /** @internal */
   protected abstract mediaAccess(): MediaKeys["access"];
+  /** @internal */
+  protected abstract readonly ownState: () => Own;
 
   /** Creates a group, with this user as its owner, and opens it. */
   async createGroup(wanted: NewGroup): Promise<Group> {
@@ -115,6 +121,28 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
    */
   async previewLink(url: string): Promise<LinkPreview | undefined> {
     return previewOf(await this.request({ case: "previewLink", value: { url } }, "linkPreview"));
+  }
+
+  /**
+   * Makes `conversations` load only this many of the newest conversations; others enter the list when they have news.
+   * Call it before the first use of `conversations`, and with a higher number to load more. 0 removes the limit.
+   */
+  limitConversations(limit: number): void {
+    if (!Number.isInteger(limit) || limit < 0) throw new RangeError("`limit` must be a whole number, or 0 for no limit");
+    this.conversations.setLimit(limit || Infinity);
+  }
+
+  /**
+   * Asks the server for a page of the conversations that match a filter, the one with the newest message first. The
+   * page is not kept up to date, and `conversations` is not loaded for it.
+   */
+  async queryConversations(query: ConversationQuery = {}): Promise<ConversationPage> {
+    return (await import("./conversation_query.ts")).queryConversations(this, this.ownState(), query);
+  }
+
+  /** Sums up the unread messages of all conversations that match a filter, in one request. */
+  async unreadTotal(filter: ConversationFilter = {}): Promise<UnreadTotal> {
+    return (await import("./conversation_query.ts")).unreadTotal(this, filter);
   }
 
   /** Reads all groups of this user, once. `conversations` stays up to date. */

@@ -1,21 +1,20 @@
 /** The list of the user's conversations, with their last lines and unread counts. */
 import { create } from "@bufbuild/protobuf";
-import { dataFromWire } from "./app_data.ts";
+import { conversationOf, inOrder, knownOf, readCount } from "./conversation_rows.ts";
 import { HIDDEN_CHANGED, type Conversation, type Known, type LastLine, type Unsent } from "./conversation_types.ts";
 import { Emitter } from "./emitter.ts";
-import { readEntry } from "./entry.ts";
 import { asError, LocalCode } from "./errors.ts";
-import { GroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
-import { groupIdBytes, groupIdText, hlcMillis, hlcText, isEncrypted, objectIdText, sameBytes, userIdText } from "./ids.ts";
-import { LAST_LINE_MAX, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
+import type { Face } from "./faces.ts";
+import { GroupsSchema, type Groups, type GroupSummary, type ListGroups } from "./gen/folkmoot/v1/client_pb.ts";
+import { groupIdBytes, groupIdText } from "./ids.ts";
+import { LIST_PAGE_GROUPS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
 import { MarkedCounts } from "./marked_counts.ts";
 import type { OpenLog, advanced } from "./open_row.ts";
-import { openings } from "./opened.ts";
 import type { Outgoing } from "./outbox_records.ts";
 import type { Own } from "./own.ts";
 import { hiddenUnread, isHidden } from "./own_values.ts";
 import type { Session } from "./session.ts";
-import { notifyAbout, type OwnSettings } from "./settings.ts";
+import type { OwnSettings } from "./settings.ts";
 import type { Cursor } from "./roster.ts";
 import type { Store } from "./store/store.ts";
 import { threadCounts, type FollowedThread } from "./thread_marks.ts";
@@ -29,66 +28,6 @@ export type ConversationsEvents = {
 
 /** The home of a group counts from a new read position at most this much later. */
 const CURSOR_LAG_MS = 3_000;
-
-const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
-
-/** What the list says about an encrypted last message that has no plain line. */
-function withoutLine({ entry, change = entry, sender }: NonNullable<GroupSummary["last"]>): Partial<LastLine> {
-  const { unreadable, signer = "current" } = (change && openings.get(change)) ?? {};
-  if (change === undefined || signer === "current") return { ...(unreadable && { unreadable }) };
-  const { text, header } = readEntry(change);
-  return sameBytes(header.sender, sender) ? { doubtfulText: [...text].slice(0, LAST_LINE_MAX).join("") } : {};
-}
-
-function knownOf(summary: GroupSummary): Known {
-  const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
-  return {
-    shown: {
-      group: groupIdText(summary.group), name, peer: userText(peer) || undefined, unread: Number(unread),
-      mentions: Number(mentions), applicants, muted, notify: notifyAbout(notify), pinned, hidden, picture: picture.length === 0 ? undefined : objectIdText(picture),
-      data: dataFromWire(summary.data), mentionsAll: Number(summary.atAll), threads: summary.threads, threadMentions: summary.threadMentions,
-      ...(summary.members > 0 && { memberCount: summary.members }),
-      headSeq: head && Number(head.seq), ...(head?.archived && { hasArchive: true }), ...(isEncrypted(summary.group) && { waits: summary.waits }),
-      last: last && {
-        seq: Number(last.seq), sender: userText(last.sender), nick: last.nick, time: hlcMillis(last.hlc), text: last.text,
-        recalled: last.recalled, ...withoutLine(last),
-      },
-    },
-    time: hlcText(last?.hlc ?? head?.hlc ?? 0n),
-    count: Number(head?.count ?? 0),
-    expires: Number(last?.eraseAtMs ?? 0),
-    editMentions: summary.editMentions,
-    readTo: head && Number(summary.cursor?.seq ?? 0),
-  };
-}
-
-/** A mark can be beyond the entries that the device has, and then lacks their count. */
-const readCount = ({ shown, count }: Known, cursor: Cursor | undefined): number =>
-  cursor === undefined ? 0 : cursor.seq >= (shown.headSeq ?? Infinity) ? count : cursor.count;
-
-function conversationOf(known: Known, own: Own, cursor: Cursor | undefined, unsent: Unsent): Conversation {
-  const { shown, count, time, editMentions = 0 } = known;
-  const { group, peer, picture, data, last, applicants = 0, notify = "default" } = shown; // JSON leaves out what is undefined
-  const [kept, read] = [own.get(group), readCount(known, cursor)];
-  const unread = Math.min(shown.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
-  const hasReadAll = cursor !== undefined && cursor.seq >= (shown.headSeq ?? 0);
-  const mentions = Math.min(unread, shown.mentions - editMentions) + (hasReadAll ? 0 : editMentions);
-  const mutedUntil = kept.mutedUntil > own.now() ? kept.mutedUntil : undefined;
-  return {
-    ...shown, peer, picture, data, applicants, notify, unread, mentions, draft: own.draft(group) || undefined,
-    last: last && isHidden(kept, last.seq) ? undefined : last, muted: shown.muted || mutedUntil !== undefined, mutedUntil,
-    mentionsAll: Math.min(unread, shown.mentionsAll ?? 0), folder: kept.folder || undefined, markedUnread: kept.markedUnread ?? false,
-    unreadFrom: kept.markedUnread ? kept.unreadFrom : undefined, threads: shown.threads ?? 0, threadMentions: shown.threadMentions ?? 0, unsent,
-    headSeq: shown.headSeq, isEmpty: shown.headSeq !== undefined && count === 0 && last === undefined,
-    changedAt: hlcMillis(BigInt(`0x${time}`)) || undefined,
-  };
-}
-
-/** Pinned groups come first, then the one with the newest message. */
-function inOrder(a: Known, b: Known): number {
-  if (a.shown.pinned !== b.shown.pinned) return a.shown.pinned ? -1 : 1;
-  return a.time > b.time ? -1 : 1;
-}
 
 export class Conversations extends Emitter<ConversationsEvents> {
   readonly #session: () => Session | undefined;
@@ -111,6 +50,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #advanced: typeof advanced | undefined;
   readonly #restored: Promise<void>;
   #allStale = true;
+  /** How many of the newest conversations to load. */
+  #limit = Infinity;
+  /** Whether a server has failed to answer. The order by id may still work, because it costs less. */
+  #hasFailed = false;
   #running = false;
   #loaded = false;
   #withheld = 0;
@@ -133,7 +76,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     return this.#list;
   }
 
-  /** Whether the client has the whole list, from the store or from a server. Until then, an empty `list` means "loading". */
+  /** Whether the client has the whole list, from the store or from a server. Until then, `list` is empty or has the newest ones. */
   get loaded(): boolean {
     return this.#loaded;
   }
@@ -166,6 +109,20 @@ export class Conversations extends Emitter<ConversationsEvents> {
   refresh(): void {
     this.#allStale = true;
     this.#kick();
+  }
+
+  /** @internal Loads only this many of the newest conversations from now on. */
+  setLimit(limit: number): void {
+    if (limit === this.#limit) return;
+    this.#limit = limit;
+    if (!this.#allStale) this.refresh();
+  }
+
+  /** @internal A server has pushed these names. */
+  renamed(faces: ReadonlyMap<string, Face>): void {
+    for (const { group, others } of this.#list) {
+      if (others?.some(({ user, name }) => (faces.get(user)?.name ?? name) !== name)) this.touch(group);
+    }
   }
 
   /** @internal The user blocks these users now. That changes which mentions and replies count. */
@@ -338,6 +295,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
           this.#keep();
         } catch (error) {
           if (asError(error).code === LocalCode.Disconnected) return; // the next session calls `refresh`
+          this.#hasFailed = true;
           pause = LIST_RETRY_MS;
         }
         await new Promise((resolve) => setTimeout(resolve, pause));
@@ -347,6 +305,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
     }
   }
 
+  /**
+   * Reads the list. A server examines all conversations for each page that is sorted by time. So without a limit, only
+   * a device that has nothing to show asks for such a page, and then reads all conversations in the order of their ids.
+   */
   async #askAll(session: Session): Promise<void> {
     this.#allStale = false;
     this.#stale.clear();
@@ -354,14 +316,25 @@ export class Conversations extends Emitter<ConversationsEvents> {
     const gone = new Set(this.#groups.keys());
     let withheld = 0;
     try {
+      const limit = this.#limit;
+      let left = limit;
+      let newestFirst = left < Infinity || (gone.size === 0 && !this.#hasFailed);
       let page: Uint8Array = new Uint8Array();
       for (let pages = 0; pages < LIST_PAGES; pages++) {
-        const answer = await this.#ask(session, page, []);
+        const answer = await this.#ask(session, { page, newestFirst, limit: newestFirst ? Math.min(left, LIST_PAGE_GROUPS) : 0 });
         this.#update(answer.groups, this.#groups); // the user need not wait for the other pages
+        if (limit !== this.#limit) return; // `setLimit` has asked for another list
+        // An older server has answered in the order of ids, so the client needs all of its pages.
+        ({ next: page, newestFirst } = answer);
+        if (newestFirst && left === Infinity && (page.length > 0 || answer.missing)) {
+          [page, newestFirst] = [new Uint8Array(), false];
+          continue;
+        }
         for (const { group } of answer.groups) gone.delete(groupIdText(group));
+        if (answer.missing) gone.clear(); // their home may only be unreachable
         withheld += answer.withheld;
-        page = answer.next;
-        if (page.length === 0) break;
+        left -= answer.groups.length;
+        if (page.length === 0 || (newestFirst && left <= 0)) break;
       }
     } catch (error) {
       this.#allStale = true;
@@ -378,7 +351,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     const asked = [...this.#stale].slice(0, NAMED_GROUPS);
     for (const group of asked) this.#stale.delete(group);
     try {
-      const { groups } = await this.#ask(session, new Uint8Array(), asked.map(groupIdBytes));
+      const { groups } = await this.#ask(session, { groups: asked.map(groupIdBytes) });
       const before = new Map(this.#groups);
       for (const group of asked) this.#groups.delete(group); // the answer leaves out groups that the user has left
       this.#update(groups, before);
@@ -388,14 +361,14 @@ export class Conversations extends Emitter<ConversationsEvents> {
     }
   }
 
-  #ask(session: Session, page: Uint8Array, groups: Uint8Array[]): Promise<Groups> {
+  #ask(session: Session, wanted: Partial<Pick<ListGroups, "page" | "groups" | "newestFirst" | "limit">>): Promise<Groups> {
     if (session.welcome.visitor) return Promise.resolve(create(GroupsSchema));
-    return session.request({ case: "listGroups", value: { page, groups, lastMessages: true, threads: true } }, "groups");
+    return session.request({ case: "listGroups", value: { ...wanted, lastMessages: true, threads: true } }, "groups");
   }
 
   /**
    * Adds groups. If the last message of one is missing, the one from `before` stays. If its head is missing too, the
-   * home is unreachable, and the picture and the user's settings also stay.
+   * home is unreachable, and the group's details and the user's settings also stay.
    */
   #update(groups: readonly GroupSummary[], before: ReadonlyMap<string, Known>): void {
     for (const summary of groups) {
@@ -406,9 +379,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
         this.#groups.set(shown.group, now);
         continue;
       }
-      const { last, picture, data, muted, notify, pinned, hidden } = known.shown;
-      const kept = summary.head === undefined ? { last, picture, data, muted, notify, pinned, hidden } : { last };
-      this.#groups.set(shown.group, { ...now, shown: { ...shown, ...kept }, time: last === undefined ? now.time : known.time, expires: known.expires ?? 0 });
+      const { last, picture, data, key, others, muted, notify, pinned, hidden } = known.shown;
+      const kept = summary.head === undefined ? { last, picture, data, key, others, muted, notify, pinned, hidden } : { last };
+      const time = last === undefined && summary.head !== undefined ? now.time : known.time;
+      this.#groups.set(shown.group, { ...now, shown: { ...shown, ...kept }, time, expires: known.expires ?? 0 });
     }
     for (const { group, head, threads, threadMentions } of groups) {
       const id = groupIdText(group);

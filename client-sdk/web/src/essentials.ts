@@ -10,6 +10,8 @@ export { Folkmoot } from "./client.ts";
 export type { Bumped, ClientEvents, ClientState, ConnectOptions, NewGroup } from "./client_types.ts";
 export type { EdgeInfo, Edges, GroupInfo, Groups, GroupSummary, Unread, UnreadCount, Welcome } from "./gen/folkmoot/v1/client_pb.ts";
 export type { Card, Contact, Contacts, ContactsEvents, GroupInvitation, Relation } from "./contacts.ts";
+export type { ConversationFilter, ConversationPage, ConversationQuery, MissingConversations, UnreadTotal } from "./conversation_query.ts";
+export type { OtherMember } from "./conversation_types.ts";
 export type { Conversation, Conversations, ConversationsEvents, LastLine } from "./conversations.ts";
 export type {
   ConversationKeys, Encryption, EncryptionEvents, EncryptionModule, EncryptionState, KeyChange, KeyDevice, KeyEvent, KeyStorage, Safety,

@@ -62,6 +62,8 @@ export interface GroupSettings {
   readonly keepMessages?: number | undefined;
   /** Id of the picture's file, which `group.media` reads. */
   readonly picture: string | undefined;
+  /** The key that your server has given to the group. */
+  readonly key?: string | undefined;
   /** Your own data: `group.setData`. */
   readonly data?: AppData | undefined;
   /** The group was dissolved. Members can still read it and leave it. */
@@ -206,6 +208,7 @@ export class LiveSettings {
       keepFor: Number(value.keepMs),
       keepMessages: Number(value.keepMessages),
       picture: value.picture.length === 0 ? undefined : objectIdText(value.picture),
+      key: value.key || undefined,
       data: dataFromWire(value.data),
       dissolved: value.dissolved,
       frozen: value.frozen,

@@ -226,6 +226,8 @@ export const INBOX_REFRESH_MS = 30_000;
 export const MESSAGES_AT_ONCE = 100;
 /** Users who are shown as having replied in a thread. */
 export const REPLIERS = 3;
+/** Most groups on one page of a list. */
+export const LIST_PAGE_GROUPS = 100;
 /** Most pages in a list of groups. A server that sends more is faulty. */
 export const LIST_PAGES = 500;
 /** Time between two requests for conversations with news. */

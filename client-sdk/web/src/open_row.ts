@@ -8,7 +8,7 @@ import { HIDDEN_CHANGED, type Known, type LastLine } from "./conversation_types.
 import type { Entry } from "./entry.ts";
 import type { GroupProfile } from "./gen/folkmoot/v1/client_pb.ts";
 import type { GroupValue } from "./gen/folkmoot/v1/entry_pb.ts";
-import { hlcMillis, hlcText, objectIdText, userIdText } from "./ids.ts";
+import { hlcText, objectIdText, userIdText } from "./ids.ts";
 import { LAST_LINE_BYTES, MENTIONS_MAX } from "./limits.ts";
 import { isHidden, type Kept } from "./own_values.ts";
 import { type FollowedThread, threadCounts } from "./thread_marks.ts";
@@ -130,13 +130,11 @@ function lineOf(known: Known, log: OpenLog, news: readonly Entry[], kept: Kept, 
   }
   if (found !== undefined) {
     const { seq, sender, nick, hlc, text, erased } = found;
-    const line = changed({ seq, sender, nick, time: hlcMillis(hlc), text, recalled: erased }, log.entries);
-    return { last: line, time: hlcText(hlc), expires: endOf(found) < Infinity ? endOf(found) : 0 };
+    const line = changed({ seq, sender, nick, time: found.time, text, recalled: erased }, log.entries);
+    return { last: line, time: hlcText(found.header.saidMs << 16n || hlc), expires: endOf(found) < Infinity ? endOf(found) : 0 };
   }
   const mayBeGone = known.readTo === HIDDEN_CHANGED || news.some((entry) => entry.kind === "recall" || isShown(entry));
-  if (mayBeGone) return undefined;
-  const newest = news.at(-1);
-  return { last, time: !last && newest?.count === 0 ? hlcText(newest.hlc) : time, expires };
+  return mayBeGone ? undefined : { last, time, expires };
 }
 
 /** Returns the fields of the row that do not come from the log. */
@@ -146,6 +144,7 @@ const pushedOf = ({ value, profile, threads, isAdmin }: OpenLog): Partial<Known[
   ...(value && {
     picture: value.picture.length === 0 ? undefined : objectIdText(value.picture),
     data: dataFromWire(value.data),
+    key: value.key || undefined,
     applicants: isAdmin ? value.applicants : 0,
   }),
 });
@@ -154,6 +153,7 @@ const pushedOf = ({ value, profile, threads, isAdmin }: OpenLog): Partial<Known[
 export function advanced(known: Known, log: OpenLog, kept: Kept, now: number): Known | undefined {
   const { headSeq } = known.shown;
   if (known.readTo === undefined || headSeq === undefined) return undefined;
+  if (known.shown.others?.length) return undefined; // the row is from the time when the group was small
   const shown = { ...known.shown, ...pushedOf(log) };
   if (log.tip < headSeq) return { ...known, shown }; // the timeline is catching up
   const news = log.entries.filter(({ seq }) => seq > headSeq);

@@ -82,6 +82,7 @@ export class Inbound {
   #checkPeer(summary: GroupSummary): void {
     if (!isEncrypted(summary.group)) return;
     const isChat = isDirect(groupIdText(summary.group));
+    if (isChat) summary.others = summary.others.filter(({ user }) => isChatOf(summary.group, this.#device.user, user));
     if (isChat && isChatOf(summary.group, this.#device.user, summary.peer)) return;
     summary.peer = new Uint8Array();
     if (isChat) summary.name = "";

@@ -121,6 +121,7 @@ export function answerChat(request: ClientFrame["request"], { cluster, user, nic
       return { case: "ok", value: create(OkSchema) };
     }
     case "listGroups": {
+      if (cluster.lists !== undefined) return { case: "groups", value: cluster.lists(request.value) };
       const named = request.value.groups.map(find);
       const logs = (named.length > 0 ? named : cluster.logs).filter((log) => log.members.has(user));
       return { case: "groups", value: create(GroupsSchema, { groups: logs.map((log) => {

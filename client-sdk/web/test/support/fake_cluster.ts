@@ -1,5 +1,6 @@
 /** A simulated cluster for tests: logs in memory, and servers that speak the protocol and can fail on demand. */
 import { create, toBinary } from "@bufbuild/protobuf";
+import type { Groups, ListGroups } from "../../src/gen/folkmoot/v1/client_pb.ts";
 import { genesis } from "../../src/entry.ts";
 import { seal } from "./seal.ts";
 import {
@@ -189,6 +190,8 @@ export class FakeCluster {
   readonly friends: string[] = [];
   /** Lists count from the cursor, and sessions get bumps. */
   countsUnread = false;
+  /** Answers the requests for lists in place of `logs`. */
+  lists: ((request: ListGroups) => Groups) | undefined;
 
   log(id: string): FakeLog {
     const log = new FakeLog(id);

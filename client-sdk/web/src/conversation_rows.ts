@@ -1,0 +1,81 @@
+/** Turns a server's summary of a group into a row of the list of conversations. */
+import { dataFromWire } from "./app_data.ts";
+import type { Conversation, Known, LastLine, Unsent } from "./conversation_types.ts";
+import { readEntry } from "./entry.ts";
+import type { GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
+import { groupIdText, hlcMillis, hlcText, isEncrypted, objectIdText, sameBytes, userIdText } from "./ids.ts";
+import { LAST_LINE_MAX } from "./limits.ts";
+import { openings } from "./opened.ts";
+import type { Own } from "./own.ts";
+import { hiddenUnread, isHidden } from "./own_values.ts";
+import type { Cursor } from "./roster.ts";
+import { notifyAbout } from "./settings.ts";
+
+const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
+
+/** What the list says about an encrypted last message that has no plain line. */
+function withoutLine({ entry, change = entry, sender }: NonNullable<GroupSummary["last"]>): Partial<LastLine> {
+  const { unreadable, signer = "current" } = (change && openings.get(change)) ?? {};
+  if (change === undefined || signer === "current") return { ...(unreadable && { unreadable }) };
+  const { text, header } = readEntry(change);
+  return sameBytes(header.sender, sender) ? { doubtfulText: [...text].slice(0, LAST_LINE_MAX).join("") } : {};
+}
+
+/** The time by which a server sorts the conversation, as an HLC. An older server does not send `activeMs`. */
+function timeOf({ last, activeMs, head }: GroupSummary): bigint {
+  // An `eraseAtMs` of 1 marks the placeholder for a message that has disappeared.
+  if (last && last.eraseAtMs !== 1n) return last.saidMs << 16n || last.hlc;
+  return activeMs << 16n || (last?.hlc ?? head?.hlc ?? 0n);
+}
+
+export function knownOf(summary: GroupSummary): Known {
+  const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
+  return {
+    shown: {
+      group: groupIdText(summary.group), name, peer: userText(peer) || undefined, unread: Number(unread),
+      mentions: Number(mentions), applicants, muted, notify: notifyAbout(notify), pinned, hidden, picture: picture.length === 0 ? undefined : objectIdText(picture),
+      data: dataFromWire(summary.data), mentionsAll: Number(summary.atAll), threads: summary.threads, threadMentions: summary.threadMentions,
+      key: summary.key || undefined, others: summary.others.map((other) => ({ user: userIdText(other.user), name: other.name })),
+      ...(summary.members > 0 && { memberCount: summary.members }),
+      headSeq: head && Number(head.seq), ...(head?.archived && { hasArchive: true }), ...(isEncrypted(summary.group) && { waits: summary.waits }),
+      last: last && {
+        seq: Number(last.seq), sender: userText(last.sender), nick: last.nick, time: Number(last.saidMs) || hlcMillis(last.hlc), text: last.text,
+        recalled: last.recalled, ...withoutLine(last),
+      },
+    },
+    time: hlcText(timeOf(summary)),
+    count: Number(head?.count ?? 0),
+    expires: Number(last?.eraseAtMs ?? 0),
+    editMentions: summary.editMentions,
+    readTo: head && Number(summary.cursor?.seq ?? 0),
+  };
+}
+
+/** A mark can be beyond the entries that the device has, and then lacks their count. */
+export const readCount = ({ shown, count }: Known, cursor: Cursor | undefined): number =>
+  cursor === undefined ? 0 : cursor.seq >= (shown.headSeq ?? Infinity) ? count : cursor.count;
+
+export function conversationOf(known: Known, own: Own, cursor: Cursor | undefined, unsent: Unsent): Conversation {
+  const { shown, count, time, editMentions = 0 } = known;
+  const { group, peer, picture, data, key, others = [], last, applicants = 0, notify = "default" } = shown; // JSON leaves out what is undefined
+  const [kept, read] = [own.get(group), readCount(known, cursor)];
+  const unread = Math.min(shown.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
+  const hasReadAll = cursor !== undefined && cursor.seq >= (shown.headSeq ?? 0);
+  const mentions = Math.min(unread, shown.mentions - editMentions) + (hasReadAll ? 0 : editMentions);
+  const mutedUntil = kept.mutedUntil > own.now() ? kept.mutedUntil : undefined;
+  return {
+    ...shown, peer, picture, data, key, others, applicants, notify, unread, mentions, draft: own.draft(group) || undefined,
+    last: last && isHidden(kept, last.seq) ? undefined : last, muted: shown.muted || mutedUntil !== undefined, mutedUntil,
+    mentionsAll: Math.min(unread, shown.mentionsAll ?? 0), folder: kept.folder || undefined, markedUnread: kept.markedUnread ?? false,
+    unreadFrom: kept.markedUnread ? kept.unreadFrom : undefined, threads: shown.threads ?? 0, threadMentions: shown.threadMentions ?? 0, unsent,
+    headSeq: shown.headSeq, isEmpty: shown.headSeq !== undefined && count === 0 && last === undefined,
+    changedAt: hlcMillis(BigInt(`0x${time}`)) || undefined,
+  };
+}
+
+/** Pinned groups come first, then the one with the newest message. */
+export function inOrder(a: Known, b: Known): number {
+  if (a.shown.pinned !== b.shown.pinned) return a.shown.pinned ? -1 : 1;
+  if (a.time === b.time) return a.shown.group < b.shown.group ? -1 : 1;
+  return a.time > b.time ? -1 : 1;
+}
