@@ -234,6 +234,29 @@ async def test_settings_and_preferences(tea):
         await until(watched, lambda now: now.is_dissolved)
 
 
+async def test_filtered_conversations_and_the_unread_total(tea):
+    async with tea as (ann, bob):
+        await ann.tea.set_data({"state": "open"})
+        await ann.tea.send("paid", wait=True)
+        direct = await ann.open_direct(bob.id)
+        await direct.send("hello", wait=True)
+        total = await eventually(bob.unread_total, lambda total: total.unread == 2)
+        assert (total.conversations, total.missing) == (2, None)
+        assert (await bob.unread_total(data={"state": "open"})).unread == 1
+
+        first = await bob.query_conversations(unread=True, limit=1)
+        second = await bob.query_conversations(unread=True, limit=1, page=first.next)
+        assert [row.group for row in first.conversations + second.conversations] == [direct.id, ann.tea.id]
+        [row] = (await bob.query_conversations(data={"state": "open"})).conversations
+        assert (row.last_text, row.key, users(row.others)) == ("paid", None, [ann.id])
+
+        await bob.limit_conversations(1)
+        lists = bob.conversations()
+        assert [row.group for row in await anext(lists)] == [direct.id]
+        await bob.limit_conversations(0)
+        await until(lists, lambda rows: len(rows) == 2)
+
+
 async def test_moderation(tea):
     async with tea as (ann, bob):
         await bob.tea.set_nick("Robert")

@@ -503,6 +503,7 @@ impl ClientBuilder {
             wakers: wakers.clone(),
             unsents: Arc::default(),
             changed,
+            list_limit: watch::Sender::new(0),
             responses: broadcast::Sender::new(EVENT_QUEUE),
             notes: broadcast::Sender::new(EVENT_QUEUE),
             called: broadcast::Sender::new(EVENT_QUEUE),

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Contacts, GetUnread, GroupSummary, Groups, ListGroups, Notes, Unread};
 use folkmoot_wire::{DeviceId, GroupId, UserId, limits};
-use tokio::sync::{Semaphore, broadcast, mpsc, oneshot};
+use tokio::sync::{Semaphore, broadcast, mpsc, oneshot, watch};
 
 use crate::answer::Answer;
 use crate::commands::Command;
@@ -142,7 +142,11 @@ impl Client {
         let mut all = Unread::default();
         let mut page = Bytes::new();
         for _ in 0..limits::PAGE_ROWS {
-            let answer: Unread = self.request(Request::GetUnread(GetUnread { page })).await?;
+            let request = Request::GetUnread(GetUnread {
+                page,
+                ..GetUnread::default()
+            });
+            let answer: Unread = self.request(request).await?;
             all.groups.extend(answer.groups);
             all.unknown.extend(answer.unknown);
             page = answer.next;
@@ -217,6 +221,10 @@ impl Client {
     /// groups that everybody can join.
     pub(crate) fn viewed_groups(&self) -> &OpenGroups {
         &self.inner.shared.open_groups
+    }
+
+    pub(crate) fn list_limit(&self) -> &watch::Sender<u32> {
+        &self.inner.shared.list_limit
     }
 
     pub(crate) fn faces(&self) -> &Faces {

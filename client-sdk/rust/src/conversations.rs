@@ -20,11 +20,13 @@ use crate::client::Client;
 use crate::core::own::Owned;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
-use crate::faces::FaceChanges;
+use crate::faces::{Face, FaceChanges};
 use crate::open_groups::RowChange;
 
 /// Maximum number of groups that the edge accepts in one request.
 pub(crate) const AT_ONCE: usize = 50;
+/// Maximum number of groups in one page of the edge.
+const PAGE_GROUPS: u32 = 100;
 /// Minimum interval between two requests for changed groups, and between two writes to the local
 /// store.
 const PAUSE: Duration = Duration::from_secs(1);
@@ -32,6 +34,16 @@ const PAUSE: Duration = Duration::from_secs(1);
 const RETRY: Duration = Duration::from_secs(5);
 
 pub(crate) type Summaries = BTreeMap<GroupId, GroupSummary>;
+
+/// Another member of a small group.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct OtherMember {
+    /// The user.
+    pub user: UserId,
+    /// The user's name. Empty if they have none, or the edge cannot read it now.
+    pub name: String,
+}
 
 /// One conversation of the user.
 #[derive(Debug, Clone, PartialEq)]
@@ -45,6 +57,10 @@ pub struct Conversation {
     pub peer: Option<UserId>,
     /// The picture of the group, for [`Group::download`](crate::Group::download). Empty: none.
     pub picture: Bytes,
+    /// The key that the application's server has given to the group.
+    pub key: Option<String>,
+    /// In a group of at most 10 members: all members but this user. Empty in a larger group.
+    pub others: Vec<OtherMember>,
     /// The application's own data of the group.
     pub data: Option<AppData>,
     /// The number of unread messages. [`badge`](crate::badge) formats it.
@@ -80,10 +96,16 @@ pub struct Conversation {
 }
 
 impl Conversation {
-    fn new(summary: &GroupSummary, own: &Owned) -> Option<Self> {
+    pub(crate) fn new(summary: &GroupSummary, own: &Owned) -> Option<Self> {
         let group = GroupId::from_slice(&summary.group).ok()?;
         let hidden = own.hidden(&group);
         let is_shown = |last: &LastMessage| !is_hidden(hidden, last.seq);
+        let others = summary.others.iter().filter_map(|other| {
+            Some(OtherMember {
+                user: UserId::from_slice(&other.user).ok()?,
+                name: other.name.clone(),
+            })
+        });
         Some(Self {
             group,
             muted_until_ms: own.get(&group).map_or(0, |value| value.muted_until_ms),
@@ -91,6 +113,8 @@ impl Conversation {
             name: summary.name.clone(),
             peer: UserId::from_slice(&summary.peer).ok(),
             picture: summary.picture.clone(),
+            key: Some(summary.key.clone()).filter(|key| !key.is_empty()),
+            others: others.collect(),
             data: app_data::parse(&summary.data),
             unread: summary.unread,
             mentions: summary.mentions,
@@ -105,13 +129,38 @@ impl Conversation {
             waits: summary.waits,
         })
     }
+
+    /// Removes the last message if it has expired at `now_ms`.
+    pub(crate) fn drop_expired(&mut self, now_ms: u64) {
+        self.last
+            .take_if(|last| (1..=now_ms).contains(&last.erase_at_ms));
+    }
+
+    /// Whether one of these faces has another name than the row shows for that user. A direct group
+    /// has the name of the other user.
+    fn has_old_name(&self, faces: &BTreeMap<UserId, Face>) -> bool {
+        let differs =
+            |user: UserId, name: &str| faces.get(&user).is_some_and(|face| face.name != name);
+        self.peer.is_some_and(|peer| differs(peer, &self.name))
+            || self
+                .others
+                .iter()
+                .any(|other| differs(other.user, &other.name))
+    }
 }
 
-/// When the last message was sent, or the group last changed.
+/// The time by which the edge sorts the conversation: when the last message was sent, or else when
+/// the user joined. An older edge does not send `active_ms`.
 fn time(summary: &GroupSummary) -> Hlc {
-    let message = summary.last.as_ref().map(|last| last.hlc);
+    let last = summary.last.as_ref();
+    // An `erase_at_ms` of 1 marks the placeholder for a message that has disappeared.
+    let message = last.filter(|last| last.erase_at_ms != 1);
+    let ms = message.map_or(summary.active_ms, |last| last.said_ms);
+    if ms > 0 {
+        return Hlc::from_parts(ms, 0);
+    }
     let head = summary.head.as_ref().map(|head| head.hlc);
-    Hlc::from_u64(message.or(head).unwrap_or_default())
+    Hlc::from_u64(last.map(|last| last.hlc).or(head).unwrap_or_default())
 }
 
 /// The user's conversations: the pinned ones first, then by the newest message.
@@ -140,6 +189,8 @@ pub struct Conversations {
     /// Reports changes of the user's private state about groups, such as drafts.
     own: watch::Receiver<()>,
     faces: FaceChanges,
+    /// How many of the newest conversations to load. 0: all.
+    limit: watch::Receiver<u32>,
     /// The groups whose summaries are stale and must be fetched.
     stale: BTreeSet<GroupId>,
     /// Whether to ask for the whole list.
@@ -168,6 +219,7 @@ impl Client {
             changed: self.changed_groups().subscribe(),
             own: self.own().changes(),
             faces: self.faces().changes(self.events()),
+            limit: self.list_limit().subscribe(),
             stale: BTreeSet::new(),
             all_stale: true,
             ask_at: Instant::now(),
@@ -185,6 +237,14 @@ impl Client {
             conversations.update(kept, &BTreeMap::new());
         }
         Ok(conversations)
+    }
+
+    /// Makes the lists of [`Client::conversations`] load only this many of the newest
+    /// conversations; others enter a list when they have news. Call it first, and with a higher
+    /// number to load more. 0 removes the limit.
+    pub fn limit_conversations(&self, limit: u32) {
+        self.list_limit()
+            .send_if_modified(|known| std::mem::replace(known, limit) != limit);
     }
 }
 
@@ -238,13 +298,10 @@ impl Conversations {
                     }
                 }
                 Some(faces) = self.faces.next() => {
-                    // A direct group has the name of the other user.
-                    let renamed = self.list.iter().filter(|one| {
-                        let face = one.peer.and_then(|peer| faces.get(&peer));
-                        face.is_some_and(|face| face.name != one.name)
-                    });
+                    let renamed = self.list.iter().filter(|one| one.has_old_name(&faces));
                     self.stale.extend(renamed.map(|one| one.group));
                 }
+                Ok(()) = self.limit.changed() => self.all_stale = true,
                 () = sleep_until(self.keep_at), if self.is_unkept => self.keep(),
                 () = sleep_until(self.ask_at), if is_due => {
                     // Handle queued events first, so that after a reconnect one request covers the
@@ -338,25 +395,24 @@ impl Conversations {
     /// Asks the edge for what may have changed.
     async fn ask(&mut self) -> Result<()> {
         if self.all_stale {
-            let mut groups = Vec::new();
-            let mut page = Bytes::new();
-            for _ in 0..limits::PAGE_ROWS {
-                let (part, next) = self.page(page, Vec::new()).await?;
-                groups.extend(part);
-                page = next;
-                if page.is_empty() {
-                    break;
-                }
-            }
+            let limit = *self.limit.borrow_and_update();
+            let (mut groups, lacks_some) = self.pages(limit).await?;
             let pending = self.client.open_last_lines(&mut groups).await;
             self.all_stale = false;
             self.stale = pending.into_iter().collect();
-            let before = std::mem::take(&mut self.groups);
+            // A conversation that the answer lacks stays if its home may only be unreachable.
+            let before = match lacks_some {
+                true => self.groups.clone(),
+                false => std::mem::take(&mut self.groups),
+            };
             self.update(groups, &before);
         } else {
             let asked: Vec<GroupId> = self.stale.iter().take(AT_ONCE).copied().collect();
-            let names = asked.iter().map(GroupId::to_bytes).collect();
-            let (mut groups, _) = self.page(Bytes::new(), names).await?;
+            let wanted = ListGroups {
+                groups: asked.iter().map(GroupId::to_bytes).collect(),
+                ..ListGroups::default()
+            };
+            let mut groups = self.page(wanted).await?.groups;
             let pending = self.client.open_last_lines(&mut groups).await;
             // The answer leaves out groups that the user has left.
             let known = |group: &GroupId| Some((*group, self.groups.remove(group)?));
@@ -378,18 +434,43 @@ impl Conversations {
         }
     }
 
-    /// Fetches one page of the summaries of `groups`, or of all groups if that is empty. Also
-    /// returns the token of the next page, which is empty after the last one.
-    async fn page(&self, page: Bytes, groups: Vec<Bytes>) -> Result<(Vec<GroupSummary>, Bytes)> {
+    /// Fetches the summaries of the `limit` newest conversations. With 0, it fetches all in the
+    /// order of their ids, which costs the edge less. Also returns whether the edge has left out
+    /// some whose home is unreachable.
+    async fn pages(&self, limit: u32) -> Result<(Vec<GroupSummary>, bool)> {
+        let (mut groups, mut lacks_some) = (Vec::new(), false);
+        let (mut page, mut left) = (Bytes::new(), limit);
+        for _ in 0..limits::PAGE_ROWS {
+            let wanted = ListGroups {
+                page,
+                limit: left.min(PAGE_GROUPS),
+                newest_first: left > 0,
+                ..ListGroups::default()
+            };
+            let answer = self.page(wanted).await?;
+            lacks_some |= answer.missing.is_some();
+            // An older edge answers in the order of ids, so the client needs all of its pages.
+            left = match answer.newest_first {
+                true => left.saturating_sub(answer.groups.len() as u32),
+                false => 0,
+            };
+            groups.extend(answer.groups);
+            page = answer.next;
+            if page.is_empty() || (answer.newest_first && left == 0) {
+                break;
+            }
+        }
+        Ok((groups, lacks_some))
+    }
+
+    /// Fetches one page of summaries, with all that a list shows.
+    async fn page(&self, wanted: ListGroups) -> Result<Groups> {
         let request = ListGroups {
-            page,
-            groups,
             last_messages: true,
             threads: true,
-            ..ListGroups::default()
+            ..wanted
         };
-        let answer: Groups = self.client.request(Request::ListGroups(request)).await?;
-        Ok((answer.groups, answer.next))
+        self.client.request(Request::ListGroups(request)).await
     }
 
     fn update(&mut self, groups: Vec<GroupSummary>, before: &Summaries) {
@@ -407,9 +488,7 @@ impl Conversations {
         self.list = in_order(&self.groups, &self.client.own().lock());
         let now_ms = self.client.expiry().now_ms();
         for conversation in &mut self.list {
-            conversation
-                .last
-                .take_if(|last| (1..=now_ms).contains(&last.erase_at_ms));
+            conversation.drop_expired(now_ms);
         }
     }
 
@@ -429,7 +508,7 @@ impl Conversations {
 
 /// Indexes the summaries of a response by group, and fills their gaps from `before`. If the edge
 /// could not read a group's last message because the home is unreachable, the earlier one stays. If
-/// it could not read the head either, the picture, the data and the user's settings stay too.
+/// it could not read the head either, the group's details and the user's settings stay too.
 pub(crate) fn with_last_messages(groups: Vec<GroupSummary>, before: &Summaries) -> Summaries {
     let complete = |mut summary: GroupSummary| {
         let group = GroupId::from_slice(&summary.group).ok()?;
@@ -438,6 +517,9 @@ pub(crate) fn with_last_messages(groups: Vec<GroupSummary>, before: &Summaries) 
             if summary.head.is_none() {
                 summary.picture.clone_from(&known.picture);
                 summary.data.clone_from(&known.data);
+                summary.key.clone_from(&known.key);
+                summary.others.clone_from(&known.others);
+                summary.active_ms = known.active_ms;
                 (summary.muted, summary.notify) = (known.muted, known.notify);
                 (summary.pinned, summary.hidden) = (known.pinned, known.hidden);
             }

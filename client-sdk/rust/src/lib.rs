@@ -47,6 +47,7 @@ mod cdn;
 mod client;
 mod commands;
 mod contacts;
+mod conversation_query;
 mod conversations;
 pub mod core;
 mod directory;
@@ -118,7 +119,10 @@ pub use builder::ClientBuilder;
 pub use calls::{decode_from_forwarder, encode_for_forwarder};
 pub use client::Client;
 pub use contacts::{Contact, Contacts, GroupInvitation, Relation};
-pub use conversations::{Conversation, Conversations};
+pub use conversation_query::{
+    ConversationFilter, ConversationPage, ConversationQuery, MissingConversations, UnreadTotal,
+};
+pub use conversations::{Conversation, Conversations, OtherMember};
 pub use core::backoff::Backoff;
 pub use core::call_summary::CallSummary;
 pub use core::incoming::{Gap, IncomingStart, Position};

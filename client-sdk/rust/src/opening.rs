@@ -260,9 +260,18 @@ impl Client {
         pending
     }
 
-    /// Clears the peer of an encrypted chat if it does not match the group's id, so that a node
-    /// cannot pass the chat off as one with somebody else.
+    /// Clears the other user of an encrypted chat if they do not match the group's id, so that a
+    /// node cannot pass the chat off as one with somebody else.
     fn check_peer(&self, summary: &mut GroupSummary) {
+        if let Ok(group) = GroupId::from_slice(&summary.group)
+            && group.is_encrypted()
+            && group.is_direct()
+        {
+            summary.others.retain(|other| {
+                UserId::from_slice(&other.user)
+                    .is_ok_and(|user| group.is_direct_of(&self.user(), &user))
+            });
+        }
         if let (Ok(group), Ok(peer)) = (
             GroupId::from_slice(&summary.group),
             UserId::from_slice(&summary.peer),

@@ -118,6 +118,8 @@ pub struct GroupSettings {
     pub keep_messages: Option<u64>,
     /// The picture, for [`Group::download`]. Empty: none.
     pub picture: Bytes,
+    /// The key that the application's server has given to the group.
+    pub key: Option<String>,
     /// The application's own data: [`Group::set_data`].
     pub data: Option<AppData>,
     /// Whether the group was dissolved. Members can still read it and leave it.
@@ -339,6 +341,7 @@ impl Group {
             keep_messages: (value.keep_messages > 0).then_some(value.keep_messages),
             direct,
             picture: value.picture,
+            key: Some(value.key).filter(|key| !key.is_empty()),
             data: app_data::parse(&value.data),
             dissolved: value.dissolved,
             frozen: value.frozen,

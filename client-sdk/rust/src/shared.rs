@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{Contacts, Notes};
-use tokio::sync::broadcast;
+use tokio::sync::{broadcast, watch};
 
 use crate::expiry::Expiry;
 use crate::faces::Faces;
@@ -22,6 +22,8 @@ pub(crate) struct Shared {
     pub(crate) unsents: Arc<Unsents>,
     /// Active groups with new entries, or with another read position.
     pub(crate) changed: broadcast::Sender<RowChange>,
+    /// How many of the newest conversations a list loads. 0: all.
+    pub(crate) list_limit: watch::Sender<u32>,
     /// Changed reactions in active groups.
     pub(crate) responses: broadcast::Sender<ResponseNews>,
     /// Changes of the notes (shared documents) in active groups.

@@ -16,6 +16,7 @@ mod chatting;
 mod client_tokens;
 mod clocks;
 mod console;
+mod conversation_queries;
 mod directory;
 mod disks;
 mod dns;

@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
+use bytes::Bytes;
 use folkmoot_client::proto::{
-    Ban, Callers, DirectoryEntry, Member, MemberAuthority, NotifyAbout, Role, Unread, UnreadCount,
+    Ban, Callers, DirectoryEntry, LastMessage, Member, MemberAuthority, NotifyAbout, Role, Unread,
+    UnreadCount,
 };
 use folkmoot_client::{
-    AppData, Applicant, Conversation, GroupId, GroupSettings, Invitation, Link, Preview,
-    SlashCommand, UserId, Webhook,
+    AppData, Applicant, Conversation, ConversationPage, GroupId, GroupSettings, Invitation, Link,
+    MissingConversations, OtherMember, Preview, SlashCommand, UnreadTotal, UserId, Webhook,
 };
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::ObjectId;
@@ -35,7 +37,7 @@ records! {
         mentions: Count = Count(it.mentions),
         last_nick: Option<String> = it.last.as_ref().map(|last| last.nick.clone()),
         last_text: Option<String> = it.last.as_ref().map(|last| last.text.clone()),
-        last_time: Option<Time> = it.last.as_ref().map(|last| Time(Hlc::from_u64(last.hlc).millis())),
+        last_time: Option<Time> = it.last.as_ref().map(sent_at),
         is_muted: bool = it.muted,
         muted_until: Option<Time> = Time::unless_zero(it.muted_until_ms),
         is_pinned: bool = it.pinned,
@@ -48,6 +50,32 @@ records! {
         #[default(false)] is_encrypted: bool = it.group.is_encrypted(),
         /// Whether this user waits for a member to let them in.
         #[default(false)] is_waiting: bool = it.waits,
+        #[default(false)] is_hidden: bool = it.hidden,
+        /// The key that your server has given to the group.
+        #[default(None)] key: Option<String>,
+        /// In a group of at most 10 members: all members but this user. Empty in a larger group.
+        #[default([])] others: Vec<OtherMember>,
+    }
+    /// Another member of a small group.
+    OtherMember(it: OtherMember) { user: UserId, name: String }
+    ConversationPage(it: ConversationPage) {
+        /// The one with the newest message comes first, pinned or not.
+        conversations: Vec<Conversation>,
+        /// Pass it as `page`, with the same filter. Absent after the last page.
+        next: Option<Bytes>,
+        /// Absent if nothing is missing.
+        missing: Option<MissingConversations>,
+    }
+    /// The conversations that the node could not examine, because their home regions are unreachable.
+    MissingConversations(it: MissingConversations) { count: u32, regions: Vec<String> }
+    UnreadTotal(it: UnreadTotal) {
+        unread: Count = Count(it.unread),
+        mentions: Count = Count(it.mentions),
+        mentions_of_all: Count = Count(it.mentions_all),
+        /// The number of conversations with unread messages.
+        conversations: u32,
+        /// Absent if the sums are complete.
+        missing: Option<MissingConversations>,
     }
     Unread(it: Unread) {
         /// The groups with unread messages.
@@ -94,6 +122,8 @@ records! {
         #[default(false)] is_watchable: bool = it.watchable,
         /// Whether members can `send_value` also if there are more than 200 of them.
         #[default(false)] members_send_values: bool,
+        /// The key that your server has given to the group.
+        #[default(None)] key: Option<String>,
     }
     Member(it: Member) {
         user: String = required(user_id(&it.user)),
@@ -149,6 +179,11 @@ records! {
     }
     /// To run it, send a slash, its name and more text, such as `/dice 2`.
     SlashCommand(it: SlashCommand) { name: String, hint: String, bot: String }
+}
+
+/// An imported message has its original time.
+fn sent_at(last: &LastMessage) -> Time {
+    Time::unless_zero(last.said_ms).unwrap_or(Time(Hlc::from_u64(last.hlc).millis()))
 }
 
 fn nick(member: &Member) -> String {

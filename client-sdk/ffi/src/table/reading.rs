@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use folkmoot_client::proto::{Member, Reactor, Receipts, Unread};
 use folkmoot_client::{
-    Client, Group, GroupId, Inbox, IncomingStart, Message, MessagePage, Notice, Replies, Search,
-    SearchPage, UserId,
+    Client, ConversationFilter, ConversationPage, ConversationQuery, Group, GroupId, Inbox,
+    IncomingStart, Message, MessagePage, Notice, Replies, Search, SearchPage, UnreadTotal, UserId,
 };
 
 use super::first_items;
-use crate::datum::Time;
+use crate::datum::{Json, Time};
 use crate::feed::Stream;
 use crate::incoming::Delivery;
 use crate::lines::lines;
@@ -76,6 +76,10 @@ lines! { shared;
         /// Internal: for `incoming`.
         deliveries(start: IncomingStart) -> Stream<Delivery> =
             shared.incoming.of_all_groups(&client, start).await?;
+        /// Makes `conversations` load only this many of the newest conversations; others enter the
+        /// list when they have news. Call it first, and with a higher number to load more. 0 removes
+        /// the limit.
+        limit_conversations(limit: u32) = client.limit_conversations(limit);
         /// The newest messages with this text: from this device and, with a connection, from the
         /// server.
         search(text: String, limit: u32 = 50) -> Vec<Message> = match shared.searches.try_acquire() {
@@ -92,8 +96,36 @@ lines! { shared;
         ) -> SearchPage = client.search_server(Search { query, group, sender, limit, page }).await?;
         /// The unread counts of all groups.
         unread() -> Unread = client.unread().await?;
+        /// A page of up to 100 conversations for which every argument that you pass holds. A group's
+        /// data must have each field of `data` with an equal value. The page is not kept up to date.
+        query_conversations(
+            unread: Option<bool> = None, muted: Option<bool> = None, hidden: Option<bool> = None,
+            data: Option<Json> = None, limit: u32 = 100, page: Option<Bytes> = None,
+        ) -> ConversationPage = {
+            let filter = conversation_filter(unread, muted, hidden, data);
+            client.query_conversations(ConversationQuery { filter, limit, page }).await?
+        };
+        /// Sums up the unread messages in one request. It filters like `query_conversations`.
+        unread_total(
+            muted: Option<bool> = None, hidden: Option<bool> = None, data: Option<Json> = None,
+        ) -> UnreadTotal = client.unread_total(conversation_filter(None, muted, hidden, data)).await?;
         /// The messages that mention or answer this user in these groups, and the followed threads.
         inbox(groups: Vec<GroupId>) -> Inbox = client.inbox(&groups).await?;
+    }
+}
+
+fn conversation_filter(
+    unread: Option<bool>,
+    muted: Option<bool>,
+    hidden: Option<bool>,
+    data: Option<Json>,
+) -> ConversationFilter {
+    ConversationFilter {
+        unread,
+        muted,
+        hidden,
+        // A `Json` is a valid object, or empty.
+        data: data.and_then(|json| serde_json::from_str(&json.0).ok()),
     }
 }
 

@@ -282,6 +282,7 @@ impl OpenGroup {
         LastMessage {
             seq: header.seq,
             hlc: header.hlc,
+            said_ms: header.said_ms,
             kind: header.kind,
             sender: header.sender.clone(),
             nick: header.nick.clone(),
@@ -317,6 +318,10 @@ impl OpenGroup {
         // In a small group, the request for the row tells the other members that a message was
         // delivered. In an encrypted group, the chat list decrypts the entries of the response.
         if self.value.member_count <= limits::DELIVERY_GROUP || self.group.is_encrypted() {
+            return false;
+        }
+        // Such a row is from the time when the group was small.
+        if !row.others.is_empty() {
             return false;
         }
         let head = row.head.as_ref().map(|head| (head.seq, head.count));

@@ -87,6 +87,7 @@ pub(super) fn engine(wakers: &Arc<Wakers>) -> Engine {
         wakers: wakers.clone(),
         unsents: Arc::default(),
         changed: broadcast::Sender::new(1),
+        list_limit: tokio::sync::watch::Sender::new(0),
         responses: broadcast::Sender::new(1),
         notes: broadcast::Sender::new(1),
         called: broadcast::Sender::new(1),

@@ -2,6 +2,7 @@
 //! Faults must not lose, duplicate or reorder messages.
 
 mod bots;
+mod conversations;
 mod edges;
 mod lifecycle;
 mod live;
