@@ -128,7 +128,8 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
    * Call it before the first use of `conversations`, and with a higher number to load more. 0 removes the limit.
    */
   limitConversations(limit: number): void {
-    if (!Number.isInteger(limit) || limit < 0) throw new RangeError("`limit` must be a whole number, or 0 for no limit");
+    if (!Number.isInteger(limit) || limit < 0)
+      throw new RangeError("`limit` must be a whole number, or 0 for no limit");
     this.conversations.setLimit(limit || Infinity);
   }
 

@@ -56,12 +56,21 @@ export interface UnreadTotal {
 
 type Requester = Pick<Session, "request">;
 
-const filterOf = ({ unread, muted, hidden, data }: ConversationFilter) => ({ unread, muted, hidden, data: dataToWire(data) });
+const filterOf = ({ unread, muted, hidden, data }: ConversationFilter) => ({
+  unread,
+  muted,
+  hidden,
+  data: dataToWire(data),
+});
 
 const missingOf = (missing: MissingGroups | undefined): MissingConversations | undefined =>
   missing && { count: missing.count, regions: missing.regions };
 
-export async function queryConversations(server: Requester, own: Own, query: ConversationQuery): Promise<ConversationPage> {
+export async function queryConversations(
+  server: Requester,
+  own: Own,
+  query: ConversationQuery,
+): Promise<ConversationPage> {
   const { limit = 0, page = new Uint8Array() } = query;
   const value = { newestFirst: true, lastMessages: true, threads: true, filter: filterOf(query), limit, page };
   const { groups, next, missing, newestFirst } = await server.request({ case: "listGroups", value }, "groups");
@@ -75,8 +84,17 @@ export async function queryConversations(server: Requester, own: Own, query: Con
 }
 
 export async function unreadTotal(server: Requester, filter: ConversationFilter): Promise<UnreadTotal> {
-  const { total } = await server.request({ case: "getUnread", value: { total: true, filter: filterOf(filter) } }, "unread");
+  const { total } = await server.request(
+    { case: "getUnread", value: { total: true, filter: filterOf(filter) } },
+    "unread",
+  );
   if (total === undefined) throw FolkmootError.of(Code.UnknownRequest);
   const { unread, mentions, atAll, groups, missing } = total;
-  return { unread: Number(unread), mentions: Number(mentions), mentionsAll: Number(atAll), conversations: groups, missing: missingOf(missing) };
+  return {
+    unread: Number(unread),
+    mentions: Number(mentions),
+    mentionsAll: Number(atAll),
+    conversations: groups,
+    missing: missingOf(missing),
+  };
 }

@@ -131,7 +131,11 @@ function lineOf(known: Known, log: OpenLog, news: readonly Entry[], kept: Kept, 
   if (found !== undefined) {
     const { seq, sender, nick, hlc, text, erased } = found;
     const line = changed({ seq, sender, nick, time: found.time, text, recalled: erased }, log.entries);
-    return { last: line, time: hlcText(found.header.saidMs << 16n || hlc), expires: endOf(found) < Infinity ? endOf(found) : 0 };
+    return {
+      last: line,
+      time: hlcText(found.header.saidMs << 16n || hlc),
+      expires: endOf(found) < Infinity ? endOf(found) : 0,
+    };
   }
   const mayBeGone = known.readTo === HIDDEN_CHANGED || news.some((entry) => entry.kind === "recall" || isShown(entry));
   return mayBeGone ? undefined : { last, time, expires };

@@ -3,7 +3,13 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { create } from "@bufbuild/protobuf";
 import { Code } from "../src/errors.ts";
-import { BumpSchema, GroupSummarySchema, GroupsSchema, type ListGroups, PeopleSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import {
+  BumpSchema,
+  GroupSummarySchema,
+  GroupsSchema,
+  type ListGroups,
+  PeopleSchema,
+} from "../src/gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes, groupIdText, userIdBytes } from "../src/ids.ts";
 import { LIST_PAUSE_MS, LIST_RETRY_MS } from "../src/limits.ts";
 import { SqliteStore } from "../src/store/sqlite.ts";
@@ -15,10 +21,18 @@ function seller(t: TestContext, count: number) {
   t.mock.timers.enable({ apis: ["setTimeout", "Date"] });
   const server = world();
   t.after(() => server.close());
-  const rows = range(1, count).map((number) => create(GroupSummarySchema, {
-    group: groupIdBytes(groupOf(number)), name: `${number}`, key: `order-${number}`, others: [{ user: userIdBytes(BOB), name: "Bob" }],
-    head: { seq: 3n, count: 1n, hlc: 1n << 60n }, unread: 1n, activeMs: BigInt(number), last: { seq: 3n, hlc: BigInt(number) << 16n, text: "paid" },
-  }));
+  const rows = range(1, count).map((number) =>
+    create(GroupSummarySchema, {
+      group: groupIdBytes(groupOf(number)),
+      name: `${number}`,
+      key: `order-${number}`,
+      others: [{ user: userIdBytes(BOB), name: "Bob" }],
+      head: { seq: 3n, count: 1n, hlc: 1n << 60n },
+      unread: 1n,
+      activeMs: BigInt(number),
+      last: { seq: 3n, hlc: BigInt(number) << 16n, text: "paid" },
+    }),
+  );
   const node = { isOlder: false, unreachable: new Set<string>(), requests: [] as ListGroups[] };
   server.cluster.lists = (request) => {
     node.requests.push(request);
@@ -32,7 +46,9 @@ function seller(t: TestContext, count: number) {
     assert.equal(order, Number(newestFirst), "a token belongs to one order");
     const to = from + (request.limit || 100);
     return create(GroupsSchema, {
-      groups: all.slice(from, to), next: Uint8Array.from(to < all.length ? [to, order] : []), newestFirst,
+      groups: all.slice(from, to),
+      next: Uint8Array.from(to < all.length ? [to, order] : []),
+      newestFirst,
       missing: newestFirst && node.unreachable.size > 0 ? { count: node.unreachable.size, regions: ["us"] } : undefined,
     });
   };
@@ -41,7 +57,12 @@ function seller(t: TestContext, count: number) {
     rows,
     node,
     /** The requests for lists since the last call. */
-    asked: () => node.requests.splice(0).map(({ newestFirst, limit, groups }) => (newestFirst ? `newest ${limit}` : groups.length > 0 ? "named" : "by id")),
+    asked: () =>
+      node.requests
+        .splice(0)
+        .map(({ newestFirst, limit, groups }) =>
+          newestFirst ? `newest ${limit}` : groups.length > 0 ? "named" : "by id",
+        ),
     async pass(ms = LIST_PAUSE_MS): Promise<void> {
       for (let passed = 0; passed <= ms; passed += LIST_PAUSE_MS) {
         t.mock.timers.tick(passed === 0 ? 0 : LIST_PAUSE_MS);
@@ -125,7 +146,10 @@ test("conversations of an unreachable region keep their rows, and a query says t
   const { connect, network, node, pass } = seller(t, 3);
   const [whole, limited] = [connect(), connect()];
   limited.limitConversations(2);
-  const shown = () => [whole, limited].map(({ conversations }) => conversations.list.map(({ key, others }) => `${key} ${others?.[0]?.name}`));
+  const shown = () =>
+    [whole, limited].map(({ conversations }) =>
+      conversations.list.map(({ key, others }) => `${key} ${others?.[0]?.name}`),
+    );
   shown();
   await pass();
   node.unreachable.add("3");
@@ -148,8 +172,14 @@ test("a query sends its filter, pages, and loads no other conversation", async (
   const filter = { unread: true, hidden: false, data: { state: "open" }, limit: 2 };
   const first = await client.queryConversations(filter);
   const second = await client.queryConversations({ ...filter, page: first.next });
-  assert.deepEqual([numbers(first.conversations), numbers(second.conversations), second.next, second.missing], [[3, 2], [1], undefined, undefined]);
-  assert.deepEqual([first.conversations[0]?.unread, first.conversations[0]?.last?.text, second.conversations[0]?.last], [1, "paid", undefined]);
+  assert.deepEqual(
+    [numbers(first.conversations), numbers(second.conversations), second.next, second.missing],
+    [[3, 2], [1], undefined, undefined],
+  );
+  assert.deepEqual(
+    [first.conversations[0]?.unread, first.conversations[0]?.last?.text, second.conversations[0]?.last],
+    [1, "paid", undefined],
+  );
   await pass();
   const sent = node.requests.map(({ filter }) => [filter?.unread, filter?.muted, filter?.hidden, filter?.data]);
   assert.deepEqual(sent, Array(2).fill([true, undefined, false, '{"state":"open"}']));
@@ -161,7 +191,15 @@ test("an imported message counts with its original time, and a conversation with
   Object.assign(rows[1]?.last ?? {}, { hlc: 900n << 16n, saidMs: 2n });
   const { conversations } = connect();
   await pass();
-  assert.deepEqual(conversations.list.map(({ changedAt, last }) => [changedAt, last?.time]), [[4, 4], [3, 3], [2, 2], [1, undefined]]);
+  assert.deepEqual(
+    conversations.list.map(({ changedAt, last }) => [changedAt, last?.time]),
+    [
+      [4, 4],
+      [3, 3],
+      [2, 2],
+      [1, undefined],
+    ],
+  );
 });
 
 test("a pushed name refreshes a row only if it differs", async (t) => {
@@ -169,7 +207,8 @@ test("a pushed name refreshes a row only if it differs", async (t) => {
   const { conversations } = connect();
   await pass();
   asked();
-  const push = (name: string) => network.push({ case: "faces", value: create(PeopleSchema, { people: [{ user: userIdBytes(BOB), name }] }) });
+  const push = (name: string) =>
+    network.push({ case: "faces", value: create(PeopleSchema, { people: [{ user: userIdBytes(BOB), name }] }) });
   push("Bob");
   await pass();
   assert.deepEqual(asked(), []);

@@ -17,7 +17,11 @@ after(() => node.stop());
 /** Creates a group as an application's server does, and returns its id. */
 async function createGroup(name: string, owner: string, members: string[] = []): Promise<string> {
   const headers = { authorization: `Bearer ${key}`, "content-type": "application/json" };
-  const response = await fetch(`http://${node.local}/v1/group-keys/${name}`, { method: "PUT", headers, body: JSON.stringify({ name, owner, members, open: true }) });
+  const response = await fetch(`http://${node.local}/v1/group-keys/${name}`, {
+    method: "PUT",
+    headers,
+    body: JSON.stringify({ name, owner, members, open: true }),
+  });
   const text = await response.text();
   assert.ok(response.ok, text);
   return JSON.parse(text).id;
@@ -38,15 +42,24 @@ test("a seller filters and pages conversations, and counts the unread messages",
   const open = { data: { state: "open" }, limit: 2 };
   const first = await seller.queryConversations(open);
   const second = await seller.queryConversations({ ...open, page: first.next });
-  assert.deepEqual([names(first.conversations), names(second.conversations), second.next], [["order-3", "order-1"], ["order-0"], undefined]);
+  assert.deepEqual(
+    [names(first.conversations), names(second.conversations), second.next],
+    [["order-3", "order-1"], ["order-0"], undefined],
+  );
   const [top] = first.conversations;
   assert.deepEqual([top?.key, top?.data, top?.last?.text, top?.unread], ["order-3", open.data, "paid 3", 1]);
-  assert.deepEqual(top?.others?.map(({ user }) => user), [idOf(buyer)]);
+  assert.deepEqual(
+    top?.others?.map(({ user }) => user),
+    [idOf(buyer)],
+  );
 
   const muted = seller.group(ids[1] ?? "");
   assert.equal((await muted.settings()).key, "order-1");
   await muted.setOwn({ muted: true });
-  await eventually(async () => names((await seller.queryConversations({ muted: true })).conversations).join() === "order-1", "the mute");
+  await eventually(
+    async () => names((await seller.queryConversations({ muted: true })).conversations).join() === "order-1",
+    "the mute",
+  );
   const total = await seller.unreadTotal({ muted: false, data: open.data });
   assert.deepEqual(total, { unread: 2, mentions: 0, mentionsAll: 0, conversations: 2, missing: undefined });
   assert.deepEqual((await seller.queryConversations({ unread: false })).conversations, []);
@@ -69,7 +82,8 @@ test("the other members of a conversation follow joins and leaves, whether it is
 test("a new device begins with the newest of more than a page of conversations", async () => {
   const cy = await node.connect("cy");
   const ids: string[] = [];
-  for (const batch of range(0, 5)) ids.push(...(await Promise.all(range(0, 19).map((at) => createGroup(`listing-${batch}-${at}`, idOf(cy))))));
+  for (const batch of range(0, 5))
+    ids.push(...(await Promise.all(range(0, 19).map((at) => createGroup(`listing-${batch}-${at}`, idOf(cy))))));
   const newest = ids.filter((_, at) => at % 12 === 0);
   for (const id of newest) await cy.group(id).send("paid").done;
   newest.reverse();
@@ -77,11 +91,21 @@ test("a new device begins with the newest of more than a page of conversations",
 
   const { conversations } = await node.connect("cy");
   const tops = new Set<string>();
-  conversations.on("change", (list) => tops.add(list.slice(0, newest.length).map(({ group }) => group).join()));
+  conversations.on("change", (list) =>
+    tops.add(
+      list
+        .slice(0, newest.length)
+        .map(({ group }) => group)
+        .join(),
+    ),
+  );
   await eventually(() => conversations.loaded, "the whole list");
   assert.deepEqual([[...tops], conversations.list.length], [[newest.join()], ids.length]);
 
   cy.limitConversations(newest.length);
   await eventually(() => cy.conversations.loaded, "the limited list");
-  assert.deepEqual(cy.conversations.list.map(({ group }) => group), newest);
+  assert.deepEqual(
+    cy.conversations.list.map(({ group }) => group),
+    newest,
+  );
 });
