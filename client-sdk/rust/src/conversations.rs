@@ -20,7 +20,7 @@ use crate::client::Client;
 use crate::core::own::Owned;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
-use crate::faces::{Face, FaceChanges};
+use crate::faces::FaceChanges;
 use crate::open_groups::RowChange;
 
 /// Maximum number of groups that the edge accepts in one request.
@@ -138,7 +138,7 @@ impl Conversation {
 
     /// Whether one of these faces has another name than the row shows for that user. A direct group
     /// has the name of the other user.
-    fn has_old_name(&self, faces: &BTreeMap<UserId, Face>) -> bool {
+    fn has_old_name(&self, faces: &BTreeMap<UserId, crate::faces::Face>) -> bool {
         let differs =
             |user: UserId, name: &str| faces.get(&user).is_some_and(|face| face.name != name);
         self.peer.is_some_and(|peer| differs(peer, &self.name))
@@ -155,9 +155,14 @@ fn time(summary: &GroupSummary) -> Hlc {
     let last = summary.last.as_ref();
     // An `erase_at_ms` of 1 marks the placeholder for a message that has disappeared.
     let message = last.filter(|last| last.erase_at_ms != 1);
-    let ms = message.map_or(summary.active_ms, |last| last.said_ms);
-    if ms > 0 {
-        return Hlc::from_parts(ms, 0);
+    let sent = message.map(|last| match last.said_ms {
+        0 => Hlc::from_u64(last.hlc),
+        ms => Hlc::from_parts(ms, 0),
+    });
+    // `active_ms` is later if a newer message has expired.
+    let active = (summary.active_ms > 0).then(|| Hlc::from_parts(summary.active_ms, 0));
+    if let Some(time) = sent.max(active) {
+        return time;
     }
     let head = summary.head.as_ref().map(|head| head.hlc);
     Hlc::from_u64(last.map(|last| last.hlc).or(head).unwrap_or_default())

@@ -24,7 +24,9 @@ function withoutLine({ entry, change = entry, sender }: NonNullable<GroupSummary
 /** The time by which a server sorts the conversation, as an HLC. An older server does not send `activeMs`. */
 function timeOf({ last, activeMs, head }: GroupSummary): bigint {
   // An `eraseAtMs` of 1 marks the placeholder for a message that has disappeared.
-  if (last && last.eraseAtMs !== 1n) return last.saidMs << 16n || last.hlc;
+  const sent = last && last.eraseAtMs !== 1n ? last.saidMs << 16n || last.hlc : 0n;
+  // `activeMs` is later if a newer message has expired.
+  if (sent > activeMs << 16n) return sent;
   return activeMs << 16n || (last?.hlc ?? head?.hlc ?? 0n);
 }
 

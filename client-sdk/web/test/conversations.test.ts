@@ -188,13 +188,14 @@ test("a query sends its filter, pages, and loads no other conversation", async (
 test("an imported message counts with its original time, and a conversation without messages with the user's join", async (t) => {
   const { connect, rows, pass } = seller(t, 4);
   Object.assign(rows[0] ?? {}, { last: undefined });
+  Object.assign(rows[3]?.last ?? {}, { hlc: 1n << 16n }); // a newer message has expired
   Object.assign(rows[1]?.last ?? {}, { hlc: 900n << 16n, saidMs: 2n });
   const { conversations } = connect();
   await pass();
   assert.deepEqual(
     conversations.list.map(({ changedAt, last }) => [changedAt, last?.time]),
     [
-      [4, 4],
+      [4, 1],
       [3, 3],
       [2, 2],
       [1, undefined],
