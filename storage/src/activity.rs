@@ -124,6 +124,7 @@ impl Log<'_> {
         if authority.status() != MemberStatus::Member
             || filter.is_some_and(|it| it.muted == Some(!own.muted))
             || filter.is_some_and(|it| it.hidden == Some(!own.hidden))
+            || filter.is_some_and(|it| it.pinned == Some(!own.pinned))
         {
             return Ok(None);
         }

@@ -129,7 +129,8 @@ impl Conversations<'_> {
         let mut counts = self.counts(&groups, &mut missing).await;
         let filter = &self.filter;
         counts.retain(|_, count| count.unread > 0 && filter.unread != Some(false));
-        if filter.muted.is_some() || filter.hidden.is_some() || !filter.data.is_empty() {
+        let settings = [filter.muted, filter.hidden, filter.pinned];
+        if settings.iter().any(Option::is_some) || !filter.data.is_empty() {
             let groups: Vec<GroupId> = counts.keys().copied().collect();
             let query = ActivityQuery {
                 limit: u32::MAX,

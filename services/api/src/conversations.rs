@@ -136,6 +136,8 @@ pub(crate) struct ConversationsQuery {
     muted: Option<bool>,
     /// Only conversations that the user has, or has not, hidden.
     hidden: Option<bool>,
+    /// Only conversations that the user has, or has not, pinned.
+    pinned: Option<bool>,
     /// A JSON object, such as `{"state":"open"}`. Only conversations whose `data` has each of its
     /// fields with an equal value. `null` also matches a missing field.
     data: Option<String>,
@@ -154,6 +156,8 @@ pub(crate) struct UnreadTotalQuery {
     muted: Option<bool>,
     /// Only conversations that the user has, or has not, hidden.
     hidden: Option<bool>,
+    /// Only conversations that the user has, or has not, pinned.
+    pinned: Option<bool>,
     /// A JSON object, as for the list of conversations.
     data: Option<String>,
 }
@@ -189,6 +193,7 @@ async fn list_conversations(
         unread: query.unread,
         muted: query.muted,
         hidden: query.hidden,
+        pinned: query.pinned,
         data: query.data.unwrap_or_default(),
     };
     let list = api.conversations_of(&application, &user, filter).await?;
@@ -240,6 +245,7 @@ async fn sum_unread(
         unread: None,
         muted: query.muted,
         hidden: query.hidden,
+        pinned: query.pinned,
         data: query.data.unwrap_or_default(),
     };
     let list = api.conversations_of(&application, &user, filter).await?;

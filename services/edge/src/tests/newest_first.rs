@@ -108,6 +108,7 @@ async fn the_list_and_the_total_have_the_same_filters() {
         unread,
         muted,
         hidden: Some(false),
+        pinned: Some(false),
         data: data.into(),
     };
     for (filter, due, unread) in [
