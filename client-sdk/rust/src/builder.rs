@@ -15,6 +15,7 @@ use crate::client::{Client, Inner, STREAM_CALLS};
 use crate::commands::Command;
 use crate::core::backoff::Backoff;
 use crate::core::outbox::OutboxOptions;
+use crate::deleted_groups::check_lost_groups;
 use crate::driver::Driver;
 use crate::driver::dial::{Dialers, QuicDialer, host};
 use crate::driver::edge_list::EdgeList;
@@ -574,6 +575,7 @@ impl ClientBuilder {
             // connection.
             let (claims, events) = (Arc::clone(client.note_claims()), Events::new(failures));
             tokio::spawn(send_stored(client.downgrade(), claims, events));
+            tokio::spawn(check_lost_groups(client.downgrade(), client.events()));
         }
         Ok(client)
     }

@@ -18,10 +18,10 @@ use tokio::time::{Instant, sleep_until};
 use crate::app_data::{self, AppData};
 use crate::client::Client;
 use crate::core::own::Owned;
+use crate::deleted_groups::forget_if_deleted;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::faces::FaceChanges;
-use crate::left_groups::forget_left_groups;
 use crate::open_groups::RowChange;
 
 /// Maximum number of groups that the edge accepts in one request.
@@ -404,7 +404,7 @@ impl Conversations {
             let is_gone = |group: &GroupId| !self.groups.contains_key(group);
             let gone: Vec<GroupId> = before.keys().copied().filter(is_gone).collect();
             for part in gone.chunks(AT_ONCE) {
-                tokio::spawn(forget_left_groups(self.client.clone(), part.to_vec()));
+                tokio::spawn(forget_if_deleted(self.client.clone(), part.to_vec()));
             }
         }
         self.show();

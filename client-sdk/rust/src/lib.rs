@@ -49,6 +49,7 @@ mod commands;
 mod contacts;
 mod conversations;
 pub mod core;
+mod deleted_groups;
 mod directory;
 mod driver;
 #[cfg(feature = "encryption")]
@@ -69,7 +70,6 @@ mod invites;
 #[cfg(feature = "encryption")]
 mod keyring;
 mod keys;
-mod left_groups;
 mod lifecycle;
 mod meetings;
 mod message;

@@ -18,7 +18,7 @@ import type { Session } from "./session.ts";
 import { notifyAbout, type OwnSettings } from "./settings.ts";
 import type { Cursor } from "./roster.ts";
 import type { Store } from "./store/store.ts";
-import { forgetLeftGroups } from "./left_groups.ts";
+import { forgetIfDeleted } from "./deleted_groups.ts";
 import { threadCounts, type FollowedThread } from "./thread_marks.ts";
 
 export type { Conversation, LastLine };
@@ -338,8 +338,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
           const before = this.#store && [...this.#groups.keys()];
           if (this.#allStale || this.#stale.size > 0) await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));
           this.#keep();
-          const gone = before?.filter((group) => !this.#groups.has(group));
-          if (this.#store && gone?.length) await forgetLeftGroups(session, this.#store, gone);
+          if (this.#store && before) forgetIfDeleted(session, this.#store, before.filter((group) => !this.#groups.has(group)));
         } catch (error) {
           if (asError(error).code === LocalCode.Disconnected) return; // the next session calls `refresh`
           pause = LIST_RETRY_MS;

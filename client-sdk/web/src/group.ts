@@ -1,6 +1,7 @@
 /** One group: its timeline, outgoing messages, read cursors and members. */
 import { dataToWire, type AppData } from "./app_data.ts";
 import { Bots, type SlashCommand } from "./bots.ts";
+import { forgetIfDeleted } from "./deleted_groups.ts";
 import type { Entry } from "./entry.ts";
 import { Code, FolkmootError } from "./errors.ts";
 import { whenOpen } from "./first_session.ts";
@@ -657,7 +658,7 @@ export class Group extends GroupLive {
 
   #setLost(why: FolkmootError | undefined): void {
     this.#outside = why !== undefined;
-    if (why?.code === Code.NotFound) void this.#store?.forget(this.id); // the group may have been deleted
+    if (why?.code === Code.NotFound && this.#session && this.#store) forgetIfDeleted(this.#session, this.#store, [this.id]);
     if (why !== undefined) this.loseAccess(why, () => this.#outside && this.#session && this.attach(this.#session));
     if (why?.code !== this.#lost?.code) this.emit("lost", (this.#lost = why));
     if (why !== undefined) this.emit("error", why);

@@ -14,6 +14,7 @@ mod contacts;
 pub(crate) mod cost;
 mod create;
 pub(crate) mod cursors;
+mod deleted_groups;
 mod digest;
 pub(crate) mod directory;
 pub(crate) mod edges;

@@ -240,12 +240,6 @@ impl Engine {
     }
 
     pub(super) fn access_lost(&mut self, group: GroupId, fault: Fault) {
-        // The user is no longer a member, perhaps because the group was deleted.
-        if fault.code == Code::NotFound
-            && let Some(archive) = &self.shared.archive
-        {
-            archive.forget(group);
-        }
         self.drop_follow(group, &ClientError::Fault(fault.clone()));
         self.shared.rooms.end_readers(group);
         self.emit(Event::AccessLost { group, fault });

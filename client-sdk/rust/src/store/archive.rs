@@ -21,8 +21,8 @@ pub trait Archive: Send + Sync {
     /// archive deletes the text of that message.
     fn keep(&self, entries: Vec<Entry>);
 
-    /// Deletes the entries of a group and the reactions to them, because the user
-    /// is no longer a member, the edge has another history, or a view has skipped
+    /// Deletes the entries of a group and the reactions to them, because the group
+    /// was deleted, the edge has another history, or a view has skipped
     /// entries that may recall them. Returns at once. By default, deletes nothing.
     fn forget(&self, _group: GroupId) {}
 

@@ -26,7 +26,7 @@ use crate::session::Session;
 /// Maximum number of groups in one reply, so that their heads and names fit into a frame.
 const PAGE_GROUPS: usize = 100;
 /// Maximum number of groups that a client can request by id in one `ListGroups`.
-const NAMED_GROUPS: usize = 50;
+pub(super) const NAMED_GROUPS: usize = 50;
 /// Maximum number of groups that are read when a session begins. The client requests further groups
 /// by page.
 const GROUPS_MAX: usize = limits::PASSIVE_GROUPS_MAX;
@@ -353,6 +353,7 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         next,
         whole,
         withheld,
+        ..Groups::default()
     })
 }
 
@@ -547,6 +548,9 @@ pub(super) async fn list_groups(
     session: &Session,
     request: &ListGroups,
 ) -> Result<server_frame::Body, Fault> {
+    if request.only_deleted {
+        return Box::pin(super::deleted_groups::find(session, &request.groups)).await;
+    }
     let (groups, mut next) = match request.groups.is_empty() {
         true => {
             let after = page_after(&request.page)?;
@@ -590,10 +594,8 @@ pub(super) async fn list_groups(
     }
     Ok(server_frame::Body::Groups(Groups {
         groups,
-        changed_since: Bytes::new(),
         next,
-        whole: false,
-        withheld: 0,
+        ..Groups::default()
     }))
 }
 

@@ -1,4 +1,4 @@
-/** A store drops the messages of a group that its user has lost while the app was closed. */
+/** A store drops the messages of a group that was deleted while the app was closed. */
 import assert from "node:assert/strict";
 import test from "node:test";
 import { SqliteStore } from "../src/store/sqlite.ts";
@@ -6,7 +6,7 @@ import { eventually } from "./support/harness.ts";
 import { Phone } from "./support/phone.ts";
 import { RealNode } from "./support/real_node.ts";
 
-test("the list of conversations, and opening a group, each delete the messages of a lost group", async (t) => {
+test("the list of conversations, and opening a group, each delete the messages of a deleted group, but not of a left one", async (t) => {
   const [node, phone] = [await RealNode.start(), new Phone()];
   const ends: (() => Promise<void>)[] = [];
   t.after(async () => {
@@ -36,11 +36,16 @@ test("the list of conversations, and opening a group, each delete the messages o
   }
   await eventually(async () => first.client.conversations.list.length === 3 && (await first.store.groups())?.includes(kept) === true, "the stored list");
   await ends.pop()?.();
-  await Promise.all([elsewhere.leaveGroup(listed), elsewhere.leaveGroup(opened)]);
+  await elsewhere.leaveGroup(kept);
+  const headers = { authorization: `Bearer ${await node.key("groups")}` };
+  for (const group of [listed, opened]) {
+    const remove = () => fetch(`http://${node.local}/v1/groups/${group}/delete`, { method: "POST", headers });
+    await eventually(async () => (await remove()).status === 204, "the deletion");
+  }
 
   const second = await visit();
-  second.client.group(opened).on("error", () => undefined);
+  for (const group of [kept, opened]) second.client.group(group).on("error", () => undefined);
   await eventually(async () => !(await second.has(opened)), "the opened group to go");
-  await eventually(async () => second.client.conversations.list.length === 1 && !(await second.has(listed)), "the listed group to go");
+  await eventually(async () => second.client.conversations.list.length === 0 && !(await second.has(listed)), "the listed group to go");
   assert.equal(await second.has(kept), true);
 });
