@@ -46,7 +46,7 @@ pub(super) async fn list(
         text => after(text)?,
     };
     let mut groups = Vec::new();
-    // Skip the self groups, which are private to their users, and the records.
+    // Skip the self groups, which are private to their users, the records and deleted groups.
     loop {
         let list = ListGroupsOnNode {
             after: after.clone(),
@@ -60,7 +60,15 @@ pub(super) async fn list(
             let group = GroupId::from_slice(&held.group)
                 .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
             if group.self_user().is_none() && !group.is_record() {
-                groups.push(summary(&admin, group, held.head.unwrap_or_default()).await?);
+                let value = value_of(&admin, group).await?;
+                if !value.deleted {
+                    groups.push(summary(
+                        &admin,
+                        group,
+                        value,
+                        &held.head.unwrap_or_default(),
+                    ));
+                }
             }
         }
         after = next;
@@ -91,21 +99,25 @@ pub(super) async fn show(
         .head(group)
         .await?
         .ok_or(Code::NotFound)?;
-    let group = summary(&admin, group, head).await?;
+    let group = summary(&admin, group, value_of(&admin, group).await?, &head);
     Ok(Json(GroupOrCopy::Group(group)))
 }
 
-async fn summary(admin: &Admin, group: GroupId, head: Head) -> Result<GroupSummary, Fault> {
+async fn value_of(admin: &Admin, group: GroupId) -> Result<GroupValue, Fault> {
+    let cluster_port = &admin.running.node.cluster.cluster_port;
+    let row = cluster_port.row(group, RowKey::Group).await?;
+    Ok(row.and_then(Row::content).unwrap_or_default())
+}
+
+fn summary(admin: &Admin, group: GroupId, value: GroupValue, head: &Head) -> GroupSummary {
     let node = &admin.running.node;
-    let row = node.cluster.cluster_port.row(group, RowKey::Group).await?;
-    let value: GroupValue = row.and_then(Row::content).unwrap_or_default();
     let placement = node.cluster.view.placement();
     let shard = node.cluster.view.home_of(&group);
     let home = shard
         .as_ref()
         .and_then(|shard| placement.region_name(shard.region));
     let born = placement.region_name(group.region());
-    Ok(GroupSummary {
+    GroupSummary {
         group: group.to_string(),
         name: value.name,
         home: home.unwrap_or_default().to_owned(),
@@ -118,9 +130,9 @@ async fn summary(admin: &Admin, group: GroupId, head: Head) -> Result<GroupSumma
         hlc: Hlc::from_u64(head.hlc).to_string(),
         head: GroupHead {
             count: head.count + value.imported_messages,
-            ..copies::describe_head(&head)
+            ..copies::describe_head(head)
         },
-    })
+    }
 }
 
 pub(super) async fn create(
