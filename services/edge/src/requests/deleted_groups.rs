@@ -7,14 +7,12 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId};
 use futures_util::future::join_all;
 
-use super::arguments::{check_count, group_id};
-use super::groups::NAMED_GROUPS;
+use super::arguments::group_id;
 use crate::session::Session;
 
 /// Answers with those of `groups` that were deleted. It leaves out a group whose home is
 /// unreachable. Anybody who knows an id may ask, because a deleted group has no members.
 pub(super) async fn find(session: &Session, groups: &[Bytes]) -> Result<server_frame::Body, Fault> {
-    check_count("groups", groups.len(), NAMED_GROUPS)?;
     let mut reads = Vec::new();
     for group in groups {
         reads.push(id_if_deleted(session, group_id(group)?));

@@ -26,7 +26,7 @@ use crate::session::Session;
 /// Maximum number of groups in one reply, so that their heads and names fit into a frame.
 const PAGE_GROUPS: usize = 100;
 /// Maximum number of groups that a client can request by id in one `ListGroups`.
-pub(super) const NAMED_GROUPS: usize = 50;
+const NAMED_GROUPS: usize = 50;
 /// Maximum number of groups that are read when a session begins. The client requests further groups
 /// by page.
 const GROUPS_MAX: usize = limits::PASSIVE_GROUPS_MAX;
@@ -549,6 +549,7 @@ pub(super) async fn list_groups(
     request: &ListGroups,
 ) -> Result<server_frame::Body, Fault> {
     if request.only_deleted {
+        check_count("groups", request.groups.len(), NAMED_GROUPS)?;
         return Box::pin(super::deleted_groups::find(session, &request.groups)).await;
     }
     let (groups, mut next) = match request.groups.is_empty() {
