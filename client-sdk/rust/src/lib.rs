@@ -50,6 +50,7 @@ mod contacts;
 mod conversation_query;
 mod conversations;
 pub mod core;
+mod deleted_groups;
 mod directory;
 mod driver;
 #[cfg(feature = "encryption")]
@@ -70,7 +71,6 @@ mod invites;
 #[cfg(feature = "encryption")]
 mod keyring;
 mod keys;
-mod left_groups;
 mod lifecycle;
 mod meetings;
 mod message;

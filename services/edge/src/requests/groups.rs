@@ -545,6 +545,10 @@ pub(super) async fn list_groups(
     session: &Session,
     request: &ListGroups,
 ) -> Result<server_frame::Body, Fault> {
+    if request.only_deleted {
+        check_count("groups", request.groups.len(), NAMED_GROUPS)?;
+        return Box::pin(super::deleted_groups::find(session, &request.groups)).await;
+    }
     let limit = match request.limit as usize {
         0 => PAGE_GROUPS,
         limit => limit.min(PAGE_GROUPS),
