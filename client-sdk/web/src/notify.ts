@@ -50,5 +50,7 @@ export async function readNewReplies(client: Folkmoot, id: string, after: number
   const seqs = (groups[0]?.threads ?? []).flatMap(({ off, unread, last }) => (!off && unread > 0 && last > after ? [last] : []));
   if (seqs.length === 0) return [];
   const { entries } = await client.request({ case: "getMessages", value: { group, seqs } }, "messages");
-  return entries.map((sealed) => readEntry(sealed)).map(({ sender, header }) => ({ sender, thread: Number(header.thread) }));
+  // Migrated replies are no news.
+  const replies = entries.map((sealed) => readEntry(sealed)).filter(({ header }) => header.saidMs === 0n);
+  return replies.map(({ sender, header }) => ({ sender, thread: Number(header.thread) }));
 }

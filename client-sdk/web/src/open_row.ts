@@ -124,8 +124,9 @@ function lineOf(known: Known, log: OpenLog, news: readonly Entry[], kept: Kept, 
   const { last } = known.shown;
   const { time, expires = 0 } = known;
   // Keep the known line if the timeline lacks its message: one from before the timeline's start, or a recalled one with
-  // a timer.
-  if (last && last.seq > (found?.seq ?? 0) && !isHidden(kept, last.seq) && (expires || Infinity) > now) {
+  // a timer. Keep it too if migrated messages follow it, because the server has compared their times.
+  const isOutdated = last && found && found.seq >= last.seq && found.header.saidMs === 0n;
+  if (last && !isOutdated && !isHidden(kept, last.seq) && (expires || Infinity) > now) {
     return { last: changed(last, news), time, expires };
   }
   if (found !== undefined) {
@@ -162,6 +163,8 @@ export function advanced(known: Known, log: OpenLog, kept: Kept, now: number): K
   const needsServer = ({ kind, settings, subject }: Entry): boolean =>
     kind === "dissolve" || settings?.keepFor !== undefined || (kind === "role" && subject === log.me && !log.value);
   if (log.after > headSeq || news.some(needsServer)) return undefined;
+  // A migrated message can be older than one before it, which then stays the last.
+  if (news.some(({ header }) => header.saidMs > 0n)) return undefined;
   const readTo = Math.max(log.readTo, known.readTo);
   const [counts, line] = [countsOf(known, log, readTo, news, kept), lineOf(known, log, news, kept, now)];
   if (counts === undefined || line === undefined) return undefined;

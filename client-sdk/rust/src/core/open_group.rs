@@ -220,7 +220,9 @@ impl OpenGroup {
         match header.kind() {
             Kind::Message | Kind::Action | Kind::Notice => {
                 if !header.in_thread {
-                    self.last = (!entry.is_erased()).then(|| self.last_message(header, entry));
+                    // A migrated message can be older than one before it, which then stays the last.
+                    let is_last = !entry.is_erased() && header.said_ms == 0;
+                    self.last = is_last.then(|| self.last_message(header, entry));
                 }
                 header.in_thread || self.last.is_some()
             }

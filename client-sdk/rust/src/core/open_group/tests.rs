@@ -92,6 +92,19 @@ fn the_row_follows_messages_marks_edits_and_recalls() {
 }
 
 #[test]
+fn the_list_asks_whether_a_migrated_message_is_the_last() {
+    let (mut open, mut row) = open(21);
+    let mut headers = messages(1);
+    headers.push(EntryHeader {
+        said_ms: 1,
+        countable: false,
+        ..entry(Kind::Message, 1, 0)
+    });
+    open.take_entries(&log(headers).0);
+    assert_eq!(shown(&open, &mut row), None);
+}
+
+#[test]
 fn the_author_of_a_message_has_read_up_to_it() {
     let (mut open, mut row) = open(21);
     let mut headers = messages(3);
