@@ -118,7 +118,8 @@ impl Plan {
                 let detail = "id: a message with another time has this id already";
                 return refuse(Code::Conflict, detail);
             }
-            Some(known) if known.seq > 0 => return Ok(known.seq),
+            // A message that was left out gets another chance, because retention may have changed.
+            Some(known) if known.seq > 0 || message.append.is_none() => return Ok(known.seq),
             _ => {}
         }
         let Some(mut append) = message.append.filter(|it| it.kind() == Kind::Message) else {
@@ -181,8 +182,8 @@ fn check_author(group: &mut Group, past: &Past) -> Checked<()> {
     Ok(())
 }
 
-/// Points the authors to this group, so that their exports, holds and erasures find these messages although
-/// their lists of groups may not have it.
+/// Points the authors to this group, so that their exports, holds and erasures find these messages
+/// although their lists of groups may not have it.
 fn note_authors(group: &mut Group, value: &mut GroupValue, entries: &[Past]) -> Checked<()> {
     for author in BTreeSet::from_iter(entries.iter().filter_map(author_of)) {
         let member = group.member(author)?;

@@ -10,7 +10,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::media::files;
 use folkmoot_wire::entry::import_key;
 use folkmoot_wire::limits::migration::{AHEAD_MS, EARLIEST_MS, MESSAGES};
-use folkmoot_wire::proto::{Append, MigrateMessages, OldMessage, SourceIdValue, command, outcome};
+use folkmoot_wire::proto::{Append, MigrateMessages, OldMessage, command, outcome};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, GroupId, ObjectId, UserId, expiry, limits};
 use futures_util::stream::{self, StreamExt};
@@ -275,12 +275,11 @@ impl<'a> Migration<'a> {
         Ok((message, files))
     }
 
-    /// Whether an earlier request has added the message with this key.
+    /// Whether an earlier request has brought the message with this key.
     async fn has(&self, key: u64) -> Result<bool, Failure> {
         let port = &self.api.cluster_port;
         let row = port.row_at_home(self.group, RowKey::SourceId(key)).await?;
-        let known = row.and_then(|row| row.content::<SourceIdValue>());
-        Ok(known.is_some_and(|known| known.seq > 0))
+        Ok(row.is_some())
     }
 
     async fn append(&self, source: &SourceMessage) -> Result<(Append, Vec<ObjectId>), Failure> {

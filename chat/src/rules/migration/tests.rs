@@ -1,4 +1,4 @@
-use folkmoot_storage::{Place, inbox, log};
+use folkmoot_storage::{ArchivedUnread, Place, inbox, log};
 use folkmoot_wire::proto::{
     Append, CreateBody, CursorValue, EntryHeader, Kind, MigrateMessages, OldMessage, Outcome,
     RetentionLimits, command, outcome,
@@ -158,6 +158,11 @@ fn expired_messages_are_left_out_and_timers_count_from_the_original_time() {
     assert_eq!((kept.reply_to, kept.erase_at_ms), (0, START_MS + DAY_MS));
     let row = RowKey::LateImport(START_MS - DAY_MS, 3);
     assert!(home.row(group(1), row).is_some());
+    let without_content = OldMessage {
+        append: None,
+        ..old(1)
+    };
+    assert_eq!(seqs(&mut home, batch([without_content])), [0]);
 }
 
 #[test]
@@ -193,7 +198,7 @@ fn migrated_replies_are_not_unread_in_a_followed_thread() {
     assert_eq!(seqs(&mut home, batch(replies)).len(), 150);
     assert_eq!(answer(&mut home), Got::Seq(155));
     let place = Place::of_origin(group(1));
-    let found = inbox(&*home.store, &place, user(1), 0, &Default::default());
+    let found = inbox(&*home.store, &place, user(1), 0, &ArchivedUnread::default());
     let found = found.expect("reads").expect("an inbox");
     assert_eq!(found.threads[0].unread, 2);
 }

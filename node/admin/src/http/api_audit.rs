@@ -219,9 +219,11 @@ fn hide_texts(value: &mut Value) {
             for (name, value) in fields {
                 if name == "data" {
                     *value = HIDDEN.into();
-                } else if name == "messages" {
+                } else if name == "messages"
+                    && let Some(count) = value.as_array().map(Vec::len)
+                {
                     // The entry of a migration has only the number of its messages.
-                    *value = value.as_array().map_or(0, Vec::len).into();
+                    *value = count.into();
                 } else if !KEPT.contains(&name.as_str()) {
                     hide_texts(value);
                 }
