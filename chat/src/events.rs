@@ -147,8 +147,18 @@ fn first_of(
     }))
 }
 
+/// Returns the record of a moved group with the `events_from` that applies to this consumer.
+#[must_use]
+pub fn home_for(consumer: u32, mut home: StoredHome) -> StoredHome {
+    if hooks::is_delayed(consumer) && home.delayed_events_from > 0 {
+        home.events_from = home.delayed_events_from;
+    }
+    home
+}
+
 /// Returns the first entry of a group that some consumer may lack, or 0 if none lacks any. The
-/// group's next home continues from that entry.
+/// group's next home continues from that entry. `delayed` selects either the consumers that run
+/// behind the log on purpose, or the others.
 ///
 /// # Errors
 /// As [`first_missing`].
@@ -158,14 +168,15 @@ pub fn owed(
     group: &GroupId,
     head: &Head,
     home: &StoredHome,
+    delayed: bool,
 ) -> Result<u64, StoreError> {
     let mut owed = None;
     for (consumer, at) in kept_positions(read, shard)? {
-        // Such consumers exist only from version 18 on.
-        if hooks::takes_rows(consumer) {
+        if hooks::takes_rows(consumer) || hooks::is_delayed(consumer) != delayed {
             continue;
         }
-        let missing = first_missing(read, group, head, Some(home), Start::After(at))?;
+        let home = home_for(consumer, *home);
+        let missing = first_missing(read, group, head, Some(&home), Start::After(at))?;
         owed = owed.into_iter().chain(missing).min();
     }
     Ok(owed.unwrap_or(0))

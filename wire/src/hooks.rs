@@ -36,6 +36,12 @@ pub fn takes_rows(consumer: u32) -> bool {
     consumer & ROWS_BIT != 0
 }
 
+/// Whether a consumer runs behind the log on purpose.
+#[must_use]
+pub fn is_delayed(consumer: u32) -> bool {
+    consumer & UNREAD_BIT != 0
+}
+
 impl Hook {
     /// Whether the hook names this kind of event.
     #[must_use]

@@ -188,9 +188,12 @@ impl Rehoming {
             rows::Next::Again => Ok(Next::Again),
             rows::Next::All if !self.is_delivered(read, fenced)? => Ok(Next::Wait),
             rows::Next::All if fenced => {
+                let first = |delayed| owed(read, self.shard, &self.group, &head, home, delayed);
+                let (events_from, delayed_events_from) = (first(false)?, first(true)?);
                 let activate = ActivateGroup {
                     epoch,
-                    events_from: owed(read, self.shard, &self.group, &head, home)?,
+                    events_from,
+                    delayed_events_from,
                     head: Some(head),
                 };
                 Ok(self.propose(At::Target, command::Op::ActivateGroup(activate)))

@@ -21,7 +21,7 @@ use folkmoot_chat::events::{Position, kept_positions};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::events::{Consumer, ConsumerId, Consumers};
 use folkmoot_storage::Store;
-use folkmoot_wire::hooks::{UNREAD_BIT, hook_of};
+use folkmoot_wire::hooks::{hook_of, is_delayed};
 use folkmoot_wire::proto::{
     Command, ConsumerStatus, KeepPositions, KeptPosition, StuckEvent, command,
 };
@@ -254,7 +254,7 @@ impl EventProgress {
             status.stuck.sort_by_key(|one| Reverse(one.attempts));
             status.stuck.truncate(limits::HOOK_STUCK_LISTED);
             // The consumer that looks for unread messages is behind on purpose.
-            if *consumer & UNREAD_BIT == 0 {
+            if !is_delayed(*consumer) {
                 status.waiting += shard.waiting;
                 let behind = [status.behind_ms, shard.behind_ms].into_iter();
                 status.behind_ms = behind.filter(|ms| *ms > 0).min().unwrap_or(0);

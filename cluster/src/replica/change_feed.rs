@@ -110,6 +110,8 @@ pub struct NewEntries {
     pub changes_heads: bool,
     /// The changed rows. Only [`FeedHandle::row_news`] has them, instead of `groups`.
     pub rows: Vec<(GroupId, RowKey)>,
+    /// The groups that have moved to this shard.
+    pub arrived: Vec<Owed>,
 }
 
 /// The status of a feed.
@@ -539,7 +541,10 @@ impl Applied {
             let group = GroupId::from_slice(&push.group).ok()?;
             Some((group, (covers.from, covers.to)))
         };
-        let owed = self.owed.iter().map(|owed| (owed.group, owed.entries));
+        let owed = self
+            .owed
+            .iter()
+            .filter_map(|owed| Some((owed.group, owed.entries?)));
         let new = self.pushes.iter().filter_map(new);
         let groups = owed.chain(new);
         NewEntries {
@@ -549,6 +554,7 @@ impl Applied {
                 .filter(|(group, _)| group.self_user().is_none())
                 .collect(),
             rows: Vec::new(),
+            arrived: self.owed.clone(),
         }
     }
 
@@ -565,6 +571,7 @@ impl Applied {
             changes_heads: !self.pushes.is_empty(),
             groups: Vec::new(),
             rows,
+            arrived: self.owed.clone(),
         }
     }
 }

@@ -16,6 +16,7 @@ use tokio::time::Instant;
 use crate::replica::change_feed::NewEntries;
 
 /// Maximum number of tracked groups with undelivered entries. A later scan finds any others.
+/// Postponed groups do not count: active ones stay for ever, and would keep the others out.
 pub(super) const GROUPS_MAX: usize = 10_000;
 /// Maximum number of groups whose entries a shard delivers concurrently.
 const AT_ONCE: usize = 16;
@@ -155,7 +156,7 @@ impl Backlog {
                 }
             } else if self.missed.is_some() || self.is_ahead(group) {
                 // The scan finds these entries, and perhaps earlier ones.
-            } else if self.groups.len() >= GROUPS_MAX {
+            } else if self.due_groups() >= GROUPS_MAX {
                 self.missed = Some(self.seen);
             } else {
                 self.insert(group, (first, last), self.seen);
@@ -172,6 +173,11 @@ impl Backlog {
     /// Whether the group has recorded entries that the consumer lacks.
     pub(super) fn waits_for(&self, group: &GroupId) -> bool {
         self.groups.contains_key(group)
+    }
+
+    /// The number of groups that count towards [`GROUPS_MAX`].
+    fn due_groups(&self) -> usize {
+        self.groups.len() - self.postponed.len()
     }
 
     /// Whether the scan has not reached this group yet.
@@ -196,14 +202,15 @@ impl Backlog {
     /// The scan to continue now, if there is one and the backlog has room. Starts a scan for missed
     /// entries when needed.
     pub(super) fn scan(&mut self) -> Option<&Scan> {
-        if self.scan.is_none() && self.groups.len() < GROUPS_MAX / 2 {
+        if self.scan.is_none() && self.due_groups() < GROUPS_MAX / 2 {
             self.scan = self.missed.take().map(|at| Scan::from(Start::After(at)));
         }
-        let has_room = self.groups.len() < GROUPS_MAX;
+        let has_room = self.due_groups() < GROUPS_MAX;
         self.scan.as_ref().filter(|_| has_room)
     }
 
-    /// Records the undelivered entries `first..=last` that the scan has found in a group.
+    /// Records the undelivered entries `first..=last` that the scan has found in a group, or that
+    /// a group has brought from its former home.
     pub(super) fn found(&mut self, group: GroupId, (first, last): (u64, u64)) {
         let base = self.scan.as_ref().map_or(self.kept, |scan| scan.base);
         self.changed = true;

@@ -38,6 +38,10 @@ impl ChangedRows {
         news: &NewEntries,
         wants: impl Fn(&GroupId, &RowKey) -> bool,
     ) {
+        // The former home forgets its undelivered changes if it gets another leader.
+        for arrived in &news.arrived {
+            self.found(backlog, arrived.group, news.at.hlc.millis());
+        }
         let mut by_group: BTreeMap<GroupId, Vec<RowKey>> = BTreeMap::new();
         for (group, key) in &news.rows {
             if wants(group, key) {
@@ -50,6 +54,7 @@ impl ChangedRows {
             groups: numbered.collect(),
             changes_heads: news.changes_heads,
             rows: Vec::new(),
+            arrived: Vec::new(),
         });
         for (group, keys) in by_group {
             // The backlog leaves some groups to a scan.
@@ -64,7 +69,7 @@ impl ChangedRows {
         }
     }
 
-    /// Notes that a scan has found a group that has changed since `since_ms`.
+    /// Notes that unknown rows of a group may have changed since `since_ms`.
     pub(super) fn found(&mut self, backlog: &mut Backlog, group: GroupId, since_ms: u64) {
         backlog.found(group, self.next(&group));
         self.count(group, since_ms).needs_search = true;

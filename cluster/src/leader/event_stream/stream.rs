@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_chat::events::{Position, Start, first_missing, kept_positions};
+use folkmoot_chat::events::{Position, Start, first_missing, home_for, kept_positions};
 use folkmoot_chat::{away, home_record};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken};
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{Keyspace, StoreError, keys, log};
-use folkmoot_wire::hooks::{hook_of, takes_rows};
+use folkmoot_wire::hooks::{hook_of, is_delayed, takes_rows};
 use folkmoot_wire::proto::EventPlace;
 use folkmoot_wire::{Fault, GroupId};
 use futures_util::stream::{FuturesUnordered, StreamExt};
@@ -175,9 +175,14 @@ impl Stream {
             rows.add(backlog, news, |group, key| {
                 self.consumer.wants_row(group, key)
             });
-        } else {
-            backlog.add(news);
+            return;
         }
+        for arrived in &news.arrived {
+            if let Some(entries) = arrived.delayed.filter(|_| is_delayed(self.id)) {
+                backlog.found(arrived.group, entries);
+            }
+        }
+        backlog.add(news);
     }
 
     /// Records the result of a delivery. Returns the error text, which is empty after a success.
@@ -238,6 +243,7 @@ impl Stream {
             if home.as_ref().and_then(away).is_some() {
                 continue;
             }
+            let home = home.map(|home| home_for(self.id, home));
             let missing = first_missing(&keyspace, &group, &head, home.as_ref(), start)?;
             if let Some(first) = missing {
                 backlog.found(group, (first, head.seq));

@@ -236,14 +236,22 @@ fn the_next_leader_reports_an_unread_message_under_the_same_id() {
         (receiver.calls.lock().len() > refused).then_some(())
     });
 
-    // Events of a group come in order, so a later one proves that "two" has made none.
+    // The event for Bob's answer comes after any further one for Bob.
     runtime.block_on(async {
         let path = format!("/v1/groups/{group}/messages?as=sub:bob");
         let (status, posted) = shop.post(&path, json!({ "text": "Sorry" })).await;
         assert_eq!(status, 201, "{posted}");
     });
     event_with(&receiver, "unread", "sub", &json!("ann"));
-    let events = receiver.calls.lock().clone();
-    let ids: BTreeSet<&String> = events.iter().map(|call| &call.signature.0).collect();
-    assert_eq!(ids.len(), 2, "{ids:?}");
+    let calls = receiver.calls.lock().clone();
+    let events: BTreeSet<_> = calls
+        .iter()
+        .map(|call| {
+            (
+                &call.signature.0,
+                call.event["data"]["message"]["text"].as_str(),
+            )
+        })
+        .collect();
+    assert_eq!(events.len(), 2, "{events:?}");
 }

@@ -25,6 +25,7 @@ fn news(index: u64, groups: &[(u8, u64)]) -> NewEntries {
         changes_heads: !groups.is_empty(),
         groups: groups.iter().map(one).collect(),
         rows: Vec::new(),
+        arrived: Vec::new(),
     }
 }
 

@@ -1,3 +1,4 @@
+use folkmoot_chat::Owed;
 use folkmoot_chat::events::{Position, Start};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::{RegionId, Slot};
@@ -29,6 +30,7 @@ fn change(rows: &mut ChangedRows, backlog: &mut Backlog, index: u64, key: RowKey
         groups: Vec::new(),
         changes_heads: true,
         rows: vec![(group(), key)],
+        arrived: Vec::new(),
     };
     rows.add(backlog, &news, |_, key| *key != RowKey::Group);
 }
@@ -68,4 +70,24 @@ fn a_search_replaces_too_many_keys_and_outlasts_a_failure() {
     rows.put_back(&group(), taken);
     let again = rows.take(&group());
     assert_eq!((again.needs_search, again.since_ms), (true, 11));
+}
+
+#[test]
+fn the_rows_of_a_group_that_has_moved_here_are_searched() {
+    let (mut rows, mut backlog) = caught_up();
+    let news = NewEntries {
+        at: at(11),
+        groups: Vec::new(),
+        changes_heads: true,
+        rows: Vec::new(),
+        arrived: vec![Owed {
+            group: group(),
+            entries: None,
+            delayed: None,
+        }],
+    };
+    rows.add(&mut backlog, &news, |_, _| true);
+    assert_eq!(backlog.next(Instant::now()), Some((group(), (1, 1))));
+    assert!(rows.take(&group()).needs_search);
+    assert_eq!(backlog.next_kept(), None);
 }
