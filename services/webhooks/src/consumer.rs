@@ -23,6 +23,7 @@ impl Consumer for Sender {
         let Some(id) = events.first().map(|event| event.group) else {
             return Ok(());
         };
+        self.check_not_paused()?;
         let group = self.group(id).await?;
         let mut outgoing = Vec::with_capacity(events.len());
         for event in events {

@@ -2,6 +2,7 @@
 //! it.
 
 use std::collections::BTreeMap;
+use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -11,7 +12,7 @@ use folkmoot_ports::events::Event;
 use folkmoot_wire::limits::erasure::SUB_CACHED;
 use folkmoot_wire::proto::row;
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, UserId};
+use folkmoot_wire::{Code, Fault, RegionId, UserId};
 use futures_util::future::join_all;
 use parking_lot::Mutex;
 use serde_json::Value;
@@ -30,6 +31,8 @@ const PAUSE: Duration = Duration::from_millis(200);
 /// `UNREACHABLE_FOR` applies instead if the user's home did not respond.
 const NOT_STORED_FOR: Duration = Duration::from_secs(2);
 const UNREACHABLE_FOR: Duration = Duration::from_secs(30);
+/// How long after a failed read no event waits for the recipients of that region.
+const OUTAGE_FOR: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]
 enum Known {
@@ -50,10 +53,18 @@ pub(crate) trait SubStore: Send + Sync {
     async fn read(&self, user: UserId, event_ms: u64) -> Result<Option<String>, Fault>;
 }
 
+/// A region in which the last read has failed.
+struct Outage {
+    failed: Instant,
+    /// When the last read in the background began.
+    probed: Option<Instant>,
+}
+
 /// Caches the `sub` of the users in recent events.
 pub(crate) struct Subs {
     store: Box<dyn SubStore>,
     known: Mutex<BTreeMap<UserId, Known>>,
+    outages: Mutex<BTreeMap<RegionId, Outage>>,
 }
 
 impl Subs {
@@ -61,6 +72,7 @@ impl Subs {
         Self {
             store: Box::new(store),
             known: Mutex::default(),
+            outages: Mutex::default(),
         }
     }
 
@@ -89,24 +101,67 @@ impl Subs {
         json
     }
 
-    /// The `sub` of a user, without waiting for a first session that is about to store it.
-    pub(crate) async fn stored_sub(&self, user: UserId) -> Option<String> {
-        self.sub_of(user, 0).await
+    /// The `sub` of a user, without waiting for a first session that is about to store it, or for a
+    /// region that has just failed to answer. Reads in the background find the end of such an outage.
+    pub(crate) async fn stored_sub(self: &Arc<Self>, user: UserId) -> Option<String> {
+        let former = match self.cached(user, 0) {
+            ControlFlow::Break(sub) => return sub,
+            ControlFlow::Continue(former) => former,
+        };
+        match self.probe_if_down(user) {
+            true => former,
+            false => self.read(user, 0, former).await,
+        }
+    }
+
+    /// Returns whether the user's region is down. If so, starts at most one read in each `WAIT`.
+    fn probe_if_down(self: &Arc<Self>, user: UserId) -> bool {
+        let mut outages = self.outages.lock();
+        let outage = outages.get_mut(&user.region());
+        let Some(outage) = outage.filter(|outage| outage.failed.elapsed() < OUTAGE_FOR) else {
+            return false;
+        };
+        if outage.probed.is_none_or(|at| at.elapsed() >= WAIT) {
+            outage.probed = Some(Instant::now());
+            let subs = Arc::clone(self);
+            tokio::spawn(async move { subs.sub_of(user, 0).await });
+        }
+        true
     }
 
     async fn sub_of(&self, user: UserId, event_ms: u64) -> Option<String> {
-        let known = self.known.lock().get(&user).cloned();
-        let former = match known {
-            Some(Known::Sub(sub, until)) if Instant::now() < until => return Some(sub),
-            Some(Known::Sub(sub, _)) => Some(sub),
-            Some(Known::MissingUntil(until)) if Instant::now() < until => return None,
-            Some(Known::NotAwaitedUntil(until)) if event_ms == 0 && Instant::now() < until => {
-                return None;
+        match self.cached(user, event_ms) {
+            ControlFlow::Break(sub) => sub,
+            ControlFlow::Continue(former) => self.read(user, event_ms, former).await,
+        }
+    }
+
+    /// `Break` has the answer. `Continue` asks for a read, and has the outdated `sub`, if any.
+    fn cached(&self, user: UserId, event_ms: u64) -> ControlFlow<Option<String>, Option<String>> {
+        let (known, now) = (self.known.lock().get(&user).cloned(), Instant::now());
+        match known {
+            Some(Known::Sub(sub, until)) if now < until => ControlFlow::Break(Some(sub)),
+            Some(Known::Sub(sub, _)) => ControlFlow::Continue(Some(sub)),
+            Some(Known::MissingUntil(until)) if now < until => ControlFlow::Break(None),
+            Some(Known::NotAwaitedUntil(until)) if event_ms == 0 && now < until => {
+                ControlFlow::Break(None)
             }
-            _ => None,
-        };
+            _ => ControlFlow::Continue(None),
+        }
+    }
+
+    /// Reads a `sub` and caches it. Keeps the `former` one if the read fails.
+    async fn read(&self, user: UserId, event_ms: u64, former: Option<String>) -> Option<String> {
         let missing = |time| Known::MissingUntil(Instant::now() + time);
         let read = self.store.read(user, event_ms).await;
+        if read.is_ok() {
+            self.outages.lock().remove(&user.region());
+        } else {
+            let (failed, probed) = (Instant::now(), None);
+            self.outages
+                .lock()
+                .insert(user.region(), Outage { failed, probed });
+        }
         let (sub, learned) = match read.or_else(|fault| former.map(Some).ok_or(fault)) {
             Ok(Some(sub)) => (
                 Some(sub.clone()),
@@ -151,5 +206,42 @@ impl SubStore for Arc<dyn ClusterPort> {
             }
             sleep(PAUSE).await;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicUsize, Ordering};
+
+    use folkmoot_wire::Slot;
+
+    use super::*;
+
+    /// Counts its reads. Region 2 is unreachable.
+    struct Store(Arc<AtomicUsize>);
+
+    #[async_trait]
+    impl SubStore for Store {
+        async fn read(&self, user: UserId, _: u64) -> Result<Option<String>, Fault> {
+            self.0.fetch_add(1, Ordering::Relaxed);
+            if user.region() == RegionId(2) {
+                sleep(WAIT).await;
+                return Err(Code::Deadline.into());
+            }
+            Ok(Some("ann".to_owned()))
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_recipients_of_an_unreachable_region_cost_one_read_and_one_probe() {
+        let reads = Arc::new(AtomicUsize::new(0));
+        let subs = Arc::new(Subs::new(Store(Arc::clone(&reads))));
+        let user = |region, number| UserId::new(RegionId(region), Slot(1), [number; 11]);
+        for number in 0..100 {
+            assert_eq!(subs.stored_sub(user(2, number)).await, None);
+        }
+        sleep(PAUSE).await;
+        assert_eq!(reads.load(Ordering::Relaxed), 2);
+        assert_eq!(subs.stored_sub(user(1, 0)).await.as_deref(), Some("ann"));
     }
 }
