@@ -1,5 +1,7 @@
 //! What each event says about its group: the key, the data and, in a small group, the recipients.
 
+use std::sync::Arc;
+
 use folkmoot_ports::{ClusterPort, is_member, member_in};
 use folkmoot_wire::proto::{GroupValue, MemberValue, NotifyAbout, Row};
 use folkmoot_wire::row::{RowKey, RowKind};
@@ -19,7 +21,7 @@ pub(crate) struct Group {
     pub members: Option<Vec<Member>>,
 }
 
-/// A current member of a small group.
+/// A member of a small group.
 pub(crate) struct Member {
     pub user: UserId,
     pub sub: Option<String>,
@@ -39,15 +41,18 @@ impl Member {
     }
 }
 
-fn current_member(row: Row) -> Option<(UserId, MemberValue)> {
-    member_in(row).filter(|(_, member)| is_member(member))
+/// A member whom a deleted group had at its end. The group's last events still name them.
+fn last_member(row: Row) -> Option<(UserId, MemberValue)> {
+    member_in(row).filter(|(_, member)| {
+        is_member(member) || member.authority.unwrap_or_default().left_by_deletion
+    })
 }
 
 impl Group {
     /// Reads a group, and its members if it has at most `small_group`.
     pub(crate) async fn read(
         cluster_port: &dyn ClusterPort,
-        subs: &Subs,
+        subs: &Arc<Subs>,
         id: GroupId,
         small_group: u32,
     ) -> Result<Self, Fault> {
@@ -55,13 +60,20 @@ impl Group {
             return Ok(Self::default());
         }
         let value: GroupValue = reads::row(cluster_port, id, RowKey::Group).await?;
-        if value.member_count > small_group {
+        let most = small_group as usize;
+        let rows = if value.member_count > small_group {
+            None
+        } else if value.deleted {
+            Some(reads::rows(cluster_port, id, RowKind::Member, most, last_member).await?)
+        } else {
+            Some(reads::members(cluster_port, id).await?)
+        };
+        let Some(rows) = rows.filter(|rows| rows.len() <= most) else {
             return Ok(Self {
                 value,
                 members: None,
             });
-        }
-        let rows = reads::rows(cluster_port, id, RowKind::Member, current_member).await?;
+        };
         let mut lookups = Vec::new();
         for (user, row) in rows {
             lookups.push(async move {

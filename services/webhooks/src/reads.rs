@@ -1,11 +1,11 @@
 //! Reads the rows and messages that events are made of.
 
 use bytes::Bytes;
-use folkmoot_ports::ClusterPort;
 use folkmoot_ports::events::Event;
-use folkmoot_wire::proto::{GetMessages, Kind, Row};
+use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, member_in};
+use folkmoot_wire::proto::{GetMessages, Kind, MemberValue, Row};
 use folkmoot_wire::row::{RowKey, RowKind, RowValue};
-use folkmoot_wire::{Code, Fault, GroupId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 
 /// Treats a group that does not exist like an empty one, because no retry can help.
 pub(crate) fn or_empty<T: Default>(read: Result<T, Fault>) -> Result<T, Fault> {
@@ -25,11 +25,13 @@ pub(crate) async fn row<V: RowValue + Default>(
     Ok(found.and_then(Row::content).unwrap_or_default())
 }
 
-/// Reads all rows of one kind, and collects what `pick` returns for them.
+/// Reads the rows of one kind, and collects what `pick` returns for them. Stops early once it has
+/// more than `most`.
 pub(crate) async fn rows<T>(
     cluster_port: &dyn ClusterPort,
     group: GroupId,
     kind: RowKind,
+    most: usize,
     pick: impl Fn(Row) -> Option<T>,
 ) -> Result<Vec<T>, Fault> {
     let (mut picked, mut after) = (Vec::new(), Bytes::new());
@@ -37,12 +39,33 @@ pub(crate) async fn rows<T>(
         let page = cluster_port.rows(group, Some(kind), after, limits::PAGE_ROWS);
         let (page, next) = or_empty(page.await)?;
         picked.extend(page.into_iter().filter_map(&pick));
-        if next.is_empty() {
+        if next.is_empty() || picked.len() > most {
             return Ok(picked);
         }
         after = next;
         // A long history must not keep a thread for itself.
         tokio::task::yield_now().await;
+    }
+}
+
+/// Reads the rows of the current members from the index, which skips all former ones.
+pub(crate) async fn members(
+    cluster_port: &dyn ClusterPort,
+    group: GroupId,
+) -> Result<Vec<(UserId, MemberValue)>, Fault> {
+    let mut wanted = MembersWanted {
+        sorted: Sorted::Nick(String::new()),
+        after: Bytes::new(),
+        limit: limits::PAGE_ROWS,
+    };
+    let mut members = Vec::new();
+    loop {
+        let page = or_empty(cluster_port.members(group, &wanted).await)?;
+        members.extend(page.rows.into_iter().filter_map(member_in));
+        if page.next.is_empty() {
+            return Ok(members);
+        }
+        wanted.after = page.next;
     }
 }
 

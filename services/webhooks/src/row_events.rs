@@ -66,7 +66,7 @@ impl Sender {
                     let key = RowKey::from_slice(&row.key).ok();
                     key.filter(|_| may_be_new(&row, oldest_ms))
                 };
-                let found = reads::rows(cluster_port, id, kind, new_key).await?;
+                let found = reads::rows(cluster_port, id, kind, usize::MAX, new_key).await?;
                 keys.extend(found);
             }
         }
@@ -84,7 +84,7 @@ impl Sender {
             return Ok(false);
         }
         let group = self.group(id).await?;
-        if group.members.is_none() && id.self_user().is_none() {
+        if group.value.deleted || (group.members.is_none() && id.self_user().is_none()) {
             return Ok(false);
         }
         let (oldest_ms, mut has_sent) = (self.oldest_ms(since_ms), false);
@@ -113,10 +113,14 @@ impl Sender {
         };
         Ok(match (key, content, id.self_user()) {
             (RowKey::Cursor(user), Content::Cursor(cursor), _) => {
-                // An import moves the cursors past its messages, and must notify nobody.
+                let Some(event) = read(id, group, user, cursor) else {
+                    return Ok(None);
+                };
+                // An import or a migration moves the cursors past its messages, and must notify
+                // nobody.
                 let last = reads::message(&*self.cluster_port, id, cursor.seq).await?;
-                let is_imported = last.is_some_and(|last| last.header.said_ms > 0);
-                read(id, group, user, cursor).filter(|_| !is_imported)
+                last.is_none_or(|last| last.header.said_ms == 0)
+                    .then_some(event)
             }
             (RowKey::Reaction(seq, user), Content::Reaction(own), _) => {
                 self.reaction(id, group, (seq, user), &own).await?
