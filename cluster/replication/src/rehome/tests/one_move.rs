@@ -87,10 +87,20 @@ fn the_next_home_delivers_the_events_that_are_left() {
         hlc: delivered.hlc,
     };
     let keep = KeepPositions {
-        positions: vec![KeptPosition {
-            consumer: 1,
-            position: Some(position),
-        }],
+        positions: vec![
+            KeptPosition {
+                consumer: 1,
+                position: Some(position),
+            },
+            // This consumer runs behind the log, and has no entry yet.
+            KeptPosition {
+                consumer: 1 | folkmoot_wire::hooks::UNREAD_BIT,
+                position: Some(EventPosition {
+                    index: 1,
+                    ..EventPosition::default()
+                }),
+            },
+        ],
         removed: Vec::new(),
     };
     let keep = Command {
@@ -104,7 +114,7 @@ fn the_next_home_delivers_the_events_that_are_left() {
     world.drive_to_the_end(1);
 
     let home = world.home(2);
-    assert_eq!(home.events_from, 3);
+    assert_eq!((home.events_from, home.delayed_events_from), (3, 1));
     let missing = |world: &World, index| {
         let at = Position {
             index,
