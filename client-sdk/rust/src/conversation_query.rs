@@ -19,6 +19,8 @@ pub struct ConversationFilter {
     pub muted: Option<bool>,
     /// Whether the user has hidden the conversation.
     pub hidden: Option<bool>,
+    /// Whether the user has pinned the conversation.
+    pub pinned: Option<bool>,
     /// The group's data has each of these fields with an equal value. `null` also matches a missing
     /// field. At most 1 KiB.
     pub data: Option<AppData>,
@@ -30,6 +32,7 @@ impl ConversationFilter {
             unread: self.unread,
             muted: self.muted,
             hidden: self.hidden,
+            pinned: self.pinned,
             data: app_data::to_text(self.data),
         }
     }

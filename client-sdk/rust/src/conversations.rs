@@ -7,7 +7,9 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{GroupSummary, Groups, LastMessage, ListGroups, NotifyAbout};
+use folkmoot_wire::proto::{
+    GroupFilter, GroupSummary, Groups, LastMessage, ListGroups, NotifyAbout,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, limits};
 use futures_util::FutureExt;
@@ -20,7 +22,7 @@ use crate::client::Client;
 use crate::core::own::Owned;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
-use crate::faces::FaceChanges;
+use crate::faces::{Face, FaceChanges};
 use crate::open_groups::RowChange;
 
 /// Maximum number of groups that the edge accepts in one request.
@@ -138,7 +140,7 @@ impl Conversation {
 
     /// Whether one of these faces has another name than the row shows for that user. A direct group
     /// has the name of the other user.
-    fn has_old_name(&self, faces: &BTreeMap<UserId, crate::faces::Face>) -> bool {
+    fn has_old_name(&self, faces: &BTreeMap<UserId, Face>) -> bool {
         let differs =
             |user: UserId, name: &str| faces.get(&user).is_some_and(|face| face.name != name);
         self.peer.is_some_and(|peer| differs(peer, &self.name))
@@ -245,8 +247,8 @@ impl Client {
     }
 
     /// Makes the lists of [`Client::conversations`] load only this many of the newest
-    /// conversations; others enter a list when they have news. Call it first, and with a higher
-    /// number to load more. 0 removes the limit.
+    /// conversations, and the pinned ones; others enter a list when they have news. Call it first,
+    /// and with a higher number to load more. 0 removes the limit.
     pub fn limit_conversations(&self, limit: u32) {
         self.list_limit()
             .send_if_modified(|known| std::mem::replace(known, limit) != limit);
@@ -401,16 +403,16 @@ impl Conversations {
     async fn ask(&mut self) -> Result<()> {
         if self.all_stale {
             let limit = *self.limit.borrow_and_update();
-            let (mut groups, lacks_some) = self.pages(limit).await?;
-            let pending = self.client.open_last_lines(&mut groups).await;
+            let mut list = self.whole_list(limit).await?;
+            let pending = self.client.open_last_lines(&mut list.groups).await;
             self.all_stale = false;
             self.stale = pending.into_iter().collect();
             // A conversation that the answer lacks stays if its home may only be unreachable.
-            let before = match lacks_some {
-                true => self.groups.clone(),
-                false => std::mem::take(&mut self.groups),
+            let before = match list.missing {
+                Some(_) => self.groups.clone(),
+                None => std::mem::take(&mut self.groups),
             };
-            self.update(groups, &before);
+            self.update(list.groups, &before);
         } else {
             let asked: Vec<GroupId> = self.stale.iter().take(AT_ONCE).copied().collect();
             let wanted = ListGroups {
@@ -419,12 +421,16 @@ impl Conversations {
             };
             let mut groups = self.page(wanted).await?.groups;
             let pending = self.client.open_last_lines(&mut groups).await;
+            let limit = *self.limit.borrow() as usize;
+            let was_full = self.groups.len() >= limit;
             // The answer leaves out groups that the user has left.
             let known = |group: &GroupId| Some((*group, self.groups.remove(group)?));
             let before = asked.iter().filter_map(known).collect();
             self.stale
                 .retain(|group| !asked.contains(group) || pending.contains(group));
             self.update(groups, &before);
+            // An older conversation fills the place of one that the user has left.
+            self.all_stale = was_full && self.groups.len() < limit;
         }
         self.ask_at = Instant::now() + PAUSE;
         self.keep();
@@ -439,33 +445,48 @@ impl Conversations {
         }
     }
 
-    /// Fetches the summaries of the `limit` newest conversations. With 0, it fetches all in the
-    /// order of their ids, which costs the edge less. Also returns whether the edge has left out
-    /// some whose home is unreachable.
-    async fn pages(&self, limit: u32) -> Result<(Vec<GroupSummary>, bool)> {
-        let (mut groups, mut lacks_some) = (Vec::new(), false);
-        let (mut page, mut left) = (Bytes::new(), limit);
+    /// Fetches the `limit` newest conversations and the pinned ones, or with 0 all conversations.
+    async fn whole_list(&self, limit: u32) -> Result<Groups> {
+        let mut list = self.pages(limit, None).await?;
+        if list.newest_first && !list.next.is_empty() {
+            let filter = GroupFilter {
+                pinned: Some(true),
+                ..GroupFilter::default()
+            };
+            let pinned = self.pages(u32::MAX, Some(filter)).await?;
+            // A conversation that is in both answers gets its later row.
+            list.groups.extend(pinned.groups);
+            list.missing = list.missing.or(pinned.missing);
+        }
+        Ok(list)
+    }
+
+    /// Fetches the `limit` newest conversations that match `filter`, and joins the pages. With 0,
+    /// it fetches all in the order of their ids, which costs the edge less.
+    async fn pages(&self, limit: u32, filter: Option<GroupFilter>) -> Result<Groups> {
+        let (mut all, mut left) = (Groups::default(), limit);
         for _ in 0..limits::PAGE_ROWS {
             let wanted = ListGroups {
-                page,
+                page: all.next.clone(),
                 limit: left.min(PAGE_GROUPS),
                 newest_first: left > 0,
+                filter: filter.clone().filter(|_| left > 0),
                 ..ListGroups::default()
             };
             let answer = self.page(wanted).await?;
-            lacks_some |= answer.missing.is_some();
             // An older edge answers in the order of ids, so the client needs all of its pages.
             left = match answer.newest_first {
                 true => left.saturating_sub(answer.groups.len() as u32),
                 false => 0,
             };
-            groups.extend(answer.groups);
-            page = answer.next;
-            if page.is_empty() || (answer.newest_first && left == 0) {
+            all.groups.extend(answer.groups);
+            all.missing = all.missing.or(answer.missing);
+            (all.next, all.newest_first) = (answer.next, answer.newest_first);
+            if all.next.is_empty() || (all.newest_first && left == 0) {
                 break;
             }
         }
-        Ok((groups, lacks_some))
+        Ok(all)
     }
 
     /// Fetches one page of summaries, with all that a list shows.

@@ -124,8 +124,9 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   }
 
   /**
-   * Makes `conversations` load only this many of the newest conversations; others enter the list when they have news.
-   * Call it before the first use of `conversations`, and with a higher number to load more. 0 removes the limit.
+   * Makes `conversations` load only this many of the newest conversations, and the pinned ones; others enter the list
+   * when they have news. Call it before the first use of `conversations`, and with a higher number to load more. 0
+   * removes the limit.
    */
   limitConversations(limit: number): void {
     if (!Number.isInteger(limit) || limit < 0)

@@ -14,6 +14,7 @@ export interface ConversationFilter {
   /** Whether the user has muted the conversation. A temporary mute does not count. */
   readonly muted?: boolean | undefined;
   readonly hidden?: boolean | undefined;
+  readonly pinned?: boolean | undefined;
   /** The group's `data` has each of these fields with an equal value. `null` also matches a missing field. At most 1 KiB. */
   readonly data?: AppData | undefined;
 }
@@ -56,10 +57,11 @@ export interface UnreadTotal {
 
 type Requester = Pick<Session, "request">;
 
-const filterOf = ({ unread, muted, hidden, data }: ConversationFilter) => ({
+const filterOf = ({ unread, muted, hidden, pinned, data }: ConversationFilter) => ({
   unread,
   muted,
   hidden,
+  pinned,
   data: dataToWire(data),
 });
 

@@ -1,11 +1,12 @@
 /** The list of the user's conversations, with their last lines and unread counts. */
-import { create } from "@bufbuild/protobuf";
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { conversationOf, inOrder, knownOf, readCount } from "./conversation_rows.ts";
 import { HIDDEN_CHANGED, type Conversation, type Known, type LastLine, type Unsent } from "./conversation_types.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, LocalCode } from "./errors.ts";
 import type { Face } from "./faces.ts";
-import { GroupsSchema, type Groups, type GroupSummary, type ListGroups } from "./gen/folkmoot/v1/client_pb.ts";
+import { GroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
+import type { ListGroupsSchema } from "./gen/folkmoot/v1/conversations_pb.ts";
 import { groupIdBytes, groupIdText } from "./ids.ts";
 import { LIST_PAGE_GROUPS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
 import { MarkedCounts } from "./marked_counts.ts";
@@ -76,7 +77,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     return this.#list;
   }
 
-  /** Whether the client has the whole list, from the store or from a server. Until then, `list` is empty or has the newest ones. */
+  /** Whether the client has the list up to its limit, from the store or from a server. Until then, `list` is empty or has its top. */
   get loaded(): boolean {
     return this.#loaded;
   }
@@ -241,7 +242,11 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** @internal The user has other settings in a group. */
   set(group: string, own: OwnSettings): void {
     const known = this.#groups.get(group);
-    if (known === undefined) return;
+    if (known === undefined) {
+      // A limited list has all pinned conversations.
+      if (own.pinned && this.#limit < Infinity) setTimeout(() => this.touch(group), LIST_PAUSE_MS);
+      return;
+    }
     const { shown } = known;
     if (shown.muted === own.muted && shown.notify === own.notify && shown.pinned === own.pinned && shown.hidden === own.hidden) return;
     this.#groups.set(group, { ...known, shown: { ...shown, ...own } });
@@ -322,7 +327,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
       let page: Uint8Array = new Uint8Array();
       for (let pages = 0; pages < LIST_PAGES; pages++) {
         const answer = await this.#ask(session, { page, newestFirst, limit: newestFirst ? Math.min(left, LIST_PAGE_GROUPS) : 0 });
-        this.#update(answer.groups, this.#groups); // the user need not wait for the other pages
+        // Pinned conversations are on top, however old they are.
+        const pinned = pages === 0 && answer.newestFirst && answer.next.length > 0 ? await this.#askPinned(session) : [];
+        const groups = [answer, ...pinned].flatMap((one) => one.groups);
+        this.#update(groups, this.#groups); // the user need not wait for the other pages
         if (limit !== this.#limit) return; // `setLimit` has asked for another list
         // An older server has answered in the order of ids, so the client needs all of its pages.
         ({ next: page, newestFirst } = answer);
@@ -330,9 +338,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
           [page, newestFirst] = [new Uint8Array(), false];
           continue;
         }
-        for (const { group } of answer.groups) gone.delete(groupIdText(group));
-        if (answer.missing) gone.clear(); // their home may only be unreachable
-        withheld += answer.withheld;
+        for (const { group } of groups) gone.delete(groupIdText(group));
+        if (answer.missing || pinned.some((one) => one.missing)) gone.clear(); // their home may only be unreachable
+        // A server leaves the withheld conversations out before it sorts, but has counted them for the Welcome.
+        withheld = newestFirst ? (session.welcome.changed?.withheld ?? 0) : withheld + answer.withheld;
         left -= answer.groups.length;
         if (page.length === 0 || (newestFirst && left <= 0)) break;
       }
@@ -347,6 +356,17 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#show();
   }
 
+  async #askPinned(session: Session): Promise<Groups[]> {
+    const answers: Groups[] = [];
+    let page: Uint8Array = new Uint8Array();
+    do {
+      const answer = await this.#ask(session, { page, newestFirst: true, filter: { pinned: true } });
+      answers.push(answer);
+      page = answer.next;
+    } while (page.length > 0 && answers.length < LIST_PAGES);
+    return answers;
+  }
+
   async #askStale(session: Session): Promise<void> {
     const asked = [...this.#stale].slice(0, NAMED_GROUPS);
     for (const group of asked) this.#stale.delete(group);
@@ -355,13 +375,15 @@ export class Conversations extends Emitter<ConversationsEvents> {
       const before = new Map(this.#groups);
       for (const group of asked) this.#groups.delete(group); // the answer leaves out groups that the user has left
       this.#update(groups, before);
+      // An older conversation fills the place of one that the user has left.
+      if (before.size >= this.#limit && this.#groups.size < this.#limit) this.#allStale = true;
     } catch (error) {
       for (const group of asked) this.#stale.add(group);
       throw error;
     }
   }
 
-  #ask(session: Session, wanted: Partial<Pick<ListGroups, "page" | "groups" | "newestFirst" | "limit">>): Promise<Groups> {
+  #ask(session: Session, wanted: MessageInitShape<typeof ListGroupsSchema>): Promise<Groups> {
     if (session.welcome.visitor) return Promise.resolve(create(GroupsSchema));
     return session.request({ case: "listGroups", value: { ...wanted, lastMessages: true, threads: true } }, "groups");
   }

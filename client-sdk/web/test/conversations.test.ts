@@ -3,13 +3,8 @@ import assert from "node:assert/strict";
 import test, { type TestContext } from "node:test";
 import { create } from "@bufbuild/protobuf";
 import { Code } from "../src/errors.ts";
-import {
-  BumpSchema,
-  GroupSummarySchema,
-  GroupsSchema,
-  type ListGroups,
-  PeopleSchema,
-} from "../src/gen/folkmoot/v1/client_pb.ts";
+import { BumpSchema, GroupSummarySchema, GroupsSchema, PeopleSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import type { ListGroups } from "../src/gen/folkmoot/v1/conversations_pb.ts";
 import { groupIdBytes, groupIdText, userIdBytes } from "../src/ids.ts";
 import { LIST_PAUSE_MS, LIST_RETRY_MS } from "../src/limits.ts";
 import { SqliteStore } from "../src/store/sqlite.ts";
@@ -40,7 +35,9 @@ function seller(t: TestContext, count: number) {
     const named = request.groups.map(groupIdText);
     const wanted = rows.filter(({ group }) => named.length === 0 || named.includes(groupIdText(group)));
     const all = newestFirst
-      ? wanted.filter(({ name }) => !node.unreachable.has(name)).sort((a, b) => Number(b.activeMs - a.activeMs))
+      ? wanted
+          .filter(({ name, pinned }) => !node.unreachable.has(name) && pinned === (request.filter?.pinned ?? pinned))
+          .sort((a, b) => Number(b.activeMs - a.activeMs))
       : wanted.map((row) => (node.unreachable.has(row.name) ? { group: row.group, name: row.name } : row));
     const [from = 0, order = Number(newestFirst)] = request.page;
     assert.equal(order, Number(newestFirst), "a token belongs to one order");
@@ -60,8 +57,8 @@ function seller(t: TestContext, count: number) {
     asked: () =>
       node.requests
         .splice(0)
-        .map(({ newestFirst, limit, groups }) =>
-          newestFirst ? `newest ${limit}` : groups.length > 0 ? "named" : "by id",
+        .map(({ newestFirst, limit, groups, filter }) =>
+          filter?.pinned ? "pinned" : newestFirst ? `newest ${limit}` : groups.length > 0 ? "named" : "by id",
         ),
     async pass(ms = LIST_PAUSE_MS): Promise<void> {
       for (let passed = 0; passed <= ms; passed += LIST_PAUSE_MS) {
@@ -74,15 +71,16 @@ function seller(t: TestContext, count: number) {
 
 const numbers = (list: readonly { name: string }[]): number[] => list.map(({ name }) => Number(name));
 
-test("a new device gets the newest conversations first, they stay on top, and only that page is sorted", async (t) => {
-  const { connect, network, asked, pass } = seller(t, 250);
+test("a new device gets the pinned and the newest conversations first, and they stay on top", async (t) => {
+  const { connect, network, rows, asked, pass } = seller(t, 250);
+  Object.assign(rows[119] ?? {}, { pinned: true });
   const { conversations } = connect();
   const tops = new Set<string>();
   conversations.on("change", (list) => tops.add(numbers(list.slice(0, 20)).join()));
   await pass();
-  assert.deepEqual([...tops], [range(231, 250).reverse().join()]);
+  assert.deepEqual([...tops], [[120, ...range(232, 250).reverse()].join()]);
   assert.deepEqual([conversations.loaded, conversations.list.length], [true, 250]);
-  assert.deepEqual(asked(), ["newest 100", "by id", "by id", "by id"]);
+  assert.deepEqual(asked(), ["newest 100", "pinned", "by id", "by id", "by id"]);
   network.cut();
   await pass(LIST_RETRY_MS);
   assert.deepEqual(asked(), ["by id", "by id", "by id"]);
@@ -127,7 +125,7 @@ test("a limited list has the newest conversations, takes in one with news, and g
   client.limitConversations(2);
   const { conversations } = client;
   await pass();
-  assert.deepEqual([conversations.loaded, numbers(conversations.list), asked()], [true, [250, 249], ["newest 2"]]);
+  assert.deepEqual([conversations.loaded, numbers(conversations.list), asked()], [true, [250, 249], ["newest 2", "pinned"]]);
 
   Object.assign(rows[6] ?? {}, { activeMs: 300n, last: { ...rows[6]?.last, hlc: 300n << 16n } });
   network.push({ case: "bump", value: create(BumpSchema, { group: groupIdBytes(groupOf(7)) }) });
@@ -136,10 +134,34 @@ test("a limited list has the newest conversations, takes in one with news, and g
 
   client.limitConversations(120);
   await pass();
-  assert.deepEqual([conversations.list.length, asked()], [120, ["newest 100", "newest 20"]]);
+  assert.deepEqual([conversations.list.length, asked()], [120, ["newest 100", "pinned", "newest 20"]]);
   client.limitConversations(0);
   await pass();
   assert.deepEqual([conversations.list.length, asked()], [250, ["by id", "by id", "by id"]]);
+});
+
+test("a limited list keeps old pinned conversations across connections", async (t) => {
+  const { connect, network, rows, asked, pass } = seller(t, 250);
+  for (const row of rows.slice(0, 101)) row.pinned = true;
+  const client = connect();
+  client.limitConversations(2);
+  const wanted = [[...range(1, 101).reverse(), 250, 249], ["newest 2", "pinned", "pinned"]];
+  await pass();
+  assert.deepEqual([numbers(client.conversations.list), asked()], wanted);
+  network.cut();
+  await pass(LIST_RETRY_MS);
+  assert.deepEqual([numbers(client.conversations.list), asked()], wanted);
+});
+
+test("a limited list fills the place of a conversation that the user has left", async (t) => {
+  const { connect, network, rows, pass } = seller(t, 3);
+  const client = connect();
+  client.limitConversations(2);
+  await pass();
+  rows.pop();
+  network.push({ case: "bump", value: create(BumpSchema, { group: groupIdBytes(groupOf(3)) }) });
+  await pass(3 * LIST_PAUSE_MS);
+  assert.deepEqual(numbers(client.conversations.list), [2, 1]);
 });
 
 test("conversations of an unreachable region keep their rows, and a query says that they are missing", async (t) => {

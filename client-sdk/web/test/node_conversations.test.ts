@@ -60,6 +60,10 @@ test("a seller filters and pages conversations, and counts the unread messages",
     async () => names((await seller.queryConversations({ muted: true })).conversations).join() === "order-1",
     "the mute",
   );
+  await seller.group(ids[0] ?? "").setOwn({ pinned: true });
+  await eventually(async () => (await seller.unreadTotal({ pinned: true })).conversations === 1, "the pin");
+  seller.limitConversations(1);
+  await eventually(() => names(seller.conversations.list).join() === "order-0,order-3", "the old pinned conversation");
   const total = await seller.unreadTotal({ muted: false, data: open.data });
   assert.deepEqual(total, { unread: 2, mentions: 0, mentionsAll: 0, conversations: 2, missing: undefined });
   assert.deepEqual((await seller.queryConversations({ unread: false })).conversations, []);

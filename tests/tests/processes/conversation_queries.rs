@@ -1,5 +1,6 @@
 //! Filtered pages, unread totals and limited lists of conversations with the Rust SDK.
 
+use folkmoot_client::proto::MemberSelf;
 use folkmoot_client::{
     Carrier, Conversation, ConversationFilter, ConversationQuery, Conversations, GroupId,
 };
@@ -89,5 +90,15 @@ fn a_seller_filters_counts_and_limits_conversations() {
         }
         phone.limit_conversations(3);
         shows(&mut list, &[groups[0], groups[2], groups[1]]).await;
+
+        let pinned = MemberSelf {
+            pinned: true,
+            ..MemberSelf::default()
+        };
+        let oldest = phone.group(groups[1]);
+        oldest.update_self(pinned).await.expect("pinned");
+        shows(&mut list, &[groups[1], groups[0], groups[2]]).await;
+        phone.limit_conversations(1);
+        shows(&mut list, &[groups[1], groups[0]]).await;
     });
 }

@@ -76,9 +76,9 @@ lines! { shared;
         /// Internal: for `incoming`.
         deliveries(start: IncomingStart) -> Stream<Delivery> =
             shared.incoming.of_all_groups(&client, start).await?;
-        /// Makes `conversations` load only this many of the newest conversations; others enter the
-        /// list when they have news. Call it first, and with a higher number to load more. 0 removes
-        /// the limit.
+        /// Makes `conversations` load only this many of the newest conversations, and the pinned
+        /// ones; others enter the list when they have news. Call it first, and with a higher number
+        /// to load more. 0 removes the limit.
         limit_conversations(limit: u32) = client.limit_conversations(limit);
         /// The newest messages with this text: from this device and, with a connection, from the
         /// server.
@@ -100,15 +100,18 @@ lines! { shared;
         /// data must have each field of `data` with an equal value. The page is not kept up to date.
         query_conversations(
             unread: Option<bool> = None, muted: Option<bool> = None, hidden: Option<bool> = None,
-            data: Option<Json> = None, limit: u32 = 100, page: Option<Bytes> = None,
+            pinned: Option<bool> = None, data: Option<Json> = None, limit: u32 = 100,
+            page: Option<Bytes> = None,
         ) -> ConversationPage = {
-            let filter = conversation_filter(unread, muted, hidden, data);
+            let filter = conversation_filter(unread, muted, hidden, pinned, data);
             client.query_conversations(ConversationQuery { filter, limit, page }).await?
         };
         /// Sums up the unread messages in one request. It filters like `query_conversations`.
         unread_total(
-            muted: Option<bool> = None, hidden: Option<bool> = None, data: Option<Json> = None,
-        ) -> UnreadTotal = client.unread_total(conversation_filter(None, muted, hidden, data)).await?;
+            muted: Option<bool> = None, hidden: Option<bool> = None, pinned: Option<bool> = None,
+            data: Option<Json> = None,
+        ) -> UnreadTotal =
+            client.unread_total(conversation_filter(None, muted, hidden, pinned, data)).await?;
         /// The messages that mention or answer this user in these groups, and the followed threads.
         inbox(groups: Vec<GroupId>) -> Inbox = client.inbox(&groups).await?;
     }
@@ -118,12 +121,14 @@ fn conversation_filter(
     unread: Option<bool>,
     muted: Option<bool>,
     hidden: Option<bool>,
+    pinned: Option<bool>,
     data: Option<Json>,
 ) -> ConversationFilter {
     ConversationFilter {
         unread,
         muted,
         hidden,
+        pinned,
         // A `Json` is a valid object, or empty.
         data: data.and_then(|json| serde_json::from_str(&json.0).ok()),
     }

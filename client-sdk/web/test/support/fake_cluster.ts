@@ -1,6 +1,7 @@
 /** A simulated cluster for tests: logs in memory, and servers that speak the protocol and can fail on demand. */
 import { create, toBinary } from "@bufbuild/protobuf";
-import type { Groups, ListGroups } from "../../src/gen/folkmoot/v1/client_pb.ts";
+import type { Groups } from "../../src/gen/folkmoot/v1/client_pb.ts";
+import type { ListGroups } from "../../src/gen/folkmoot/v1/conversations_pb.ts";
 import { genesis } from "../../src/entry.ts";
 import { seal } from "./seal.ts";
 import {
