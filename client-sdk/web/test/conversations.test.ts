@@ -125,7 +125,10 @@ test("a limited list has the newest conversations, takes in one with news, and g
   client.limitConversations(2);
   const { conversations } = client;
   await pass();
-  assert.deepEqual([conversations.loaded, numbers(conversations.list), asked()], [true, [250, 249], ["newest 2", "pinned"]]);
+  assert.deepEqual(
+    [conversations.loaded, numbers(conversations.list), asked()],
+    [true, [250, 249], ["newest 2", "pinned"]],
+  );
 
   Object.assign(rows[6] ?? {}, { activeMs: 300n, last: { ...rows[6]?.last, hlc: 300n << 16n } });
   network.push({ case: "bump", value: create(BumpSchema, { group: groupIdBytes(groupOf(7)) }) });
@@ -145,7 +148,10 @@ test("a limited list keeps old pinned conversations across connections", async (
   for (const row of rows.slice(0, 101)) row.pinned = true;
   const client = connect();
   client.limitConversations(2);
-  const wanted = [[...range(1, 101).reverse(), 250, 249], ["newest 2", "pinned", "pinned"]];
+  const wanted = [
+    [...range(1, 101).reverse(), 250, 249],
+    ["newest 2", "pinned", "pinned"],
+  ];
   await pass();
   assert.deepEqual([numbers(client.conversations.list), asked()], wanted);
   network.cut();
