@@ -230,6 +230,7 @@ export const FINAL = [
     },
   },
   http("GET /v1/users/{erased}/erasure"),
+  http("POST /v1/users/{guest}/anonymize", undefined, { scans: [...LOG, ...USERS] }),
   http(`DELETE ${GROUP}`),
 ];
 

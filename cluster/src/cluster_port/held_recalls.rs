@@ -49,7 +49,7 @@ fn checked(op: &Op, check: &HoldCheck) -> Op {
     let mut op = op.clone();
     match &mut op {
         Op::RecallAll(all) | Op::RecallAllKeepingMessages(all) => {
-            all.hold_check = Some(check.clone())
+            all.hold_check = Some(check.clone());
         }
         Op::RemoveItems(remove) => remove.hold_check = Some(check.clone()),
         Op::RemoveNote(remove) => remove.hold_check = Some(check.clone()),

@@ -102,15 +102,14 @@ pub(super) async fn erase(api: &AdminClient, flags: EraseFlags) -> anyhow::Resul
         );
     }
     let body = WithReason {
-        request: NewErasure {
-            keep_messages: flags.keep_messages,
-            ..NewErasure::default()
-        },
+        request: NewErasure::default(),
         reason: common.reason.unwrap_or_default(),
     };
-    let answer = api
-        .submit::<PersonSweep>(&format!("{path}/erase"), &body)
-        .await?;
+    let path = match flags.keep_messages {
+        true => format!("{path}/anonymize"),
+        false => format!("{path}/erase"),
+    };
+    let answer = api.submit::<PersonSweep>(&path, &body).await?;
     if !api.json {
         let id = table::text(&answer.body.id);
         out!("the erasure has begun. For its certificate: folkmoot user erase {id} --status")?;

@@ -3,32 +3,24 @@
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Extension, State};
+use axum::extract::{Extension, RawQuery, State};
 use folkmoot_actions::access::By;
 use folkmoot_actions::erasure;
 use folkmoot_wire::proto::SweepValue;
 use folkmoot_wire::{Code, Fault, UserId};
-use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
+use serde::Serialize;
+use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Params, Place};
+use crate::arguments::Place;
 use crate::{Api, Application, Failure};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
         .routes(routes!(erase_user))
+        .routes(routes!(anonymize_user))
         .routes(routes!(get_erasure))
-}
-
-#[derive(Debug, Deserialize, IntoParams)]
-#[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
-pub(crate) struct ErasureQuery {
-    /// True: the user's messages and files stay for the other members, without the user's name. A
-    /// later erasure without it removes them. Missing: false.
-    keep_messages: Option<bool>,
 }
 
 /// The progress of a user's erasure.
@@ -59,20 +51,52 @@ impl Erasure {
 
 /// Erase a user
 ///
-/// Ends all access at once, and then deletes the user's name, `sub` and, by default, messages. Nobody can undo it.
+/// Ends all access at once, and then deletes the user's messages, name and `sub`. Nobody can undo it.
 /// Stop issuing tokens first: a later token with the same `sub` creates a new user.
 #[utoipa::path(
     delete, path = "/v1/users/{user}",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"), ErasureQuery),
+    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
     responses((status = 200, body = Erasure, description = "The erasure has begun")),
 )]
 async fn erase_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
     Place(user): Place<String>,
-    Params(query): Params<ErasureQuery>,
+    RawQuery(query): RawQuery,
 ) -> Result<Json<Erasure>, Failure> {
-    let (named, port) = (api.user(&application, &user).await?, &*api.cluster_port);
+    // Ignoring a parameter such as `keep_messages` would delete what the caller wants to keep.
+    if query.is_some_and(|query| !query.is_empty()) {
+        let message = "an erasure has no parameters: to keep the user's messages, \
+                       send POST /v1/users/USER/anonymize";
+        return Err(Failure::invalid(message));
+    }
+    begin(&api, &application, &user, false).await
+}
+
+/// Erase a user, but keep their messages
+///
+/// Like `DELETE /v1/users/{user}`, but the user's messages and files stay for the other members,
+/// without the user's name. A later `DELETE` with the user's id removes them.
+#[utoipa::path(
+    post, path = "/v1/users/{user}/anonymize",
+    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    responses((status = 200, body = Erasure, description = "The erasure has begun")),
+)]
+async fn anonymize_user(
+    State(api): State<Arc<Api>>,
+    Extension(application): Extension<Application>,
+    Place(user): Place<String>,
+) -> Result<Json<Erasure>, Failure> {
+    begin(&api, &application, &user, true).await
+}
+
+async fn begin(
+    api: &Api,
+    application: &Application,
+    user: &str,
+    keeps_messages: bool,
+) -> Result<Json<Erasure>, Failure> {
+    let (named, port) = (api.user(application, user).await?, &*api.cluster_port);
     // Bypass the cache: it may name an earlier, erased user with this `sub`. Erasing that user
     // again would succeed, and leave the current one untouched.
     let present = match user.strip_prefix("sub:") {
@@ -80,7 +104,6 @@ async fn erase_user(
         None => None,
     };
     let user = present.unwrap_or(named);
-    let keeps_messages = query.keep_messages.unwrap_or_default();
     erasure::erase(port, user, By::Application, keeps_messages).await?;
     Ok(Erasure::new(user, &erasure::just_begun(port, user).await))
 }

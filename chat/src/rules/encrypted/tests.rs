@@ -426,6 +426,26 @@ fn an_erasure_ends_the_leaves_and_spares_the_rekeys() {
     assert_eq!(chat.say(1, 2), REKEY_FIRST);
 }
 
+#[test]
+fn an_erasure_can_keep_an_encrypted_message_with_its_key() {
+    let mut chat = Chat::of_three();
+    chat.home.raise(version::APPLY_18);
+    let message = seq(chat.say(2, 1));
+    let recall = RecallAll {
+        user: user(2).to_bytes(),
+        seqs: vec![message],
+        forgets: true,
+        keeps_before_ms: u64::MAX,
+        ..RecallAll::default()
+    };
+    let mut expected = chat.header(message);
+    assert_eq!(chat.run(Op::RecallAllKeepingMessages(recall)), Got::Done);
+    (expected.nick, expected.anonymous) = (String::new(), true);
+    assert_eq!(chat.header(message), expected);
+    let entry = folkmoot_storage::log::read_entry(&*chat.home.store, &chat.id, message);
+    assert_eq!(entry.unwrap().unwrap().body, "a box of key 1");
+}
+
 /// The voters of an older build know none of this, and all voters must write the same.
 #[test]
 fn a_shard_with_older_rules_answers_like_an_older_build() {

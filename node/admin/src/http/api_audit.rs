@@ -31,6 +31,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("HEAD users/{user}/export", "person.export"),
     ("PATCH users/{user}", "person.change"),
     ("DELETE users/{user}", "person.erase"),
+    ("POST users/{user}/anonymize", "person.anonymize"),
     ("DELETE users/{user}/sessions", "person.sign_out"),
     ("PUT users/{user}/picture", "person.set_picture"),
     ("DELETE users/{user}/picture", "person.remove_picture"),

@@ -368,9 +368,6 @@ pub struct NewErasure {
     /// Has no effect: an erasure always finds all groups of the person.
     #[serde(default)]
     pub all_groups: bool,
-    /// The person's messages and files stay for the other members, without the person's name.
-    #[serde(default)]
-    pub keep_messages: bool,
 }
 
 /// A person with their last sweep or erasure.

@@ -52,11 +52,12 @@ async fn a_batch_stores_its_good_users_and_names_the_bad_ones(shop: &App) {
     assert_eq!(shop.get("/v1/users/sub:u100").await.0, 404);
 }
 
-async fn a_new_name_shows_and_an_erasure_keeps_only_the_texts(shop: &App) {
+async fn a_new_name_shows_and_an_erasure_keeps_only_the_texts(node: &Node, shop: &App) {
     let buyer = shop.user("buyer", "Zerlina").await;
     let new = json!({ "name": "Red bike", "members": ["sub:u5", "sub:buyer"] });
-    let group = shop.post("/v1/groups", new).await.1;
-    let group = format!("/v1/groups/{}", group["id"].as_str().expect("an id"));
+    let created = shop.post("/v1/groups", new).await.1;
+    let id = created["id"].as_str().expect("an id");
+    let group = format!("/v1/groups/{id}");
     let say = async |text: &str| {
         let path = format!("{group}/messages?as={buyer}");
         let sent = shop.post(&path, json!({ "text": text })).await.1;
@@ -74,24 +75,57 @@ async fn a_new_name_shows_and_an_erasure_keeps_only_the_texts(shop: &App) {
     assert_eq!(shop.get(&later).await.1["name"], "Zerlina B.");
 
     let user = format!("/v1/users/{buyer}");
-    let erase = async |query: &str| {
-        assert_eq!(shop.delete(&format!("{user}{query}")).await.0, 200);
+    let messages = async || shop.get(&format!("{group}/messages")).await.1.to_string();
+    let erasure_is = async |state: &str| {
         let progress = format!("{user}/erasure");
-        until("the end of the erasure", || async {
-            (shop.get(&progress).await.1["state"] == "done").then_some(())
+        until(state, || async {
+            (shop.get(&progress).await.1["state"] == state).then_some(())
         })
         .await;
-        shop.get(&format!("{group}/messages")).await.1.to_string()
     };
-    let misspelt = shop.delete(&format!("{user}?keep_message=true")).await;
-    assert_eq!(refused(misspelt).0, 400);
-    let kept = erase("?keep_messages=true").await;
+    let found = async |word: &str| {
+        let answer = shop.get(&format!("/v1/search?q={word}&group={id}")).await.1;
+        answer["hits"].as_array().map(Vec::len)
+    };
+    until("the index", || async {
+        (found("paid").await == Some(1)).then_some(())
+    })
+    .await;
+    let with_parameter = shop.delete(&format!("{user}?keep_messages=true")).await;
+    assert_eq!(refused(with_parameter).0, 400);
+
+    // A hold delays the erasure, and meanwhile a sync cannot bring the user back.
+    node.json(&["hold", "add", "case", "--user", &buyer]);
+    let begun = shop.post(&format!("{user}/anonymize"), json!({})).await;
+    assert_eq!(begun.0, 200, "{}", begun.1);
+    erasure_is("waiting").await;
+    assert_eq!(shop.get(&earlier).await.1["name"], "Zerlina");
+    let users = vec![
+        json!({ "sub": "buyer", "name": "Back", "disabled": false }),
+        json!({ "sub": "u5" }),
+    ];
+    let synced = sync(shop, users).await;
+    assert_eq!(synced["failed"][0]["error"]["name"], "user_disabled");
+    assert_eq!(synced["users"][0]["name"], "User 5");
+    node.json(&["hold", "end", "case"]);
+
+    erasure_is("done").await;
+    let kept = messages().await;
     assert!(
         kept.contains("Still for sale?") && kept.contains("I have paid"),
         "{kept}"
     );
     assert!(!kept.contains("Zerlina"), "{kept}");
-    let removed = erase("").await;
+    until("the index without the name", || async {
+        (found("Zerlina").await == Some(0) && found("paid").await == Some(1)).then_some(())
+    })
+    .await;
+    let hits = shop.get(&format!("/v1/search?q=paid&group={id}")).await.1;
+    assert!(!hits.to_string().contains("Zerlina"), "{hits}");
+
+    assert_eq!(shop.delete(&user).await.0, 200);
+    erasure_is("done").await;
+    let removed = messages().await;
     assert!(!removed.contains("I have paid"), "{removed}");
 }
 
@@ -103,6 +137,6 @@ fn an_application_syncs_renames_and_erases_users() {
     runtime().block_on(async {
         let shop = &App::new(node, "shop", ALL);
         a_batch_stores_its_good_users_and_names_the_bad_ones(shop).await;
-        a_new_name_shows_and_an_erasure_keeps_only_the_texts(shop).await;
+        a_new_name_shows_and_an_erasure_keeps_only_the_texts(node, shop).await;
     });
 }

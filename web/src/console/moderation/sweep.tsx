@@ -40,7 +40,8 @@ export function SweepButton({ person }: { person: PersonName }) {
 
 export function EraseButton({ person }: { person: PersonName }) {
   const begin = async (form: FormData) => {
-    await change(path`/people/${person.id}/erase`, {
+    const route = form.has("keep") ? path`/people/${person.id}/anonymize` : path`/people/${person.id}/erase`;
+    await change(route, {
       reason: textOf(form, "reason") || undefined,
     } satisfies Body<NewErasure>);
     return words.erasureBegun;
@@ -54,6 +55,7 @@ export function EraseButton({ person }: { person: PersonName }) {
       submit={begin}
     >
       {REASON}
+      <Choice type="checkbox" name="keep" label={words.keepMessages} help={words.keepMessagesHelp} />
       <Choice type="checkbox" name="understood" label={words.understood} required />
     </FormButton>
   );

@@ -41,8 +41,13 @@ export const erasure = {
     (name) => `抹除 ${name}？`,
   ),
   eraseHelp: text(
-    "The account, the name and all messages are deleted for good. The person's groups go to other members. They can sign up again as somebody new: to keep them out, disable them instead.",
-    "账号、名称和所有消息将被永久删除。其群组会转给其他成员。此人可以作为新用户重新注册；如要禁止其使用，请改为停用。",
+    "The account and the name are deleted for good, and so are all messages, unless you keep them. The person's groups go to other members. They can sign up again as somebody new: to keep them out, disable them instead.",
+    "账号和名称将被永久删除；除非选择保留，所有消息也将被永久删除。其群组会转给其他成员。此人可以作为新用户重新注册；如要禁止其使用，请改为停用。",
+  ),
+  keepMessages: text("Keep their messages", "保留其消息"),
+  keepMessagesHelp: text(
+    "The other members still see the texts and files, without the name. Whatever the person has written about themselves stays readable.",
+    "其他成员仍能看到文字和文件，但不再显示其名称。此人在消息中写下的个人信息仍然可见。",
   ),
   allGroups: text("All groups", "全部群组"),
   understood: text("I know that this cannot be undone", "我知道此操作无法撤销"),

@@ -30,7 +30,8 @@ export async function chat(stage: Stage): Promise<void> {
     api,
     `group.create group.owner group.freeze group.dissolve group.read group.export group.import person.export
     case.read case.file case.decide words.set words.remove new_people.set team.set team.add_group team.remove_group
-    team.off kind.set kind.default kind.remove person.kind person.disable person.sign_out person.sweep person.erased`,
+    team.off kind.set kind.default kind.remove person.kind person.disable person.sign_out person.sweep person.erased
+    person.anonymize`,
   );
 }
 
@@ -144,4 +145,6 @@ async function people({ api, bob }: Chat): Promise<void> {
   await api.get(`${path}/sweep`, { label: "held" });
   await api.prepare("/holds/court/end");
   await api.get(`${path}/erasure`, { until: ({ state }) => state === "certified", volatile: ["seq"] });
+  // The messages are gone already, so this changes nothing.
+  await api.post(`${path}/anonymize`, {}, running);
 }

@@ -81,14 +81,33 @@ pub(in crate::admin) async fn erase(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
     Path(id): Path<String>,
-    Json(new): Json<NewErasure>,
+    Json(_): Json<NewErasure>,
 ) -> Result<Json<PersonSweep>, Refusal> {
-    let user = target(&admin, &caller, &id).await?;
+    begin_erasure(&admin, &caller, &id, false).await
+}
+
+/// Erases a person, but keeps their messages. This is no field of [`erase`], because an older node
+/// would ignore the field and delete the messages.
+pub(in crate::admin) async fn anonymize(
+    State(admin): State<Arc<Admin>>,
+    Extension(caller): Extension<Caller>,
+    Path(id): Path<String>,
+) -> Result<Json<PersonSweep>, Refusal> {
+    begin_erasure(&admin, &caller, &id, true).await
+}
+
+async fn begin_erasure(
+    admin: &Admin,
+    caller: &Caller,
+    id: &str,
+    keeps_messages: bool,
+) -> Result<Json<PersonSweep>, Refusal> {
+    let user = target(admin, caller, id).await?;
     if caller.user == Some(user) {
         let detail = "you cannot erase yourself here: use \"Delete my account\" in the app";
         return Err(Fault::new(Code::Invalid, detail).into());
     }
     let port = &*admin.running.node.cluster.cluster_port;
-    erasure::erase(port, user, caller.by(), new.keep_messages).await?;
+    erasure::erase(port, user, caller.by(), keeps_messages).await?;
     Ok(answer(user, Some(erasure::just_begun(port, user).await)))
 }

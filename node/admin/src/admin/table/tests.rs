@@ -55,7 +55,7 @@ const DUTIES: &[(Right, &str)] = &[
     ),
     (
         Right::ManageAccess,
-        "person.email person.erase region.admit",
+        "person.anonymize person.email person.erase region.admit",
     ),
 ];
 
