@@ -55,6 +55,7 @@ pub const FEATURES: &[&str] = &[
     DEFLATE,
     THREADS,
     "blanks",
+    ANONYMOUS,
     ENCRYPTED,
     FACES,
     MARK_PAUSES,
@@ -66,6 +67,9 @@ pub const SIGNALS: &str = "signals";
 /// The feature of clients that accept pushes with the names and pictures of senders. Together with
 /// [`CHAT`], the session gets the content of a changed profile, but not its row.
 pub const FACES: &str = "faces";
+/// The feature of clients that can verify anonymous entries. Other clients get them as blank entries
+/// in pages.
+pub const ANONYMOUS: &str = "anonymous";
 /// The feature of clients that send a read mark only when the edge would pass it on.
 pub const MARK_PAUSES: &str = "mark_pauses";
 /// The feature of clients that support encrypted conversations. Other clients never get the id of

@@ -48,7 +48,7 @@ const checksum = (header: Uint8Array, chain: Uint8Array): Uint8Array => link(cha
 
 /** The same entry without nick and body, as after the erasure of a person. */
 export function blanked({ header: whole, chain }: SealedEntry): SealedEntry {
-  const header = toBinary(EntryHeaderSchema, { ...fromBinary(EntryHeaderSchema, whole), nick: "", blank: true });
+  const header = toBinary(EntryHeaderSchema, { ...fromBinary(EntryHeaderSchema, whole), nick: "", anonymous: false, blank: true });
   return create(SealedEntrySchema, { header, bodyHash: checksum(header, chain), chain });
 }
 
@@ -58,10 +58,21 @@ function isBlank({ header, chain, bodyHash: hash }: SealedEntry): boolean {
   return blank && nick === "";
 }
 
+const anonymousChecksum = (header: Uint8Array, body: Uint8Array, chain: Uint8Array): Uint8Array =>
+  link(chain, header, bodyHash(new Uint8Array(), body));
+
+/** The same entry without its nick, as after an erasure that keeps the messages. */
+export function anonymized(sealed: SealedEntry): SealedEntry {
+  if (sealed.bodyHash.length > 0) return blanked(sealed);
+  const { body, chain } = sealed;
+  const header = toBinary(EntryHeaderSchema, { ...fromBinary(EntryHeaderSchema, sealed.header), nick: "", anonymous: true });
+  return create(SealedEntrySchema, { header, salt: anonymousChecksum(header, body, chain), body, chain });
+}
+
 /** Whether an erasure has removed the nick and kept the body. The salt is then a checksum, which shows damage. */
 export function isAnonymous({ header, salt, body, chain, bodyHash: hash }: SealedEntry): boolean {
   if (hash.length > 0 || salt.length !== CHAIN_LEN || chain.length !== CHAIN_LEN) return false;
-  if (!sameBytes(salt, link(chain, header, bodyHash(new Uint8Array(), body)))) return false;
+  if (!sameBytes(salt, anonymousChecksum(header, body, chain))) return false;
   const { anonymous, nick } = fromBinary(EntryHeaderSchema, header);
   return anonymous && nick === "";
 }

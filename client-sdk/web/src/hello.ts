@@ -17,6 +17,7 @@ const FEATURES = [
   "chat",
   "threads",
   "blanks",
+  "anonymous",
   "faces",
   "mark_pauses",
   "signals",

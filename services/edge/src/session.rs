@@ -119,6 +119,8 @@ pub(crate) struct Session {
     can_inflate: bool,
     /// Whether the client wants to be told how long the edge delays its `MarkRead` updates.
     pub(crate) pauses_marks: bool,
+    /// Whether the client can verify the messages that an erasure has kept.
+    pub(crate) verifies_anonymous: bool,
     pub(crate) open: OpenRequests,
     /// One permit for each running request handler, up to [`CONCURRENT`].
     pub(crate) concurrent: Semaphore,
@@ -187,6 +189,7 @@ impl Session {
             meeting: parking_lot::Mutex::default(),
             can_inflate: has(version::DEFLATE),
             pauses_marks: has(version::MARK_PAUSES),
+            verifies_anonymous: has(version::ANONYMOUS),
             open: OpenRequests::new(limits::SESSION_REQUESTS, OPEN_BYTES),
             concurrent: Semaphore::new(CONCURRENT),
             concurrent_large: Semaphore::new(CONCURRENT_LARGE),

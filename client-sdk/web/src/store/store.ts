@@ -4,7 +4,7 @@
  */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { NO_EXTRAS } from "../attachments.ts";
-import { blanked, bodyHash, follows, isAnonymous, readEntry } from "../entry.ts";
+import { anonymized, blanked, bodyHash, follows, isAnonymous, readEntry } from "../entry.ts";
 import { asError } from "../errors.ts";
 import { SealedEntrySchema, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { hex, isEncrypted, randomBytes, sameBytes } from "../ids.ts";
@@ -203,7 +203,7 @@ export abstract class Store {
     await this.#checkOwner(db);
     if ((await db.values("expiry ")).length > 0) {
       // Before the first read, so that nobody sees what has expired while the app was closed.
-      await import("../expiry.ts").then(({ expireStore }) => expireStore(this, db, (row) => this.#withoutText(row))).catch(() => {});
+      await import("../expiry.ts").then(({ expireStore }) => expireStore(this, db, (row) => this.#rewritten(row))).catch(() => {});
     }
   }
 
@@ -274,7 +274,14 @@ export abstract class Store {
       const versions = [...(await this.#versions(db, group, target)), ...rows.filter((row) => row.seq === target || row.target === target)];
       let reduced = erased;
       for (const row of versions) if (row.recalls && readEntry(await this.#sealedEntry(row)).header.forgets) reduced = blanked;
-      for (const row of versions) if (!row.recalls || row.seq === target) bySeq.set(row.seq, await this.#withoutText(row, reduced));
+      for (const row of versions) if (!row.recalls || row.seq === target) bySeq.set(row.seq, await this.#rewritten(row, reduced));
+    }
+    // A recall without a target lists the messages that lose only their nicks.
+    for (const list of rows.filter((row) => row.recalls && row.target === 0)) {
+      for (const seq of readEntry(await this.#sealedEntry(list)).header.anonymizes.map(Number)) {
+        const versions = [...(await this.#versions(db, group, seq)), ...rows.filter((row) => row.seq === seq || row.target === seq)];
+        for (const row of versions) if (!row.recalls) bySeq.set(row.seq, await this.#rewritten(bySeq.get(row.seq) ?? row, anonymized));
+      }
     }
     await db.putEntries([...bySeq.values()].sort((a, b) => a.seq - b.seq));
     this.#kept += rows.length;
@@ -312,7 +319,7 @@ export abstract class Store {
 
   /** @internal Runs a write of `expiry.ts`. */
   change(run: (db: Tables, erase: (row: EntryRow) => Promise<EntryRow>) => Promise<void>): Promise<void> {
-    return this.#database.write({ run: (db) => run(db, (row) => this.#withoutText(row)) });
+    return this.#database.write({ run: (db) => run(db, (row) => this.#rewritten(row)) });
   }
 
   /** @internal Reads keys. It rejects, because a store that fails must not count as empty. */
@@ -576,7 +583,7 @@ export abstract class Store {
     return false;
   }
 
-  async #withoutText(row: EntryRow, reduced = erased): Promise<EntryRow> {
+  async #rewritten(row: EntryRow, reduced = erased): Promise<EntryRow> {
     return { ...row, bytes: await this.#seal(toBinary(SealedEntrySchema, reduced(await this.#sealedEntry(row)))) };
   }
 

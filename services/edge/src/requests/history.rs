@@ -6,7 +6,7 @@ use std::time::Duration;
 use folkmoot_ports::LogRange;
 use folkmoot_wire::keys::WAITING;
 use folkmoot_wire::page::LogPage;
-use folkmoot_wire::proto::{Head, History, LogSlice};
+use folkmoot_wire::proto::{Head, History, LogSlice, SealedEntry};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use tokio::time::Instant;
 
@@ -89,6 +89,10 @@ pub(super) async fn history(session: &Session, request: &History) -> Result<LogP
         session.watching(group).await?;
     }
     let mut page = visible(page, visible_from);
+    if !session.verifies_anonymous {
+        // The client would reject the whole page. It accepts the blank entries that these become.
+        page.erase_where(SealedEntry::is_anonymous);
+    }
     page.slice.group = group.to_bytes();
     Ok(page)
 }

@@ -81,6 +81,9 @@ impl Database {
                 let is_edit = entry.kind() == Kind::Edit;
                 return self.refresh(&group, if is_edit { entry.header.target } else { seq });
             }
+            Some(known) if known.chain == entry.chain && entry.header.anonymous => {
+                return self.remove_nick(&group, seq);
+            }
             Some(known) if known.chain == entry.chain => return Ok(()),
             // The chains differ, so the group's history was replaced.
             Some(_) => self.forget(&group)?,
@@ -101,6 +104,9 @@ impl Database {
             self.sealed(entry)?
         ])?;
         self.expect_expiry(entry)?;
+        for kept in &entry.header.anonymizes {
+            self.remove_nick(&group, *kept)?;
+        }
         let changed = if target > 0 { target } else { seq };
         self.refresh(&group, changed)
     }
@@ -206,6 +212,17 @@ impl Database {
         let edits = changes.filter(|by| by.kind() == Kind::Edit);
         for mut entry in edits.chain(self.entry(group, seq)?) {
             entry.blank();
+            self.replace(&entry)?;
+        }
+        Ok(())
+    }
+
+    /// Removes the nick from an entry and its edits, and keeps their texts.
+    fn remove_nick(&self, group: &GroupId, seq: u64) -> rusqlite::Result<()> {
+        let changes = self.changes(group, seq)?.into_iter();
+        let edits = changes.filter(|by| by.kind() == Kind::Edit);
+        for mut entry in edits.chain(self.entry(group, seq)?) {
+            entry.header.nick.clear();
             self.replace(&entry)?;
         }
         Ok(())
