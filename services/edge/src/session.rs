@@ -66,6 +66,8 @@ pub(crate) struct Greeting {
     pub(crate) version: u32,
     pub(crate) features: Vec<String>,
     pub(crate) stamp: Hlc,
+    /// See [`crate::Identity::issued_ms`].
+    pub(crate) token_issued_ms: Option<u64>,
     /// When the token expires, in milliseconds since 1970.
     pub(crate) token_ends_ms: u64,
     /// Who requested the token. See [`crate::Identity::creator`].
@@ -107,6 +109,8 @@ pub(crate) struct Session {
     pub(crate) subject: String,
     /// The nick in the token. Empty if it has none.
     pub(crate) token_nick: String,
+    /// See [`crate::Identity::issued_ms`].
+    pub(crate) token_issued_ms: Option<u64>,
     /// When the token expires, in milliseconds since 1970.
     pub(crate) token_ends_ms: u64,
     /// Who requested the token. See [`crate::Identity::creator`].
@@ -183,6 +187,7 @@ impl Session {
             realm: greeting.realm.clone(),
             subject: greeting.subject.clone(),
             token_nick: greeting.nick.clone(),
+            token_issued_ms: greeting.token_issued_ms,
             token_ends_ms: greeting.token_ends_ms,
             token_creator: greeting.token_creator.clone(),
             visitor: greeting.visitor.clone().map(Box::new),

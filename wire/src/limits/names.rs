@@ -5,7 +5,8 @@ pub const GROUPS: usize = 100_000;
 /// Number of former names that a self group remembers. It drops the oldest.
 pub const FORMER: usize = 4;
 /// For this long after a change of name, in milliseconds, a join with a former name counts as
-/// outdated, and gets the new name. Later, that name counts as a chosen nick.
+/// outdated, and gets the new name. Later, that name counts as a chosen nick. For as long, a token
+/// without `iat` cannot bring a former name back.
 pub const LATE_JOIN_MS: u64 = 24 * 3_600_000;
 /// A user whose self group has at most this many rows needs no pause between two changes of name.
 pub const ROWS_WITHOUT_PAUSE: u64 = 200;

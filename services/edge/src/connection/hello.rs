@@ -63,6 +63,7 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
     let mut features = version::common_features(&hello.features);
     features.retain(|feature| !hello.visit || feature != "bumps");
     Ok(Greeting {
+        token_issued_ms: identity.issued_ms,
         id,
         stamp: core.cluster_port.stamp().map_err(fault)?,
         user,

@@ -11,7 +11,7 @@ use folkmoot_actions::commands;
 use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::media::picture_id;
-use folkmoot_wire::limits::names::{PAUSE_PER_ROW_MS, ROWS_WITHOUT_PAUSE};
+use folkmoot_wire::limits::names::{LATE_JOIN_MS, PAUSE_PER_ROW_MS, ROWS_WITHOUT_PAUSE};
 use folkmoot_wire::proto::{
     Content, FindUser, GetDetails, GetPeople, People, Person, PersonValue, QuietTime, Row, SetCard,
     SetDetails, SetPerson, SetQuietTime, UpdateDetails, command, server_frame,
@@ -75,10 +75,22 @@ pub(super) async fn own_details(session: &Session) -> Result<Person, Fault> {
     let me = details(session, vec![session.user]).await.pop();
     let mut me = me.ok_or(Code::Unavailable)?;
     let stored = person(&*session.core.cluster_port, session.user).await?;
-    if !session.token_nick.is_empty() && !stored.is_some_and(|person| person.chosen) {
+    if !session.token_nick.is_empty() && !stored.is_some_and(|held| wins_over_token(session, &held))
+    {
         me.name.clone_from(&session.token_nick);
     }
     Ok(me)
+}
+
+/// Whether the stored name stays although the session's token has another one: it was chosen, or the
+/// token is from before the last change and has a former name. Otherwise two devices would undo each
+/// other's name in all groups whenever they connect.
+fn wins_over_token(session: &Session, held: &PersonValue) -> bool {
+    let is_token_older = match session.token_issued_ms {
+        Some(issued_ms) => issued_ms / 1_000 <= held.renamed_ms / 1_000,
+        None => session.core.cluster_port.wall_ms() < held.renamed_ms + LATE_JOIN_MS,
+    };
+    held.chosen || (is_token_older && held.former_names.contains(&session.token_nick))
 }
 
 /// What the session's user may see of these users. Leaves out those whose row cannot be read.
@@ -370,7 +382,7 @@ async fn store_missing(session: &Session, has_name: &mut bool) -> Result<(), Fau
     if !*has_name && let Some(held) = &held {
         // The application may have disabled the user before this node followed the row.
         session.recipient.update(held, cluster_port.wall_ms());
-        *has_name = held.chosen || held.name == session.token_nick;
+        *has_name = wins_over_token(session, held) || held.name == session.token_nick;
         if *has_name {
             session.recipient.name.lock().clone_from(&held.name);
         }

@@ -89,6 +89,22 @@ async fn name_and_sub_of_a_new_user_share_a_proposal_and_a_later_session_needs_n
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_device_with_an_earlier_token_does_not_bring_the_former_name_back() {
+    let (world, mut ann, _bob) = ann_and_bob(EdgeOptions::default()).await;
+    let tokens = ["Cid", "Sid"].map(|name| token_with_name("cid", name));
+    let mut sessions = Vec::new();
+    for (device, stored) in [(0, "Cid"), (1, "Sid"), (0, "Sid")] {
+        let named = Hello {
+            token: tokens[device].clone(),
+            ..hello("cid")
+        };
+        sessions.push(Client::hello(&world, named).await);
+        tokio::time::sleep(Duration::from_secs(2)).await;
+        assert_eq!(find(&mut ann, "cid").await, [stored]);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn look_ups_are_limited_and_can_be_off() {
     let (_world, mut ann, _bob) = ann_and_bob(EdgeOptions::default()).await;
     let subject = || FindUser {
