@@ -142,6 +142,20 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
     assert.deepEqual([await store.search("secret"), await seqs(store, 5, 2)], [[], [3, 4]]);
   });
 
+  test("keeps the texts without their nicks after an erasure that keeps the messages", async (t) => {
+    const store = prepare(t)();
+    const log = logOf(["paid", "other"]);
+    change(log, Kind.EDIT, 1, "paid twice");
+    const none = new Uint8Array();
+    const header = create(EntryHeaderSchema, { seq: 4n, kind: Kind.RECALL, anonymizes: [1n] });
+    log.entries.push(seal(log.chain(3), toBinary(EntryHeaderSchema, header), none, none));
+    for (const batches of [[[0, 4]], [[0, 3], [3, 4]]]) {
+      await store.forget(GROUP);
+      for (const [from, to] of batches) await store.keep(GROUP, log.entries.slice(from, to));
+      assert.deepEqual((await page(store)).map(({ nick, text }) => `${nick}: ${text}`), [": paid", "bob: other", ": paid twice", ": "]);
+    }
+  });
+
   test("removes the nicks of an erased person, also from what was recalled before", async (t) => {
     const store = prepare(t)();
     const log = logOf(["secret", "stays"]);

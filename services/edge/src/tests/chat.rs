@@ -4,15 +4,17 @@ use std::assert_matches;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_ports::WritePort;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     Bump, CreateGroup, Deactivate, DigestRows, GetCursors, GetGroup, GetProfile, History, Kind,
-    LogSlice, MarkRead, MemberSelf, OpenDirect, Ping, UpdateSelf, row,
+    LogSlice, MarkRead, MemberSelf, OpenDirect, Ping, RecallAll, UpdateSelf, command, row,
 };
-use folkmoot_wire::{Code, GroupId};
+use folkmoot_wire::{Code, GroupId, version};
 
 use super::client::{Client, error, hello, said, text};
+use super::receipts::raise_apply_version;
 use super::world::World;
 
 async fn history(client: &mut Client, ask: History) -> LogSlice {
@@ -400,4 +402,32 @@ async fn profile_digest_and_ping_get_replies() {
         panic!("no pong")
     };
     assert!(one.stamp < two.stamp);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_kept_message_is_blank_for_a_client_that_cannot_verify_it() {
+    let world = World::new();
+    let mut ann = Client::connect(&world, "ann").await;
+    raise_apply_version(&world, &ann).await;
+    let group = ann.create("tea", |create| create.open = true).await;
+    let mut bob = Client::connect(&world, "bob").await;
+    bob.join(group, "bob").await;
+    let seq = bob.say(group, "paid").await;
+    let keep = command::Op::RecallAllKeepingMessages(RecallAll {
+        user: bob.user(),
+        seqs: vec![seq],
+        forgets: true,
+        keeps_before_ms: u64::MAX,
+        ..RecallAll::default()
+    });
+    world.propose(group, keep).await.unwrap();
+    let at = seq as usize - 1;
+    assert!(history(&mut ann, of(group)).await.entries[at].is_blank());
+
+    let mut asking = hello("ann");
+    asking.features.push(version::ANONYMOUS.into());
+    let mut newer = Client::hello(&world, asking).await.0;
+    let page = history(&mut newer, of(group)).await;
+    assert!(page.entries[at].is_anonymous());
+    assert_eq!(said(&page.entries[at]), "paid");
 }

@@ -88,7 +88,7 @@ async fn a_new_name_shows_and_an_erasure_keeps_only_the_texts(node: &Node, shop:
         answer["hits"].as_array().map(Vec::len)
     };
     until("the index", || async {
-        (found("paid").await == Some(1)).then_some(())
+        (found("paid%20from:Zerlina").await == Some(1)).then_some(())
     })
     .await;
     let with_parameter = shop.delete(&format!("{user}?keep_messages=true")).await;
@@ -117,7 +117,8 @@ async fn a_new_name_shows_and_an_erasure_keeps_only_the_texts(node: &Node, shop:
     );
     assert!(!kept.contains("Zerlina"), "{kept}");
     until("the index without the name", || async {
-        (found("Zerlina").await == Some(0) && found("paid").await == Some(1)).then_some(())
+        (found("paid%20from:Zerlina").await == Some(0) && found("paid").await == Some(1))
+            .then_some(())
     })
     .await;
     let hits = shop.get(&format!("/v1/search?q=paid&group={id}")).await.1;
