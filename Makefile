@@ -11,6 +11,7 @@
 # make bench        checks the benchmarks, and runs some of them briefly against a real node
 # make bench-chat   processor time beside other chat servers; SERVERS='folkmoot socketio' for some
 # make bench-growth  fails if an operation's cost grows faster than its job; SIZES='members edits' for some
+# make bench-inbox  processor time for a seller's list of 1,500 conversations, and for the unread total
 # make phones       the Python, Kotlin and Swift SDKs and the Expo example against a real node; PHONES='python swift' for parts
 # make calls        calls in real browsers: closed UDP, weak lines, regions, crashes, crowds; CALLS='https weak' for parts
 # make monitoring   checks the alerts with promtool, and the chart with helm
@@ -24,7 +25,7 @@
 
 SHELL := /bin/bash
 
-.PHONY: help demo release wasm package sdks artifacts install-test check test test-all api-fuzz bench bench-chat bench-growth phones calls monitoring
+.PHONY: help demo release wasm package sdks artifacts install-test check test test-all api-fuzz bench bench-chat bench-growth bench-inbox phones calls monitoring
 .PHONY: sim sim-mutants chaos chaos-events upgrade fmt tidy clippy lint lint-scripts deny audit
 .PHONY: rust-tests script-tests web-tests web-checks web-unit-tests sdk-tests browser-tests program
 .PHONY: deps deps-node deps-nextest deps-npm deps-web deps-chaos deps-acme deps-prometheus deps-nginx deps-brokers deps-build
@@ -108,7 +109,7 @@ bench: deps deps-node
 	$(TEST_CARGO) build --locked --quiet --bin folkmoot
 	@scripts/rust-tests.sh $(BENCH) --bin folkmoot-bench --test smoke
 
-# These two measure the program in FOLKMOOT, or else the release build.
+# These three measure the program in FOLKMOOT, or else the release build.
 MEASURED = FOLKMOOT="$${FOLKMOOT:-$$(scripts/target-dir.sh)/release/folkmoot}"
 
 bench-chat: deps-node $(if $(FOLKMOOT),,release)
@@ -119,6 +120,10 @@ bench-growth: deps deps-node $(if $(FOLKMOOT),,release)
 	@scripts/ensure-npm.sh benches >&2
 	@$(TEST_CARGO) build --locked --quiet --example growth
 	@$(MEASURED) RUST_CLIENT="$$(scripts/target-dir.sh)/debug/examples/growth" taskset -c 1 node benches/growth/main.mjs
+
+bench-inbox: deps deps-node $(if $(FOLKMOOT),,release)
+	@scripts/ensure-npm.sh benches >&2
+	@$(MEASURED) taskset -c 1 node benches/inbox/main.mjs
 
 # Runs commands until one fails, and prints their times. One with & runs beside the next.
 PHASES = node scripts/retry/suites.mjs

@@ -8,10 +8,10 @@ export const SECRET = "chat".repeat(16);
 export const [LISTEN, GOSSIP, ADMIN, LOCAL_HTTP] = [0, 1, 2, 3].map((offset) => `${HOST}:${port(offset)}`);
 
 /** @param {string[]} moreFlags */
-export async function startNode(localHttp = "off", moreFlags = []) {
+export async function startNode(localHttp = "off", moreFlags = [], program = PROGRAM) {
   const addresses = `--listen ${LISTEN} --gossip ${GOSSIP} --admin ${ADMIN} --local-http ${localHttp}`;
   const flags = `${addresses} --link-previews off --acme off --calls off --sends-per-second 10000 --jwt-secret ${SECRET}`;
-  launch([PROGRAM, "start", "--data", `${folder}/data`, ...flags.split(" "), ...moreFlags]);
+  launch([program, "start", "--data", `${folder}/data`, ...flags.split(" "), ...moreFlags]);
   await untilUp(async () => (await fetch(`http://${ADMIN}/readyz`)).ok);
 }
 
