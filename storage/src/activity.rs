@@ -8,10 +8,11 @@ mod tests;
 use std::collections::{BTreeMap, BinaryHeap};
 
 use folkmoot_wire::hiding::is_hidden;
+use folkmoot_wire::limits::conversations::EVENTS_AFTER_IMPORT;
 use folkmoot_wire::paging::can_be_last_message;
 use folkmoot_wire::proto::{
-    Activity, ActivityQuery, EntryHeader, GroupValue, Head, HiddenRange, MemberAuthority,
-    MemberStatus, MemberValue, Row,
+    Activity, ActivityQuery, EntryHeader, GroupValue, Head, HiddenRange, MemberStatus, MemberValue,
+    Row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, limits};
@@ -119,15 +120,14 @@ impl Log<'_> {
         }
         let member: Option<MemberValue> = self.row(RowKey::Member(user))?.and_then(Row::content);
         let member = member.unwrap_or_default();
-        let authority = member.authority.unwrap_or_default();
-        let own = member.self_.unwrap_or_default();
-        if authority.status() != MemberStatus::Member
-            || filter.is_some_and(|it| it.muted == Some(!own.muted))
-            || filter.is_some_and(|it| it.hidden == Some(!own.hidden))
+        let own = member.self_.as_ref();
+        let (muted, hidden) = own.map_or((false, false), |own| (own.muted, own.hidden));
+        if member.authority.unwrap_or_default().status() != MemberStatus::Member
+            || filter.is_some_and(|it| it.muted == Some(!muted) || it.hidden == Some(!hidden))
         {
             return Ok(None);
         }
-        let mut activity = self.activity(&authority, moment_ms(query))?;
+        let mut activity = self.activity(&member, moment_ms(query))?;
         activity.ms = activity.ms.min(bound_ms).max(1);
         let Some(start) = &query.start else {
             return Ok(Some(activity));
@@ -138,7 +138,7 @@ impl Log<'_> {
         }
         let mut settled_ms = activity.ms;
         if settled_ms > start.settled_ms {
-            let before_ms = self.activity(&authority, start.settled_ms)?.ms;
+            let before_ms = self.activity(&member, start.settled_ms)?.ms;
             settled_ms = if before_ms > start.settled_ms {
                 0
             } else {
@@ -151,29 +151,42 @@ impl Log<'_> {
     }
 
     /// The newest message that the member could see at `moment_ms`, or else the member's joining.
-    fn activity(&self, member: &MemberAuthority, moment_ms: u64) -> Result<Activity, StoreError> {
+    fn activity(&self, member: &MemberValue, moment_ms: u64) -> Result<Activity, StoreError> {
+        let authority = member.authority.unwrap_or_default();
         let first = (self.head.seq_before_first() + 1).min(self.head.seq);
         let end = match self.head.time_ms() <= moment_ms {
             true => self.head.seq,
             false => self.last_with(first, self.head.seq, |it| it.stored_ms() <= moment_ms)?,
         };
-        if let Some(message) = self.newest_message(first.max(member.visible_from), end)? {
+        if let Some(message) = self.newest_message(first.max(authority.visible_from), end)? {
             return Ok(Activity {
                 ms: message.time_ms(),
                 seq: message.seq,
             });
         }
-        let joined = self.header(member.cursor_base.clamp(first, self.head.seq))?;
-        Ok(Activity {
-            ms: joined.map_or(self.head.time_ms(), |joined| joined.time_ms()),
-            seq: 0,
-        })
+        let joined = self.header(authority.cursor_base.clamp(first, self.head.seq))?;
+        let ms = match (joined, &member.self_) {
+            (None, _) => self.head.time_ms(),
+            // The join is cut off or archived, and the first entry that is left can be an event of
+            // today. The member's settings have the time of the join, unless they were changed.
+            (Some(event), Some(own)) if first > authority.cursor_base.max(1) && own.hlc > 0 => {
+                event.time_ms().min(own.changed_ms())
+            }
+            (Some(joined), _) => joined.time_ms(),
+        };
+        Ok(Activity { ms, seq: 0 })
     }
 
-    /// The newest message from the entry `from`, which is not 0, to the entry `seq`.
-    fn newest_message(&self, from: u64, mut seq: u64) -> Result<Option<EntryHeader>, StoreError> {
+    /// Walks back from the entry `seq` to the entry `from`, in at most `steps` steps. Returns the
+    /// first message, or the entry at which it gave up. `None`: there is no message.
+    fn walk_back(
+        &self,
+        from: u64,
+        mut seq: u64,
+        steps: u32,
+    ) -> Result<Option<EntryHeader>, StoreError> {
         let mut last = None;
-        for _ in 0..limits::PAGE_ENTRIES {
+        for _ in 0..steps {
             if seq < from {
                 return Ok(None);
             }
@@ -191,9 +204,22 @@ impl Log<'_> {
                 break;
             }
         }
-        let Some(last) = last else {
+        Ok(last)
+    }
+
+    /// The newest message from the entry `from`, which is not 0, to the entry `seq`.
+    fn newest_message(&self, from: u64, seq: u64) -> Result<Option<EntryHeader>, StoreError> {
+        let Some(last) = self.walk_back(from, seq, limits::PAGE_ENTRIES)? else {
             return Ok(None);
         };
+        if last.count == 0 && !can_be_last_message(&last) {
+            // The running count omits imported messages, so only a longer walk finds one.
+            let value: Option<GroupValue> = self.row(RowKey::Group)?.and_then(Row::content);
+            if value.is_some_and(|value| value.imported_messages > 0) {
+                let found = self.walk_back(from, last.seq, EVENTS_AFTER_IMPORT)?;
+                return Ok(found.filter(can_be_last_message));
+            }
+        }
         let (count, end) = (last.count, last.seq);
         let found = Some(last).filter(can_be_last_message);
         if count == 0 || found.as_ref().is_some_and(|found| found.said_ms == 0) {

@@ -108,6 +108,14 @@ impl proto::EntryHeader {
     }
 }
 
+impl proto::MemberSelf {
+    /// When the member joined or last changed these settings, in milliseconds since 1970.
+    #[must_use]
+    pub fn changed_ms(&self) -> u64 {
+        Hlc::from_u64(self.hlc).millis()
+    }
+}
+
 impl proto::Head {
     /// The time of the last entry's timestamp, in milliseconds since 1970.
     #[must_use]

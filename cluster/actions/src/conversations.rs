@@ -180,7 +180,7 @@ impl Conversations<'_> {
         for (group, state) in shards::read_states(self.cluster_port, self.user, groups).await {
             match state {
                 Some(state) => {
-                    states.push((group, self.audience.with_newest_cursor(&group, state)))
+                    states.push((group, self.audience.with_newest_cursor(&group, state)));
                 }
                 None => missing.push(group),
             }

@@ -414,6 +414,7 @@ async fn open(
                 "direct" => EncryptionMode::Direct,
                 _ => EncryptionMode::Offer,
             },
+            named_members: config.named_members()?,
             find_users: config.is_on("find_users"),
             link_previews: config.is_on("link_previews"),
             previews: Some(previews),

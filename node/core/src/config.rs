@@ -30,6 +30,7 @@ use folkmoot_outgoing::{InvalidNetwork, Networks};
 use folkmoot_steering::{Location, LocationError};
 use folkmoot_transport::pki::NodeName;
 use folkmoot_wire::limits::QUIC_SOCKETS_MAX;
+use folkmoot_wire::limits::conversations::NAMED_MEMBERS_MAX;
 use folkmoot_wire::proto::SurvivalGoal;
 
 use crate::survival;
@@ -294,6 +295,7 @@ impl Config {
         self.user_limits()?;
         self.api_rate()?;
         self.window()?;
+        self.named_members()?;
         Ok(())
     }
 
@@ -640,6 +642,17 @@ impl Config {
     /// When the limit is not a number above 0.
     pub fn api_rate(&self) -> Result<u32, ConfigError> {
         self.above_zero("api_requests_per_second")
+    }
+
+    /// The number of members up to which the list of conversations names those of a group.
+    ///
+    /// # Errors
+    /// When it is too low for a direct chat, or too high for a page.
+    pub fn named_members(&self) -> Result<u32, ConfigError> {
+        match self.number("named_members")? {
+            members @ 2..=NAMED_MEMBERS_MAX => Ok(members),
+            _ => Err(self.invalid("named_members", "a whole number from 2 to 100")),
+        }
     }
 
     /// How long new entries of a group wait to be sent together.

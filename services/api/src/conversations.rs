@@ -77,7 +77,8 @@ pub(crate) struct Conversation {
     dissolved: bool,
     /// The number of members.
     member_count: u32,
-    /// The other members. Empty if the group has more than 10 members.
+    /// The other members. Empty if the group has more members than the setting `named_members`,
+    /// which is 10 by default.
     others: Vec<ConversationMember>,
     /// When the newest message was sent or, without one, when the user joined. In milliseconds
     /// since 1970.
@@ -200,7 +201,7 @@ async fn list_conversations(
     let page = list.page(&start, limit).await?;
     let groups: Vec<GroupId> = page.conversations.iter().map(|one| one.group).collect();
     let next = next_page(&page.next(groups.len()));
-    let found = details(cluster_port, user, &groups);
+    let found = details(cluster_port, user, &groups, api.signals.named_members());
     let (found, (counts, _)) = join(found, api.unread_in(user, &groups)).await;
     let mut counts: BTreeMap<GroupId, UnreadCount> = (counts.into_iter())
         .map(|(group, count, _)| (group, count))

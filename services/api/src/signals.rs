@@ -50,6 +50,10 @@ pub trait LiveSignals: Send + Sync + 'static {
         signal: Signal,
     ) -> BoxFuture<'_, Result<(), Fault>>;
 
+    /// The number of members up to which the list of conversations names those of a group. The API
+    /// uses the edge's value, so that applications and clients get the same list.
+    fn named_members(&self) -> u32;
+
     /// The number of sessions that have a group active.
     fn viewers(&self, group: GroupId) -> BoxFuture<'_, Result<u64, Fault>>;
 

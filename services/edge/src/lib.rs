@@ -361,6 +361,12 @@ impl Edge {
         self.core.find_users.store(is_on, Ordering::Relaxed);
     }
 
+    /// See [`EdgeOptions::named_members`].
+    #[must_use]
+    pub fn named_members(&self) -> u32 {
+        self.core.options.named_members
+    }
+
     /// Changes [`EdgeOptions::link_previews`].
     pub fn set_link_previews(&self, is_on: bool) {
         self.core.link_previews.store(is_on, Ordering::Relaxed);

@@ -46,6 +46,8 @@ pub struct EdgeOptions {
     /// When the first [lease](crate::Edge::set_lease) ends, in milliseconds since 1970. The edge
     /// serves requests only during a lease. By default it never ends.
     pub lease_ms: u64,
+    /// The number of members up to which the list of conversations names those of a group.
+    pub named_members: u32,
     /// Whether users can look up others by their ids in the application.
     pub find_users: bool,
     /// Whether users get previews of links from [`EdgeOptions::previews`].
@@ -94,6 +96,7 @@ impl Default for EdgeOptions {
             stall: limits::SESSION_STALL,
             drain: Duration::from_secs(10),
             lease_ms: u64::MAX,
+            named_members: limits::conversations::NAMED_MEMBERS,
             find_users: true,
             link_previews: true,
             encryption: EncryptionMode::Offer,

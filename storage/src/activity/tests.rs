@@ -1,7 +1,10 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use bytes::Bytes;
-use folkmoot_wire::proto::{GroupFilter, HiddenEntries, Kind, PageStart, SealedEntry, row};
+use folkmoot_wire::proto::{
+    Floor, GroupFilter, HiddenEntries, Kind, MemberAuthority, MemberSelf, PageStart, SealedEntry,
+    row,
+};
 use folkmoot_wire::{RegionId, Slot};
 use prost::Message;
 
@@ -84,10 +87,14 @@ impl Counting {
                 cursor_base: joined,
                 ..MemberAuthority::default()
             }),
-            self_: None,
+            self_: Some(MemberSelf {
+                hlc: lines[joined as usize - 1].1 << 16,
+                ..MemberSelf::default()
+            }),
         });
         let value = row::Value::Group(GroupValue {
             data: data.into(),
+            imported_messages: lines.iter().filter(|line| line.2 > 0).count() as u64,
             ..GroupValue::default()
         });
         for (key, value) in [(RowKey::Member(user()), member), (RowKey::Group, value)] {
@@ -167,16 +174,24 @@ fn only_messages_that_the_user_can_see_raise_a_group() {
     let store = Counting::new();
     let (create, message) = ((Kind::Create, 10, 0), (Kind::Message, 20, 0));
     let after = |line: Line, times: usize| [vec![create, message], vec![line; times]].concat();
+    let many = limits::PAGE_ENTRIES as usize + 100;
+    let migrated = vec![create, (Kind::Message, 20, 5)];
     let groups = [
         store.add(0, "", 1, &[create, (Kind::Profile, 30, 0)]),
         store.add(1, "", 1, &after((Kind::Edit, 30, 0), 2)),
-        store.add(2, "", 1, &after((Kind::Join, 30, 0), 300)),
+        store.add(2, "", 1, &after((Kind::Join, 30, 0), many)),
         // The message is from before the user's history.
         store.add(3, "", 3, &after((Kind::Join, 30, 0), 1)),
         // A migration has met a live message.
-        store.add(4, "", 1, &after((Kind::Message, 30, 5), 300)),
+        store.add(4, "", 1, &after((Kind::Message, 30, 5), many)),
         // The user has deleted the second message.
         store.add(5, "", 1, &after((Kind::Message, 30, 0), 1)),
+        store.add(
+            6,
+            "",
+            1,
+            &[migrated, vec![(Kind::Join, 30, 0); many]].concat(),
+        ),
     ];
     let mut query = first(10);
     query.hidden.push(HiddenEntries {
@@ -186,7 +201,33 @@ fn only_messages_that_the_user_can_see_raise_a_group() {
             ..HiddenRange::default()
         }],
     });
-    assert_eq!(store.times(&groups, &query), [10, 20, 20, 30, 20, 20]);
+    assert_eq!(store.times(&groups, &query), [10, 20, 20, 30, 20, 20, 5]);
+}
+
+#[test]
+fn an_event_does_not_raise_a_group_whose_messages_are_cut_off() {
+    let store = Counting::new();
+    let lines = [
+        (Kind::Create, 10, 0),
+        (Kind::Message, 20, 0),
+        (Kind::Profile, 30, 0),
+    ];
+    let group = store.add(0, "", 1, &lines);
+    let head = Head {
+        seq: 3,
+        hlc: 30 << 16,
+        count: 1,
+        floor: Some(Floor {
+            seq: 2,
+            count: 1,
+            ..Floor::default()
+        }),
+        ..Head::default()
+    };
+    let mut batch = Batch::new();
+    batch.put(Table::Heads, keys::heads::key(&group), encode_value(&head));
+    store.store.write(batch).unwrap();
+    assert_eq!(store.times(&[group], &first(1)), [10]);
 }
 
 #[test]

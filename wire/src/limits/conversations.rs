@@ -4,8 +4,14 @@ use std::time::Duration;
 
 /// Maximum number of conversations of a user that are sorted or added up. Beyond it: `too_large`.
 pub const LISTED: usize = 100_000;
-/// Maximum number of members of a group whose row in the list names them.
+/// The number of members up to which a group's row in the list names them, unless the setting
+/// `named_members` has another.
 pub const NAMED_MEMBERS: u32 = 10;
+/// The highest value of that setting.
+pub const NAMED_MEMBERS_MAX: u32 = 100;
+/// Maximum number of joins and other events that the list skips to find an imported message.
+/// Beyond it, a group without a live message is sorted by when the user joined.
+pub const EVENTS_AFTER_IMPORT: u32 = 10_000;
 /// How long the list waits for a shard, or for the names of members. Later, the shard's
 /// conversations count as missing, and the names are empty.
 pub const WAIT: Duration = Duration::from_secs(2);
@@ -13,5 +19,5 @@ pub const WAIT: Duration = Duration::from_secs(2);
 /// A slower one can move its conversation onto a page that was already read.
 pub const IN_FLIGHT_MS: u64 = 10_000;
 /// Maximum number of conversations with such recent messages that a page token remembers. Beyond
-/// it, all messages count as arrived.
+/// half of it, all messages from before the first page count as arrived, and beyond it, all.
 pub const REMEMBERED: usize = 200;

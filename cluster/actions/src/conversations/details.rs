@@ -8,7 +8,6 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::{ClusterPort, LogRange, is_member, member, member_at_home, member_in};
 use folkmoot_wire::expiry::Period;
 use folkmoot_wire::hiding::is_hidden;
-use folkmoot_wire::limits::conversations::NAMED_MEMBERS;
 use folkmoot_wire::paging::{Pager, can_be_last_message};
 use folkmoot_wire::proto::{
     Activity, ActivityQuery, Cipher, Content, EntryHeader, GetMessages, GroupValue, HiddenRange,
@@ -54,11 +53,12 @@ pub struct Details {
 type Last = (LastMessage, SealedEntry, Option<SealedEntry>);
 
 /// Reads the details of `groups`, in the same order. `None` if the user is no member, or if the
-/// group's home does not answer.
+/// group's home does not answer. A group is small with up to `named_members` members.
 pub async fn details(
     cluster_port: &dyn ClusterPort,
     user: UserId,
     groups: &[GroupId],
+    named_members: u32,
 ) -> Vec<Option<Details>> {
     let hidden = hidden_in_each(cluster_port, user, groups).await;
     let query = ActivityQuery {
@@ -73,6 +73,7 @@ pub async fn details(
             cluster_port,
             user,
             group: *group,
+            named_members,
             hidden: hidden.get(group).map(Vec::as_slice).unwrap_or_default(),
         };
         reads.push(reader.details(activities.get(group).copied().unwrap_or_default()));
@@ -85,6 +86,7 @@ struct Reader<'a> {
     cluster_port: &'a dyn ClusterPort,
     user: UserId,
     group: GroupId,
+    named_members: u32,
     /// The entries that the user has deleted.
     hidden: &'a [HiddenRange],
 }
@@ -110,8 +112,14 @@ impl Reader<'_> {
         let now_ms = cluster_port.wall_ms();
         let mut last = last_message(entries.iter().rev().copied(), self.hidden, &period, now_ms);
         let follows = |last: &Last| last.0.said_ms > 0 && (1..last.0.seq).contains(&activity.seq);
-        if last.as_ref().is_some_and(follows) {
-            // An import has put older messages behind the newest one.
+        let expired = expired_message(&entries, newest.gone, &period);
+        let first_read = entries.first().and_then(|entry| entry.decode_header().ok());
+        let is_before_read = first_read.is_some_and(|first| (1..first.seq).contains(&activity.seq));
+        if last
+            .as_ref()
+            .map_or(is_before_read && expired.is_none(), follows)
+        {
+            // An import has put older messages behind the newest one, or many events follow it.
             let wanted = GetMessages {
                 group: group.to_bytes(),
                 seqs: vec![activity.seq],
@@ -124,7 +132,7 @@ impl Reader<'_> {
         }
         let (last, entry, change) = match last {
             Some((last, entry, change)) => (Some(last), Some(entry), change),
-            None => (expired_message(&entries, newest.gone, &period), None, None),
+            None => (expired, None, None),
         };
         Some(Details {
             value,
@@ -160,7 +168,7 @@ impl Reader<'_> {
 
     /// The other members of a small group. In a direct group, the other user, even if they have left.
     async fn others(&self, value: &GroupValue) -> Result<Vec<UserId>, Fault> {
-        if value.member_count > NAMED_MEMBERS {
+        if value.member_count > self.named_members {
             return Ok(Vec::new());
         }
         let (group, kind) = (self.group, Some(RowKind::Member));
@@ -170,7 +178,7 @@ impl Reader<'_> {
         let others = (rows.into_iter().filter_map(member_in)).filter(|(user, member)| {
             *user != self.user && (group.is_direct() || is_member(member))
         });
-        let others = others.take(NAMED_MEMBERS as usize);
+        let others = others.take(self.named_members as usize);
         Ok(others.map(|(user, _)| user).collect())
     }
 

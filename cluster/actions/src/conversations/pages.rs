@@ -66,7 +66,12 @@ impl Token {
             mut start,
             mut shown,
         } = self.clone();
+        let first_page_ms = start.moment_ms.saturating_sub(CLOCK_OFF_MS);
         for (ms, group) in page {
+            if shown.len() >= REMEMBERED / 2 && ms <= first_page_ms {
+                // Keep the rest of the token for the messages that follow the first page.
+                start.settled_ms = start.settled_ms.max(first_page_ms);
+            }
             if ms > start.settled_ms && shown.len() < REMEMBERED {
                 shown.push(fingerprint(&group));
                 continue;

@@ -55,6 +55,10 @@ impl LiveSignals for EdgeSignals {
         Box::pin(self.0.send_signal(group, sender, name, signal))
     }
 
+    fn named_members(&self) -> u32 {
+        self.0.named_members()
+    }
+
     fn viewers(&self, group: GroupId) -> BoxFuture<'_, Result<u64, Fault>> {
         Box::pin(self.0.viewers(group))
     }

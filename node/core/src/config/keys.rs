@@ -404,6 +404,11 @@ pub const KEYS: &[Key] = &[
         "`off`: users cannot look up others by their ids in your application, such as phone numbers",
     ),
     key(
+        "named_members",
+        "10",
+        "a list of conversations names the members of a group with up to this many; from 2 to 100",
+    ),
+    key(
         "encryption",
         "offer",
         "end-to-end encryption of new conversations: `offer`, `direct` (apps preselect it for direct chats) or `off`",

@@ -38,6 +38,7 @@ const GROUPS: &[(Effect, &[&str])] = &[
     (Effect::AtOnce, &["link_previews"]),
     (Effect::AtStart, &["preview_networks"]),
     (Effect::AtStart, &["encryption"]),
+    (Effect::AtStart, &["named_members"]),
     (Effect::AtStart, &["media_url"]),
     (Effect::AtStart, &["media_file_mb", "media_daily_mb"]),
     (Effect::AtStart, &["push_contact", "push_networks"]),

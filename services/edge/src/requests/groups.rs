@@ -17,7 +17,7 @@ use folkmoot_wire::proto::{
     ThreadState, Unread, row, server_frame,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, ShardId, hiding, limits};
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, hiding, limits, version};
 use tokio::time::{sleep, timeout};
 
 use super::arguments::{check_count, group_id, invalid};
@@ -549,8 +549,9 @@ pub(super) async fn list_groups(
         0 => PAGE_GROUPS,
         limit => limit.min(PAGE_GROUPS),
     } as u32;
-    if request.newest_first {
-        let page = Box::pin(newest_first(session, request, limit)).await?;
+    if request.newest_first
+        && let Some(page) = Box::pin(newest_first(session, request, limit)).await?
+    {
         return Ok(server_frame::Body::Groups(page));
     }
     if request.filter.is_some() {
@@ -583,28 +584,35 @@ pub(super) async fn list_groups(
     }))
 }
 
-/// A page of the list that is sorted by the newest message.
+/// A page of the list that is sorted by the newest message. `None`: answer in the order of ids, as
+/// an older node does.
 async fn newest_first(
     session: &Session,
     request: &ListGroups,
     limit: u32,
-) -> Result<Groups, Fault> {
+) -> Result<Option<Groups>, Fault> {
     if !request.groups.is_empty() {
         return Err(invalid("groups: not together with `newest_first`"));
     }
     let list = matching(session, request.filter.as_ref());
     let page = list.page(&request.page, limit).await?;
+    // A home of an older release cannot sort. A client's own list must still have its groups.
+    let is_upgrading = list.cluster_port.placement().state().apply_version < version::APPLY_18;
+    let begins_own_list = request.filter.is_none() && request.page.is_empty();
+    if is_upgrading && begins_own_list && !page.missing.is_empty() {
+        return Ok(None);
+    }
     let listed: Vec<_> = (page.conversations.iter())
         .map(|one| (one.group, one.listed.clone()))
         .collect();
     let groups = summaries(session, request, listed).await;
-    Ok(Groups {
+    Ok(Some(Groups {
         next: page.next(groups.len()),
         groups,
         newest_first: true,
         missing: missing_groups(list.cluster_port, &page.missing).map(Box::new),
         ..Groups::default()
-    })
+    }))
 }
 
 /// The rows of as many of the `listed` groups as fit into a frame. Only a page of many groups with

@@ -24,7 +24,14 @@ pub(super) async fn add_last_messages(
     groups: &[GroupId],
     summaries: &mut [GroupSummary],
 ) {
-    let found = details(&*session.core.cluster_port, session.user, groups).await;
+    let (core, user) = (&session.core, session.user);
+    let found = details(
+        &*core.cluster_port,
+        user,
+        groups,
+        core.options.named_members,
+    )
+    .await;
     // An import can bring a chat with oneself. It has no peer, and shows the user's own name.
     let own_chat = GroupId::direct(&session.user, &session.user);
     let mut users: BTreeSet<UserId> = BTreeSet::new();

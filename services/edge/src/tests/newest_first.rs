@@ -145,3 +145,16 @@ async fn the_list_and_the_total_say_what_is_missing_and_do_not_wait_for_it() {
     assert_eq!((sums.unread, sums.missing.expect("all are").count), (0, 3));
     assert!(start.elapsed() < latency);
 }
+
+#[tokio::test(start_paused = true)]
+async fn during_an_upgrade_the_own_list_has_the_groups_whose_home_cannot_sort() {
+    let (world, _ann, mut bob, mut groups) = inbox(3).await;
+    world.silent_groups.lock().insert(groups[1]);
+    let own_list = Request::ListGroups(ListGroups {
+        newest_first: true,
+        ..ListGroups::default()
+    });
+    let (ids, page) = list(&mut bob, own_list).await;
+    groups.sort();
+    assert_eq!((ids, page.newest_first), (groups, false));
+}

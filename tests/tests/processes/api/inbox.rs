@@ -2,11 +2,13 @@
 
 use std::time::Duration;
 
+use futures_util::stream::{self, StreamExt};
 use serde_json::{Value, json};
 
 use super::groups::id;
 use super::{ALL, App};
-use crate::node::Node;
+use crate::full_size;
+use crate::node::{Cluster, Node};
 use crate::people::{runtime, until};
 
 const SELLER: &str = "/v1/users/sub:seller";
@@ -36,7 +38,7 @@ async fn say(app: &App, group: &str) {
 #[test]
 fn a_server_reads_the_inbox_of_a_user() {
     let folder = tempfile::tempdir().expect("a folder");
-    let flags = ["--shards=2", "--link-previews=off"];
+    let flags = ["--shards=2", "--link-previews=off", "--named-members=2"];
     let node = &Node::start(&folder.path().join("node"), &flags, &[]);
     runtime().block_on(async {
         let shop = &App::new(node, "shop", ALL);
@@ -91,6 +93,16 @@ fn a_server_reads_the_inbox_of_a_user() {
         assert_eq!(second["conversations"][0]["name"], "Red bike");
         assert!(second["next"].is_null() && second["missing"].is_null());
 
+        shop.user("agent", "Agent").await;
+        let agent = json!({ "users": ["sub:agent"] });
+        let (status, _) = shop
+            .post(&format!("/v1/groups/{}/members", groups[1]), agent)
+            .await;
+        assert!(status < 300, "{status}");
+        let all = read(shop, "conversations").await;
+        assert_eq!(ids(&all)[2], groups[1], "a join does not raise it");
+        assert_eq!(all["conversations"][2]["others"], json!([]));
+
         for bad in [
             "limit=0",
             "page=00",
@@ -119,5 +131,104 @@ fn a_server_reads_the_inbox_of_a_user() {
                 assert_eq!(app.get(&format!("{SELLER}/{rest}")).await.0, 403);
             }
         }
+    });
+}
+
+/// Repeats a request until `missing` in its answer is as expected: a busy node can answer late.
+async fn read_with(app: &App, rest: &str, missing: &Value) -> Value {
+    until(rest, || async {
+        let (status, found) = app.get(&format!("{SELLER}/{rest}")).await;
+        (status == 200 && found["missing"] == *missing).then_some(found)
+    })
+    .await
+}
+
+/// Posts as the application. A region that has just restarted can refuse that at first.
+async fn announce(app: &App, group: &str) {
+    let path = format!("/v1/groups/{group}/messages");
+    until("a message", || async {
+        (app.post(&path, json!({ "text": "Paid" })).await.0 == 201).then_some(())
+    })
+    .await;
+}
+
+/// Creates a conversation of the seller with one message. Returns its id.
+async fn order(app: &App, region: &str) -> String {
+    let data = json!({ "region": region });
+    let new = json!({ "name": "Order", "members": ["sub:seller"], "region": region, "data": data });
+    let group = id(app.post("/v1/groups", new).await);
+    announce(app, &group).await;
+    group
+}
+
+/// Reads all pages, and checks that they have each of `expected` once. After each page, one of the
+/// conversations that it has shown gets a message, and so do two that it has not.
+async fn page_through(app: &App, expected: &[String], missing: &Value) {
+    let (mut left, mut page) = (expected.to_vec(), String::new());
+    loop {
+        let found = read_with(app, &format!("conversations?limit=50{page}"), missing).await;
+        let shown = ids(&found);
+        for group in &shown {
+            let at = left.iter().position(|other| other == group);
+            left.remove(at.expect("no conversation comes twice"));
+        }
+        let Some(next) = found["next"].as_str() else {
+            break;
+        };
+        page = format!("&page={next}");
+        let unseen = left.first().into_iter().chain(left.last());
+        for group in unseen.map(String::as_str).chain(shown.last().copied()) {
+            announce(app, group).await;
+        }
+    }
+    assert!(left.is_empty(), "lost: {left:?}");
+}
+
+#[test]
+fn an_inbox_in_three_regions_says_what_is_missing_while_one_is_down() {
+    let regions = ["eu", "us", "ap"];
+    let in_each: usize = if full_size() { 3_334 } else { 100 };
+    let mut cluster = Cluster::start(&regions, &["--shards=2", "--link-previews=off"]);
+    runtime().block_on(async {
+        let shop = &App::new(&cluster.nodes[0], "shop", ALL);
+        shop.user("seller", "Seller").await;
+        let mut groups: Vec<String> = Vec::new();
+        for (node, region) in cluster.nodes.iter().zip(regions) {
+            let there = &shop.at(node);
+            until("the key and the seller in each region", || async {
+                (there.get(SELLER).await.0 == 200).then_some(())
+            })
+            .await;
+            let orders = stream::iter(0..in_each).map(|_| order(there, region));
+            groups.extend(orders.buffered(16).collect::<Vec<_>>().await);
+        }
+        let nothing = &Value::Null;
+        until("all conversations", || async {
+            let total = read_with(shop, "unread/total", nothing).await;
+            (total["conversations"] == groups.len()).then_some(())
+        })
+        .await;
+
+        cluster.nodes[2].kill();
+        let missing = &json!({ "count": in_each, "regions": ["ap"] });
+        let total = read_with(shop, "unread/total", missing).await;
+        assert_eq!(total["conversations"], 2 * in_each);
+        page_through(shop, &groups[..2 * in_each], missing).await;
+
+        cluster.nodes[2].again();
+        page_through(shop, &groups, nothing).await;
+        let newest = [in_each + 1, 1, 2 * in_each + 1].map(|at| groups[at].as_str());
+        for group in newest.iter().rev() {
+            // Times have milliseconds.
+            tokio::time::sleep(Duration::from_millis(5)).await;
+            announce(shop, group).await;
+        }
+        let first = read_with(shop, "conversations?limit=3", nothing).await;
+        assert_eq!(ids(&first), newest);
+        // The filter is `{"region":"ap"}`.
+        let in_ap = "conversations?limit=1&data=%7B%22region%22%3A%22ap%22%7D";
+        let first = read_with(shop, in_ap, nothing).await;
+        assert_eq!(ids(&first), [newest[2]]);
+        assert_eq!(first["conversations"][0]["last_message"]["text"], "Paid");
     });
 }
