@@ -94,7 +94,7 @@ fn a_server_reads_the_inbox_of_a_user() {
         assert!(second["next"].is_null() && second["missing"].is_null());
 
         shop.user("agent", "Agent").await;
-        let agent = json!({ "users": ["sub:agent"] });
+        let agent = json!({ "members": ["sub:agent"] });
         let (status, _) = shop
             .post(&format!("/v1/groups/{}/members", groups[1]), agent)
             .await;
