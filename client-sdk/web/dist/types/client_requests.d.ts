@@ -1,4 +1,6 @@
 import type { ClientEvents, NewGroup } from "./client_types.js";
+import type { ConversationFilter, ConversationPage, ConversationQuery, UnreadTotal } from "./conversation_query.js";
+import type { Conversations } from "./conversations.js";
 import { Emitter } from "./emitter.js";
 import { type Groups, type Unread } from "./gen/folkmoot/v1/client_pb.js";
 import type { Group } from "./group.js";
@@ -17,6 +19,7 @@ export declare abstract class ClientRequests extends Emitter<ClientEvents> {
     #private;
     constructor(random?: () => number);
     abstract get store(): Store | undefined;
+    abstract get conversations(): Conversations;
     abstract group(id: string): Group;
     abstract media(group: string): Media;
     abstract request<K extends ReplyCase>(request: RequestShape, expect: K): Promise<Reply<K>>;
@@ -50,6 +53,19 @@ export declare abstract class ClientRequests extends Emitter<ClientEvents> {
      * or the server cannot or may not reach it. Rejects with `forbidden` if the operator has turned previews off.
      */
     previewLink(url: string): Promise<LinkPreview | undefined>;
+    /**
+     * Makes `conversations` load only this many of the newest conversations, and the pinned ones; others enter the list
+     * when they have news. Call it before the first use of `conversations`, and with a higher number to load more. 0
+     * removes the limit.
+     */
+    limitConversations(limit: number): void;
+    /**
+     * Asks the server for a page of the conversations that match a filter, the one with the newest message first. The
+     * page is not kept up to date, and `conversations` is not loaded for it.
+     */
+    queryConversations(query?: ConversationQuery): Promise<ConversationPage>;
+    /** Sums up the unread messages of all conversations that match a filter, in one request. */
+    unreadTotal(filter?: ConversationFilter): Promise<UnreadTotal>;
     /** Reads all groups of this user, once. `conversations` stays up to date. */
     groups(): Promise<readonly ListedGroup[]>;
     /**

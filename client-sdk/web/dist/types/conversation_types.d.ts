@@ -13,6 +13,10 @@ export interface Conversation extends OwnSettings {
     readonly picture: string | undefined;
     /** The data that your application has attached to the group. */
     readonly data?: AppData | undefined;
+    /** The key that your server has given to the group. */
+    readonly key?: string | undefined;
+    /** In a group of at most 10 members: all members but this user. Empty in a larger group. */
+    readonly others?: readonly OtherMember[] | undefined;
     /** Number of members when a server last sent this row. */
     readonly memberCount?: number | undefined;
     /** Number of unread messages. `badge` formats it. */
@@ -45,7 +49,7 @@ export interface Conversation extends OwnSettings {
      * expired or been deleted.
      */
     readonly isEmpty?: boolean | undefined;
-    /** When the newest message was sent, or else the group last changed, in milliseconds since 1970. */
+    /** When the newest message was sent, or else when the user joined, in milliseconds since 1970. */
     readonly changedAt?: number | undefined;
     /** What the user has written and not sent, on any device. */
     readonly draft: string | undefined;
@@ -63,12 +67,17 @@ export interface Conversation extends OwnSettings {
      */
     readonly markedCount?: number | undefined;
 }
+export interface OtherMember {
+    readonly user: string;
+    /** The user's name. Empty if they have none, or the server cannot read it now. */
+    readonly name: string;
+}
 export type Unsent = "waiting" | "failed" | undefined;
 export interface LastLine {
     readonly seq: number;
     readonly sender: string;
     readonly nick: string;
-    /** In milliseconds since 1970. */
+    /** In milliseconds since 1970. An imported message has its original time. */
     readonly time: number;
     /** The beginning of the current text; empty if the message was recalled. */
     readonly text: string;
@@ -83,7 +92,7 @@ export interface LastLine {
 export interface Known {
     readonly shown: Omit<Conversation, "draft" | "mutedUntil">;
     /**
-     * When the last message was sent, or the group last changed. It is an HLC in hex, so that the strings sort in the
+     * When the last message was sent, or else when the user joined. It is an HLC in hex, so that the strings sort in the
      * order of time.
      */
     readonly time: string;

@@ -15,7 +15,7 @@ export declare class Conversations extends Emitter<ConversationsEvents> {
     constructor(session: () => Session | undefined, store: Store | undefined, own: Own, logOf?: (group: string) => OpenLog | undefined);
     /** The conversations: the pinned ones first, and then the one with the newest message. */
     get list(): readonly Conversation[];
-    /** Whether the client has the whole list, from the store or from a server. Until then, an empty `list` means "loading". */
+    /** Whether the client has the list up to its limit, from the store or from a server. Until then, `list` is empty or has its top. */
     get loaded(): boolean;
     /** Number of encrypted conversations that the list lacks, because this client has no `encryption`. 0 until a server has answered. */
     get withheld(): number;

@@ -16,7 +16,11 @@ export declare function bodyHash(salt: Uint8Array, body: Uint8Array): Uint8Array
 export declare function link(previous: Uint8Array, header: Uint8Array, hash: Uint8Array): Uint8Array;
 /** The same entry without nick and body, as after the erasure of a person. */
 export declare function blanked({ header: whole, chain }: SealedEntry): SealedEntry;
-/** Returns whether the entry follows the chain value `previous`. A blank entry follows any. */
+/** The same entry without its nick, as after an erasure that keeps the messages. */
+export declare function anonymized(sealed: SealedEntry): SealedEntry;
+/** Whether an erasure has removed the nick and kept the body. The salt is then a checksum, which shows damage. */
+export declare function isAnonymous({ header, salt, body, chain, bodyHash: hash }: SealedEntry): boolean;
+/** Returns whether the entry follows the chain value `previous`. A blank or anonymous entry follows any. */
 export declare function follows(sealed: SealedEntry, previous: Uint8Array): boolean;
 /** The kind of an entry, named as in `folkmoot log --json`. */
 export type EntryKind = "message" | "action" | "join" | "leave" | "rename" | "notice" | "create" | "role" | "mute" | "ban" | "unban" | "profile" | "edit" | "recall" | "dissolve" | "listed" | "slow" | "unknown";

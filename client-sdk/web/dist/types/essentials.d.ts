@@ -10,6 +10,8 @@ export { Folkmoot } from "./client.js";
 export type { Bumped, ClientEvents, ClientState, ConnectOptions, NewGroup } from "./client_types.js";
 export type { EdgeInfo, Edges, GroupInfo, Groups, GroupSummary, Unread, UnreadCount, Welcome } from "./gen/folkmoot/v1/client_pb.js";
 export type { Card, Contact, Contacts, ContactsEvents, GroupInvitation, Relation } from "./contacts.js";
+export type { ConversationFilter, ConversationPage, ConversationQuery, MissingConversations, UnreadTotal } from "./conversation_query.js";
+export type { OtherMember } from "./conversation_types.js";
 export type { Conversation, Conversations, ConversationsEvents, LastLine } from "./conversations.js";
 export type { ConversationKeys, Encryption, EncryptionEvents, EncryptionModule, EncryptionState, KeyChange, KeyDevice, KeyEvent, KeyStorage, Safety, Addition, Newcomer, PushedMessage, } from "./encryption/types.js";
 export { genesis, type Entry, type EntryKind } from "./entry.js";

@@ -48,6 +48,8 @@ export interface GroupSettings {
     readonly keepMessages?: number | undefined;
     /** Id of the picture's file, which `group.media` reads. */
     readonly picture: string | undefined;
+    /** The key that your server has given to the group. */
+    readonly key?: string | undefined;
     /** Your own data: `group.setData`. */
     readonly data?: AppData | undefined;
     /** The group was dissolved. Members can still read it and leave it. */
@@ -56,6 +58,8 @@ export interface GroupSettings {
     readonly frozen?: boolean | undefined;
     /** The group is a direct chat: both members pin messages. */
     readonly direct: boolean;
+    /** The two members, while the group is a conversation of two: a block then stops messages as in a direct chat. */
+    readonly pair?: readonly string[] | undefined;
     /** Replies are unread only for those who follow their thread: see `group.threads`. */
     readonly threadsApart?: boolean | undefined;
     /** Members pin messages, and not only admins. */

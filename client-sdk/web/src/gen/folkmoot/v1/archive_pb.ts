@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/archive.proto.
  */
 export const file_folkmoot_v1_archive: GenFile = /*@__PURE__*/
-  fileDesc("Chlmb2xrbW9vdC92MS9hcmNoaXZlLnByb3RvEgtmb2xrbW9vdC52MSKAAgoJUGFydFZhbHVlEg8KB2NoYW5nZWQYASABKAYSDgoGb2JqZWN0GAIgASgMEgwKBGhhc2gYAyABKAwSDAoEc2l6ZRgEIAEoDRINCgVjb3VudBgFIAEoBBIOCgZhdF9hbGwYBiABKAQSDQoFY2hhaW4YByABKAwSDQoFc3RlcHMYCCADKAQSDwoHdGFyZ2V0cxgJIAMoBBImCgVmaWxlcxgKIAMoCzIXLmZvbGttb290LnYxLkVudHJ5RmlsZXMSEAoIcmVjYWxsZWQYCyADKAQSLgoIbWVudGlvbnMYDCADKAsyHC5mb2xrbW9vdC52MS5BcmNoaXZlZE1lbnRpb24iLAoPQXJjaGl2ZWRNZW50aW9uEgsKA3NlcRgBIAEoBBIMCgR1c2VyGAIgASgMIioKCkVudHJ5RmlsZXMSDwoHbWVzc2FnZRgBIAEoBBILCgNpZHMYAiABKAwidAoKTGlua3NWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg8KB3JlcGxpZXMYAiADKAQSJgoIcmVwbGllcnMYAyADKAsyFC5mb2xrbW9vdC52MS5SZXBsaWVyEgwKBGVkaXQYBCABKAQSDgoGcmVjYWxsGAUgASgEIiQKB1JlcGxpZXISCwoDc2VxGAEgASgEEgwKBHVzZXIYAiABKAwiRgoOU3RhbGVQYXJ0VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIQCghyZWNhbGxlZBgCIAMoBBIRCglmb3Jnb3R0ZW4YAyADKARiBnByb3RvMw");
+  fileDesc("Chlmb2xrbW9vdC92MS9hcmNoaXZlLnByb3RvEgtmb2xrbW9vdC52MSKAAgoJUGFydFZhbHVlEg8KB2NoYW5nZWQYASABKAYSDgoGb2JqZWN0GAIgASgMEgwKBGhhc2gYAyABKAwSDAoEc2l6ZRgEIAEoDRINCgVjb3VudBgFIAEoBBIOCgZhdF9hbGwYBiABKAQSDQoFY2hhaW4YByABKAwSDQoFc3RlcHMYCCADKAQSDwoHdGFyZ2V0cxgJIAMoBBImCgVmaWxlcxgKIAMoCzIXLmZvbGttb290LnYxLkVudHJ5RmlsZXMSEAoIcmVjYWxsZWQYCyADKAQSLgoIbWVudGlvbnMYDCADKAsyHC5mb2xrbW9vdC52MS5BcmNoaXZlZE1lbnRpb24iLAoPQXJjaGl2ZWRNZW50aW9uEgsKA3NlcRgBIAEoBBIMCgR1c2VyGAIgASgMIioKCkVudHJ5RmlsZXMSDwoHbWVzc2FnZRgBIAEoBBILCgNpZHMYAiABKAwidAoKTGlua3NWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg8KB3JlcGxpZXMYAiADKAQSJgoIcmVwbGllcnMYAyADKAsyFC5mb2xrbW9vdC52MS5SZXBsaWVyEgwKBGVkaXQYBCABKAQSDgoGcmVjYWxsGAUgASgEIiQKB1JlcGxpZXISCwoDc2VxGAEgASgEEgwKBHVzZXIYAiABKAwiWwoOU3RhbGVQYXJ0VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIQCghyZWNhbGxlZBgCIAMoBBIRCglmb3Jnb3R0ZW4YAyADKAQSEwoKYW5vbnltaXplZBiABSADKARiBnByb3RvMw");
 
 /**
  * Consecutive entries in one object. The key of the row has the seq of the last one.
@@ -261,6 +261,13 @@ export type StalePartValue = Message<"folkmoot.v1.StalePartValue"> & {
    * @generated from field: repeated uint64 forgotten = 3;
    */
   forgotten: bigint[];
+
+  /**
+   * these messages and their edits lose their nicks
+   *
+   * @generated from field: repeated uint64 anonymized = 640;
+   */
+  anonymized: bigint[];
 };
 
 /**

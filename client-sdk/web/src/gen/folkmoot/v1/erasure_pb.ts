@@ -13,7 +13,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/erasure.proto.
  */
 export const file_folkmoot_v1_erasure: GenFile = /*@__PURE__*/
-  fileDesc("Chlmb2xrbW9vdC92MS9lcmFzdXJlLnByb3RvEgtmb2xrbW9vdC52MSLGAQoKU3dlZXBWYWx1ZRIOCgZjaGFuZ2UYASABKAQSCwoDcnVuGAIgASgEEg4KBmVyYXNlcxgDIAEoCBISCgphbGxfZ3JvdXBzGAQgASgIEhAKCHNpbmNlX21zGAUgASgEEhAKCGJlZ3VuX21zGAYgASgEEhAKCGVuZGVkX21zGAcgASgEEiwKCHByb2dyZXNzGAggASgLMhouZm9sa21vb3QudjEuU3dlZXBQcm9ncmVzcxITCgtjZXJ0aWZpY2F0ZRgJIAEoBCKBAQoNU3dlZXBQcm9ncmVzcxIOCgZncm91cHMYASABKAQSEwoLZ3JvdXBzX2RvbmUYAiABKAQSEAoIcmVjYWxsZWQYAyABKAQSKQoJd2FpdHNfZm9yGAQgASgOMhYuZm9sa21vb3QudjEuU3dlZXBXYWl0Eg4KBmRldGFpbBgFIAEoCSIQCg5Gb3Jnb3R0ZW5WYWx1ZSIMCgpUcmFjZVZhbHVlKmcKCVN3ZWVwV2FpdBIWChJTV0VFUF9XQUlUX05PVEhJTkcQABITCg9TV0VFUF9XQUlUX0hPTEQQARIWChJTV0VFUF9XQUlUX1BBQ0tFVFMQAhIVChFTV0VFUF9XQUlUX1JFR0lPThADYgZwcm90bzM");
+  fileDesc("Chlmb2xrbW9vdC92MS9lcmFzdXJlLnByb3RvEgtmb2xrbW9vdC52MSLfAQoKU3dlZXBWYWx1ZRIOCgZjaGFuZ2UYASABKAQSCwoDcnVuGAIgASgEEg4KBmVyYXNlcxgDIAEoCBISCgphbGxfZ3JvdXBzGAQgASgIEhAKCHNpbmNlX21zGAUgASgEEhAKCGJlZ3VuX21zGAYgASgEEhAKCGVuZGVkX21zGAcgASgEEiwKCHByb2dyZXNzGAggASgLMhouZm9sa21vb3QudjEuU3dlZXBQcm9ncmVzcxITCgtjZXJ0aWZpY2F0ZRgJIAEoBBIXCg5rZWVwc19tZXNzYWdlcxiABSABKAgigQEKDVN3ZWVwUHJvZ3Jlc3MSDgoGZ3JvdXBzGAEgASgEEhMKC2dyb3Vwc19kb25lGAIgASgEEhAKCHJlY2FsbGVkGAMgASgEEikKCXdhaXRzX2ZvchgEIAEoDjIWLmZvbGttb290LnYxLlN3ZWVwV2FpdBIOCgZkZXRhaWwYBSABKAkiEAoORm9yZ290dGVuVmFsdWUiDAoKVHJhY2VWYWx1ZSpnCglTd2VlcFdhaXQSFgoSU1dFRVBfV0FJVF9OT1RISU5HEAASEwoPU1dFRVBfV0FJVF9IT0xEEAESFgoSU1dFRVBfV0FJVF9QQUNLRVRTEAISFQoRU1dFRVBfV0FJVF9SRUdJT04QA2IGcHJvdG8z");
 
 /**
  * The latest sweep of a person. Stored in the person's self group. The value with the higher
@@ -81,6 +81,13 @@ export type SweepValue = Message<"folkmoot.v1.SweepValue"> & {
    * @generated from field: uint64 certificate = 9;
    */
   certificate: bigint;
+
+  /**
+   * the erasure keeps the messages before `since_ms`, without their nicks
+   *
+   * @generated from field: bool keeps_messages = 640;
+   */
+  keepsMessages: boolean;
 };
 
 /**

@@ -215,6 +215,12 @@ export type StalePartValue = Message<"folkmoot.v1.StalePartValue"> & {
      * @generated from field: repeated uint64 forgotten = 3;
      */
     forgotten: bigint[];
+    /**
+     * these messages and their edits lose their nicks
+     *
+     * @generated from field: repeated uint64 anonymized = 640;
+     */
+    anonymized: bigint[];
 };
 /**
  * Describes the message folkmoot.v1.StalePartValue.

@@ -2,6 +2,7 @@ import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2"
 import type { CreateWebhook, GetBots, GroupBots, NewWebhook, RevokeWebhook } from "./bots_pb.js";
 import type { AnswerRing, CallInfo, CallSeat, GetCall, JoinCall, LeaveCall, StartCall } from "./calls_pb.js";
 import type { Contacts, GetContacts, SetCard, UpdateContact } from "./contacts_pb.js";
+import type { GetUnread, ListGroups, MissingGroups, OtherMember, UnreadTotal } from "./conversations_pb.js";
 import type { Attachment, Cipher, Covers, CursorValue, GroupValue, Head, Kind, LinkPreview, MemberSelf, MemberValue, NotifyAbout, PollRules, QuietTime, Role, Row, SealedEntry, SettingsChange, Taken } from "./entry_pb.js";
 import type { AnswerApplicant, ChangeInvite, GetInvites, GroupPreview, Invites, JoinBy, Joined, PreviewGroup } from "./invites_pb.js";
 import type { Devices, EncryptionMode, GetDevices, GetGroupKeys, GetKeyCopies, GetOwnKeys, GiveUpLeaves, GroupKeys, KeyCopies, KeysChanged, OwnKeys, Rekey, ReportUnreadable, SetDevices } from "./keys_pb.js";
@@ -2802,42 +2803,6 @@ export type GroupInfo = Message<"folkmoot.v1.GroupInfo"> & {
  */
 export declare const GroupInfoSchema: GenMessage<GroupInfo>;
 /**
- * @generated from message folkmoot.v1.ListGroups
- */
-export type ListGroups = Message<"folkmoot.v1.ListGroups"> & {
-    /**
-     * @generated from field: bytes page = 1;
-     */
-    page: Uint8Array;
-    /**
-     * @generated from field: uint32 limit = 2;
-     */
-    limit: number;
-    /**
-     * fill in `last` and the fields after it, and current names
-     *
-     * @generated from field: bool last_messages = 3;
-     */
-    lastMessages: boolean;
-    /**
-     * only these, at most 50; empty: all, by page
-     *
-     * @generated from field: repeated bytes groups = 4;
-     */
-    groups: Uint8Array[];
-    /**
-     * fill in `threads` and `thread_mentions`, and count the mentions of edits
-     *
-     * @generated from field: bool threads = 240;
-     */
-    threads: boolean;
-};
-/**
- * Describes the message folkmoot.v1.ListGroups.
- * Use `create(ListGroupsSchema)` to create a new message.
- */
-export declare const ListGroupsSchema: GenMessage<ListGroups>;
-/**
  * @generated from message folkmoot.v1.GroupSummary
  */
 export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
@@ -2970,6 +2935,28 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      * @generated from field: bool waits = 180;
      */
     waits: boolean;
+    /**
+     * The following fields come with `last_messages`.
+     *
+     * as in GroupValue
+     *
+     * @generated from field: string key = 600;
+     */
+    key: string;
+    /**
+     * in a small group (by default 10 members): all but the user, by id
+     *
+     * @generated from field: repeated folkmoot.v1.OtherMember others = 601;
+     */
+    others: OtherMember[];
+    /**
+     * When the newest message that the user can see was sent, in milliseconds since 1970: for an
+     * imported one, its original time. Without such a message, when the user joined. Joins, edits,
+     * renames, settings, recalls and expiry do not change it. 0: the node cannot tell.
+     *
+     * @generated from field: uint64 active_ms = 602;
+     */
+    activeMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.GroupSummary.
@@ -3030,6 +3017,12 @@ export type LastMessage = Message<"folkmoot.v1.LastMessage"> & {
      * @generated from field: folkmoot.v1.SealedEntry change = 181;
      */
     change?: SealedEntry | undefined;
+    /**
+     * as in EntryHeader: the original time of an imported message, or 0
+     *
+     * @generated from field: uint64 said_ms = 600;
+     */
+    saidMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.LastMessage.
@@ -3063,33 +3056,35 @@ export type Groups = Message<"folkmoot.v1.Groups"> & {
      */
     whole: boolean;
     /**
+     * see ListGroups.only_deleted
+     *
+     * @generated from field: repeated bytes deleted = 630;
+     */
+    deleted: Uint8Array[];
+    /**
      * conversations that this page leaves out, without the feature "encrypted"
      *
      * @generated from field: uint32 withheld = 180;
      */
     withheld: number;
+    /**
+     * The node has applied `ListGroups.newest_first` and the filter. An older node ignores both.
+     *
+     * @generated from field: bool newest_first = 600;
+     */
+    newestFirst: boolean;
+    /**
+     * with `newest_first`; not set: nothing is missing
+     *
+     * @generated from field: folkmoot.v1.MissingGroups missing = 601;
+     */
+    missing?: MissingGroups | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Groups.
  * Use `create(GroupsSchema)` to create a new message.
  */
 export declare const GroupsSchema: GenMessage<Groups>;
-/**
- * Asks for the number of unread entries in all groups of the user.
- *
- * @generated from message folkmoot.v1.GetUnread
- */
-export type GetUnread = Message<"folkmoot.v1.GetUnread"> & {
-    /**
-     * @generated from field: bytes page = 1;
-     */
-    page: Uint8Array;
-};
-/**
- * Describes the message folkmoot.v1.GetUnread.
- * Use `create(GetUnreadSchema)` to create a new message.
- */
-export declare const GetUnreadSchema: GenMessage<GetUnread>;
 /**
  * @generated from message folkmoot.v1.UnreadCount
  */
@@ -3142,6 +3137,12 @@ export type Unread = Message<"folkmoot.v1.Unread"> & {
      * @generated from field: bytes next = 3;
      */
     next: Uint8Array;
+    /**
+     * for `GetUnread.total`. An older node answers with a page instead.
+     *
+     * @generated from field: folkmoot.v1.UnreadTotal total = 600;
+     */
+    total?: UnreadTotal | undefined;
 };
 /**
  * Describes the message folkmoot.v1.Unread.

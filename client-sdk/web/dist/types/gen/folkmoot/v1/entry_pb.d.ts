@@ -3,10 +3,12 @@ import type { CredentialsValue, SessionsValue } from "./accounts_pb.js";
 import type { LinksValue, PartValue, StalePartValue } from "./archive_pb.js";
 import type { AccountValue, PaymentValue } from "./balances_pb.js";
 import type { Callers, CallValue, RingAnswer, RunningCall, UnansweredCalls } from "./call_state_pb.js";
+import type { ContactValue, PairValue } from "./contact_rows_pb.js";
 import type { ForgottenValue, SweepValue, TraceValue } from "./erasure_pb.js";
 import type { ExpiredMark, LateImportValue, SentFileValue, TimerValue } from "./expiry_pb.js";
 import type { DevicesValue, GroupKeysValue, KeyCopiesValue, KeyTreeValue, OwnKeysValue } from "./keys_pb.js";
 import type { Streaming } from "./live_pb.js";
+import type { SourceIdValue } from "./migration_pb.js";
 import type { PushValue } from "./push_pb.js";
 import type { AuthorCasesValue, AwaitedFileValue, CaseCountValue, CaseNotice, CasePlaceValue, CaseValue } from "./reports_pb.js";
 import type { NoteValue, NoteVersionsValue } from "./notes_pb.js";
@@ -252,11 +254,24 @@ export type EntryHeader = Message<"folkmoot.v1.EntryHeader"> & {
      */
     blank: boolean;
     /**
-     * with `forgets`: the target is no message, or was recalled before
+     * the target is no message, was recalled before, or is missing
      *
      * @generated from field: bool only_forgets = 462;
      */
     onlyForgets: boolean;
+    /**
+     * An erasure has removed the nick and kept the body, so the chain cannot be computed. This field
+     * and `anonymizes` exist from apply version 18 on.
+     *
+     * @generated from field: bool anonymous = 640;
+     */
+    anonymous: boolean;
+    /**
+     * Only in a recall without a target: these messages and their edits become `anonymous`.
+     *
+     * @generated from field: repeated uint64 anonymizes = 641;
+     */
+    anonymizes: bigint[];
     /**
      * Set in a streamed message, and in the edits that write its text. From apply version 17 on.
      *
@@ -340,7 +355,7 @@ export type SealedEntry = Message<"folkmoot.v1.SealedEntry"> & {
      */
     header: Uint8Array;
     /**
-     * 16 bytes; empty if erased
+     * 16 bytes; empty if erased; in an anonymous entry a checksum
      *
      * @generated from field: bytes salt = 2;
      */
@@ -848,6 +863,20 @@ export type BanBody = Message<"folkmoot.v1.BanBody"> & {
  */
 export declare const BanBodySchema: GenMessage<BanBody>;
 /**
+ * @generated from message folkmoot.v1.DissolveBody
+ */
+export type DissolveBody = Message<"folkmoot.v1.DissolveBody"> & {
+    /**
+     * @generated from field: bool deletes = 630;
+     */
+    deletes: boolean;
+};
+/**
+ * Describes the message folkmoot.v1.DissolveBody.
+ * Use `create(DissolveBodySchema)` to create a new message.
+ */
+export declare const DissolveBodySchema: GenMessage<DissolveBody>;
+/**
  * @generated from message folkmoot.v1.SlowBody
  */
 export type SlowBody = Message<"folkmoot.v1.SlowBody"> & {
@@ -1082,7 +1111,7 @@ export type ListedBody = Message<"folkmoot.v1.ListedBody"> & {
      */
     sourceQuiet: bigint;
     /**
-     * in a new direct group: the other user
+     * in a new direct group or conversation of two: the other user
      *
      * @generated from field: bytes peer = 6;
      */
@@ -1291,6 +1320,13 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
      */
     mutedUntilMs: bigint;
     /**
+     * In a conversation of two: the other member has blocked this one, who cannot write until then.
+     * A direct chat has no moderators, and stores its block in `muted_until_ms`.
+     *
+     * @generated from field: uint64 blocked_until_ms = 620;
+     */
+    blockedUntilMs: bigint;
+    /**
      * The seq of the first entry that this member may see. The value 2^52 means that the member waits
      * for the keys of an encrypted conversation, and sees no entries.
      *
@@ -1359,6 +1395,13 @@ export type MemberAuthority = Message<"folkmoot.v1.MemberAuthority"> & {
      * @generated from field: bool removed_by_team = 188;
      */
     removedByTeam: boolean;
+    /**
+     * True if the deletion of the group ended the membership. The row then keeps its role, for the
+     * export of a legal hold. From apply version 18 on.
+     *
+     * @generated from field: bool left_by_deletion = 630;
+     */
+    leftByDeletion: boolean;
     /**
      * The seq of the last call from which an admin has removed the member; from apply version 16 on.
      *
@@ -1477,6 +1520,19 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      */
     owner: Uint8Array;
     /**
+     * The two members, while the group is a conversation of two, in which a block stops messages.
+     * Otherwise empty. From apply version 18 on.
+     *
+     * @generated from field: repeated bytes pair = 620;
+     */
+    pair: Uint8Array[];
+    /**
+     * in a self group: the number of its rows with a `PairValue`
+     *
+     * @generated from field: uint32 pair_rows = 621;
+     */
+    pairRows: number;
+    /**
      * an import has created the group, and later ones may add to it
      *
      * @generated from field: bool imported = 140;
@@ -1489,6 +1545,12 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      * @generated from field: uint64 imported_messages = 280;
      */
     importedMessages: bigint;
+    /**
+     * the original time of the newest message of MigrateMessages
+     *
+     * @generated from field: uint64 migrated_until_ms = 650;
+     */
+    migratedUntilMs: bigint;
     /**
      * like MemberAuthority.quiet
      *
@@ -1606,6 +1668,26 @@ export type GroupValue = Message<"folkmoot.v1.GroupValue"> & {
      * @generated from field: folkmoot.v1.ExpiredMark expired = 540;
      */
     expired?: ExpiredMark | undefined;
+    /**
+     * The key by which the application addresses the group, from apply version 18 on. Empty: the group
+     * has no key, or an earlier release created it and no request has named its key since.
+     *
+     * @generated from field: string key = 630;
+     */
+    key: string;
+    /**
+     * An application has deleted the group. It is also `dissolved`, and all its entries have expired.
+     * From apply version 18 on.
+     *
+     * @generated from field: bool deleted = 631;
+     */
+    deleted: boolean;
+    /**
+     * the key of the row at which the removal of its members continues
+     *
+     * @generated from field: bytes next_removed = 632;
+     */
+    nextRemoved: Uint8Array;
 };
 /**
  * Describes the message folkmoot.v1.GroupValue.
@@ -1855,6 +1937,12 @@ export type ListedValue = Message<"folkmoot.v1.ListedValue"> & {
      * @generated from field: uint64 joined_seq = 260;
      */
     joinedSeq: bigint;
+    /**
+     * the other member, if the group was a conversation of two at `source_seq`
+     *
+     * @generated from field: bytes peer = 620;
+     */
+    peer: Uint8Array;
 };
 /**
  * Describes the message folkmoot.v1.ListedValue.
@@ -2027,6 +2115,19 @@ export type PersonValue = Message<"folkmoot.v1.PersonValue"> & {
      * @generated from field: uint64 erased_ms = 440;
      */
     erasedMs: bigint;
+    /**
+     * The last names before `name`, oldest first, by which a join with an outdated name is
+     * recognized. This field and `renamed_ms` exist from apply version 18 on.
+     *
+     * @generated from field: repeated string former_names = 640;
+     */
+    formerNames: string[];
+    /**
+     * when a name was last replaced, in milliseconds since 1970; 0: never
+     *
+     * @generated from field: uint64 renamed_ms = 641;
+     */
+    renamedMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.PersonValue.
@@ -2075,144 +2176,6 @@ export type QuietTime = Message<"folkmoot.v1.QuietTime"> & {
  * Use `create(QuietTimeSchema)` to create a new message.
  */
 export declare const QuietTimeSchema: GenMessage<QuietTime>;
-/**
- * A user's relation to another user, stored in the first user's self group. They are friends if
- * both want it. A direct group has this row for a member too, where it says only whether the other
- * member has blocked them.
- *
- * @generated from message folkmoot.v1.ContactValue
- */
-export type ContactValue = Message<"folkmoot.v1.ContactValue"> & {
-    /**
-     * timestamp of the home at the latest change
-     *
-     * @generated from field: fixed64 changed = 1;
-     */
-    changed: bigint;
-    /**
-     * @generated from field: folkmoot.v1.ContactHalf mine = 2;
-     */
-    mine?: ContactHalf | undefined;
-    /**
-     * a copy of what the other user's home has as `mine`
-     *
-     * @generated from field: folkmoot.v1.ContactHalf theirs = 3;
-     */
-    theirs?: ContactHalf | undefined;
-    /**
-     * the other user's requests up to this timestamp are answered
-     *
-     * @generated from field: fixed64 answered = 4;
-     */
-    answered: bigint;
-    /**
-     * a name for the other user that nobody else sees
-     *
-     * @generated from field: string remark = 5;
-     */
-    remark: string;
-    /**
-     * @generated from field: fixed64 remark_hlc = 6;
-     */
-    remarkHlc: bigint;
-    /**
-     * @generated from field: bool blocked = 7;
-     */
-    blocked: boolean;
-    /**
-     * @generated from field: fixed64 blocked_hlc = 8;
-     */
-    blockedHlc: bigint;
-    /**
-     * of the other user, into groups
-     *
-     * @generated from field: repeated folkmoot.v1.InvitationValue invitations = 9;
-     */
-    invitations: InvitationValue[];
-};
-/**
- * Describes the message folkmoot.v1.ContactValue.
- * Use `create(ContactValueSchema)` to create a new message.
- */
-export declare const ContactValueSchema: GenMessage<ContactValue>;
-/**
- * An invitation into a group, for the invited user.
- *
- * @generated from message folkmoot.v1.InvitationValue
- */
-export type InvitationValue = Message<"folkmoot.v1.InvitationValue"> & {
-    /**
-     * @generated from field: bytes group = 1;
-     */
-    group: Uint8Array;
-    /**
-     * of the group
-     *
-     * @generated from field: string name = 2;
-     */
-    name: string;
-    /**
-     * milliseconds since 1970; 0: the invitation is over
-     *
-     * @generated from field: uint64 until_ms = 3;
-     */
-    untilMs: bigint;
-    /**
-     * InvitesValue.change of the group at that time
-     *
-     * @generated from field: uint64 change = 4;
-     */
-    change: bigint;
-};
-/**
- * Describes the message folkmoot.v1.InvitationValue.
- * Use `create(InvitationValueSchema)` to create a new message.
- */
-export declare const InvitationValueSchema: GenMessage<InvitationValue>;
-/**
- * One user's side of a friendship or a friend request.
- *
- * @generated from message folkmoot.v1.ContactHalf
- */
-export type ContactHalf = Message<"folkmoot.v1.ContactHalf"> & {
-    /**
-     * timestamp of the edge
-     *
-     * @generated from field: fixed64 hlc = 1;
-     */
-    hlc: bigint;
-    /**
-     * to be a friend of the other one
-     *
-     * @generated from field: bool wants = 2;
-     */
-    wants: boolean;
-    /**
-     * the greeting in a request
-     *
-     * @generated from field: string text = 3;
-     */
-    text: string;
-    /**
-     * the name of the user at that time
-     *
-     * @generated from field: string name = 4;
-     */
-    name: string;
-    /**
-     * Set when this user ends a friendship: it cancels the other user's consent from this time or
-     * earlier. The other user's home then ends the friendship too. Later changes by this user repeat
-     * this value.
-     *
-     * @generated from field: fixed64 ended = 5;
-     */
-    ended: bigint;
-};
-/**
- * Describes the message folkmoot.v1.ContactHalf.
- * Use `create(ContactHalfSchema)` to create a new message.
- */
-export declare const ContactHalfSchema: GenMessage<ContactHalf>;
 /**
  * A user's private state about a group, such as a draft. Stored in the user's self group.
  *
@@ -2687,6 +2650,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
         case: "departure";
     } | {
         /**
+         * @generated from field: folkmoot.v1.PairValue pair = 620;
+         */
+        value: PairValue;
+        case: "pair";
+    } | {
+        /**
          * @generated from field: folkmoot.v1.PersonValue person = 7;
          */
         value: PersonValue;
@@ -2727,6 +2696,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
          */
         value: LateImportValue;
         case: "lateImport";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.SourceIdValue source_id = 650;
+         */
+        value: SourceIdValue;
+        case: "sourceId";
     } | {
         /**
          * @generated from field: folkmoot.v1.SentFileValue sent_file = 405;

@@ -62,6 +62,12 @@ export type SweepValue = Message<"folkmoot.v1.SweepValue"> & {
      * @generated from field: uint64 certificate = 9;
      */
     certificate: bigint;
+    /**
+     * the erasure keeps the messages before `since_ms`, without their nicks
+     *
+     * @generated from field: bool keeps_messages = 640;
+     */
+    keepsMessages: boolean;
 };
 /**
  * Describes the message folkmoot.v1.SweepValue.

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-UCP436EQ.js";import"./part-YKG4K6ZF.js";import"./part-J7SNLX7U.js";import"./part-G5HVE5IL.js";import"./part-344YPTDR.js";import"./part-VZ2GHGZN.js";import"./part-W57TWSV3.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

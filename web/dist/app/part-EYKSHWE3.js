@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ZSTO3MKH.js";import"./part-YKG4K6ZF.js";import"./part-J7SNLX7U.js";import"./part-344YPTDR.js";import"./part-VZ2GHGZN.js";import"./part-W57TWSV3.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-USTS363E.js";import"./part-344YPTDR.js";import"./part-VZ2GHGZN.js";import"./part-W57TWSV3.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-DXFVJADG.js";import"./part-7HN44GIH.js";import"./part-PMBSRE5M.js";import"./part-VZ2GHGZN.js";import"./part-W57TWSV3.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-OKNRHAIY.js";import"./part-DA7CRDB7.js";import"./part-VZ2GHGZN.js";import"./part-W57TWSV3.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

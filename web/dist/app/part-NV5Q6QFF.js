@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-WYLDF6AF.js";import"./part-LO5IUYKE.js";import"./part-3MSYEVN2.js";import"./part-KBJN3GKR.js";import"./part-MSG334EQ.js";import"./part-POF5AVMN.js";import"./part-344YPTDR.js";import"./part-VZ2GHGZN.js";import"./part-W57TWSV3.js";export{r as ApproveLink,o as PasteLink};

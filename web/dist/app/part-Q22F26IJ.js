@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-WBIVFUPD.js";import"./part-344YPTDR.js";import"./part-VZ2GHGZN.js";import"./part-W57TWSV3.js";export{r as setNotifications,o as showNotification,m as useNotifications};

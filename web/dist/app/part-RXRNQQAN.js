@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-TYWEWORT.js";import"./part-C7YKVPXQ.js";import"./part-7CYURV5X.js";import"./part-OOPTNB2D.js";import"./part-UTQ37LAJ.js";import"./part-344YPTDR.js";import"./part-VZ2GHGZN.js";import"./part-W57TWSV3.js";export{r as EncryptionPanel,o as EncryptionSummary};

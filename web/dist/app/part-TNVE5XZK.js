@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-Q4J5BVZD.js";import"./part-OKNRHAIY.js";import"./part-DA7CRDB7.js";import"./part-VZ2GHGZN.js";import"./part-W57TWSV3.js";export{r as beginStream,o as ending,m as streamInGroup};

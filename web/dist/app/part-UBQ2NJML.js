@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-344YPTDR.js";import"./part-VZ2GHGZN.js";import{$d as o,ae as r,ce as m,de as p,fe as t}from"./part-W57TWSV3.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-6DQYX62W.js";import"./part-7HJO2VC3.js";import"./part-WLBPP4C7.js";import"./part-7F445CJC.js";import"./part-OEZOKVXK.js";import"./part-QK7MGQZS.js";import"./part-5SWDNWL7.js";import"./part-N352JM3O.js";import"./part-R6Q2P4XX.js";import"./part-INIDPLL5.js";import"./part-VZ2GHGZN.js";import"./part-W57TWSV3.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-BT7QLK2T.js";import"./part-TMMCXOHC.js";import"./part-KBJN3GKR.js";import"./part-MSG334EQ.js";import"./part-POF5AVMN.js";import"./part-344YPTDR.js";import"./part-VZ2GHGZN.js";import"./part-W57TWSV3.js";export{o as Devices};
