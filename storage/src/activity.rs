@@ -121,7 +121,7 @@ impl Log<'_> {
         let member: Option<MemberValue> = self.row(RowKey::Member(user))?.and_then(Row::content);
         let member = member.unwrap_or_default();
         let authority = member.authority.unwrap_or_default();
-        let own = member.self_.unwrap_or_default();
+        let own = member.self_.clone().unwrap_or_default();
         if authority.status() != MemberStatus::Member
             || filter.is_some_and(|it| it.muted == Some(!own.muted))
             || filter.is_some_and(|it| it.hidden == Some(!own.hidden))
