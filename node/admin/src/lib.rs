@@ -7,6 +7,7 @@ pub mod access;
 pub mod admin;
 pub mod api_keys;
 pub mod app;
+pub mod development_key;
 mod doctor;
 mod expired_report;
 mod findings;

@@ -9,6 +9,7 @@ mod calls;
 mod certificate;
 mod client_keys;
 mod cluster_ca;
+mod development_key;
 mod empty_folder;
 pub mod for_restore;
 mod joining;
@@ -197,6 +198,7 @@ pub async fn start(config: &Config) -> anyhow::Result<(Running, HttpSockets)> {
     let locations = location_database::keep(config, &steering)?;
     let folder = Folder::new(config.text("data"));
     leaving::finish_clearing(&folder)?;
+    development_key::check(config, &folder)?;
     let is_new = !folder.exists()?;
     let sockets = Sockets::bind(config, &SystemNames, is_new).await?;
     let joins = config.joins()?;

@@ -132,6 +132,9 @@ pub(super) async fn run_node(
         return Ok(());
     };
     let running = Arc::new(running);
+    folkmoot_node_admin::development_key::store(&running)
+        .await
+        .context("cannot store `development_api_key`")?;
     let config = running.config.clone();
     let _reports = folkmoot_node_admin::report::start(&running);
     let marks = folkmoot_node_admin::access::keep_marks(Arc::clone(&running));

@@ -4,6 +4,7 @@ mod app_data;
 mod blocks;
 mod conversation;
 mod deletion;
+mod development_key;
 mod examples;
 mod files;
 mod groups;

@@ -154,6 +154,11 @@ pub const KEYS: &[Key] = &[
          this key; only on loopback if `jwt_secret` or a public key for tokens is set; \
          with `loopback`, such a cluster also refuses requests that come through a proxy",
     ),
+    secret(
+        "development_api_key",
+        "API key with all scopes for the tests of an application: `fmk_` and at least 32 more characters; \
+         only a development cluster starts with it",
+    ),
     key(
         "sessions",
         "",
