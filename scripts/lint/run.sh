@@ -32,7 +32,7 @@ while IFS= read -r -d '' file; do
         # These need the packages of the benchmarks, which only `make bench` installs.
         [[ -z ${BENCHES:-} && $file =~ ^benches/(chat|growth|shared)/ ]] && continue
         # A package checks the types of its own TypeScript, with its own settings.
-        is_test "$file" || [[ $file =~ ^(web/src|client-sdk/(web|react)/src|docs/examples/(assistant|live|phones/expo|support))/.*\.tsx?$ ]] ||
+        is_test "$file" || [[ $file =~ ^(web/src|client-sdk/(web|react)/src|docs/examples/(assistant|live|marketplace|phones/expo|support))/.*\.tsx?$ ]] ||
             script_sources+=("$file")
     elif [[ $file =~ \.pyi?$ ]]; then
         python+=("$file")

@@ -31,10 +31,12 @@ test("no public text disappears or changes its parameters", () => {
   );
 });
 
-test("the shop, the assistant and the support chat fit the package's types", () => {
+test("the shop, the assistant, the marketplace and the support chat fit the package's types", () => {
   const ts = require("typescript/sync");
   using compiler = new ts.API();
   const example = ["page.tsx", "server.ts", "bot.ts"].map((name) => `../../docs/examples/support/${name}`);
+  const market = ["chat", "mailer", "market", "market.test", "throwaway"];
+  example.push(...market.map((name) => `../../docs/examples/marketplace/${name}.ts`));
   const files = ["shaping_page.tsx", "../../docs/examples/assistant/bot.ts", ...example].map(place);
   const program = compiler.createProgram(files, {
     strict: true,
