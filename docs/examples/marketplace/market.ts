@@ -97,7 +97,7 @@ export async function migrate(chat: Chat, listing: Listing, buyer: string, old: 
   return added;
 }
 
-/** Deletes the seller's conversations about a listing with their messages, for good. */
+/** Deletes the seller's conversations about a listing with their messages, permanently. */
 export async function deleteListing(chat: Chat, listing: Listing): Promise<void> {
   for (const id of await conversationsOf(chat, listing)) await chat.api("POST", `groups/${id}/delete`);
 }
