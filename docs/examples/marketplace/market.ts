@@ -104,5 +104,5 @@ export async function deleteListing(chat: Chat, listing: Listing): Promise<void>
 
 /** Erases a user, but keeps their messages for the other side. Stop signing their tokens first. */
 export async function eraseUser(chat: Chat, sub: string): Promise<void> {
-  await chat.api("DELETE", `${userPath(sub)}?keep_messages=true`);
+  await chat.api("POST", `${userPath(sub)}/anonymize`);
 }
