@@ -83,12 +83,16 @@ test("2,000 users take 20 requests, and a bad one fails alone", async (t) => {
 test("the seller's 20 newest open conversations take one request, and the SDK shows the same", async (t) => {
   await createUsers("sam", "bea");
   const listing = (id: number) => ({ id, title: `Bike ${id}`, seller: "sam" });
-  for (const id of range(CONVERSATIONS)) {
-    const question = { id: "1", author: "bea", time_ms: LONG_AGO + id, text: `Is bike ${id} there?` };
-    await market.migrate(chat, listing(id), "bea", [question]);
-  }
+  const question = (id: number) => ({ id: "1", author: "bea", time_ms: LONG_AGO + id, text: `Is bike ${id} there?` });
+  // Conversations are independent, so 20 workers share the migration.
+  const waiting = range(CONVERSATIONS).values();
+  const work = async () => {
+    for (const id of waiting) await market.migrate(chat, listing(id), "bea", [question(id)]);
+  };
+  await Promise.all(range(20).map(work));
   const newest = CONVERSATIONS - 1;
-  await until(async () => (await market.inbox(chat, "sam", { listing: newest })).conversations.length === 1);
+  const twentieth = async () => (await market.inbox(chat, "sam", OPEN)).conversations[19]?.key;
+  await until(async () => (await twentieth()) === `listing:${newest - 19}:bea`);
   await market.markSold(chat, listing(newest));
   const [seller, buyer] = [await connect(t, "sam"), await connect(t, "bea")];
   await buyer.group(await market.openConversation(chat, listing(0), "bea")).send("Would you take 90?").done;
