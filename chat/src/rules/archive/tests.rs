@@ -262,6 +262,7 @@ fn an_erasure_blanks_entries_and_takes_the_user_out_of_threads() {
             forgets: true,
             meta_version: 0,
             items: None,
+            keeps_before_ms: 0,
             hold_check: Some(check),
         })
     };
