@@ -150,7 +150,7 @@ pub(crate) fn advance(group: &mut Group, advance: AdvanceSweep) -> Answer {
         (Some(Step::End(progress)), false) => {
             if sweep.erases {
                 check_may_delete(group, advance.meta_version)?;
-                if let Some(next) = delete_rows(group)? {
+                if let Some(next) = delete_rows(group, sweep.keeps_messages)? {
                     let next = next.to_bytes();
                     return swept(Swept {
                         next,
@@ -196,15 +196,29 @@ fn blank(group: &mut Group) -> Result<(), ApplyError> {
 
 /// Deletes one batch of the rows that are not [`KEPT`]. Returns the key of the next such row, if
 /// any remain.
-fn delete_rows(group: &mut Group) -> Result<Option<RowKey>, ApplyError> {
+///
+/// With `keeps_messages`, the traces stay, and each direct group gets one. A later sweep needs them,
+/// because its search through all groups of the cluster finds only ordinary groups.
+fn delete_rows(group: &mut Group, keeps_messages: bool) -> Result<Option<RowKey>, ApplyError> {
+    let stays = |kind: u8| {
+        KEPT.iter().any(|kept| *kept as u8 == kind)
+            || (keeps_messages && kind == RowKind::Trace as u8)
+    };
     let mut keys = Vec::new();
-    for kind in (0..u8::MAX).filter(|kind| KEPT.iter().all(|kept| *kept as u8 != *kind)) {
+    for kind in (0..u8::MAX).filter(|kind| !stays(*kind)) {
         if keys.len() <= DELETED_ROWS {
             keys.extend(group.row_keys(&[kind], DELETED_ROWS + 1 - keys.len())?);
         }
     }
     for key in keys.iter().take(DELETED_ROWS) {
         group.delete(*key)?;
+        if let RowKey::Listed(chat) | RowKey::Departure(chat) = *key
+            && keeps_messages
+            && chat.is_direct()
+            && let Some(user) = group.id().self_user()
+        {
+            group.put(RowKey::Trace(chat, user), TraceValue {})?;
+        }
     }
     Ok(keys.get(DELETED_ROWS).copied())
 }
@@ -274,7 +288,7 @@ fn run_again(sweep: &mut SweepValue) {
     (sweep.ended_ms, sweep.certificate) = (0, 0);
 }
 
-/// Like [`run_again`], but the sweep reads all groups of the cluster, because the erasure may have
+/// Like [`run_again`], but the sweep reads all ordinary groups, because the erasure may have
 /// deleted the user's list of groups.
 fn run_again_everywhere(sweep: &mut SweepValue) {
     run_again(sweep);

@@ -740,3 +740,28 @@ fn only_an_erasure_that_removes_the_messages_replaces_one_that_keeps_them() {
     assert_eq!(state(&home), (2, false));
     assert!(sweep(&home).all_groups);
 }
+
+#[test]
+fn direct_groups_keep_a_trace_for_as_long_as_the_erasure_keeps_the_messages() {
+    let mut home = home();
+    home.raise(version::APPLY_18);
+    let direct = GroupId::direct(&ann(), &user(2));
+    let body = CreateBody {
+        kind: GroupKind::Direct as i32,
+        ..CreateBody::default()
+    };
+    home.act(direct, Kind::Create, ann(), user(2), &body);
+    assert_eq!(home.say(direct, ann()), Got::Seq(2));
+    deliver(&mut home);
+    let rows = |home: &Home| {
+        [RowKey::Listed(direct), RowKey::Trace(direct, ann())]
+            .map(|key| home.row(ann().self_group(), key).is_some())
+    };
+    let keep = Op::EraseUserKeepingMessages(EraseUser::default());
+    assert_eq!(run(&mut home, ann().self_group(), keep), Got::Done);
+    end(&mut home, 1).expect("ended");
+    assert_eq!(rows(&home), [false, true]);
+    erase(&mut home);
+    end(&mut home, 2).expect("ended");
+    assert_eq!(rows(&home), [false, false]);
+}
