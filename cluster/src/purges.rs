@@ -1,11 +1,13 @@
 //! Connects erasures with the server program that embeds the cluster crate. A sweep asks that
 //! program for the erasure's certificate, and the program asks its node's store for a full purge.
 
+use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
 use folkmoot_ports::erasure_proof::ErasureProof;
-use folkmoot_wire::{Code, Fault};
+use folkmoot_wire::{Code, Fault, UserId};
+use parking_lot::RwLock;
 use tokio::sync::{Mutex, mpsc, oneshot};
 
 /// A request for a full purge: the channel on which its result is sent.
@@ -23,6 +25,9 @@ pub struct Purges {
     /// The configured `purge_every`.
     pub every: Duration,
     proof: OnceLock<Weak<dyn ErasureProof>>,
+    /// The people whose erasure this node was asked to confirm since its start. Caches can keep a
+    /// `sub` for the length of an outage, so these ids do not expire.
+    erased: RwLock<BTreeSet<UserId>>,
     requests: mpsc::Sender<Request>,
     waiting: Mutex<mpsc::Receiver<Request>>,
 }
@@ -33,6 +38,7 @@ impl Purges {
         Self {
             every,
             proof: OnceLock::new(),
+            erased: RwLock::default(),
             requests,
             waiting: Mutex::new(waiting),
         }
@@ -48,6 +54,15 @@ impl Purges {
     #[must_use]
     pub fn proof(&self) -> Option<Arc<dyn ErasureProof>> {
         self.proof.get()?.upgrade()
+    }
+
+    /// Makes the caches of this node stop naming an erased person.
+    pub fn note_erased(&self, user: UserId) {
+        self.erased.write().insert(user);
+    }
+
+    pub(crate) fn is_erased(&self, user: UserId) -> bool {
+        self.erased.read().contains(&user)
     }
 
     /// The interval between a sweep's requests for its certificate.

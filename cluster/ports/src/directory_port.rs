@@ -39,6 +39,12 @@ pub trait DirectoryPort: Send + Sync + 'static {
     /// The user of `(realm, subject)` if this node has it cached. Never sends a request.
     fn known_user(&self, realm: &str, subject: &str) -> Option<UserId>;
 
+    /// Whether this node has learned that the user is erased, which it does before it confirms the
+    /// erasure. From then on, no cache may name them. Never sends a request.
+    fn is_known_erased(&self, _: UserId) -> bool {
+        false
+    }
+
     /// Finds or creates the user of `(realm, subject)`. A new user is created in the region of
     /// this node. Unless the user is cached, this asks the directory.
     ///

@@ -52,6 +52,10 @@ impl Api {
     }
 
     async fn sub(&self, user: UserId) -> Option<(UserId, String)> {
+        if self.cluster_port.is_known_erased(user) {
+            self.sub_cache.lock().remove(&user);
+            return None;
+        }
         let known = self.sub_cache.lock().get(&user).cloned();
         let sub = match known {
             Some((sub, read)) if read.elapsed() < SUB_CACHED => return Some((user, sub)),

@@ -73,6 +73,7 @@ impl LocalPurges {
     /// Says whether this node has purged its files for this erasure. If not, schedules a purge.
     pub(super) fn answer(&self, question: &Question) -> Result<Purged, Fault> {
         let user: UserId = question.user.parse().map_err(|_| Code::Invalid)?;
+        self.node.cluster.purges.note_erased(user);
         let erasure = erasure_id(user, question.ended_ms);
         self.look_up(erasure).map_err(|error| store_fault(&error))
     }

@@ -209,16 +209,19 @@ fn read(id: GroupId, group: &Group, user: UserId, cursor: CursorValue) -> Option
     Some(event(format!("{id}-read-{user}-{seq}"), READ, data))
 }
 
-/// The event for a new or changed user.
+/// The event for a new or changed user. For an erased user, it has no profile, even while the row
+/// still has one. It names the `sub`, by which a server stops issuing tokens.
 fn changed(user: UserId, person: &PersonValue) -> Outgoing {
-    let picture = ObjectId::from_slice(&person.picture).ok();
+    let blank = PersonValue::default();
+    let profile = if person.erased_ms > 0 { &blank } else { person };
+    let picture = ObjectId::from_slice(&profile.picture).ok();
     let data = json!({
         "user": user.to_string(),
         "sub": (!person.sub.is_empty()).then_some(&person.sub),
-        "user_name": person.name,
-        "status": person.status,
+        "user_name": profile.name,
+        "status": profile.status,
         "picture": picture.map(|id| id.to_string()),
-        "data": json_object(&person.data),
+        "data": json_object(&profile.data),
         "disabled": person.disabled,
         "erased": person.erased_ms > 0,
     });

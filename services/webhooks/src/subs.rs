@@ -51,6 +51,9 @@ pub(crate) trait SubStore: Send + Sync {
     /// Reads a user's `sub` for an event; `None` if none is stored. `event_ms` is the event's time,
     /// in milliseconds since 1970.
     async fn read(&self, user: UserId, event_ms: u64) -> Result<Option<String>, Fault>;
+
+    /// Whether this node knows that the user is erased.
+    fn is_erased(&self, user: UserId) -> bool;
 }
 
 /// A region in which the last read has failed.
@@ -138,6 +141,10 @@ impl Subs {
 
     /// `Break` has the answer. `Continue` asks for a read, and has the outdated `sub`, if any.
     fn cached(&self, user: UserId, event_ms: u64) -> ControlFlow<Option<String>, Option<String>> {
+        if self.store.is_erased(user) {
+            self.known.lock().remove(&user);
+            return ControlFlow::Break(None);
+        }
         let (known, now) = (self.known.lock().get(&user).cloned(), Instant::now());
         match known {
             Some(Known::Sub(sub, until)) if now < until => ControlFlow::Break(Some(sub)),
@@ -207,6 +214,10 @@ impl SubStore for Arc<dyn ClusterPort> {
             sleep(PAUSE).await;
         }
     }
+
+    fn is_erased(&self, user: UserId) -> bool {
+        self.is_known_erased(user)
+    }
 }
 
 #[cfg(test)]
@@ -217,7 +228,8 @@ mod tests {
 
     use super::*;
 
-    /// Counts its reads. Region 2 is unreachable.
+    /// Counts its reads. Region 2 is unreachable. The users of region 3 are erased after the first
+    /// read.
     struct Store(Arc<AtomicUsize>);
 
     #[async_trait]
@@ -230,6 +242,18 @@ mod tests {
             }
             Ok(Some("ann".to_owned()))
         }
+
+        fn is_erased(&self, user: UserId) -> bool {
+            user.region() == RegionId(3) && self.0.load(Ordering::Relaxed) > 0
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn an_erasure_ends_a_cached_sub() {
+        let subs = Arc::new(Subs::new(Store(Arc::default())));
+        let user = UserId::new(RegionId(3), Slot(1), [1; 11]);
+        assert_eq!(subs.stored_sub(user).await.as_deref(), Some("ann"));
+        assert_eq!(subs.stored_sub(user).await, None);
     }
 
     #[tokio::test(start_paused = true)]

@@ -78,3 +78,19 @@ fn a_contact_without_a_recent_block_makes_no_event() {
     assert!(!may_be_new(&row(stamp), hlc_millis(stamp) + 1));
     assert!(!may_be_new(&row(0), 1));
 }
+
+#[test]
+fn the_event_of_an_erased_user_has_the_sub_but_no_profile() {
+    let person = PersonValue {
+        sub: "ann".to_owned(),
+        name: "Zerlina".to_owned(),
+        status: "Zerlina is away".to_owned(),
+        data: r#"{"shop":"Zerlina"}"#.to_owned(),
+        erased_ms: 1,
+        ..PersonValue::default()
+    };
+    let (_, json) = changed(user(1), &person);
+    assert_eq!(json["data"]["sub"], "ann");
+    assert_eq!(json["data"]["erased"], true);
+    assert!(!json.to_string().contains("Zerlina"), "{json}");
+}

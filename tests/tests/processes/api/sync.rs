@@ -74,6 +74,15 @@ async fn a_new_name_shows_and_an_erasure_keeps_only_the_texts(node: &Node, shop:
     assert_eq!(shop.get(&earlier).await.1["name"], "Zerlina");
     assert_eq!(shop.get(&later).await.1["name"], "Zerlina B.");
 
+    let pair = json!({ "members": ["sub:u5", "sub:buyer"] });
+    let direct = shop.post("/v1/direct-chats", pair).await.1;
+    let direct = direct["id"].as_str().expect("an id");
+    let direct = format!("/v1/groups/{direct}/messages");
+    let path = format!("{direct}?as={buyer}");
+    let sent = shop.post(&path, json!({ "text": "Between us" })).await;
+    assert_eq!(sent.0, 201, "{}", sent.1);
+    let has_direct_text = async || shop.get(&direct).await.1.to_string().contains("Between us");
+
     let user = format!("/v1/users/{buyer}");
     let messages = async || shop.get(&format!("{group}/messages")).await.1.to_string();
     let erasure_is = async |state: &str| {
@@ -116,6 +125,11 @@ async fn a_new_name_shows_and_an_erasure_keeps_only_the_texts(node: &Node, shop:
         "{kept}"
     );
     assert!(!kept.contains("Zerlina"), "{kept}");
+    assert!(has_direct_text().await);
+    until("the message without the sub", || async {
+        shop.get(&earlier).await.1["sub"].is_null().then_some(())
+    })
+    .await;
     until("the index without the name", || async {
         (found("paid%20from:Zerlina").await == Some(0) && found("paid").await == Some(1))
             .then_some(())
@@ -128,12 +142,13 @@ async fn a_new_name_shows_and_an_erasure_keeps_only_the_texts(node: &Node, shop:
     erasure_is("done").await;
     let removed = messages().await;
     assert!(!removed.contains("I have paid"), "{removed}");
+    assert!(!has_direct_text().await);
 }
 
 #[test]
 fn an_application_syncs_renames_and_erases_users() {
     let folder = tempfile::tempdir().expect("a folder");
-    let flags = ["--shards=2", "--link-previews=off"];
+    let flags = ["--shards=2", "--link-previews=off", "--purge-every=5"];
     let node = &Node::start(&folder.path().join("node"), &flags, &[]);
     runtime().block_on(async {
         let shop = &App::new(node, "shop", ALL);
