@@ -14,6 +14,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, GroupId, UserId, version};
 
+use super::contacts;
 use crate::answer::{ApplyError, Checked, TOO_NEW, invalid, refuse};
 use crate::state::group::Group;
 
@@ -90,8 +91,8 @@ fn send(group: &mut Group, target: GroupId, from: &str, to: &str) {
     }
 }
 
-/// Gives a member of this group their new name, unless they have chosen a nick. Returns whether the
-/// nick has changed.
+/// Gives a member of this group their new name, unless they have chosen a nick or are blocked
+/// here. Returns whether the nick has changed.
 pub(crate) fn receive(group: &mut Group, renamed: &RenamedEffect) -> Checked<bool> {
     // The outbox repeats a delivery that is refused with this code.
     if !group.supports(version::APPLY_18) {
@@ -102,6 +103,13 @@ pub(crate) fn receive(group: &mut Group, renamed: &RenamedEffect) -> Checked<boo
     let member = group.member(user)?;
     let follows = member.own.nick.is_empty() || member.own.nick == renamed.from;
     if !follows || !member.is_member() || group.has_forgotten(user)? {
+        return Ok(false);
+    }
+    let is_blocked = match group.id().is_direct() {
+        true => contacts::get(group, user)?.blocked,
+        false => member.authority.is_blocked(),
+    };
+    if is_blocked {
         return Ok(false);
     }
     let mut row: MemberValue = group.row_or_default(RowKey::Member(user))?;

@@ -6,7 +6,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     Append, CollectRows, Command, CreateBody, ForApplication, GroupRules, JoinBody, MuteBody,
-    OutboxAck, RenameBody, Role, RoleBody, SetContact, SettingsChange,
+    OutboxAck, PersonValue, RenameBody, Role, RoleBody, SetContact, SetPerson, SettingsChange,
 };
 use folkmoot_wire::{Code, GroupId};
 use proptest::prelude::{any, prop_assert_eq, proptest};
@@ -335,4 +335,33 @@ proptest! {
         }
         check_laws(&*home.store);
     }
+}
+
+#[test]
+fn a_new_name_reaches_no_conversation_in_which_its_user_is_blocked() {
+    let mut home = Home::new();
+    let direct = GroupId::direct(&user(1), &user(2));
+    let body = CreateBody {
+        kind: GroupKind::Direct as i32,
+        ..CreateBody::default()
+    };
+    let created = home.act(direct, Kind::Create, user(2), user(1), &body);
+    assert_eq!(created, Got::Seq(1));
+    let with_seller = create(&mut home, 1, &[1, 2]);
+    let with_other = create(&mut home, 2, &[3, 2]);
+    block(&mut home, 1, 2, true);
+    let person = Some(PersonValue {
+        hlc: Hlc::from_parts(home.ms, 0).as_u64(),
+        name: "a threat".into(),
+        chosen: true,
+        ..PersonValue::default()
+    });
+    let by_token = false;
+    let set = Op::SetPerson(SetPerson { person, by_token });
+    let answer = home.quiet(Some(user(2).self_group()), set);
+    assert_eq!(got(&answer), Got::Done);
+    deliver(&mut home, None);
+    let has_name = |id| home.member(id, user(2)).self_.unwrap_or_default().nick == "a threat";
+    let reached = [direct, with_seller, with_other].map(has_name);
+    assert_eq!(reached, [false, false, true]);
 }
