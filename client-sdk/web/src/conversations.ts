@@ -300,7 +300,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
           const before = this.#store && [...this.#groups.keys()];
           if (this.#allStale || this.#stale.size > 0) await (this.#answered = this.#allStale ? this.#askAll(session) : this.#askStale(session));
           this.#keep();
-          if (this.#store && before) forgetIfDeleted(session, this.#store, before.filter((group) => !this.#groups.has(group)));
+          if (before) forgetIfDeleted(session, before.filter((group) => !this.#groups.has(group)), (group) => void this.#store?.forget(group));
         } catch (error) {
           if (asError(error).code === LocalCode.Disconnected) return; // the next session calls `refresh`
           this.#hasFailed = true;

@@ -658,7 +658,12 @@ export class Group extends GroupLive {
 
   #setLost(why: FolkmootError | undefined): void {
     this.#outside = why !== undefined;
-    if (why?.code === Code.NotFound && this.#session && this.#store) forgetIfDeleted(this.#session, this.#store, [this.id]);
+    if (why?.code === Code.NotFound && this.#session && (this.#store || this.entries.length > 0)) {
+      forgetIfDeleted(this.#session, [this.id], () => {
+        this.#forgetHistory();
+        this.#sync.forget();
+      });
+    }
     if (why !== undefined) this.loseAccess(why, () => this.#outside && this.#session && this.attach(this.#session));
     if (why?.code !== this.#lost?.code) this.emit("lost", (this.#lost = why));
     if (why !== undefined) this.emit("error", why);

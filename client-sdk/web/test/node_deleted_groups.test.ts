@@ -1,4 +1,4 @@
-/** A store drops the messages of a group that was deleted while the app was closed. */
+/** Stores and open views drop the messages of a deleted group. */
 import assert from "node:assert/strict";
 import test from "node:test";
 import { SqliteStore } from "../src/store/sqlite.ts";
@@ -48,4 +48,25 @@ test("the list of conversations, and opening a group, each delete the messages o
   await eventually(async () => !(await second.has(opened)), "the opened group to go");
   await eventually(async () => second.client.conversations.list.length === 0 && !(await second.has(listed)), "the listed group to go");
   assert.equal(await second.has(kept), true);
+});
+
+test("an open view drops the messages of a deleted group, but not of a left one", async (t) => {
+  const node = await RealNode.start();
+  t.after(() => node.stop());
+  const [bob, ann, elsewhere] = await Promise.all([node.connect("bob"), node.connect("ann"), node.connect("ann")]);
+  const open = async (name: string) => {
+    const group = await ann.joinGroup((await bob.createGroup({ name, nick: "bob", open: true })).id, "ann");
+    group.on("error", () => undefined);
+    await group.send("hello").done;
+    await eventually(() => group.view.messages.some(({ text }) => text === "hello"), "the message");
+    return group;
+  };
+  const [left, deleted] = await Promise.all([open("left"), open("deleted")]);
+  await elsewhere.leaveGroup(left.id);
+  await eventually(() => left.lost !== undefined, "the loss of access");
+  const headers = { authorization: `Bearer ${await node.key("groups")}` };
+  const remove = () => fetch(`http://${node.local}/v1/groups/${deleted.id}/delete`, { method: "POST", headers });
+  await eventually(async () => (await remove()).status === 204, "the deletion");
+  await eventually(() => deleted.view.messages.length === 0 && deleted.entries.length === 0, "the empty view");
+  assert.ok(left.view.messages.some(({ text }) => text === "hello"));
 });
