@@ -150,8 +150,11 @@ impl Conversations<'_> {
         })
     }
 
-    /// All groups in the user's list that the audience may see.
-    async fn listed(&self) -> Result<BTreeMap<GroupId, ListedValue>, Fault> {
+    /// All groups in the user's list that the audience may see, regardless of the filter.
+    ///
+    /// # Errors
+    /// `too_large` for a user with too many groups, and when the user's home does not answer.
+    pub async fn listed(&self) -> Result<BTreeMap<GroupId, ListedValue>, Fault> {
         let (mut all, mut after) = (Vec::new(), Bytes::new());
         loop {
             let (page, next) =

@@ -142,6 +142,9 @@ pub(crate) struct ConversationsQuery {
     /// A JSON object, such as `{"state":"open"}`. Only conversations whose `data` has each of its
     /// fields with an equal value. `null` also matches a missing field.
     data: Option<String>,
+    /// Only conversations that have this user as a member too: the id, or `sub:` and the `sub` of
+    /// its tokens.
+    member: Option<String>,
     /// `next` of the previous answer to the same request.
     page: Option<String>,
     /// Maximum number of items in the page. Missing: 100.
@@ -161,11 +164,30 @@ pub(crate) struct UnreadTotalQuery {
     pinned: Option<bool>,
     /// A JSON object, as for the list of conversations.
     data: Option<String>,
+    /// Only conversations that have this user as a member too: the id, or `sub:` and the `sub` of
+    /// its tokens.
+    member: Option<String>,
 }
 
 impl Audience for Application {
     fn shows(&self, group: &GroupId) -> bool {
         group.is_group() || (group.is_direct() && self.has(Scope::Direct))
+    }
+}
+
+/// The conversations that a request asks about.
+struct Selection<'a> {
+    application: &'a Application,
+    /// The conversations of the user in the parameter `member`, if the request has it.
+    of_member: Option<BTreeSet<GroupId>>,
+}
+
+impl Audience for Selection<'_> {
+    fn shows(&self, group: &GroupId) -> bool {
+        match &self.of_member {
+            Some(groups) => groups.contains(group),
+            None => self.application.shows(group),
+        }
     }
 }
 
@@ -197,7 +219,8 @@ async fn list_conversations(
         pinned: query.pinned,
         data: query.data.unwrap_or_default(),
     };
-    let list = api.conversations_of(&application, &user, filter).await?;
+    let selection = api.selection(&application, query.member.as_deref()).await?;
+    let list = api.conversations_of(&selection, &user, filter).await?;
     let (cluster_port, user) = (list.cluster_port, list.user);
     let reader = (application.name.clone(), user.self_group());
     if api.logged_reads.take(reader, Instant::now()).is_ok() {
@@ -249,7 +272,8 @@ async fn sum_unread(
         pinned: query.pinned,
         data: query.data.unwrap_or_default(),
     };
-    let list = api.conversations_of(&application, &user, filter).await?;
+    let selection = api.selection(&application, query.member.as_deref()).await?;
+    let list = api.conversations_of(&selection, &user, filter).await?;
     let total = list.unread_total().await?;
     Ok(Json(UnreadTotal {
         unread: total.unread,
@@ -261,18 +285,38 @@ async fn sum_unread(
 }
 
 impl Api {
+    async fn selection<'a>(
+        &self,
+        application: &'a Application,
+        member: Option<&str>,
+    ) -> Result<Selection<'a>, Failure> {
+        application.require(Scope::As)?;
+        let mut selection = Selection {
+            application,
+            of_member: None,
+        };
+        if let Some(member) = member {
+            let in_member = |failure: Failure| failure.in_field("member");
+            let list = self.conversations_of(&selection, member, GroupFilter::default());
+            let list = list.await.map_err(in_member)?;
+            let listed = list.listed().await;
+            let listed = listed.map_err(|fault| in_member(fault.into()))?;
+            selection.of_member = Some(listed.into_keys().collect());
+        }
+        Ok(selection)
+    }
+
     async fn conversations_of<'a>(
         &'a self,
-        application: &'a Application,
+        selection: &'a Selection<'a>,
         user: &str,
         filter: GroupFilter,
     ) -> Result<Conversations<'a>, Failure> {
-        application.require(Scope::As)?;
-        let user = self.user(application, user).await?;
+        let user = self.user(selection.application, user).await?;
         Ok(Conversations {
             cluster_port: &*self.cluster_port,
             user,
-            audience: application,
+            audience: selection,
             filter,
         })
     }

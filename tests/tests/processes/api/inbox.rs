@@ -102,6 +102,16 @@ fn a_server_reads_the_inbox_of_a_user() {
         let all = read(shop, "conversations").await;
         assert_eq!(ids(&all)[2], groups[1], "a join does not raise it");
         assert_eq!(all["conversations"][2]["others"], json!([]));
+        let with_agent = until("the conversation in the agent's list", || async {
+            let page = read(shop, "conversations?member=sub:agent").await;
+            (page["conversations"] != json!([])).then_some(page)
+        })
+        .await;
+        assert_eq!(ids(&with_agent), groups[1..2].to_vec());
+        let total = read(shop, "unread/total?member=sub:agent").await;
+        assert_eq!(total["conversations"], 1);
+        let unknown = format!("{SELLER}/conversations?member=sub:nobody");
+        assert_eq!(shop.get(&unknown).await.0, 404);
 
         for bad in [
             "limit=0",
@@ -116,6 +126,8 @@ fn a_server_reads_the_inbox_of_a_user() {
         let no_direct = App::new(node, "no-direct", "read,as");
         assert_eq!(ids(&read(&no_direct, "conversations").await).len(), 4);
         assert_eq!(read(&no_direct, "unread/total").await["conversations"], 4);
+        let with_buyer = read(&no_direct, "conversations?member=sub:buyer").await;
+        assert_eq!(ids(&with_buyer).len(), 4);
         let no_as = App::new(node, "no-as", "read,direct");
         let key = node.json(&[
             "key",
