@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::Json;
 use axum::extract::{Extension, State};
@@ -19,11 +20,13 @@ use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
 use crate::arguments::{PAGE_MAX, Params, Place, next_page, page_limit, page_start};
-use crate::entries::Entry;
+use crate::entries::{Entry, users_of, with_subs};
 use crate::{Api, Application, Failure, Scope};
 
 /// Number of users who are read at the same time.
 const AT_ONCE: usize = 64;
+/// How long a list still waits for its users, if a shard has used up its `WAIT`.
+const WAIT_FOR_USERS: Duration = Duration::from_secs(1);
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
@@ -108,8 +111,12 @@ pub(crate) struct ConversationMember {
     id: String,
     /// `null` if the user has none, or if the user's home cannot be reached.
     sub: Option<String>,
-    /// The user's current name. `null` like `sub`.
+    /// The user's current name or, if the user's home cannot be reached, their nick in the group.
+    /// `null` if it is empty.
     name: Option<String>,
+    /// The id of the picture at `/v1/users/{user}/picture`, which changes with the picture. `null`
+    /// like `sub`.
+    picture: Option<String>,
 }
 
 /// What a user has not read in all conversations that match the filter.
@@ -226,6 +233,7 @@ async fn list_conversations(
     if api.logged_reads.take(reader, Instant::now()).is_ok() {
         tracing::info!(key = application.name, %user, "an application reads the conversations of a user");
     }
+    let begun = Instant::now();
     let page = list.page(&start, limit).await?;
     let groups: Vec<GroupId> = page.conversations.iter().map(|one| one.group).collect();
     let next = next_page(&page.next(groups.len()));
@@ -241,8 +249,9 @@ async fn list_conversations(
             None => missing.push(group),
         }
     }
+    let wait = WAIT.saturating_sub(begun.elapsed()).max(WAIT_FOR_USERS);
     Ok(Json(ConversationList {
-        conversations: api.describe_conversations(rows).await,
+        conversations: api.describe_conversations(rows, wait).await,
         missing: missing_groups(cluster_port, &missing).map(Into::into),
         next,
     }))
@@ -324,19 +333,20 @@ impl Api {
     async fn describe_conversations(
         &self,
         rows: Vec<(GroupId, Details, UnreadCount)>,
+        wait: Duration,
     ) -> Vec<Conversation> {
         let (mut users, mut messages, mut has_message) = (BTreeSet::new(), Vec::new(), Vec::new());
         for (_, details, _) in &rows {
-            users.extend(details.others.iter().copied());
+            users.extend(details.others.keys().copied());
             let seq = details.last.as_ref().map_or(0, |last| last.seq);
             let changes = details.change.iter().map(|change| (seq, change.clone()));
             let visible = self.visible(details.entry.as_slice(), changes.collect());
             has_message.push(!visible.is_empty());
             messages.extend(visible);
         }
-        let (people, messages) =
-            join(self.people_in_time(users), self.describe_entries(&messages)).await;
-        let mut messages = messages.into_iter();
+        let subs = self.subs_within(users_of(&messages), wait);
+        let (people, subs) = join(self.people_within(users, wait), subs).await;
+        let mut messages = with_subs(&messages, &subs).into_iter();
         let describe = |((group, details, count), has_message)| {
             let last = if has_message { messages.next() } else { None };
             conversation(group, details, count, last, &people)
@@ -345,13 +355,13 @@ impl Api {
     }
 
     /// The rows of those users whose homes answer in time.
-    async fn people_in_time(&self, users: BTreeSet<UserId>) -> BTreeMap<UserId, PersonValue> {
+    async fn people_within(&self, users: BTreeSet<UserId>, wait: Duration) -> BTreeMap<UserId, PersonValue> {
         let mut reads = Vec::new();
         for user in users {
             reads.push(async move { Some((user, self.person(user).await.ok()?)) });
         }
         let reads = stream::iter(reads).buffer_unordered(AT_ONCE);
-        let people: Vec<_> = reads.take_until(sleep(WAIT)).collect().await;
+        let people: Vec<_> = reads.take_until(sleep(wait)).collect().await;
         people.into_iter().flatten().collect()
     }
 }
@@ -364,10 +374,15 @@ fn conversation(
     people: &BTreeMap<UserId, PersonValue>,
 ) -> Conversation {
     let named = |text: &str| (!text.is_empty()).then(|| text.to_owned());
-    let other = |user: &UserId| ConversationMember {
-        id: user.to_string(),
-        sub: people.get(user).and_then(|person| named(&person.sub)),
-        name: people.get(user).and_then(|person| named(&person.name)),
+    let picture = |id: &[u8]| ObjectId::from_slice(id).ok().map(|id| id.to_string());
+    let other = |(user, nick): (&UserId, &String)| {
+        let person = people.get(user);
+        ConversationMember {
+            id: user.to_string(),
+            sub: person.and_then(|person| named(&person.sub)),
+            name: named(person.map_or(nick.as_str(), |person| person.name.as_str())),
+            picture: person.and_then(|person| picture(&person.picture)),
+        }
     };
     if details.authority.waits_for_keys() {
         count = UnreadCount::default();
@@ -383,7 +398,7 @@ fn conversation(
         id: group.to_string(),
         key: named(&value.key),
         name: details.name.unwrap_or(value.name),
-        picture: (ObjectId::from_slice(&value.picture).ok()).map(|picture| picture.to_string()),
+        picture: picture(&value.picture),
         data: app_data::parse(&value.data),
         direct: group.is_direct(),
         encrypted: group.is_encrypted(),

@@ -357,6 +357,22 @@ pub(crate) fn entry(
     }
 }
 
+/// The users whose `sub` the descriptions of these entries need.
+pub(crate) fn users_of(entries: &[Visible]) -> BTreeSet<Bytes> {
+    let users = entries.iter().flat_map(|Visible { header, .. }| {
+        [&header.sender, &header.subject]
+            .into_iter()
+            .chain(&header.mentions)
+    });
+    users.cloned().collect()
+}
+
+/// Describes entries whose `subs` are already read.
+pub(crate) fn with_subs(entries: &[Visible], subs: &Subs) -> Vec<Entry> {
+    let describe = |one: &Visible| entry(&one.header, &one.sealed, one.change.as_ref(), subs);
+    entries.iter().map(describe).collect()
+}
+
 impl Api {
     /// Parses the id of a group whose messages a request reads, and checks that the group exists
     /// and the API key may read it. Logs the read, at a limited rate.
@@ -399,15 +415,8 @@ impl Api {
     }
 
     pub(crate) async fn describe_entries(&self, entries: &[Visible]) -> Vec<Entry> {
-        let users = entries.iter().flat_map(|Visible { header, .. }| {
-            [&header.sender, &header.subject]
-                .into_iter()
-                .chain(&header.mentions)
-        });
-        let users = users.cloned().collect();
-        let subs = self.subs(users).await;
-        let describe = |one: &Visible| entry(&one.header, &one.sealed, one.change.as_ref(), &subs);
-        entries.iter().map(describe).collect()
+        let subs = self.subs(users_of(entries)).await;
+        with_subs(entries, &subs)
     }
 
     /// Reads one entry, with the latest edit or recall that the group's home knows.

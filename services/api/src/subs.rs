@@ -37,12 +37,17 @@ impl Api {
     /// Reads the `sub` of these users. If a user's home is unreachable, that `sub` is missing, and
     /// the request does not fail.
     pub(crate) async fn subs(&self, users: BTreeSet<Bytes>) -> Subs {
+        self.subs_within(users, WAIT).await
+    }
+
+    /// Like [`Api::subs`], for a request that can only `wait` this long.
+    pub(crate) async fn subs_within(&self, users: BTreeSet<Bytes>, wait: Duration) -> Subs {
         let users = users
             .iter()
             .filter_map(|user| UserId::from_slice(user).ok());
         let reads: Vec<_> = users.map(|user| self.sub(user)).collect();
         let reads = stream::iter(reads).buffer_unordered(AT_ONCE);
-        let found: Vec<_> = reads.take_until(sleep(WAIT)).collect().await;
+        let found: Vec<_> = reads.take_until(sleep(wait)).collect().await;
         Subs(found.into_iter().flatten().collect())
     }
 

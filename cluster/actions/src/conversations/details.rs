@@ -38,8 +38,8 @@ pub struct Details {
     pub authority: MemberAuthority,
     /// The user's settings.
     pub own: MemberSelf,
-    /// The other members, if the group is small.
-    pub others: Vec<UserId>,
+    /// The other members with their nicks, if the group is small.
+    pub others: BTreeMap<UserId, String>,
     /// Like `GroupSummary.active_ms`.
     pub active_ms: u64,
     pub last: Option<LastMessage>,
@@ -167,9 +167,9 @@ impl Reader<'_> {
     }
 
     /// The other members of a small group. In a direct group, the other user, even if they have left.
-    async fn others(&self, value: &GroupValue) -> Result<Vec<UserId>, Fault> {
+    async fn others(&self, value: &GroupValue) -> Result<BTreeMap<UserId, String>, Fault> {
         if value.member_count > self.named_members {
-            return Ok(Vec::new());
+            return Ok(BTreeMap::new());
         }
         let (group, kind) = (self.group, Some(RowKind::Member));
         // Former members have rows too.
@@ -179,7 +179,8 @@ impl Reader<'_> {
             *user != self.user && (group.is_direct() || is_member(member))
         });
         let others = others.take(self.named_members as usize);
-        Ok(others.map(|(user, _)| user).collect())
+        let others = others.map(|(user, member)| (user, member.self_.unwrap_or_default().nick));
+        Ok(others.collect())
     }
 
     /// The end of the log, back to the newest message that a list can show. Joins, edits and replies can

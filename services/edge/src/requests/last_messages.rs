@@ -37,7 +37,7 @@ pub(super) async fn add_last_messages(
     let mut users: BTreeSet<UserId> = BTreeSet::new();
     users.extend(groups.contains(&own_chat).then_some(session.user));
     for details in found.iter().flatten() {
-        users.extend(&details.others);
+        users.extend(details.others.keys());
     }
     let names = names_in_time(session, users).await;
     for ((group, summary), details) in groups.iter().zip(summaries).zip(found) {
@@ -65,8 +65,8 @@ pub(super) async fn add_last_messages(
             user: user.to_bytes(),
             name: names.get(user).cloned().unwrap_or_default(),
         };
-        summary.others = details.others.iter().map(other).collect();
-        let name = match details.others.first() {
+        summary.others = details.others.keys().map(other).collect();
+        let name = match details.others.keys().next() {
             Some(peer) if group.is_direct() => {
                 summary.peer = peer.to_bytes();
                 names.get(peer).cloned()

@@ -79,7 +79,7 @@ fn a_server_reads_the_inbox_of_a_user() {
         let row = &first["conversations"][0];
         assert_eq!(
             row["others"],
-            json!([{ "id": buyer, "sub": "buyer", "name": "Buyer" }])
+            json!([{ "id": buyer, "sub": "buyer", "name": "Buyer", "picture": null }])
         );
         assert_eq!(row["data"], json!({ "state": "open" }));
         assert_eq!(row["last_message"]["data"], json!({ "price": 10 }));
