@@ -10,6 +10,14 @@ use folkmoot_wire::{Code, Fault};
 use serde::Serialize;
 use utoipa::ToSchema;
 
+/// The longest mute whose end a server is told to wait for, in milliseconds.
+const SHORT_MUTE_MS: u64 = 3_600_000;
+
+/// Whether `fault` reports a block, or a mute that does not end soon.
+pub(crate) fn is_lasting_mute(fault: &Fault) -> bool {
+    fault.code == Code::Muted && !(1..=SHORT_MUTE_MS).contains(&fault.retry_after_ms)
+}
+
 /// A refusal of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
@@ -33,7 +41,7 @@ impl Failure {
     }
 
     pub(crate) fn is_temporary(&self) -> bool {
-        self.code.temporary()
+        self.code.temporary() && (self.code != Code::Muted || self.retry_after_ms > 0)
     }
 
     pub(crate) fn with_hint(mut self, hint: &str) -> Self {
@@ -55,10 +63,21 @@ impl Failure {
 
 impl From<Fault> for Failure {
     fn from(fault: Fault) -> Self {
+        if is_lasting_mute(&fault) {
+            let message = "the user is blocked or muted in this group: do not repeat the request";
+            return Self::new(Code::Muted, message);
+        }
+        let message = if fault.code == Code::Unavailable && fault.detail.is_empty() {
+            // The standard message is about a write to a group.
+            "the region of a user or group in this request is unreachable: repeat the request unchanged"
+                .to_owned()
+        } else {
+            // Name the header that API callers know: the API derives `client_msg_id` from it.
+            fault.message().replace("client_msg_id", "Idempotency-Key")
+        };
         Self {
             code: fault.code,
-            // Name the header that API callers know: the API derives `client_msg_id` from it.
-            message: fault.message().replace("client_msg_id", "Idempotency-Key"),
+            message,
             retry_after_ms: fault.retry_after_ms,
         }
     }
@@ -106,7 +125,8 @@ pub(crate) struct ErrorDetails {
     name: &'static str,
     /// What happened and what to do.
     message: String,
-    /// Whether the same request may succeed later.
+    /// Whether the same request may succeed later. For `muted`, only if the mute ends within an
+    /// hour.
     temporary: bool,
     /// When to try again, in milliseconds. 0: the application decides.
     retry_after_ms: u64,
@@ -114,11 +134,12 @@ pub(crate) struct ErrorDetails {
 
 impl From<Failure> for ErrorDetails {
     fn from(failure: Failure) -> Self {
+        let temporary = failure.is_temporary();
         Self {
             code: failure.code as u32,
             name: failure.code.name(),
             message: failure.message,
-            temporary: failure.code.temporary(),
+            temporary,
             retry_after_ms: failure.retry_after_ms,
         }
     }

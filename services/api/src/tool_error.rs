@@ -6,6 +6,8 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use folkmoot_wire::{Code, Fault};
 
+use crate::answer::is_lasting_mute;
+
 /// An error response of an incoming webhook, with Slack's error code in `reason`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct ToolError {
@@ -42,7 +44,7 @@ impl From<Fault> for ToolError {
         match fault.code {
             Code::NotFound => Self::UNKNOWN,
             Code::Dissolved => Self::new(StatusCode::GONE, "channel_is_archived"),
-            code if code.temporary() => Self {
+            code if code.temporary() && !is_lasting_mute(&fault) => Self {
                 retry_after: Duration::from_millis(fault.retry_after_ms),
                 ..Self::new(StatusCode::SERVICE_UNAVAILABLE, "service_unavailable")
             },

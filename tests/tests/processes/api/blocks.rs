@@ -49,8 +49,9 @@ pub async fn a_block_stops_messages_in_all_conversations_of_two(node: &Node, sho
     let lamp = &conversation(shop, "lamp", None).await;
     let sofa = &conversation(shop, "sofa", Some("sub:buyer")).await;
     for group in [sofa, lamp, bicycle] {
-        let refusal = refused(say(shop, group, "?as=sub:buyer").await);
-        assert_eq!(refusal, (403, "muted".into()));
+        let answer = say(shop, group, "?as=sub:buyer").await;
+        assert_eq!(answer.1["error"]["temporary"], false);
+        assert_eq!(refused(answer), (403, "muted".into()));
         assert_eq!(say(shop, group, "?as=sub:seller").await.0, 201);
         assert_eq!(say(shop, group, "").await.0, 201);
     }
