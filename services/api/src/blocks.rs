@@ -136,6 +136,10 @@ impl Api {
         if user == other {
             return Err(Failure::invalid("other: users cannot block themselves"));
         }
+        // A repetition would get a new timestamp, and so cause another event.
+        if self.stored_block(user, other).await?.is_some() == is_blocked {
+            return Ok(StatusCode::NO_CONTENT);
+        }
         // The end of a friendship carries the name to the other user.
         let name = self.person(user).await?.name;
         let set = command::Op::SetContact(SetContact {
@@ -166,12 +170,17 @@ impl Api {
         .map(drop)
     }
 
-    async fn copy_block(&self, group: GroupId, by: UserId, user: UserId) -> Result<(), Fault> {
+    /// Reads what `by` stores about `user`, if that is a block.
+    async fn stored_block(&self, by: UserId, user: UserId) -> Result<Option<ContactValue>, Fault> {
         let row = self
             .cluster_port
             .row_at_home(by.self_group(), RowKey::Contact(user));
         let contact = row.await?.and_then(Row::content::<ContactValue>);
-        let Some(contact) = contact.filter(|contact| contact.blocked) else {
+        Ok(contact.filter(|contact| contact.blocked))
+    }
+
+    async fn copy_block(&self, group: GroupId, by: UserId, user: UserId) -> Result<(), Fault> {
+        let Some(contact) = self.stored_block(by, user).await? else {
             return Ok(());
         };
         let copy = command::Op::CopyBlock(contact.block_effect(by, user));

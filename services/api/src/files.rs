@@ -170,8 +170,11 @@ async fn set_picture(
     let file = new_file("picture".into(), request)?;
     let user = api.user(&application, &user).await?;
     let stored = api.media()?.store(user.self_group(), file).await?;
-    api.set_details(user, with_picture(picture_id(&stored)?))
-        .await?;
+    let (own, new) = (user.self_group(), picture_id(&stored)?);
+    let held = api.person(user).await?.picture;
+    if !api.is_same_file(own, &held, &new).await {
+        api.set_details(user, with_picture(new)).await?;
+    }
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -187,7 +190,11 @@ async fn remove_picture(
     Place(user): Place<String>,
 ) -> Result<StatusCode, Failure> {
     let user = api.user(&application, &user).await?;
-    api.set_details(user, with_picture(Bytes::new())).await?;
+    let held = api.person(user).await?;
+    let is_removed = held.picture.is_empty() && held.picture_hlc > 0;
+    if !is_removed {
+        api.set_details(user, with_picture(Bytes::new())).await?;
+    }
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -231,6 +238,22 @@ impl Api {
     pub(crate) fn media(&self) -> Result<&dyn MediaService, Failure> {
         let media = self.media.as_deref();
         media.ok_or_else(|| Failure::invalid("this node keeps no files"))
+    }
+
+    /// Whether two files of a group can be read and have the same bytes.
+    pub(crate) async fn is_same_file(&self, group: GroupId, held: &[u8], new: &[u8]) -> bool {
+        let held = self.file_hash(group, held).await;
+        held.is_some() && held == self.file_hash(group, new).await
+    }
+
+    async fn file_hash(&self, group: GroupId, file: &[u8]) -> Option<blake3::Hash> {
+        let (media, file) = (self.media.as_deref()?, ObjectId::from_slice(file).ok()?);
+        let (_, mut bytes) = media.download(group, file).await.ok()?;
+        let mut hasher = blake3::Hasher::new();
+        while let Some(piece) = bytes.next().await {
+            hasher.update(&piece.ok()?);
+        }
+        Some(hasher.finalize())
     }
 
     /// The attachments for the files that a new message names.

@@ -44,7 +44,8 @@ async fn download_group_picture(
 /// Set the picture of a group
 ///
 /// The body is the picture, and the request needs `Content-Length`. Of a large picture, members get
-/// a copy of at most 640 pixels. The group's admins can change the picture too.
+/// a copy of at most 640 pixels. The group's admins can change the picture too. An encrypted group
+/// refuses this request.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/picture",
     request_body(content = FileContent, content_type = "application/octet-stream"),
@@ -63,7 +64,12 @@ async fn set_group_picture(
         return Err(Code::Dissolved.into());
     }
     let stored = api.media()?.store(group, file).await?;
-    picture_id(&stored)?;
+    let new = picture_id(&stored)?;
+    // Read the group again, because an upload takes time.
+    let held = api.group_value(group).await?.picture;
+    if api.is_same_file(group, &held, &new).await {
+        return Ok(StatusCode::NO_CONTENT);
+    }
     // A repeated upload can get another id, which would conflict with the first attempt.
     change_picture(&api, &attempt.without_key(), group, stored).await
 }
@@ -80,6 +86,9 @@ async fn remove_group_picture(
     Place(group): Place<String>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&attempt.application, &group).await?;
+    if api.group_value(group).await?.picture.is_empty() {
+        return Ok(StatusCode::NO_CONTENT);
+    }
     change_picture(&api, &attempt, group, Attachment::default()).await
 }
 

@@ -57,7 +57,10 @@ async fn a_group_has_a_picture(shop: &App, path: &str) {
     let set = |bytes: &[u8]| answer(shop.request(Method::PUT, &picture).body(bytes.to_vec()));
     assert_eq!(refused(set(b"no picture").await).0, 400);
     assert_eq!(set(PIXEL).await.0, 204);
-    assert!(shop.get(path).await.1["picture"].is_string());
+    let (_, group) = shop.get(path).await;
+    assert!(group["picture"].is_string());
+    assert_eq!(set(PIXEL).await.0, 204);
+    assert_eq!(shop.get(path).await.1["picture"], group["picture"]);
     let download = shop.request(Method::GET, &picture).send().await;
     let download = download.expect("an answer").bytes().await;
     assert!(download.expect("all of it").starts_with(b"GIF8"));

@@ -112,7 +112,10 @@ pub async fn an_application_sends_and_receives_files(node: &Node, shop: &App) {
         400
     );
     assert_eq!(send(shop, Method::PUT, picture, PIXEL).await.0, 204);
-    assert!(shop.get("/v1/users/sub:ann").await.1["picture"].is_string());
+    let (_, first) = shop.get("/v1/users/sub:ann").await;
+    assert!(first["picture"].is_string());
+    assert_eq!(send(shop, Method::PUT, picture, PIXEL).await.0, 204);
+    assert_eq!(shop.get("/v1/users/sub:ann").await.1, first);
     assert!(
         download(shop, picture)
             .await
