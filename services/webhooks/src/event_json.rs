@@ -79,6 +79,8 @@ pub(crate) fn cloud_event(event: &Event) -> Value {
     data.add("kind", event_name(header.kind()));
     data.add("time_ms", event.time_ms());
     data.add("sender", user(&header.sender));
+    // `name` as in the HTTP API, and `nick` as in the SDKs.
+    data.add("name", chosen_nick(header));
     data.add("nick", chosen_nick(header));
     data.add("key", header.key_name.as_str());
     data.add("webhook", header.webhook_name.as_str());

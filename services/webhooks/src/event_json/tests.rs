@@ -36,6 +36,7 @@ fn a_message_is_a_cloud_event() {
         "kind": "message",
         "time_ms": 1_700_000_000_000_u64,
         "sender": sender,
+        "name": "Ann",
         "nick": "Ann",
         "text": "hello",
     });
