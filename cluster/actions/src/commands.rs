@@ -27,7 +27,7 @@ pub struct NewGroup<'a> {
     pub in_team: bool,
 }
 
-/// Checks that a group's name is not empty. Operators and applications must name their groups;
+/// Checks that a group's name is not empty. Operators must name their groups; applications,
 /// clients and imports need not.
 ///
 /// # Errors

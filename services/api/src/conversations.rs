@@ -65,7 +65,7 @@ pub(crate) struct Conversation {
     id: String,
     /// Your own key for the group.
     key: Option<String>,
-    /// Empty for a direct chat.
+    /// Empty for a direct chat, and for a group without a name.
     name: String,
     /// The id of the group's picture.
     picture: Option<String>,

@@ -144,8 +144,9 @@ pub(crate) struct Group {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewGroup {
-    /// At most 256 characters.
-    #[schema(min_length = 1, max_length = 256)]
+    /// At most 256 characters. Without one, a push notification has only the sender as its title.
+    #[serde(default)]
+    #[schema(max_length = 256)]
     name: String,
     /// The user who owns the group. Without one, only applications have the rights of an owner.
     owner: Option<String>,
@@ -485,7 +486,6 @@ impl Api {
         attempt: &Attempt,
         new: NewGroup,
     ) -> Result<GroupPlan, Failure> {
-        commands::require_name(&new.name)?;
         let data = new.data.checked()?.filter(|data| !data.is_empty());
         let owner = match &new.owner {
             Some(owner) => Some(self.user(&attempt.application, owner).await?),

@@ -11,10 +11,11 @@ const BLOCKS: &str = "/v1/users/sub:seller/blocks";
 
 /// Creates the conversation of the seller and the buyer about a listing, and returns its path.
 async fn conversation(shop: &App, listing: &str, owner: Option<&str>) -> String {
-    let new = json!({ "name": listing, "owner": owner, "members": ["sub:seller", "sub:buyer"] });
+    let new = json!({ "owner": owner, "members": ["sub:seller", "sub:buyer"] });
     let path = format!("/v1/group-keys/{listing}");
     let (status, group) = shop.ask(Method::PUT, &path, new).await;
     assert_eq!(status, 201, "{group}");
+    assert_eq!(group["name"], "", "a conversation needs no name");
     assert_eq!(group["owner"].is_null(), owner.is_none(), "{group}");
     format!("/v1/groups/{}", group["id"].as_str().expect("an id"))
 }

@@ -31,10 +31,8 @@ pub async fn two_regions_get_one_group_for_a_key(shop: &App, there: &App) {
 
 pub async fn the_next_request_finishes_the_group_of_a_key(shop: &App) {
     let path = "/v1/group-keys/stream-7";
-    assert_eq!(
-        refused(put(shop, "stream-7", &json!({ "name": " " })).await).0,
-        400
-    );
+    let too_many = json!({ "name": "stage", "member_cap": 2_000_000 });
+    assert_eq!(refused(put(shop, "stream-7", &too_many).await).0, 400);
     let long = put(shop, &"k".repeat(257), &json!({ "name": "stage" })).await;
     assert_eq!(refused(long).0, 413);
     // This fails after the group exists, as a crash would.
