@@ -355,7 +355,11 @@ impl Api {
     }
 
     /// The rows of those users whose homes answer in time.
-    async fn people_within(&self, users: BTreeSet<UserId>, wait: Duration) -> BTreeMap<UserId, PersonValue> {
+    async fn people_within(
+        &self,
+        users: BTreeSet<UserId>,
+        wait: Duration,
+    ) -> BTreeMap<UserId, PersonValue> {
         let mut reads = Vec::new();
         for user in users {
             reads.push(async move { Some((user, self.person(user).await.ok()?)) });

@@ -1,10 +1,11 @@
 //! Reads the messages and the other entries of a group.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::{Extension, State};
+use bytes::Bytes;
 use folkmoot_actions::all_messages;
 use folkmoot_ports::LogRange;
 use folkmoot_wire::entry::chosen_nick;

@@ -234,8 +234,8 @@ pub async fn the_admin_port_and_the_api_clean_or_refuse_a_name_alike(node: &Node
         ("\u{202e}black", Ok("black")),
         (longest.as_str(), Ok(longest.as_str())),
         (too_long.as_str(), Err("too_large")),
-        ("", Err("invalid")),
-        (" \n\u{202e}", Err("invalid")),
+        ("", Ok("")),
+        (" \n\u{202e}", Ok("")),
     ] {
         let new = json!({ "name": name });
         let (_, by_api) = shop.post("/v1/groups", new.clone()).await;
@@ -246,7 +246,9 @@ pub async fn the_admin_port_and_the_api_clean_or_refuse_a_name_alike(node: &Node
             let path = format!("/v1/groups/{group}");
             by_admin = shop.get(&path).await.1;
         }
-        for answer in [by_api, by_admin] {
+        // An operator must name a group.
+        let of_admin = wanted.and_then(|name| (!name.is_empty()).then_some(name).ok_or("invalid"));
+        for (answer, wanted) in [(by_api, wanted), (by_admin, of_admin)] {
             let error = answer["error"]["name"].as_str().unwrap_or_default();
             let got = answer["name"].as_str().ok_or(error);
             assert_eq!(got, wanted, "{name:?}: {answer}");

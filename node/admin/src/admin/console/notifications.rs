@@ -179,9 +179,13 @@ fn of_conversation(conversation: &Conversation) -> Option<Reason> {
         let text = format!("In a direct chat, {effect}.");
         return Some(reason(kind, Blocks::Some, &text, advice));
     }
-    let text = format!("In {}, {effect}.", group.name);
+    let name = match group.name.as_str() {
+        "" => id.to_string(),
+        name => name.to_owned(),
+    };
+    let text = format!("In {name}, {effect}.");
     Some(Reason {
-        subject: group.name.clone(),
+        subject: name,
         group: Some(id.to_string()),
         ..reason(kind, Blocks::Some, &text, advice)
     })
