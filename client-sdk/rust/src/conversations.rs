@@ -565,8 +565,9 @@ pub(crate) fn with_last_messages(groups: Vec<GroupSummary>, before: &Summaries) 
 
 /// Builds the list of conversations: the pinned ones first, then by the newest message.
 pub(crate) fn in_order(groups: &Summaries, own: &Owned) -> Vec<Conversation> {
-    let mut newest: Vec<&GroupSummary> = groups.values().collect();
-    newest.sort_by_key(|summary| std::cmp::Reverse((summary.pinned, time(summary))));
+    // Like the edge, compare milliseconds, and among equal ones put the higher id first.
+    let mut newest: Vec<&GroupSummary> = groups.values().rev().collect();
+    newest.sort_by_key(|summary| std::cmp::Reverse((summary.pinned, time(summary).millis())));
     let newest = newest.into_iter();
     newest
         .filter_map(|summary| Conversation::new(summary, own))

@@ -3,7 +3,7 @@ import { dataFromWire } from "./app_data.ts";
 import type { Conversation, Known, LastLine, Unsent } from "./conversation_types.ts";
 import { readEntry } from "./entry.ts";
 import type { GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
-import { groupIdText, hlcMillis, hlcText, isEncrypted, objectIdText, sameBytes, userIdText } from "./ids.ts";
+import { groupIdBytes, groupIdText, hex, hlcMillis, hlcText, isEncrypted, objectIdText, sameBytes, userIdText } from "./ids.ts";
 import { LAST_LINE_MAX } from "./limits.ts";
 import { openings } from "./opened.ts";
 import type { Own } from "./own.ts";
@@ -65,7 +65,8 @@ export function knownOf(summary: GroupSummary): Known {
         ...withoutLine(last),
       },
     },
-    time: hlcText(timeOf(summary)),
+    // A server compares only the milliseconds.
+    time: hlcText(timeOf(summary) & ~0xffffn),
     count: Number(head?.count ?? 0),
     expires: Number(last?.eraseAtMs ?? 0),
     editMentions: summary.editMentions,
@@ -116,6 +117,7 @@ export function conversationOf(known: Known, own: Own, cursor: Cursor | undefine
 /** Pinned groups come first, then the one with the newest message. */
 export function inOrder(a: Known, b: Known): number {
   if (a.shown.pinned !== b.shown.pinned) return a.shown.pinned ? -1 : 1;
-  if (a.time === b.time) return a.shown.group < b.shown.group ? -1 : 1;
-  return a.time > b.time ? -1 : 1;
+  if (a.time !== b.time) return a.time > b.time ? -1 : 1;
+  // Like a server, put the higher id first. The texts of ids have another order than their bytes.
+  return hex(groupIdBytes(a.shown.group)) > hex(groupIdBytes(b.shown.group)) ? -1 : 1;
 }
