@@ -63,12 +63,17 @@ test("a migration can be resumed and repeated, and leaves nothing unread", async
   const said = range(600).map((n) => ({ author: n % 2 ? "mia" : "max", time_ms: LONG_AGO + n, text: `Offer ${n}` }));
   const old = said.map((message, n) => ({ id: `old-${n}`, ...message }));
   // The first run ends early, as after a crash.
-  assert.equal(await market.migrate(chat, sofa, "max", old.slice(0, 50)), 50);
-  assert.equal(await market.migrate(chat, sofa, "max", old), 550);
-  assert.equal(await market.migrate(chat, sofa, "max", old), 0);
+  assert.equal(await market.migrate(chat, new Set(), sofa, "max", old.slice(0, 50)), 50);
+  const done = new Set<string>();
+  assert.equal(await market.migrate(chat, done, sofa, "max", old), 550);
+  assert.equal(await market.migrate(chat, done, sofa, "max", old), 0);
   assert.deepEqual(await history(await market.openConversation(chat, sofa, "max")), said);
   const row = await until(async () => (await market.inbox(chat, "mia", OPEN)).conversations[0] ?? false);
   assert.deepEqual([row.last_message?.text, row.unread], ["Offer 599", 0]);
+
+  await market.deleteListing(chat, sofa);
+  assert.equal(await market.migrate(chat, done, sofa, "max", old), 0);
+  assert.deepEqual((await market.inbox(chat, "mia", {})).conversations, []);
 });
 
 test("2,000 users take 20 requests, and a bad one fails alone", async (t) => {
@@ -86,13 +91,14 @@ test("the seller's 20 newest open conversations take one request, and the SDK sh
   const question = (id: number) => ({ id: "1", author: "bea", time_ms: LONG_AGO + id, text: `Is bike ${id} there?` });
   // Conversations are independent, so 20 workers share the migration.
   const waiting = range(CONVERSATIONS).values();
+  const done = new Set<string>();
   const work = async () => {
-    for (const id of waiting) await market.migrate(chat, listing(id), "bea", [question(id)]);
+    for (const id of waiting) await market.migrate(chat, done, listing(id), "bea", [question(id)]);
   };
   await Promise.all(range(20).map(work));
   const newest = CONVERSATIONS - 1;
-  const twentieth = async () => (await market.inbox(chat, "sam", OPEN)).conversations[19]?.key;
-  await until(async () => (await twentieth()) === `listing:${newest - 19}:bea`);
+  const twentieth = async () => (await market.inbox(chat, "sam", OPEN)).conversations[19]?.data.listing;
+  await until(async () => (await twentieth()) === newest - 19);
   await market.markSold(chat, listing(newest));
   const [seller, buyer] = [await connect(t, "sam"), await connect(t, "bea")];
   await buyer.group(await market.openConversation(chat, listing(0), "bea")).send("Would you take 90?").done;
@@ -103,14 +109,14 @@ test("the seller's 20 newest open conversations take one request, and the SDK sh
   assert.deepEqual([requests.callCount(), missing], [1, null]);
   const older = range(19).map((n) => newest - 1 - n);
   const expected = [
-    ["listing:0:bea", "BEA", "Would you take 90?", 1],
-    ...older.map((id) => [`listing:${id}:bea`, "BEA", `Is bike ${id} there?`, 0]),
+    [0, "BEA", "Would you take 90?", 1],
+    ...older.map((id) => [id, "BEA", `Is bike ${id} there?`, 0]),
   ];
-  const rows = conversations.map((row) => [row.key, row.others[0]?.name, row.last_message?.text, row.unread]);
+  const rows = conversations.map((row) => [row.data.listing, row.others[0]?.name, row.last_message?.text, row.unread]);
   assert.deepEqual(rows, expected);
 
   const page = await seller.queryConversations({ data: OPEN, limit: 20 });
-  const shown = page.conversations.map((row) => [row.key, row.others?.[0]?.name, row.last?.text, row.unread]);
+  const shown = page.conversations.map((row) => [row.data?.listing, row.others?.[0]?.name, row.last?.text, row.unread]);
   assert.deepEqual(shown, expected);
   assert.equal((await seller.unreadTotal({ muted: false })).unread, 1);
 });
@@ -170,6 +176,13 @@ test("an erased buyer's messages stay, and those about a deleted listing go", as
   await until(async () => (await chat.api<{ state: string }>("GET", `users/${id}/erasure`)).state === "done");
   const kept = (await history(withDel)).map(({ author, text }) => [author, text]);
   assert.deepEqual(kept, [[null, "I have paid."]]);
+
+  // The buyer returns with the same `sub`, and can write to the seller again.
+  await until(async () => (await market.syncUsers(chat, [{ sub: "del", name: "Del" }])).length === 0);
+  const again = await open("del");
+  assert.notEqual(again, withDel);
+  assert.equal(await outcome(say(again, "del", "I am back.")), "ok");
+  await until(async () => (await market.inbox(chat, "dan", {})).conversations.length === 3);
 
   await market.deleteListing(chat, desk);
   for (const group of [withDot, withDel]) assert.equal(await outcome(history(group)), "not_found");

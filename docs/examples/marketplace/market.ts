@@ -5,10 +5,14 @@ export type User = { sub: string; name: string; data?: object };
 export type Listing = { id: number; title: string; seller: string };
 export type OldMessage = { id: string; author: string; time_ms: number; text: string };
 
+/** The conversations that are completely migrated. Keep them in your database, so that they outlast a crash. */
+export type Migrated = Pick<Set<string>, "has" | "add">;
+
 type Failure = { sub: string; error: { name: string; message: string } };
 type Conversation = {
   id: string;
   key: string;
+  data: { listing: number; state: string };
   others: { sub: string | null; name: string | null }[];
   last_message: { text: string } | null;
   unread: number;
@@ -43,8 +47,10 @@ export async function syncUsers(chat: Chat, all: User[]): Promise<Failure[]> {
 
 /** Finds or creates the conversation of a buyer about a listing, and returns its id. */
 export async function openConversation(chat: Chat, listing: Listing, buyer: string): Promise<string> {
-  const key = encodeURIComponent(`listing:${listing.id}:${buyer}`);
-  const members = [`sub:${listing.seller}`, `sub:${buyer}`];
+  // Somebody who returns after an erasure has the same `sub` but a new id, and so gets a new conversation.
+  const idOf = async (sub: string) => (await chat.api<{ id: string }>("GET", userPath(sub))).id;
+  const members = await Promise.all([listing.seller, buyer].map(idOf));
+  const key = `listing:${listing.id}:${members.join(":")}`;
   const group = { name: listing.title, members, data: { listing: listing.id, state: "open" } };
   return (await chat.api<{ id: string }>("PUT", `group-keys/${key}`, group)).id;
 }
@@ -85,7 +91,16 @@ export async function setBlock(chat: Chat, sub: string, other: string, blocked: 
 }
 
 /** Copies a conversation from the old system, and returns how many of its messages were new. */
-export async function migrate(chat: Chat, listing: Listing, buyer: string, old: OldMessage[]): Promise<number> {
+export async function migrate(
+  chat: Chat,
+  done: Migrated,
+  listing: Listing,
+  buyer: string,
+  old: OldMessage[],
+): Promise<number> {
+  // The conversation may have been deleted since, and opening it would bring it back.
+  const name = `${listing.id}:${buyer}`;
+  if (done.has(name)) return 0;
   const path = `groups/${await openConversation(chat, listing, buyer)}/migrated-messages`;
   const oldestFirst = old.toSorted((a, b) => a.time_ms - b.time_ms);
   const all = oldestFirst.map(({ id, author, time_ms, text }) => ({ id, as: `sub:${author}`, time_ms, text }));
@@ -94,6 +109,7 @@ export async function migrate(chat: Chat, listing: Listing, buyer: string, old: 
     const answer = await chat.api<{ messages: { added: boolean }[] }>("POST", path, { messages });
     added += answer.messages.filter((message) => message.added).length;
   }
+  done.add(name);
   return added;
 }
 
