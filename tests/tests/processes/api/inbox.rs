@@ -220,8 +220,21 @@ fn an_inbox_in_three_regions_says_what_is_missing_while_one_is_down() {
             (total["conversations"] == groups.len()).then_some(())
         })
         .await;
+        shop.user("near", "Near").await;
+        let far = shop.at(&cluster.nodes[2]).user("far", "Far").await;
+        let members = format!("/v1/groups/{}/members", groups[0]);
+        let both = json!({ "members": ["sub:near", far] });
+        let (status, added) = shop.post(&members, both).await;
+        assert!(status < 300, "{added}");
 
         cluster.nodes[2].kill();
+        let by_nick = json!({ "id": far, "sub": null, "name": "Far", "picture": null });
+        until("the nick of the unreachable member", || async {
+            let page = read_with(shop, "conversations?member=sub:near", nothing).await;
+            let others = page["conversations"][0]["others"].as_array()?;
+            others.contains(&by_nick).then_some(())
+        })
+        .await;
         let missing = &json!({ "count": in_each, "regions": ["ap"] });
         let total = read_with(shop, "unread/total", missing).await;
         assert_eq!(total["conversations"], 2 * in_each);

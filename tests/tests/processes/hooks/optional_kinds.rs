@@ -154,6 +154,18 @@ fn reads_reactions_blocks_and_users_reach_the_hooks_that_name_them_also_after_a_
     assert_eq!(block["subject"], reaction["subject"]);
     let user = event_with(&receiver, "user", "status", &json!("Away"));
     assert_eq!(user["sub"], "bob");
+
+    // Bob's block exists already, so only Ann's causes an event.
+    let shop = shop.at(&node);
+    for path in ["sub:bob/blocks/sub:ann", "sub:ann/blocks/sub:bob"] {
+        let path = format!("/v1/users/{path}");
+        let (status, _) = runtime.block_on(shop.ask(Method::PUT, &path, Value::Null));
+        assert_eq!(status, 204);
+    }
+    event_with(&receiver, "block", "sub", &json!("ann"));
+    for event in received(&receiver, PATH, "block") {
+        assert!(event["user"] != bob || event["time_ms"] == block["time_ms"]);
+    }
 }
 
 #[test]
