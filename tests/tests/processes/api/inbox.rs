@@ -79,7 +79,7 @@ fn a_server_reads_the_inbox_of_a_user() {
         let row = &first["conversations"][0];
         assert_eq!(
             row["others"],
-            json!([{ "id": buyer, "sub": "buyer", "name": "Buyer" }])
+            json!([{ "id": buyer, "sub": "buyer", "name": "Buyer", "picture": null }])
         );
         assert_eq!(row["data"], json!({ "state": "open" }));
         assert_eq!(row["last_message"]["data"], json!({ "price": 10 }));
@@ -102,6 +102,16 @@ fn a_server_reads_the_inbox_of_a_user() {
         let all = read(shop, "conversations").await;
         assert_eq!(ids(&all)[2], groups[1], "a join does not raise it");
         assert_eq!(all["conversations"][2]["others"], json!([]));
+        let with_agent = until("the conversation in the agent's list", || async {
+            let page = read(shop, "conversations?member=sub:agent").await;
+            (page["conversations"] != json!([])).then_some(page)
+        })
+        .await;
+        assert_eq!(ids(&with_agent), groups[1..2].to_vec());
+        let total = read(shop, "unread/total?member=sub:agent").await;
+        assert_eq!(total["conversations"], 1);
+        let unknown = format!("{SELLER}/conversations?member=sub:nobody");
+        assert_eq!(shop.get(&unknown).await.0, 404);
 
         for bad in [
             "limit=0",
@@ -116,6 +126,8 @@ fn a_server_reads_the_inbox_of_a_user() {
         let no_direct = App::new(node, "no-direct", "read,as");
         assert_eq!(ids(&read(&no_direct, "conversations").await).len(), 4);
         assert_eq!(read(&no_direct, "unread/total").await["conversations"], 4);
+        let with_buyer = read(&no_direct, "conversations?member=sub:buyer").await;
+        assert_eq!(ids(&with_buyer).len(), 4);
         let no_as = App::new(node, "no-as", "read,direct");
         let key = node.json(&[
             "key",
@@ -208,8 +220,21 @@ fn an_inbox_in_three_regions_says_what_is_missing_while_one_is_down() {
             (total["conversations"] == groups.len()).then_some(())
         })
         .await;
+        shop.user("near", "Near").await;
+        let far = shop.at(&cluster.nodes[2]).user("far", "Far").await;
+        let members = format!("/v1/groups/{}/members", groups[0]);
+        let both = json!({ "members": ["sub:near", far] });
+        let (status, added) = shop.post(&members, both).await;
+        assert!(status < 300, "{added}");
 
         cluster.nodes[2].kill();
+        let by_nick = json!({ "id": far, "sub": null, "name": "Far", "picture": null });
+        until("the nick of the unreachable member", || async {
+            let page = read_with(shop, "conversations?member=sub:near", nothing).await;
+            let others = page["conversations"][0]["others"].as_array()?;
+            others.contains(&by_nick).then_some(())
+        })
+        .await;
         let missing = &json!({ "count": in_each, "regions": ["ap"] });
         let total = read_with(shop, "unread/total", missing).await;
         assert_eq!(total["conversations"], 2 * in_each);
