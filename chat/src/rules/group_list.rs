@@ -104,6 +104,7 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
     };
     let listed = ListedValue {
         joined_seq,
+        has_nick: effect.joined_ms > 0 && effect.nick_hash != names::nick_hash(""),
         source_seq: change.source_seq,
         source_quiet: change.source_quiet,
         listed: change.listed,

@@ -43,8 +43,11 @@ pub(super) fn merge_person(
         return Ok(());
     }
     for key in group.row_keys(&[RowKind::Listed as u8], GROUPS)? {
+        let membership: ListedValue = group.row_or_default(key)?;
+        // A first name replaces only empty nicks. New users often join before it is stored.
         if let RowKey::Listed(target) = key
-            && group.row_or_default::<ListedValue>(key)?.listed
+            && membership.listed
+            && !(before.name.is_empty() && membership.has_nick)
         {
             send(group, target, &before.name, &after.name);
         }

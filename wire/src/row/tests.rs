@@ -164,6 +164,7 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     name,
                     source_quiet: quiet,
                     joined_seq: seq / 2,
+                    has_nick: flags[0],
                     peer: Bytes::new(),
                 }),
                 RowKey::Pair(..) => Value::Pair(crate::proto::PairValue {

@@ -198,6 +198,7 @@ impl ReadPort for OneGroup {
                 source_seq: 1,
                 source_quiet: 0,
                 joined_seq: 0,
+                has_nick: true,
                 peer: Bytes::new(),
                 listed: true,
                 name: "everybody".into(),

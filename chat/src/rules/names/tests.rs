@@ -105,6 +105,20 @@ fn before_version_18_groups_keep_the_old_name() {
 }
 
 #[test]
+fn a_first_name_goes_only_to_groups_without_a_nick() {
+    let home = Home::at(version::APPLY_18);
+    let mut chat = Chat { home, delivered: 0 };
+    for (n, nick) in [(1, "Mum"), (2, "")] {
+        chat.home.open_group(group(n), user(1), &[]);
+        chat.join(n, nick);
+    }
+    chat.deliver();
+    chat.rename("Erika");
+    assert_eq!(chat.deliver().len(), 1);
+    assert_eq!([chat.nick(1), chat.nick(2)], ["Mum", "Erika"]);
+}
+
+#[test]
 fn a_chosen_nick_stays() {
     let mut chat = Chat::at(version::APPLY_18);
     chat.join(2, "Mum");
