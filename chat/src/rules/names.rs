@@ -14,6 +14,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, GroupId, UserId, version};
 
+use super::contacts;
 use crate::answer::{ApplyError, Checked, TOO_NEW, invalid, refuse};
 use crate::state::group::Group;
 
@@ -42,8 +43,11 @@ pub(super) fn merge_person(
         return Ok(());
     }
     for key in group.row_keys(&[RowKind::Listed as u8], GROUPS)? {
+        let membership: ListedValue = group.row_or_default(key)?;
+        // A first name replaces only empty nicks. New users often join before it is stored.
         if let RowKey::Listed(target) = key
-            && group.row_or_default::<ListedValue>(key)?.listed
+            && membership.listed
+            && !(before.name.is_empty() && membership.has_nick)
         {
             send(group, target, &before.name, &after.name);
         }
@@ -90,8 +94,8 @@ fn send(group: &mut Group, target: GroupId, from: &str, to: &str) {
     }
 }
 
-/// Gives a member of this group their new name, unless they have chosen a nick. Returns whether the
-/// nick has changed.
+/// Gives a member of this group their new name, unless they have chosen a nick or are blocked
+/// here. Returns whether the nick has changed.
 pub(crate) fn receive(group: &mut Group, renamed: &RenamedEffect) -> Checked<bool> {
     // The outbox repeats a delivery that is refused with this code.
     if !group.supports(version::APPLY_18) {
@@ -102,6 +106,13 @@ pub(crate) fn receive(group: &mut Group, renamed: &RenamedEffect) -> Checked<boo
     let member = group.member(user)?;
     let follows = member.own.nick.is_empty() || member.own.nick == renamed.from;
     if !follows || !member.is_member() || group.has_forgotten(user)? {
+        return Ok(false);
+    }
+    let is_blocked = match group.id().is_direct() {
+        true => contacts::get(group, user)?.blocked,
+        false => member.authority.is_blocked(),
+    };
+    if is_blocked {
         return Ok(false);
     }
     let mut row: MemberValue = group.row_or_default(RowKey::Member(user))?;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::Json;
 use axum::extract::{Extension, State};
@@ -19,11 +20,13 @@ use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
 use crate::arguments::{PAGE_MAX, Params, Place, next_page, page_limit, page_start};
-use crate::entries::Entry;
+use crate::entries::{Entry, users_of, with_subs};
 use crate::{Api, Application, Failure, Scope};
 
 /// Number of users who are read at the same time.
 const AT_ONCE: usize = 64;
+/// How long a list still waits for its users, if a shard has used up its `WAIT`.
+const WAIT_FOR_USERS: Duration = Duration::from_secs(1);
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
@@ -62,7 +65,7 @@ pub(crate) struct Conversation {
     id: String,
     /// Your own key for the group.
     key: Option<String>,
-    /// Empty for a direct chat.
+    /// Empty for a direct chat, and for a group without a name.
     name: String,
     /// The id of the group's picture.
     picture: Option<String>,
@@ -108,8 +111,12 @@ pub(crate) struct ConversationMember {
     id: String,
     /// `null` if the user has none, or if the user's home cannot be reached.
     sub: Option<String>,
-    /// The user's current name. `null` like `sub`.
+    /// The user's current name or, if the user's home cannot be reached, their nick in the group.
+    /// `null` if it is empty.
     name: Option<String>,
+    /// The id of the picture at `/v1/users/{user}/picture`, which changes with the picture. `null`
+    /// like `sub`.
+    picture: Option<String>,
 }
 
 /// What a user has not read in all conversations that match the filter.
@@ -142,6 +149,9 @@ pub(crate) struct ConversationsQuery {
     /// A JSON object, such as `{"state":"open"}`. Only conversations whose `data` has each of its
     /// fields with an equal value. `null` also matches a missing field.
     data: Option<String>,
+    /// Only conversations that have this user as a member too: the id, or `sub:` and the `sub` of
+    /// its tokens.
+    member: Option<String>,
     /// `next` of the previous answer to the same request.
     page: Option<String>,
     /// Maximum number of items in the page. Missing: 100.
@@ -161,11 +171,30 @@ pub(crate) struct UnreadTotalQuery {
     pinned: Option<bool>,
     /// A JSON object, as for the list of conversations.
     data: Option<String>,
+    /// Only conversations that have this user as a member too: the id, or `sub:` and the `sub` of
+    /// its tokens.
+    member: Option<String>,
 }
 
 impl Audience for Application {
     fn shows(&self, group: &GroupId) -> bool {
         group.is_group() || (group.is_direct() && self.has(Scope::Direct))
+    }
+}
+
+/// The conversations that a request asks about.
+struct Selection<'a> {
+    application: &'a Application,
+    /// The conversations of the user in the parameter `member`, if the request has it.
+    of_member: Option<BTreeSet<GroupId>>,
+}
+
+impl Audience for Selection<'_> {
+    fn shows(&self, group: &GroupId) -> bool {
+        match &self.of_member {
+            Some(groups) => groups.contains(group),
+            None => self.application.shows(group),
+        }
     }
 }
 
@@ -197,12 +226,14 @@ async fn list_conversations(
         pinned: query.pinned,
         data: query.data.unwrap_or_default(),
     };
-    let list = api.conversations_of(&application, &user, filter).await?;
+    let selection = api.selection(&application, query.member.as_deref()).await?;
+    let list = api.conversations_of(&selection, &user, filter).await?;
     let (cluster_port, user) = (list.cluster_port, list.user);
     let reader = (application.name.clone(), user.self_group());
     if api.logged_reads.take(reader, Instant::now()).is_ok() {
         tracing::info!(key = application.name, %user, "an application reads the conversations of a user");
     }
+    let begun = Instant::now();
     let page = list.page(&start, limit).await?;
     let groups: Vec<GroupId> = page.conversations.iter().map(|one| one.group).collect();
     let next = next_page(&page.next(groups.len()));
@@ -218,8 +249,9 @@ async fn list_conversations(
             None => missing.push(group),
         }
     }
+    let wait = WAIT.saturating_sub(begun.elapsed()).max(WAIT_FOR_USERS);
     Ok(Json(ConversationList {
-        conversations: api.describe_conversations(rows).await,
+        conversations: api.describe_conversations(rows, wait).await,
         missing: missing_groups(cluster_port, &missing).map(Into::into),
         next,
     }))
@@ -249,7 +281,8 @@ async fn sum_unread(
         pinned: query.pinned,
         data: query.data.unwrap_or_default(),
     };
-    let list = api.conversations_of(&application, &user, filter).await?;
+    let selection = api.selection(&application, query.member.as_deref()).await?;
+    let list = api.conversations_of(&selection, &user, filter).await?;
     let total = list.unread_total().await?;
     Ok(Json(UnreadTotal {
         unread: total.unread,
@@ -261,18 +294,38 @@ async fn sum_unread(
 }
 
 impl Api {
+    async fn selection<'a>(
+        &self,
+        application: &'a Application,
+        member: Option<&str>,
+    ) -> Result<Selection<'a>, Failure> {
+        application.require(Scope::As)?;
+        let mut selection = Selection {
+            application,
+            of_member: None,
+        };
+        if let Some(member) = member {
+            let in_member = |failure: Failure| failure.in_field("member");
+            let list = self.conversations_of(&selection, member, GroupFilter::default());
+            let list = list.await.map_err(in_member)?;
+            let listed = list.listed().await;
+            let listed = listed.map_err(|fault| in_member(fault.into()))?;
+            selection.of_member = Some(listed.into_keys().collect());
+        }
+        Ok(selection)
+    }
+
     async fn conversations_of<'a>(
         &'a self,
-        application: &'a Application,
+        selection: &'a Selection<'a>,
         user: &str,
         filter: GroupFilter,
     ) -> Result<Conversations<'a>, Failure> {
-        application.require(Scope::As)?;
-        let user = self.user(application, user).await?;
+        let user = self.user(selection.application, user).await?;
         Ok(Conversations {
             cluster_port: &*self.cluster_port,
             user,
-            audience: application,
+            audience: selection,
             filter,
         })
     }
@@ -280,19 +333,20 @@ impl Api {
     async fn describe_conversations(
         &self,
         rows: Vec<(GroupId, Details, UnreadCount)>,
+        wait: Duration,
     ) -> Vec<Conversation> {
         let (mut users, mut messages, mut has_message) = (BTreeSet::new(), Vec::new(), Vec::new());
         for (_, details, _) in &rows {
-            users.extend(details.others.iter().copied());
+            users.extend(details.others.keys().copied());
             let seq = details.last.as_ref().map_or(0, |last| last.seq);
             let changes = details.change.iter().map(|change| (seq, change.clone()));
             let visible = self.visible(details.entry.as_slice(), changes.collect());
             has_message.push(!visible.is_empty());
             messages.extend(visible);
         }
-        let (people, messages) =
-            join(self.people_in_time(users), self.describe_entries(&messages)).await;
-        let mut messages = messages.into_iter();
+        let subs = self.subs_within(users_of(&messages), wait);
+        let (people, subs) = join(self.people_within(users, wait), subs).await;
+        let mut messages = with_subs(&messages, &subs).into_iter();
         let describe = |((group, details, count), has_message)| {
             let last = if has_message { messages.next() } else { None };
             conversation(group, details, count, last, &people)
@@ -301,13 +355,17 @@ impl Api {
     }
 
     /// The rows of those users whose homes answer in time.
-    async fn people_in_time(&self, users: BTreeSet<UserId>) -> BTreeMap<UserId, PersonValue> {
+    async fn people_within(
+        &self,
+        users: BTreeSet<UserId>,
+        wait: Duration,
+    ) -> BTreeMap<UserId, PersonValue> {
         let mut reads = Vec::new();
         for user in users {
             reads.push(async move { Some((user, self.person(user).await.ok()?)) });
         }
         let reads = stream::iter(reads).buffer_unordered(AT_ONCE);
-        let people: Vec<_> = reads.take_until(sleep(WAIT)).collect().await;
+        let people: Vec<_> = reads.take_until(sleep(wait)).collect().await;
         people.into_iter().flatten().collect()
     }
 }
@@ -320,10 +378,15 @@ fn conversation(
     people: &BTreeMap<UserId, PersonValue>,
 ) -> Conversation {
     let named = |text: &str| (!text.is_empty()).then(|| text.to_owned());
-    let other = |user: &UserId| ConversationMember {
-        id: user.to_string(),
-        sub: people.get(user).and_then(|person| named(&person.sub)),
-        name: people.get(user).and_then(|person| named(&person.name)),
+    let picture = |id: &[u8]| ObjectId::from_slice(id).ok().map(|id| id.to_string());
+    let other = |(user, nick): (&UserId, &String)| {
+        let person = people.get(user);
+        ConversationMember {
+            id: user.to_string(),
+            sub: person.and_then(|person| named(&person.sub)),
+            name: named(person.map_or(nick.as_str(), |person| person.name.as_str())),
+            picture: person.and_then(|person| picture(&person.picture)),
+        }
     };
     if details.authority.waits_for_keys() {
         count = UnreadCount::default();
@@ -339,7 +402,7 @@ fn conversation(
         id: group.to_string(),
         key: named(&value.key),
         name: details.name.unwrap_or(value.name),
-        picture: (ObjectId::from_slice(&value.picture).ok()).map(|picture| picture.to_string()),
+        picture: picture(&value.picture),
         data: app_data::parse(&value.data),
         direct: group.is_direct(),
         encrypted: group.is_encrypted(),

@@ -37,12 +37,17 @@ impl Api {
     /// Reads the `sub` of these users. If a user's home is unreachable, that `sub` is missing, and
     /// the request does not fail.
     pub(crate) async fn subs(&self, users: BTreeSet<Bytes>) -> Subs {
+        self.subs_within(users, WAIT).await
+    }
+
+    /// Like [`Api::subs`], for a request that can only `wait` this long.
+    pub(crate) async fn subs_within(&self, users: BTreeSet<Bytes>, wait: Duration) -> Subs {
         let users = users
             .iter()
             .filter_map(|user| UserId::from_slice(user).ok());
         let reads: Vec<_> = users.map(|user| self.sub(user)).collect();
         let reads = stream::iter(reads).buffer_unordered(AT_ONCE);
-        let found: Vec<_> = reads.take_until(sleep(WAIT)).collect().await;
+        let found: Vec<_> = reads.take_until(sleep(wait)).collect().await;
         Subs(found.into_iter().flatten().collect())
     }
 
@@ -52,6 +57,10 @@ impl Api {
     }
 
     async fn sub(&self, user: UserId) -> Option<(UserId, String)> {
+        if self.cluster_port.is_known_erased(user) {
+            self.sub_cache.lock().remove(&user);
+            return None;
+        }
         let known = self.sub_cache.lock().get(&user).cloned();
         let sub = match known {
             Some((sub, read)) if read.elapsed() < SUB_CACHED => return Some((user, sub)),
