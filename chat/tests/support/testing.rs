@@ -8,7 +8,9 @@ use std::sync::Arc;
 use bytes::Bytes;
 use folkmoot_crdt::digest::RowSetDigest;
 use folkmoot_crdt::hlc::Hlc;
-use folkmoot_storage::{Batch, Direction, MemStore, Place, Read, Store, Table, keys, log, value};
+use folkmoot_storage::{
+    Batch, Direction, Indexed, MemStore, Place, Read, Store, Table, keys, log, value,
+};
 use folkmoot_wire::entry::{self, chain_from};
 use folkmoot_wire::proto::{
     Append, CollectRows, Command, CommandBatch, CreateBody, Floor, GroupKind, GroupPush,
@@ -129,6 +131,8 @@ pub struct Home {
     pub index: u64,
     pub ms: u64,
     number: u64,
+    /// If set, `run` writes through this wrapper of `store`.
+    indexed: Option<Arc<dyn Store>>,
     /// The pushes of the last payload.
     pub pushes: Vec<GroupPush>,
 }
@@ -154,6 +158,7 @@ impl Home {
             index: 0,
             ms: START_MS,
             number: 0,
+            indexed: None,
             pushes: Vec::new(),
         };
         // An empty log has the oldest rules.
@@ -161,6 +166,12 @@ impl Home {
             home.raise(apply_version);
         }
         home
+    }
+
+    /// Maintains the store's indexes from now on, as a node does. They also remove the texts and
+    /// nicks of recalled entries.
+    pub fn maintain_indexes(&mut self) {
+        self.indexed = Some(Indexed::over(self.store.clone()).expect("builds the indexes"));
     }
 
     /// Applies one payload with these commands and writes the result.
@@ -173,7 +184,8 @@ impl Home {
             .apply
             .apply(at(self.index), &bytes, &mut batch)
             .expect("applies");
-        self.store.write(batch).expect("writes");
+        let store = self.indexed.as_deref().unwrap_or(&*self.store);
+        store.write(batch).expect("writes");
         self.apply.settled();
         self.pushes = pushes;
         outcomes

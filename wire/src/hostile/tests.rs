@@ -169,6 +169,8 @@ fn every_message_of_the_schema_is_in_the_list() {
         include_str!("../../proto/folkmoot/v1/search.proto"),
         include_str!("../../proto/folkmoot/v1/stored.proto"),
         include_str!("../../proto/folkmoot/v1/contacts.proto"),
+        include_str!("../../proto/folkmoot/v1/contact_rows.proto"),
+        include_str!("../../proto/folkmoot/v1/migration.proto"),
         include_str!("../../proto/folkmoot/v1/conversations.proto"),
         include_str!("../../proto/folkmoot/v1/activity.proto"),
         include_str!("../../proto/folkmoot/v1/team.proto"),

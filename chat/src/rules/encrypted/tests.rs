@@ -228,10 +228,12 @@ fn nothing_readable_enters() {
         }),
         Op::ChangeBots(ChangeBots::default()),
         Op::AddHistory(AddHistory::default()),
-        Op::MigrateMessages(folkmoot_wire::proto::MigrateMessages::default()),
     ] {
         assert_eq!(chat.run(op.clone()), FORBIDDEN, "{op:?}");
     }
+    chat.home.raise(version::APPLY_18);
+    let migrate = Op::MigrateMessages(folkmoot_wire::proto::MigrateMessages::default());
+    assert_eq!(chat.run(migrate), FORBIDDEN);
     assert_eq!(chat.home.head(chat.id).seq, message);
 }
 
@@ -431,6 +433,7 @@ fn an_erasure_ends_the_leaves_and_spares_the_rekeys() {
 fn an_erasure_can_keep_an_encrypted_message_with_its_key() {
     let mut chat = Chat::of_three();
     chat.home.raise(version::APPLY_18);
+    chat.home.maintain_indexes();
     let message = seq(chat.say(2, 1));
     let recall = RecallAll {
         user: user(2).to_bytes(),

@@ -684,6 +684,7 @@ fn stored(home: &Home, seq: u64) -> SealedEntry {
 #[test]
 fn an_erasure_can_keep_messages_without_their_nicks_and_remove_them_later() {
     let mut home = home();
+    home.maintain_indexes();
     home.raise(version::APPLY_18);
     assert_eq!(rename(&mut home, group(1)), Got::Seq(4));
     home.say(group(1), ann());

@@ -176,6 +176,7 @@ fn a_migration_needs_its_apply_version() {
 #[test]
 fn migrated_replies_are_not_unread_in_a_followed_thread() {
     let mut home = Home::new();
+    home.maintain_indexes();
     let body = CreateBody {
         threads_apart: true,
         ..open_body()

@@ -237,7 +237,10 @@ impl ReadPort for World {
         let mut standings = Vec::new();
         for group in groups {
             let head = self.head_of(group);
-            let row = self.row(*group, RowKey::Cursor(user)).await.unwrap();
+            let Ok(row) = self.row(*group, RowKey::Cursor(user)).await else {
+                standings.push(None);
+                continue;
+            };
             let cursor = match row.and_then(|row| row.value) {
                 Some(row::Value::Cursor(cursor)) => Some(cursor),
                 _ => None,

@@ -1943,6 +1943,12 @@ export type ListedValue = Message<"folkmoot.v1.ListedValue"> & {
      * @generated from field: bytes peer = 620;
      */
     peer: Uint8Array;
+    /**
+     * the user is known to have a nick there, so their first name need not follow
+     *
+     * @generated from field: bool has_nick = 641;
+     */
+    hasNick: boolean;
 };
 /**
  * Describes the message folkmoot.v1.ListedValue.

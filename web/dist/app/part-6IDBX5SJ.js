@@ -1,1 +1,0 @@
-import{a as o}from"./part-RE7LD7F5.js";import"./part-AMHYWG6Z.js";import"./part-XTMKUYUY.js";import"./part-EMQC7ZSU.js";import"./part-G5ZSFSJQ.js";import"./part-JXAGXFDV.js";import"./part-VU6EGVH6.js";import"./part-5V5LFM5S.js";import"./part-JVZDPHTP.js";import"./part-INIDPLL5.js";import"./part-MRVD623A.js";import"./part-PWPSAPFT.js";export{o as notebookOf};

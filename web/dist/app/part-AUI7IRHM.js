@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-DTLNTLEO.js";import"./part-K5WLPFHL.js";import"./part-INDARHIR.js";import"./part-MRVD623A.js";import"./part-PWPSAPFT.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-F73GWFSZ.js";import"./part-IAAC7DIG.js";import"./part-B6NCSIIN.js";import"./part-MWUGPN5R.js";import"./part-MRVD623A.js";import"./part-PWPSAPFT.js";export{o as Report,r as ReportMessage};

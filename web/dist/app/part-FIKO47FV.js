@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-6TWJABWJ.js";import"./part-D7IAMVMD.js";import"./part-3MSYEVN2.js";import"./part-P3DJZLGS.js";import"./part-ZMSM36SM.js";import"./part-4CF5HFQ5.js";import"./part-MWUGPN5R.js";import"./part-MRVD623A.js";import"./part-PWPSAPFT.js";export{r as ApproveLink,o as PasteLink};

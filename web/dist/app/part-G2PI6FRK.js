@@ -1,1 +1,0 @@
-import{a as o}from"./part-XLNPAPLZ.js";import"./part-5TEJLWC3.js";import"./part-P3DJZLGS.js";import"./part-ZMSM36SM.js";import"./part-4CF5HFQ5.js";import"./part-MWUGPN5R.js";import"./part-MRVD623A.js";import"./part-PWPSAPFT.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-NHF532DT.js";import"./part-MWUGPN5R.js";import"./part-MRVD623A.js";import"./part-PWPSAPFT.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-DKLDKMIW.js";import"./part-PRZ5F5Q4.js";import"./part-6KV33Q2U.js";import"./part-6GN4WRK2.js";import"./part-4VTXRIKO.js";import"./part-MWUGPN5R.js";import"./part-MRVD623A.js";import"./part-PWPSAPFT.js";export{r as EncryptionPanel,o as EncryptionSummary};

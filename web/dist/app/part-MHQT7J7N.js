@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-W6AMEKZP.js";import"./part-AVP3SWCM.js";import"./part-MRVD623A.js";import"./part-PWPSAPFT.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

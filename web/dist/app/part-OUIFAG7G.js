@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-WF65LAID.js";import"./part-IAAC7DIG.js";import"./part-B6NCSIIN.js";import"./part-WPDADETU.js";import"./part-MWUGPN5R.js";import"./part-MRVD623A.js";import"./part-PWPSAPFT.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-YLBNMOXN.js";import"./part-W6AMEKZP.js";import"./part-AVP3SWCM.js";import"./part-MRVD623A.js";import"./part-PWPSAPFT.js";export{r as beginStream,o as ending,m as streamInGroup};

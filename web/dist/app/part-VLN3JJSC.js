@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-COEDFIS2.js";import"./part-MWUGPN5R.js";import"./part-MRVD623A.js";import"./part-PWPSAPFT.js";export{r as setNotifications,o as showNotification,m as useNotifications};
