@@ -3,7 +3,17 @@ import { dataFromWire } from "./app_data.ts";
 import type { Conversation, Known, LastLine, Unsent } from "./conversation_types.ts";
 import { readEntry } from "./entry.ts";
 import type { GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
-import { groupIdBytes, groupIdText, hex, hlcMillis, hlcText, isEncrypted, objectIdText, sameBytes, userIdText } from "./ids.ts";
+import {
+  groupIdBytes,
+  groupIdText,
+  hex,
+  hlcMillis,
+  hlcText,
+  isEncrypted,
+  objectIdText,
+  sameBytes,
+  userIdText,
+} from "./ids.ts";
 import { LAST_LINE_MAX } from "./limits.ts";
 import { openings } from "./opened.ts";
 import type { Own } from "./own.ts";

@@ -34,7 +34,10 @@ test("the list of conversations, and opening a group, each delete the messages o
     await (await first.client.joinGroup(group, "ann")).send("hello").done;
     await eventually(() => first.has(group), "the stored message");
   }
-  await eventually(async () => first.client.conversations.list.length === 3 && (await first.store.groups())?.includes(kept) === true, "the stored list");
+  await eventually(
+    async () => first.client.conversations.list.length === 3 && (await first.store.groups())?.includes(kept) === true,
+    "the stored list",
+  );
   await ends.pop()?.();
   await elsewhere.leaveGroup(kept);
   const headers = { authorization: `Bearer ${await node.key("groups")}` };
@@ -46,7 +49,10 @@ test("the list of conversations, and opening a group, each delete the messages o
   const second = await visit();
   for (const group of [kept, opened]) second.client.group(group).on("error", () => undefined);
   await eventually(async () => !(await second.has(opened)), "the opened group to go");
-  await eventually(async () => second.client.conversations.list.length === 0 && !(await second.has(listed)), "the listed group to go");
+  await eventually(
+    async () => second.client.conversations.list.length === 0 && !(await second.has(listed)),
+    "the listed group to go",
+  );
   assert.equal(await second.has(kept), true);
 });
 

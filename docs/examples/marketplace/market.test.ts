@@ -108,10 +108,7 @@ test("the seller's 20 newest open conversations take one request, and the SDK sh
   const { conversations, missing } = await market.inbox(chat, "sam", OPEN);
   assert.deepEqual([requests.callCount(), missing], [1, null]);
   const older = range(19).map((n) => newest - 1 - n);
-  const expected = [
-    [0, "BEA", "Would you take 90?", 1],
-    ...older.map((id) => [id, "BEA", `Is bike ${id} there?`, 0]),
-  ];
+  const expected = [[0, "BEA", "Would you take 90?", 1], ...older.map((id) => [id, "BEA", `Is bike ${id} there?`, 0])];
   const rows = conversations.map((row) => [row.data.listing, row.others[0]?.name, row.last_message?.text, row.unread]);
   assert.deepEqual(rows, expected);
 

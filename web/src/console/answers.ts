@@ -692,9 +692,11 @@ export interface components {
             hook: number;
             kinds: string[];
             made_by: string | null;
+            small_group?: number;
             state: string;
             stuck: components["schemas"]["StuckDelivery"][];
             stuck_groups: number;
+            unread_after_seconds: number | null;
             url: string;
             waiting: number;
         };
@@ -990,6 +992,8 @@ export interface components {
             direct_chats?: boolean | null;
             groups?: string[];
             kinds?: string[];
+            small_group?: number | null;
+            unread_after_seconds?: number | null;
             url: string;
         };
         NewJoinToken: {
