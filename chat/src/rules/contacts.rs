@@ -12,7 +12,7 @@ use folkmoot_wire::proto::{
     BlockEffect, ContactEffect, ContactHalf, ContactValue, MemberValue, SetContact,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, safeguard};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, safeguard, version};
 
 use crate::answer::{Answer, ApplyError, done, refuse};
 use crate::state::group::Group;
@@ -114,7 +114,8 @@ pub(super) fn repeat_block(
         return Ok(());
     };
     let contact = get(group, peer)?;
-    if conversation.is_direct() {
+    // Before version 18, every peer is taken for that of a direct group.
+    if conversation.is_direct() || !group.supports(version::APPLY_18) {
         if contact.blocked {
             send_block(group, me, peer, &contact)?;
         }

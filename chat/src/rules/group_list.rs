@@ -102,15 +102,19 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
         Some(held) if held.listed => held.joined().unwrap_or(0),
         _ => change.source_seq,
     };
+    // A shard can get effects from one that is already at version 18. Until it is too, it must
+    // ignore their new fields, as older voters do.
+    let is_upgraded = group.supports(version::APPLY_18);
+    let has_nick = effect.joined_ms > 0 && effect.nick_hash != names::nick_hash("");
     let listed = ListedValue {
         joined_seq,
-        has_nick: effect.joined_ms > 0 && effect.nick_hash != names::nick_hash(""),
+        has_nick: has_nick && is_upgraded,
         source_seq: change.source_seq,
         source_quiet: change.source_quiet,
         listed: change.listed,
         name: change.name.clone(),
         // The id of a direct group follows from its users, so it needs no index.
-        peer: match source.is_direct() {
+        peer: match source.is_direct() || !is_upgraded {
             true => Bytes::new(),
             false => change.peer.clone(),
         },

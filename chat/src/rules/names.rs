@@ -47,7 +47,7 @@ pub(super) fn merge_person(
         // A first name replaces only empty nicks. New users often join before it is stored.
         if let RowKey::Listed(target) = key
             && membership.listed
-            && !(before.name.is_empty() && membership.has_nick)
+            && !(after.former_names.is_empty() && membership.has_nick)
         {
             send(group, target, &before.name, &after.name);
         }
@@ -62,8 +62,8 @@ pub(super) fn nick_hash(nick: &str) -> u32 {
     u32::from_le_bytes([a, b, c, d])
 }
 
-/// Sends the current name to the group `joined`, if the user has joined it under a former name.
-/// This self group did not list that group yet when the name changed.
+/// Sends the current name to the group `joined`, if the user has joined it under a former name or
+/// none. This self group did not list that group yet when the name changed.
 pub(super) fn correct_late_join(
     group: &mut Group,
     joined: GroupId,
@@ -73,8 +73,17 @@ pub(super) fn correct_late_join(
         return Ok(());
     }
     let person: PersonValue = group.row_or_default(RowKey::Person)?;
-    if person.erased_ms > 0 || join.joined_ms > person.renamed_ms + LATE_JOIN_MS {
+    // A first name replaces none, so it does not set `renamed_ms`.
+    let lacks_nick = join.nick_hash == nick_hash("") && !person.name.is_empty();
+    let changed_ms = match lacks_nick {
+        true => Hlc::from_u64(person.hlc).millis(),
+        false => person.renamed_ms,
+    };
+    if person.erased_ms > 0 || join.joined_ms > changed_ms + LATE_JOIN_MS {
         return Ok(());
+    }
+    if lacks_nick {
+        send(group, joined, "", &person.name);
     }
     let is_nick = |name: &&String| **name != person.name && nick_hash(name) == join.nick_hash;
     if let Some(former) = person.former_names.iter().find(is_nick) {

@@ -56,6 +56,22 @@ pub(crate) fn update(group: &mut Group) -> Result<(), ApplyError> {
     Ok(())
 }
 
+/// Like [`update`], but also lists a known conversation of two again, because its members' self
+/// groups have ignored the peer if they got it before apply version 18.
+pub(crate) fn list_again(group: &mut Group) -> Result<(), ApplyError> {
+    let known = group.value()?;
+    let Some(value) = known.filter(|value| !value.pair.is_empty() && !value.dissolved) else {
+        return update(group);
+    };
+    let age = group.next_age(&value)?;
+    let members = find_pair(group, &value)?;
+    group.put_value(age, value)?;
+    for user in members {
+        group_list::add(group, user, age, None)?;
+    }
+    Ok(())
+}
+
 /// Stores a block before the two users join, so that it holds from the first message on. Its effect
 /// would arrive a moment later.
 pub(crate) fn copy_block(group: &mut Group, block: BlockEffect) -> Answer {

@@ -57,7 +57,7 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
     }
     if collect.find_pair {
         require_upgrade(group)?;
-        pairs::update(group)?;
+        pairs::list_again(group)?;
         return done();
     }
     holds::require_known_holds(group, collect.meta_version)?;

@@ -17,7 +17,7 @@ use folkmoot_replication::meta::{group_lists, supports};
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{CollectRows, Kind, SetSetting, meta_command, row};
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, version};
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, version};
 use tokio::time::sleep_until;
 
 use crate::cluster_port::NodePort;
@@ -50,6 +50,7 @@ pub(crate) async fn run(shared: Arc<Shared>, port: Arc<NodePort>) {
 /// Processes all groups, then marks the lists as complete. After an error, `wanted` says where to
 /// continue.
 async fn complete(port: &dyn ClusterPort, wanted: &mut GroupsWanted) -> Result<(), Fault> {
+    let mut upgraded = BTreeSet::new();
     loop {
         let page = port.scan_groups(wanted).await?;
         let groups = page.groups.iter();
@@ -66,13 +67,8 @@ async fn complete(port: &dyn ClusterPort, wanted: &mut GroupsWanted) -> Result<(
         for found in &page.groups {
             if let (Ok(group), Some(value)) = (GroupId::from_slice(&found.group), &found.value)
                 && value.may_be_pair()
-                && value.pair.is_empty()
             {
-                let find = CollectRows {
-                    find_pair: true,
-                    ..CollectRows::default()
-                };
-                port.propose(group, Op::Collect(find)).await?;
+                list_pair(port, group, &mut upgraded).await?;
             }
         }
         if page.next.is_empty() {
@@ -85,6 +81,28 @@ async fn complete(port: &dyn ClusterPort, wanted: &mut GroupsWanted) -> Result<(
         .await?;
     tracing::info!("the users' lists of groups are complete");
     Ok(())
+}
+
+/// Makes a conversation of two tell each member's self group who the other member is. `upgraded`
+/// has the shards that are known to have apply version 18, which a self group needs to store that.
+async fn list_pair(
+    port: &dyn ClusterPort,
+    group: GroupId,
+    upgraded: &mut BTreeSet<ShardId>,
+) -> Result<(), Fault> {
+    let find = Op::Collect(CollectRows {
+        find_pair: true,
+        ..CollectRows::default()
+    });
+    for user in users_of_rows(port, group, RowKind::Member).await? {
+        // In a self group, the command changes nothing, but fails before that version.
+        if let Some(home) = port.home_of(&user.self_group())
+            && upgraded.insert(home.id)
+        {
+            port.propose(user.self_group(), find.clone()).await?;
+        }
+    }
+    port.propose(group, find).await.map(drop)
 }
 
 /// Makes an old group add itself to the list of each user who has left data in it.

@@ -119,6 +119,24 @@ fn a_first_name_goes_only_to_groups_without_a_nick() {
 }
 
 #[test]
+fn a_join_without_a_nick_that_races_with_the_first_name_gets_it() {
+    let mut chat = Chat::at(version::APPLY_18);
+    chat.join(2, "");
+    chat.deliver();
+    assert_eq!(chat.nick(2), "Erika");
+}
+
+#[test]
+fn a_name_follows_an_empty_one() {
+    let mut chat = Chat::at(version::APPLY_18);
+    for name in ["", "bikefan"] {
+        chat.rename(name);
+        chat.deliver();
+        assert_eq!(chat.nick(1), name);
+    }
+}
+
+#[test]
 fn a_chosen_nick_stays() {
     let mut chat = Chat::at(version::APPLY_18);
     chat.join(2, "Mum");

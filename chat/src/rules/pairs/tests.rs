@@ -281,6 +281,28 @@ fn an_upgrade_applies_the_blocks_of_an_earlier_release() {
     check_laws(&*home.store);
 }
 
+#[test]
+fn a_self_group_ignores_its_peer_until_its_own_shard_is_upgraded() {
+    let (mut new, mut old) = (Home::new(), Home::at(version::APPLY_17));
+    let id = create(&mut new, 1, &[1]);
+    add(&mut new, id, 2);
+    let forward = |new: &Home, old: &mut Home| {
+        let waiting = pending(&*new.store, SHARD, 0, 100).expect("reads");
+        old.run(waiting.into_iter().map(|one| one.command).collect());
+        let own = user(2).self_group();
+        assert!(old.row(own, RowKey::Listed(id)).is_some());
+        old.row(own, RowKey::Pair(user(1), id)).is_some()
+    };
+    assert!(!forward(&new, &mut old));
+    old.raise(version::APPLY_18);
+    let find = Op::Collect(CollectRows {
+        find_pair: true,
+        ..CollectRows::default()
+    });
+    assert_eq!(got(&new.quiet(Some(id), find)), Got::Done);
+    assert!(forward(&new, &mut old));
+}
+
 /// Delivers each effect twice and out of order, and each time from another shard, as after moves.
 fn deliver_in_disorder(home: &mut Home, order: u64) {
     loop {
