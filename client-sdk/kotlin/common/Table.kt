@@ -23,6 +23,14 @@ abstract class FolkmootCalls internal constructor(internal val calls: Calls) {
         return calls.stream("Folkmoot.deliveries", Datum.Text(start)).map { readDelivery(it.asItems(), calls) }
     }
 
+    /**
+     * Makes `conversations` load only this many of the newest conversations, and the pinned ones; others enter
+     * the list when they have news. Call it first, and with a higher number to load more. 0 removes the limit.
+     */
+    suspend fun limitConversations(limit: Int): Unit {
+        calls.call("Folkmoot.limit_conversations", Datum.Whole(limit.toULong()))
+    }
+
     /** The newest messages with this text: from this device and, with a connection, from the server. */
     suspend fun search(text: String, limit: Int = 50): List<Message> {
         val result = calls.call("Folkmoot.search", Datum.Text(text), Datum.Whole(limit.toULong()))
@@ -52,6 +60,49 @@ abstract class FolkmootCalls internal constructor(internal val calls: Calls) {
     suspend fun unread(): Unread {
         val result = calls.call("Folkmoot.unread")
         return readUnread(result.asItems(), calls)
+    }
+
+    /**
+     * A page of up to 100 conversations for which every argument that you pass holds. A group's data must have
+     * each field of `data` with an equal value. The page is not kept up to date.
+     */
+    suspend fun queryConversations(
+        unread: Boolean? = null,
+        muted: Boolean? = null,
+        hidden: Boolean? = null,
+        pinned: Boolean? = null,
+        data: String? = null,
+        limit: Int = 100,
+        page: ByteArray? = null
+    ): ConversationPage {
+        val result = calls.call(
+            "Folkmoot.query_conversations",
+            unread?.let { Datum.Flag(it) } ?: Datum.Absent,
+            muted?.let { Datum.Flag(it) } ?: Datum.Absent,
+            hidden?.let { Datum.Flag(it) } ?: Datum.Absent,
+            pinned?.let { Datum.Flag(it) } ?: Datum.Absent,
+            data?.let { Datum.Text(it) } ?: Datum.Absent,
+            Datum.Whole(limit.toULong()),
+            page?.let { Datum.Binary(it) } ?: Datum.Absent
+        )
+        return readConversationPage(result.asItems(), calls)
+    }
+
+    /** Sums up the unread messages in one request. It filters like `queryConversations`. */
+    suspend fun unreadTotal(
+        muted: Boolean? = null,
+        hidden: Boolean? = null,
+        pinned: Boolean? = null,
+        data: String? = null
+    ): UnreadTotal {
+        val result = calls.call(
+            "Folkmoot.unread_total",
+            muted?.let { Datum.Flag(it) } ?: Datum.Absent,
+            hidden?.let { Datum.Flag(it) } ?: Datum.Absent,
+            pinned?.let { Datum.Flag(it) } ?: Datum.Absent,
+            data?.let { Datum.Text(it) } ?: Datum.Absent
+        )
+        return readUnreadTotal(result.asItems(), calls)
     }
 
     /** The messages that mention or answer this user in these groups, and the followed threads. */
@@ -1883,6 +1934,11 @@ data class Conversation @JvmOverloads constructor(
     val isEncrypted: Boolean = false,
     /** Whether this user waits for a member to let them in. */
     val isWaiting: Boolean = false,
+    val isHidden: Boolean = false,
+    /** The key that your server has given to the group. */
+    val key: String? = null,
+    /** In a group of at most 10 members: all members but this user. Empty in a larger group. */
+    val others: List<OtherMember> = emptyList(),
 )
 
 private fun readConversation(fields: List<Datum>, calls: Calls) = Conversation(
@@ -1905,7 +1961,25 @@ private fun readConversation(fields: List<Datum>, calls: Calls) = Conversation(
     fields[16].asLong().toInt(),
     fields[17].asLong().toInt(),
     (fields[18] as Datum.Flag).value,
-    (fields[19] as Datum.Flag).value
+    (fields[19] as Datum.Flag).value,
+    (fields[20] as Datum.Flag).value,
+    fields[21].unlessAbsent()?.let { it.asText() },
+    fields[22].asItems().map { readOtherMember(it.asItems(), calls) }
+)
+
+data class ConversationPage(
+    /** The one with the newest message comes first, pinned or not. */
+    val conversations: List<Conversation>,
+    /** Pass it as `page`, with the same filter. Null after the last page. */
+    val next: ByteArray?,
+    /** Null if nothing is missing. */
+    val missing: MissingConversations?,
+)
+
+private fun readConversationPage(fields: List<Datum>, calls: Calls) = ConversationPage(
+    fields[0].asItems().map { readConversation(it.asItems(), calls) },
+    fields[1].unlessAbsent()?.let { (it as Datum.Binary).value },
+    fields[2].unlessAbsent()?.let { readMissingConversations(it.asItems(), calls) }
 )
 
 /** Internal: the ids of all conversations in their order, and those that this reader lacks. */
@@ -2038,6 +2112,8 @@ data class GroupSettings @JvmOverloads constructor(
     val isWatchable: Boolean = false,
     /** Whether members can `sendValue` also if there are more than 200 of them. */
     val membersSendValues: Boolean = false,
+    /** The key that your server has given to the group. */
+    val key: String? = null,
 ) {
     @Transient internal var origin: Origin? = null
 }
@@ -2067,8 +2143,9 @@ private fun readGroupSettings(fields: List<Datum>, calls: Calls) = GroupSettings
     (fields[21] as Datum.Flag).value,
     fields[22].asText(),
     (fields[23] as Datum.Flag).value,
-    (fields[24] as Datum.Flag).value
-).apply { origin = fields.getOrNull(25)?.let { Origin(calls, it) } }
+    (fields[24] as Datum.Flag).value,
+    fields[25].unlessAbsent()?.let { it.asText() }
+).apply { origin = fields.getOrNull(26)?.let { Origin(calls, it) } }
 
 data class Inbox(
     val groups: List<GroupInbox>,
@@ -2378,6 +2455,17 @@ private fun readMessagePage(fields: List<Datum>, calls: Calls) = MessagePage(
     fields[1].unlessAbsent()?.let { it.asLong() }
 )
 
+/** The conversations that the node could not examine, because their home regions are unreachable. */
+data class MissingConversations(
+    val count: Int,
+    val regions: List<String>,
+)
+
+private fun readMissingConversations(fields: List<Datum>, calls: Calls) = MissingConversations(
+    fields[0].asLong().toInt(),
+    fields[1].asItems().map { it.asText() }
+)
+
 /** A decision about a message (`group` and `seq`), a `group` or a `user`. */
 data class ModeratorNotice(
     /** The words of the moderator. May be empty. */
@@ -2534,6 +2622,17 @@ private fun readOpenGroup(fields: List<Datum>, calls: Calls) = OpenGroup(
     fields[2].asText(),
     fields[3].unlessAbsent()?.let { it.asText() },
     fields[4].asLong().toInt()
+)
+
+/** Another member of a small group. */
+data class OtherMember(
+    val user: String,
+    val name: String,
+)
+
+private fun readOtherMember(fields: List<Datum>, calls: Calls) = OtherMember(
+    fields[0].asText(),
+    fields[1].asText()
 )
 
 data class OwnBan(
@@ -3002,6 +3101,24 @@ private fun readUnreadCount(fields: List<Datum>, calls: Calls) = UnreadCount(
     fields[1].asLong(),
     fields[2].asLong(),
     fields[3].asLong()
+)
+
+data class UnreadTotal(
+    val unread: Long,
+    val mentions: Long,
+    val mentionsOfAll: Long,
+    /** The number of conversations with unread messages. */
+    val conversations: Int,
+    /** Null if the sums are complete. */
+    val missing: MissingConversations?,
+)
+
+private fun readUnreadTotal(fields: List<Datum>, calls: Calls) = UnreadTotal(
+    fields[0].asLong(),
+    fields[1].asLong(),
+    fields[2].asLong(),
+    fields[3].asLong().toInt(),
+    fields[4].unlessAbsent()?.let { readMissingConversations(it.asItems(), calls) }
 )
 
 /** A message that waits on this device. */

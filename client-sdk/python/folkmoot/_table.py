@@ -30,6 +30,7 @@ __all__ = [
     "Colleague",
     "Contact",
     "Conversation",
+    "ConversationPage",
     "FollowedThread",
     "Gap",
     "GroupInbox",
@@ -46,12 +47,14 @@ __all__ = [
     "Member",
     "Message",
     "MessagePage",
+    "MissingConversations",
     "ModeratorNotice",
     "Note",
     "NoteSummary",
     "NoteVersion",
     "Notice",
     "OpenGroup",
+    "OtherMember",
     "OwnBan",
     "Person",
     "Poll",
@@ -78,6 +81,7 @@ __all__ = [
     "StreamWriter",
     "Unread",
     "UnreadCount",
+    "UnreadTotal",
     "Unsent",
     "UploadProgress",
     "Webhook"
@@ -436,6 +440,11 @@ class Conversation:
     is_encrypted: bool = False
     is_waiting: bool = False
     """Whether this user waits for a member to let them in."""
+    is_hidden: bool = False
+    key: str | None = None
+    """The key that your server has given to the group."""
+    others: tuple[OtherMember, ...] = ()
+    """In a group of at most 10 members: all members but this user. Empty in a larger group."""
 
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> Conversation:
@@ -459,7 +468,28 @@ class Conversation:
             fields[16].value,
             fields[17].value,
             fields[18].value,
-            fields[19].value
+            fields[19].value,
+            fields[20].value,
+            None if isinstance(fields[21], Datum.ABSENT) else fields[21].value,
+            tuple(OtherMember._read(item.value, calls) for item in fields[22].value)
+        )
+
+
+@dataclass(frozen=True)
+class ConversationPage:
+    conversations: tuple[Conversation, ...]
+    """The one with the newest message comes first, pinned or not."""
+    next: bytes | None
+    """Pass it as `page`, with the same filter. None after the last page."""
+    missing: MissingConversations | None
+    """None if nothing is missing."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> ConversationPage:
+        return ConversationPage(
+            tuple(Conversation._read(item.value, calls) for item in fields[0].value),
+            None if isinstance(fields[1], Datum.ABSENT) else fields[1].value,
+            None if isinstance(fields[2], Datum.ABSENT) else MissingConversations._read(fields[2].value, calls)
         )
 
 
@@ -608,6 +638,8 @@ class GroupSettings(_data.Kept):
     """Whether others can read the group without joining it, while it is open."""
     members_send_values: bool = False
     """Whether members can `send_value` also if there are more than 200 of them."""
+    key: str | None = None
+    """The key that your server has given to the group."""
 
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> GroupSettings:
@@ -636,8 +668,9 @@ class GroupSettings(_data.Kept):
             fields[21].value,
             fields[22].value,
             fields[23].value,
-            fields[24].value
-        )._keep(fields[25:], calls)
+            fields[24].value,
+            None if isinstance(fields[25], Datum.ABSENT) else fields[25].value
+        )._keep(fields[26:], calls)
 
 
 @dataclass(frozen=True)
@@ -942,6 +975,17 @@ class MessagePage:
 
 
 @dataclass(frozen=True)
+class MissingConversations:
+    """The conversations that the node could not examine, because their home regions are unreachable."""
+    count: int
+    regions: tuple[str, ...]
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> MissingConversations:
+        return MissingConversations(fields[0].value, tuple(item.value for item in fields[1].value))
+
+
+@dataclass(frozen=True)
 class ModeratorNotice(_data.Kept):
     """A decision about a message (`group` and `seq`), a `group` or a `user`."""
     text: str
@@ -1093,6 +1137,17 @@ class OpenGroup:
             None if isinstance(fields[3], Datum.ABSENT) else fields[3].value,
             fields[4].value
         )
+
+
+@dataclass(frozen=True)
+class OtherMember:
+    """Another member of a small group."""
+    user: str
+    name: str
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> OtherMember:
+        return OtherMember(fields[0].value, fields[1].value)
 
 
 @dataclass(frozen=True)
@@ -1590,6 +1645,27 @@ class UnreadCount:
 
 
 @dataclass(frozen=True)
+class UnreadTotal:
+    unread: int
+    mentions: int
+    mentions_of_all: int
+    conversations: int
+    """The number of conversations with unread messages."""
+    missing: MissingConversations | None
+    """None if the sums are complete."""
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> UnreadTotal:
+        return UnreadTotal(
+            fields[0].value,
+            fields[1].value,
+            fields[2].value,
+            fields[3].value,
+            None if isinstance(fields[4], Datum.ABSENT) else MissingConversations._read(fields[4].value, calls)
+        )
+
+
+@dataclass(frozen=True)
 class Unsent:
     """A message that waits on this device."""
     id: int
@@ -1648,6 +1724,12 @@ class FolkmootCalls:
             Datum.TEXT(value=start)
         ], lambda result: Delivery._read(result.value, calls))
 
+    async def limit_conversations(self, limit: int) -> None:
+        """Makes `conversations` load only this many of the newest conversations, and the pinned ones; others enter
+        the list when they have news. Call it first, and with a higher number to load more. 0 removes the limit."""
+        calls = self._calls
+        await calls.call("Folkmoot.limit_conversations", [Datum.WHOLE(value=limit)])
+
     async def search(self, text: str, limit: int = 50) -> list[Message]:
         """The newest messages with this text: from this device and, with a connection, from the server."""
         calls = self._calls
@@ -1678,6 +1760,47 @@ class FolkmootCalls:
         calls = self._calls
         result = await calls.call("Folkmoot.unread", [])
         return Unread._read(result.value, calls)
+
+    async def query_conversations(
+        self,
+        unread: bool | None = None,
+        muted: bool | None = None,
+        hidden: bool | None = None,
+        pinned: bool | None = None,
+        data: dict[str, Any] | None = None,
+        limit: int = 100,
+        page: bytes | None = None
+    ) -> ConversationPage:
+        """A page of up to 100 conversations for which every argument that you pass holds. A group's data must have
+        each field of `data` with an equal value. The page is not kept up to date."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.query_conversations", [
+            Datum.ABSENT() if unread is None else Datum.FLAG(value=unread),
+            Datum.ABSENT() if muted is None else Datum.FLAG(value=muted),
+            Datum.ABSENT() if hidden is None else Datum.FLAG(value=hidden),
+            Datum.ABSENT() if pinned is None else Datum.FLAG(value=pinned),
+            Datum.ABSENT() if data is None else _data.of_json(data),
+            Datum.WHOLE(value=limit),
+            Datum.ABSENT() if page is None else Datum.BINARY(value=page)
+        ])
+        return ConversationPage._read(result.value, calls)
+
+    async def unread_total(
+        self,
+        muted: bool | None = None,
+        hidden: bool | None = None,
+        pinned: bool | None = None,
+        data: dict[str, Any] | None = None
+    ) -> UnreadTotal:
+        """Sums up the unread messages in one request. It filters like `query_conversations`."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.unread_total", [
+            Datum.ABSENT() if muted is None else Datum.FLAG(value=muted),
+            Datum.ABSENT() if hidden is None else Datum.FLAG(value=hidden),
+            Datum.ABSENT() if pinned is None else Datum.FLAG(value=pinned),
+            Datum.ABSENT() if data is None else _data.of_json(data)
+        ])
+        return UnreadTotal._read(result.value, calls)
 
     async def inbox(self, groups: Iterable[str]) -> Inbox:
         """The messages that mention or answer this user in these groups, and the followed threads."""

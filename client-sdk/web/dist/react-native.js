@@ -7702,7 +7702,8 @@ function conversationOf(known, own, cursor, unsent) {
     unsent,
     headSeq: shown2.headSeq,
     isEmpty: shown2.headSeq !== void 0 && count === 0 && last === void 0,
-    changedAt: hlcMillis(BigInt(`0x${time}`)) || void 0
+    // `time` is later if a newer message has expired.
+    changedAt: (last && known.expires !== 1 ? last.time : hlcMillis(BigInt(`0x${time}`))) || void 0
   };
 }
 function inOrder2(a, b) {
@@ -8033,7 +8034,7 @@ function lineOf(known, log, news, kept, now) {
     const line = changed2({ seq, sender, nick, time: found.time, text, recalled: erased2 }, log.entries);
     return {
       last: line,
-      time: hlcText(found.header.saidMs << 16n || hlc2),
+      time: hlcText(found.header.saidMs << 16n || hlc2 & ~0xffffn),
       expires: endOf(found) < Infinity ? endOf(found) : 0
     };
   }

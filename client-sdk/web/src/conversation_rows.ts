@@ -120,7 +120,8 @@ export function conversationOf(known: Known, own: Own, cursor: Cursor | undefine
     unsent,
     headSeq: shown.headSeq,
     isEmpty: shown.headSeq !== undefined && count === 0 && last === undefined,
-    changedAt: hlcMillis(BigInt(`0x${time}`)) || undefined,
+    // `time` is later if a newer message has expired.
+    changedAt: (last && known.expires !== 1 ? last.time : hlcMillis(BigInt(`0x${time}`))) || undefined,
   };
 }
 

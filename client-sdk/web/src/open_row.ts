@@ -135,7 +135,7 @@ function lineOf(known: Known, log: OpenLog, news: readonly Entry[], kept: Kept, 
     const line = changed({ seq, sender, nick, time: found.time, text, recalled: erased }, log.entries);
     return {
       last: line,
-      time: hlcText(found.header.saidMs << 16n || hlc),
+      time: hlcText(found.header.saidMs << 16n || hlc & ~0xffffn),
       expires: endOf(found) < Infinity ? endOf(found) : 0,
     };
   }

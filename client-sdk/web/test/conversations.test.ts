@@ -223,7 +223,7 @@ test("an imported message counts with its original time, and a conversation with
   assert.deepEqual(
     conversations.list.map(({ changedAt, last }) => [changedAt, last?.time]),
     [
-      [4, 1],
+      [1, 1],
       [3, 3],
       [2, 2],
       [1, undefined],

@@ -18,6 +18,14 @@ extension Folkmoot {
         ]) { result, calls in try Folkmoot.Delivery(result.asItems(), calls) }
     }
 
+    /// Makes `conversations` load only this many of the newest conversations, and the pinned ones; others enter
+    /// the list when they have news. Call it first, and with a higher number to load more. 0 removes the limit.
+    public func limitConversations(_ limit: Int) async throws {
+        _ = try await calls.call("Folkmoot.limit_conversations", [
+            Datum.whole(value: UInt64(truncatingIfNeeded: limit))
+        ])
+    }
+
     /// The newest messages with this text: from this device and, with a connection, from the server.
     @discardableResult
     public func search(_ text: String, limit: Int = 50) async throws -> [Folkmoot.Message] {
@@ -52,6 +60,47 @@ extension Folkmoot {
     public func unread() async throws -> Folkmoot.Unread {
         let result = try await calls.call("Folkmoot.unread", [])
         return try Folkmoot.Unread(result.asItems(), calls)
+    }
+
+    /// A page of up to 100 conversations for which every argument that you pass holds. A group's data must have
+    /// each field of `data` with an equal value. The page is not kept up to date.
+    @discardableResult
+    public func queryConversations(
+        unread: Bool? = nil,
+        muted: Bool? = nil,
+        hidden: Bool? = nil,
+        pinned: Bool? = nil,
+        data: String? = nil,
+        limit: Int = 100,
+        page: Data? = nil
+    ) async throws -> Folkmoot.ConversationPage {
+        let result = try await calls.call("Folkmoot.query_conversations", [
+            Datum(optional: unread) { Datum.flag(value: $0) },
+            Datum(optional: muted) { Datum.flag(value: $0) },
+            Datum(optional: hidden) { Datum.flag(value: $0) },
+            Datum(optional: pinned) { Datum.flag(value: $0) },
+            Datum(optional: data) { Datum.text(value: $0) },
+            Datum.whole(value: UInt64(truncatingIfNeeded: limit)),
+            Datum(optional: page) { Datum.binary(value: $0) }
+        ])
+        return try Folkmoot.ConversationPage(result.asItems(), calls)
+    }
+
+    /// Sums up the unread messages in one request. It filters like `queryConversations`.
+    @discardableResult
+    public func unreadTotal(
+        muted: Bool? = nil,
+        hidden: Bool? = nil,
+        pinned: Bool? = nil,
+        data: String? = nil
+    ) async throws -> Folkmoot.UnreadTotal {
+        let result = try await calls.call("Folkmoot.unread_total", [
+            Datum(optional: muted) { Datum.flag(value: $0) },
+            Datum(optional: hidden) { Datum.flag(value: $0) },
+            Datum(optional: pinned) { Datum.flag(value: $0) },
+            Datum(optional: data) { Datum.text(value: $0) }
+        ])
+        return try Folkmoot.UnreadTotal(result.asItems(), calls)
     }
 
     /// The messages that mention or answer this user in these groups, and the followed threads.
@@ -894,9 +943,14 @@ extension Folkmoot {
         public let isEncrypted: Bool
         /// Whether this user waits for a member to let them in.
         public let isWaiting: Bool
+        public let isHidden: Bool
+        /// The key that your server has given to the group.
+        public let key: String?
+        /// In a group of at most 10 members: all members but this user. Empty in a larger group.
+        public let others: [Folkmoot.OtherMember]
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 20 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 23 else { throw FolkmootError.wrongAnswer }
             group = try fields[0].asText()
             name = try fields[1].asText()
             peer = try fields[2].asOptional { try $0.asText() }
@@ -917,6 +971,25 @@ extension Folkmoot {
             applicants = try Int(clamping: fields[17].asWhole())
             isEncrypted = try fields[18].asFlag()
             isWaiting = try fields[19].asFlag()
+            isHidden = try fields[20].asFlag()
+            key = try fields[21].asOptional { try $0.asText() }
+            others = try fields[22].asItems().map { try Folkmoot.OtherMember($0.asItems(), calls) }
+        }
+    }
+
+    public struct ConversationPage: Equatable, Sendable {
+        /// The one with the newest message comes first, pinned or not.
+        public let conversations: [Folkmoot.Conversation]
+        /// Pass it as `page`, with the same filter. Nil after the last page.
+        public let next: Data?
+        /// Nil if nothing is missing.
+        public let missing: Folkmoot.MissingConversations?
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 3 else { throw FolkmootError.wrongAnswer }
+            conversations = try fields[0].asItems().map { try Folkmoot.Conversation($0.asItems(), calls) }
+            next = try fields[1].asOptional { try $0.asData() }
+            missing = try fields[2].asOptional { try Folkmoot.MissingConversations($0.asItems(), calls) }
         }
     }
 
@@ -1058,10 +1131,12 @@ extension Folkmoot {
         public let isWatchable: Bool
         /// Whether members can `sendValue` also if there are more than 200 of them.
         public let membersSendValues: Bool
+        /// The key that your server has given to the group.
+        public let key: String?
         let origin: Origin?
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 25 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 26 else { throw FolkmootError.wrongAnswer }
             name = try fields[0].asText()
             topic = try fields[1].asText()
             announcement = try fields[2].asText()
@@ -1087,7 +1162,8 @@ extension Folkmoot {
             callers = try fields[22].asText()
             isWatchable = try fields[23].asFlag()
             membersSendValues = try fields[24].asFlag()
-            origin = fields.dropFirst(25).first.map { Origin(calls: calls, datum: $0) }
+            key = try fields[25].asOptional { try $0.asText() }
+            origin = fields.dropFirst(26).first.map { Origin(calls: calls, datum: $0) }
         }
     }
 
@@ -1400,6 +1476,18 @@ extension Folkmoot {
         }
     }
 
+    /// The conversations that the node could not examine, because their home regions are unreachable.
+    public struct MissingConversations: Equatable, Sendable {
+        public let count: Int
+        public let regions: [String]
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 2 else { throw FolkmootError.wrongAnswer }
+            count = try Int(clamping: fields[0].asWhole())
+            regions = try fields[1].asItems().map { try $0.asText() }
+        }
+    }
+
     /// A decision about a message (`group` and `seq`), a `group` or a `user`.
     public struct ModeratorNotice: Equatable, Sendable {
         /// The words of the moderator. May be empty.
@@ -1557,6 +1645,18 @@ extension Folkmoot {
             topic = try fields[2].asText()
             picture = try fields[3].asOptional { try $0.asText() }
             members = try Int(clamping: fields[4].asWhole())
+        }
+    }
+
+    /// Another member of a small group.
+    public struct OtherMember: Equatable, Sendable {
+        public let user: String
+        public let name: String
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 2 else { throw FolkmootError.wrongAnswer }
+            user = try fields[0].asText()
+            name = try fields[1].asText()
         }
     }
 
@@ -2052,6 +2152,25 @@ extension Folkmoot {
             unread = try Int(clamping: fields[1].asWhole())
             mentions = try Int(clamping: fields[2].asWhole())
             mentionsOfAll = try Int(clamping: fields[3].asWhole())
+        }
+    }
+
+    public struct UnreadTotal: Equatable, Sendable {
+        public let unread: Int
+        public let mentions: Int
+        public let mentionsOfAll: Int
+        /// The number of conversations with unread messages.
+        public let conversations: Int
+        /// Nil if the sums are complete.
+        public let missing: Folkmoot.MissingConversations?
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 5 else { throw FolkmootError.wrongAnswer }
+            unread = try Int(clamping: fields[0].asWhole())
+            mentions = try Int(clamping: fields[1].asWhole())
+            mentionsOfAll = try Int(clamping: fields[2].asWhole())
+            conversations = try Int(clamping: fields[3].asWhole())
+            missing = try fields[4].asOptional { try Folkmoot.MissingConversations($0.asItems(), calls) }
         }
     }
 

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-6LU34O34.js";import"./part-NLG7NKDG.js";import"./part-RAYN45Q6.js";import"./part-FPRSZ6YA.js";import"./part-4DNFWMXR.js";import"./part-2HOUFA2A.js";import"./part-Z4ZM4JZT.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-NBQQOD5C.js";import"./part-NLG7NKDG.js";import"./part-RAYN45Q6.js";import"./part-4DNFWMXR.js";import"./part-2HOUFA2A.js";import"./part-Z4ZM4JZT.js";export{o as Report,r as ReportMessage};

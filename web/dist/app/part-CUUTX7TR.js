@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-MFDPSAI2.js";import"./part-SOJ6745L.js";import"./part-W5OGVAOM.js";import"./part-2HOUFA2A.js";import"./part-Z4ZM4JZT.js";export{o as NAMED_MOST,r as membersFor,m as search};

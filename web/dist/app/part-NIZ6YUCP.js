@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-D5T3CFFU.js";import"./part-F5RTZNHC.js";import"./part-2HOUFA2A.js";import"./part-Z4ZM4JZT.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

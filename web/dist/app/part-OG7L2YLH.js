@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-DOBULO2K.js";import"./part-D5T3CFFU.js";import"./part-F5RTZNHC.js";import"./part-2HOUFA2A.js";import"./part-Z4ZM4JZT.js";export{r as beginStream,o as ending,m as streamInGroup};

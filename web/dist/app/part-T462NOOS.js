@@ -1,1 +1,0 @@
-import{a as o}from"./part-IAWLOABF.js";import"./part-B33QRBXJ.js";import"./part-OZ7ZHMKN.js";import"./part-OOIBKK4P.js";import"./part-HDF2MQRJ.js";import"./part-4DNFWMXR.js";import"./part-2HOUFA2A.js";import"./part-Z4ZM4JZT.js";export{o as Devices};

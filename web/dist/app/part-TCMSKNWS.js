@@ -1,1 +1,0 @@
-import{a as o}from"./part-KZ3ID36Z.js";import"./part-7YYIBNWQ.js";import"./part-TTC7CXTA.js";import"./part-G74EXV7J.js";import"./part-USCLRPU6.js";import"./part-NJHLO6JE.js";import"./part-5IDHMOX7.js";import"./part-OI7EI7VI.js";import"./part-STUTO5KU.js";import"./part-INIDPLL5.js";import"./part-2HOUFA2A.js";import"./part-Z4ZM4JZT.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ZP7BUEFM.js";import"./part-RSK5SOEY.js";import"./part-SOBLXPZY.js";import"./part-2OVPGIFY.js";import"./part-OGKCXV3P.js";import"./part-4DNFWMXR.js";import"./part-2HOUFA2A.js";import"./part-Z4ZM4JZT.js";export{r as EncryptionPanel,o as EncryptionSummary};

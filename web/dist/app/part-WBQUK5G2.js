@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-E5SGOUAT.js";import"./part-4DNFWMXR.js";import"./part-2HOUFA2A.js";import"./part-Z4ZM4JZT.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-YDJXGMUR.js";import"./part-4DNFWMXR.js";import"./part-2HOUFA2A.js";import"./part-Z4ZM4JZT.js";export{r as setNotifications,o as showNotification,m as useNotifications};

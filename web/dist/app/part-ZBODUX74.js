@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-XAAQUM2H.js";import"./part-HHH7DUPT.js";import"./part-3MSYEVN2.js";import"./part-OZ7ZHMKN.js";import"./part-OOIBKK4P.js";import"./part-HDF2MQRJ.js";import"./part-4DNFWMXR.js";import"./part-2HOUFA2A.js";import"./part-Z4ZM4JZT.js";export{r as ApproveLink,o as PasteLink};
