@@ -122,7 +122,6 @@ bench-growth: deps deps-node $(if $(FOLKMOOT),,release)
 	@$(MEASURED) RUST_CLIENT="$$(scripts/target-dir.sh)/debug/examples/growth" taskset -c 1 node benches/growth/main.mjs
 
 bench-inbox: deps deps-node $(if $(FOLKMOOT),,release)
-	@scripts/ensure-npm.sh benches >&2
 	@$(MEASURED) taskset -c 1 node benches/inbox/main.mjs
 
 # Runs commands until one fails, and prints their times. One with & runs beside the next.

@@ -2,7 +2,6 @@
 // docs/benchmarks.md describes the method and the settings.
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import WebSocket from "ws";
 import { many, median, printTable, round, textFor, until } from "../shared/load.mjs";
 import { ADMIN, LOCAL_HTTP, PROGRAM, startNode, token } from "../shared/node.mjs";
 import { cleanUp, emptyFolder, output, serverClock, stopAll, untilQuiet } from "../shared/processes.mjs";
@@ -47,7 +46,7 @@ async function wholeList(sdk) {
   const { Folkmoot } = await import(resolve(sdk));
   const costs = [];
   for (let run = 0; run < RUNS; run++) {
-    const client = Folkmoot.connect({ urls: [`ws://${LOCAL_HTTP}/v1/ws`], WebSocket, token: token("seller") });
+    const client = Folkmoot.connect({ urls: [`ws://${LOCAL_HTTP}/v1/ws`], token: token("seller") });
     await client.ready;
     await untilQuiet();
     const micros = serverClock();
