@@ -16923,9 +16923,17 @@ var Conversations = class extends Emitter {
   }
   /** @internal A server has pushed these names. */
   renamed(faces) {
-    for (const { group, others } of this.#list) {
-      if (others?.some(({ user, name }) => (faces.get(user)?.name ?? name) !== name)) this.touch(group);
+    let isChanged = false;
+    for (const [group, known] of this.#groups) {
+      const { others } = known.shown;
+      if (!others?.some(({ user, name }) => (faces.get(user)?.name ?? name) !== name)) continue;
+      const renamed = others.map(({ user, name }) => ({ user, name: faces.get(user)?.name ?? name }));
+      this.#groups.set(group, { ...known, shown: { ...known.shown, others: renamed } });
+      isChanged = true;
     }
+    if (!isChanged) return;
+    if (this.#loaded) this.#keep();
+    this.#show();
   }
   /** @internal The user blocks these users now. That changes which mentions and replies count. */
   blocked(users) {

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-A7PCVFFQ.js";import"./part-HFYHNQQG.js";import"./part-BY4FQDX3.js";import"./part-TQZ3DI2Q.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-R4RPJ5JK.js";import"./part-BMLMDFSI.js";import"./part-JTCMYOMU.js";import"./part-HFYHNQQG.js";import"./part-BY4FQDX3.js";import"./part-TQZ3DI2Q.js";export{o as Report,r as ReportMessage};

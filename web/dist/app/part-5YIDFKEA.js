@@ -1,1 +1,0 @@
-import{a as o}from"./part-ODG4BRSG.js";import"./part-B6R3QCDB.js";import"./part-WD5PJKNU.js";import"./part-LXZEY5HX.js";import"./part-MQQFXLM3.js";import"./part-CKXH7GU7.js";import"./part-TDWYF4DW.js";import"./part-5POO67BW.js";import"./part-TGJPY524.js";import"./part-INIDPLL5.js";import"./part-BY4FQDX3.js";import"./part-TQZ3DI2Q.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-XPEBERDY.js";import"./part-ISLUIFFW.js";import"./part-BY4FQDX3.js";import"./part-TQZ3DI2Q.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-MFRTWBTY.js";import"./part-BMLMDFSI.js";import"./part-JTCMYOMU.js";import"./part-3FLZFX3T.js";import"./part-HFYHNQQG.js";import"./part-BY4FQDX3.js";import"./part-TQZ3DI2Q.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-SWWRD6EX.js";import"./part-IWF2KY7Y.js";import"./part-UVDRKYLZ.js";import"./part-BY4FQDX3.js";import"./part-TQZ3DI2Q.js";export{o as NAMED_MOST,r as membersFor,m as search};

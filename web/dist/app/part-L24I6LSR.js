@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-LVDIXEU6.js";import"./part-HFYHNQQG.js";import"./part-BY4FQDX3.js";import"./part-TQZ3DI2Q.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

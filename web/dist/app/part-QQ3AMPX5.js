@@ -1,1 +1,0 @@
-import{a as o}from"./part-R65LMSGG.js";import"./part-6A3BOHBM.js";import"./part-KASF5UGN.js";import"./part-L7AOOT7C.js";import"./part-O6XQFMS7.js";import"./part-HFYHNQQG.js";import"./part-BY4FQDX3.js";import"./part-TQZ3DI2Q.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-N4O4TLE3.js";import"./part-7DBKXUSZ.js";import"./part-3MSYEVN2.js";import"./part-KASF5UGN.js";import"./part-L7AOOT7C.js";import"./part-O6XQFMS7.js";import"./part-HFYHNQQG.js";import"./part-BY4FQDX3.js";import"./part-TQZ3DI2Q.js";export{r as ApproveLink,o as PasteLink};

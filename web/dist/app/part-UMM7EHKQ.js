@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-UQ7ID7LV.js";import"./part-3WF53UZI.js";import"./part-PM5UHD6H.js";import"./part-6OOMSWWI.js";import"./part-NROWXVFT.js";import"./part-HFYHNQQG.js";import"./part-BY4FQDX3.js";import"./part-TQZ3DI2Q.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-G2ZTIJG2.js";import"./part-XPEBERDY.js";import"./part-ISLUIFFW.js";import"./part-BY4FQDX3.js";import"./part-TQZ3DI2Q.js";export{r as beginStream,o as ending,m as streamInGroup};
