@@ -123,7 +123,7 @@ pub(crate) fn claim_group_key(state: &mut State, claim: ClaimGroupKey) -> Answer
         Some(bytes) => value::decode_value(bytes)?,
         None => StoredUser::default(),
     };
-    // Before version 18, a key stays with its group for good. From then on, it can be taken over.
+    // Before version 18, a group keeps its key. From then on, a claim can replace that group.
     if state.supports(version::APPLY_18) && record.user == claim.replaces {
         record = StoredUser::default();
     }

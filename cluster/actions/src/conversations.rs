@@ -24,7 +24,7 @@ pub use details::{Details, details};
 pub use filter::DataFilter;
 use pages::Token;
 
-/// Who gets a user's list: one of the user's clients, or an application.
+/// The reader of a user's list of conversations: one of the user's clients, or an application.
 pub trait Audience: Sync {
     /// Whether the list has this group.
     fn shows(&self, group: &GroupId) -> bool;

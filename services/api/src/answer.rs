@@ -10,7 +10,7 @@ use folkmoot_wire::{Code, Fault};
 use serde::Serialize;
 use utoipa::ToSchema;
 
-/// The longest mute whose end a server is told to wait for, in milliseconds.
+/// The API reports a mute as temporary if it ends within this many milliseconds.
 const SHORT_MUTE_MS: u64 = 3_600_000;
 
 /// Whether `fault` reports a block, or a mute that does not end soon.
