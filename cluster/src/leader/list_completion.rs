@@ -7,15 +7,18 @@
 //! Each step is idempotent, so a new leader simply begins again. Until the lists are complete,
 //! erasures and exports read all groups.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::{ClusterPort, GroupsWanted, LogRange, PlacementPort};
+use folkmoot_ports::{ClusterPort, GroupsWanted, LogRange, PlacementPort, is_member, member_in};
 use folkmoot_replication::meta::{group_lists, supports};
 use folkmoot_wire::proto::command::Op;
-use folkmoot_wire::proto::{CollectRows, Kind, SetSetting, meta_command, row};
+use folkmoot_wire::proto::{CollectRows, Kind, Row, SetSetting, meta_command, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, version};
 use tokio::time::sleep_until;
@@ -94,7 +97,7 @@ async fn list_pair(
         find_pair: true,
         ..CollectRows::default()
     });
-    for user in users_of_rows(port, group, RowKind::Member).await? {
+    for user in users_of_rows(port, group, RowKind::Member, current_member).await? {
         // In a self group, the command changes nothing, but fails before that version.
         if let Some(home) = port.home_of(&user.self_group())
             && upgraded.insert(home.id)
@@ -111,7 +114,7 @@ async fn tell_authors(port: &dyn ClusterPort, group: GroupId) -> Result<(), Faul
         return Ok(());
     };
     for kind in ROWS_OF_USERS {
-        users.extend(users_of_rows(port, group, kind).await?);
+        users.extend(users_of_rows(port, group, kind, author).await?);
     }
     // An effect for a user without a home would wait for ever.
     let placement = port.placement();
@@ -159,28 +162,38 @@ async fn authors_of_old_entries(
     }
 }
 
+/// The user of a member's row, unless they have left. A member need not have a nick.
+fn current_member(found: Row) -> Option<UserId> {
+    member_in(found).and_then(|(user, member)| is_member(&member).then_some(user))
+}
+
+/// The user who has left data in a row.
+fn author(found: Row) -> Option<UserId> {
+    match (RowKey::from_slice(&found.key).ok()?, found.value) {
+        // An admin can ban an id that nobody has. Such a row has no nick.
+        (RowKey::Member(user), Some(row::Value::Member(member))) => {
+            (!member.self_?.nick.is_empty()).then_some(user)
+        }
+        (RowKey::Applicant(user) | RowKey::Reaction(_, user) | RowKey::Scheduled(user), _) => {
+            Some(user)
+        }
+        _ => None,
+    }
+}
+
+/// The users that `pick` finds in the rows of one kind.
 async fn users_of_rows(
     port: &dyn ClusterPort,
     group: GroupId,
     kind: RowKind,
+    pick: fn(Row) -> Option<UserId>,
 ) -> Result<BTreeSet<UserId>, Fault> {
     let (mut users, mut after) = (BTreeSet::new(), Bytes::new());
     loop {
         let (rows, next) = port
             .rows(group, Some(kind), after, limits::PAGE_ROWS)
             .await?;
-        for found in rows {
-            // An admin can ban an id that nobody has. Such a row has no nick.
-            let has_nick = matches!(&found.value, Some(row::Value::Member(member))
-                if member.self_.as_ref().is_some_and(|own| !own.nick.is_empty()));
-            users.extend(match RowKey::from_slice(&found.key) {
-                Ok(RowKey::Member(user)) => has_nick.then_some(user),
-                Ok(
-                    RowKey::Applicant(user) | RowKey::Reaction(_, user) | RowKey::Scheduled(user),
-                ) => Some(user),
-                _ => None,
-            });
-        }
+        users.extend(rows.into_iter().filter_map(pick));
         if next.is_empty() {
             return Ok(users);
         }
