@@ -6,7 +6,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use folkmoot_chat::events::Position;
 use folkmoot_wire::GroupId;
+use folkmoot_wire::proto::GroupMoved;
 use folkmoot_wire::row::RowKey;
 
 use super::backlog::Backlog;
@@ -38,7 +40,7 @@ impl ChangedRows {
         news: &NewEntries,
         wants: impl Fn(&GroupId, &RowKey) -> bool,
     ) {
-        // The former home forgets its undelivered changes if it gets another leader.
+        // The former home may not have noted the last changes before the move.
         for arrived in &news.arrived {
             self.found(backlog, arrived.group, news.at.hlc.millis());
         }
@@ -73,6 +75,21 @@ impl ChangedRows {
     pub(super) fn found(&mut self, backlog: &mut Backlog, group: GroupId, since_ms: u64) {
         backlog.found(group, self.next(&group));
         self.count(group, since_ms).needs_search = true;
+    }
+
+    /// Notes the groups that have `moved` away since the consumer's position `at`. Their heads are
+    /// gone, and their new homes do not know how old the undelivered changes are.
+    pub(super) fn found_moved(
+        &mut self,
+        backlog: &mut Backlog,
+        moved: &BTreeMap<GroupId, GroupMoved>,
+        at: Position,
+    ) {
+        for (group, to) in moved {
+            if to.version > at.index {
+                self.found(backlog, *group, at.hlc.millis());
+            }
+        }
     }
 
     /// The number of the group's next change, as a range for the backlog.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_chat::events::{Position, Start, first_missing, home_for, kept_positions};
-use folkmoot_chat::{away, home_record};
+use folkmoot_chat::{away, home_record, moved_groups};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::events::{Consumer, ConsumerId, Event, NotTaken};
 use folkmoot_storage::keys::slots::has_slot;
@@ -221,6 +221,14 @@ impl Stream {
         let keyspace = Keyspace::new(&*self.of.store, region);
         let page = log::heads_in(&keyspace, &from, &to, HEADS)?;
         let moves = self.of.voter.extent.kept().moves;
+        if moves
+            && takes_rows(self.id)
+            && scan.next.is_empty()
+            && let Start::After(at) = start
+        {
+            let moved = moved_groups(&*self.of.store, shard)?;
+            self.rows.lock().found_moved(backlog, &moved, at);
+        }
         let last = page.last().map(|(group, _)| *group);
         let is_last = page.len() < HEADS;
         for (group, head) in page {

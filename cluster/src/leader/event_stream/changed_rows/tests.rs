@@ -91,3 +91,22 @@ fn the_rows_of_a_group_that_has_moved_here_are_searched() {
     assert!(rows.take(&group()).needs_search);
     assert_eq!(backlog.next_kept(), None);
 }
+
+#[test]
+fn a_new_leader_searches_a_group_that_has_moved_away_from_the_stored_position_on() {
+    let mut rows = ChangedRows::default();
+    let mut backlog = Backlog::new(RegionId(1), Start::After(at(10)));
+    let moved_at = |version| GroupMoved {
+        shard: 2,
+        epoch: 1,
+        version,
+    };
+    let earlier = GroupId::new(RegionId(1), Slot(1), [2; 11]);
+    let moved = BTreeMap::from([(group(), moved_at(11)), (earlier, moved_at(10))]);
+    rows.found_moved(&mut backlog, &moved, at(10));
+    backlog.scanned(None);
+    assert!(!backlog.waits_for(&earlier));
+    assert_eq!(backlog.next(Instant::now()), Some((group(), (1, 1))));
+    let taken = rows.take(&group());
+    assert_eq!((taken.needs_search, taken.since_ms), (true, 10));
+}
