@@ -1,5 +1,6 @@
 //! Delivers the entries of a shard, or its changed rows, to one consumer.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -95,6 +96,15 @@ impl Stream {
                 Err(error) => self.wait_for_store(&error).await,
             }
         };
+        // Store a first position before the first event, so that no crash after that event loses
+        // a change. If this fails, the periodic attempts store it.
+        let first = self.progress.0.lock().keep;
+        if let Some(position) = first {
+            let positions = BTreeMap::from([(self.id, position)]);
+            if let Err(fault) = Box::pin(self.of.keep(&positions, &[])).await {
+                tracing::debug!(shard = self.of.voter.id.0, consumer = self.id, %fault, "cannot keep the first position of a consumer now: trying again");
+            }
+        }
         self.work(news, Backlog::new(self.of.region, start)).await;
     }
 

@@ -98,11 +98,16 @@ fn reads_reactions_blocks_and_users_reach_the_hooks_that_name_them_also_after_a_
             "--kind=message",
         ],
     );
-    // The shard stores the hook's first position within this time.
-    std::thread::sleep(Duration::from_secs(5));
 
     let runtime = runtime();
     let shop = App::new(&node, "shop", SCOPES);
+    // The shard stores the hook's first position before it sends the first event.
+    let mut users = 0;
+    until("the hook's first event", || {
+        users += 1;
+        runtime.block_on(shop.user(&format!("early-{users}"), "Early"));
+        received(&receiver, PATH, "user").pop()
+    });
     let group = runtime.block_on(listing(&shop, &["ann", "bob"]));
     let first = runtime.block_on(ann_says(&shop, group, "Still for sale"));
     runtime.block_on(mark_read(&shop, group, "bob"));
