@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 use folkmoot_ports::events::Event;
-use folkmoot_ports::{ClusterPort, MembersWanted, Sorted, member_in};
-use folkmoot_wire::proto::{GetMessages, Kind, MemberValue, Row};
+use folkmoot_ports::{ClusterPort, LogRange, MembersWanted, Sorted, member_in};
+use folkmoot_wire::proto::{EntryHeader, GetMessages, Kind, MemberValue, Row};
 use folkmoot_wire::row::{RowKey, RowKind, RowValue};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 
@@ -67,6 +67,21 @@ pub(crate) async fn members(
         }
         wanted.after = page.next;
     }
+}
+
+/// The header of the entry `seq`, which is not 0, even if the entry is recalled or has expired.
+/// `None` if it is no longer stored.
+pub(crate) async fn header(
+    cluster_port: &dyn ClusterPort,
+    group: GroupId,
+    seq: u64,
+) -> Result<Option<EntryHeader>, Fault> {
+    let page = match cluster_port.stored_log(group, LogRange::entry(seq)).await {
+        Err(fault) if fault.code == Code::NotFound => return Ok(None),
+        page => page?,
+    };
+    let mut headers = page.entries().filter_map(|it| it.decode_header().ok());
+    Ok(headers.find(|header| header.seq == seq))
 }
 
 /// The message `seq` with its latest text. `None` if it was recalled or has expired.

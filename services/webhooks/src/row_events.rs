@@ -10,7 +10,7 @@ use folkmoot_wire::entry::hlc_millis;
 use folkmoot_wire::hooks::{BLOCK, REACTION, READ, USER};
 use folkmoot_wire::proto::row::Value as Content;
 use folkmoot_wire::proto::{
-    ContactValue, CursorValue, GroupValue, PersonValue, ReactionValue, Row,
+    ContactValue, CursorValue, EntryHeader, GroupValue, PersonValue, ReactionValue, Row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, ObjectId, UserId};
@@ -36,6 +36,12 @@ fn may_be_new(row: &Row, oldest_ms: u64) -> bool {
         Some(Content::Contact(contact)) => hlc_millis(contact.blocked_hlc) >= oldest_ms,
         _ => true,
     }
+}
+
+/// Whether an import or a migration may have added the entry with this `header`, which is `None` if
+/// retention has deleted the entry.
+fn may_be_imported(header: Option<&EntryHeader>, group: &GroupValue) -> bool {
+    header.map_or(group.imported_messages > 0, |header| header.said_ms > 0)
 }
 
 fn event(id: String, kind: &str, mut data: Value) -> Outgoing {
@@ -118,9 +124,8 @@ impl Sender {
                 };
                 // An import or a migration moves the cursors past its messages, and must notify
                 // nobody.
-                let last = reads::message(&*self.cluster_port, id, cursor.seq).await?;
-                last.is_none_or(|last| last.header.said_ms == 0)
-                    .then_some(event)
+                let last = reads::header(&*self.cluster_port, id, cursor.seq).await?;
+                (!may_be_imported(last.as_ref(), &group.value)).then_some(event)
             }
             (RowKey::Reaction(seq, user), Content::Reaction(own), _) => {
                 self.reaction(id, group, (seq, user), &own).await?

@@ -94,3 +94,19 @@ fn the_event_of_an_erased_user_has_the_sub_but_no_profile() {
     assert_eq!(json["data"]["erased"], true);
     assert!(!json.to_string().contains("Zerlina"), "{json}");
 }
+
+#[test]
+fn a_cursor_at_a_migrated_message_is_no_read_even_after_the_message_is_deleted() {
+    let header = |said_ms| EntryHeader {
+        said_ms,
+        ..EntryHeader::default()
+    };
+    let migrated = GroupValue {
+        imported_messages: 1,
+        ..GroupValue::default()
+    };
+    assert!(may_be_imported(Some(&header(5)), &migrated));
+    assert!(may_be_imported(None, &migrated));
+    assert!(!may_be_imported(Some(&header(0)), &migrated));
+    assert!(!may_be_imported(None, &GroupValue::default()));
+}
