@@ -12,7 +12,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
 use folkmoot_ports::{ClusterPort, Counts, ReadState};
-use folkmoot_wire::limits::conversations::LISTED;
 use folkmoot_wire::proto::{
     ActivityQuery, GroupFilter, ListedValue, MissingGroups, Row, UnreadCount, UnreadTotal, row,
 };
@@ -41,6 +40,8 @@ pub struct Conversations<'a> {
     pub user: UserId,
     pub audience: &'a dyn Audience,
     pub filter: GroupFilter,
+    /// The maximum number of conversations that the user may have for this.
+    pub most: usize,
 }
 
 /// A conversation on a page.
@@ -161,9 +162,10 @@ impl Conversations<'_> {
                 list_page(self.cluster_port, self.user, after, limits::PAGE_ROWS).await?;
             let page = page.into_iter();
             all.extend(page.filter(|(group, value)| value.listed && self.audience.shows(group)));
-            if all.len() > LISTED {
+            if all.len() > self.most {
                 let detail = format!(
-                    "the user has more than {LISTED} conversations, too many to sort or add up: use the unsorted lists"
+                    "the user has more than {} conversations, too many to sort or add up: use the unsorted lists, or raise the setting `listed_conversations`",
+                    self.most
                 );
                 return Err(Fault::new(Code::TooLarge, detail));
             }

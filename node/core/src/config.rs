@@ -295,6 +295,8 @@ impl Config {
         self.push()?;
         self.user_limits()?;
         self.api_rate()?;
+        self.batch_limits()?;
+        self.listed_conversations()?;
         self.stream_limits()?;
         self.push_templates_bytes()?;
         self.window()?;

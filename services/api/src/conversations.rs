@@ -326,6 +326,7 @@ impl Api {
             cluster_port: &*self.cluster_port,
             user,
             audience: selection,
+            most: self.signals.listed_conversations(),
             filter,
         })
     }

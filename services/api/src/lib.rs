@@ -57,7 +57,7 @@ use utoipa_axum::router::OpenApiRouter;
 pub use answer::{Failure, unknown_path};
 pub use commands::Commands;
 pub use export::{PersonExports, zip_response};
-pub use rate_limit::KeyLimits;
+pub use rate_limit::{BatchLimits, KeyLimits};
 use rate_limit::RateLimits;
 pub use signals::LiveSignals;
 pub use slack::{
@@ -176,7 +176,7 @@ pub(crate) struct Api {
 
 /// The routes of the API, with their whole paths.
 pub struct Routes {
-    /// Each request needs an [`Application`] as an extension.
+    /// Each request needs an [`Application`] and an `Arc` of [`KeyLimits`] as extensions.
     pub operations: Router,
     /// The documentation, for everybody.
     pub documentation: Router,

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::media::files;
 use folkmoot_wire::entry::import_key;
-use folkmoot_wire::limits::migration::{AHEAD_MS, EARLIEST_MS, MESSAGES};
+use folkmoot_wire::limits::migration::{AHEAD_MS, EARLIEST_MS};
 use folkmoot_wire::proto::{Append, MigrateMessages, OldMessage, command, outcome};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, GroupId, ObjectId, UserId, expiry, limits};
@@ -25,7 +25,7 @@ use crate::app_data::AppData;
 use crate::arguments::{Body, Place};
 use crate::attempt::identified;
 use crate::messages::{check_mentions, with_bot, with_content};
-use crate::{Api, Application, Failure};
+use crate::{Api, Application, Failure, KeyLimits};
 
 /// Maximum number of users or messages that one request looks up at the same time.
 const AT_ONCE: usize = 32;
@@ -37,7 +37,8 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct MigrationBatch {
-    /// Up to 500 messages, in any order. Those with the same time keep their order.
+    /// The messages, in any order. Those with the same time keep their order. The setting
+    /// `api_batch_messages` allows 500 by default.
     // Each is parsed by itself, so that an error can name its position.
     #[schema(value_type = Vec<SourceMessage>)]
     messages: Vec<Value>,
@@ -122,10 +123,12 @@ pub(crate) struct MigratedMessage {
 async fn migrate_messages(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
+    Extension(key_limits): Extension<Arc<KeyLimits>>,
     Place(group): Place<String>,
     Body(batch): Body<MigrationBatch>,
 ) -> Result<Json<MigratedMessages>, Failure> {
-    let sources = parse(batch.messages, api.cluster_port.wall_ms())?;
+    let most = key_limits.batches().messages;
+    let sources = parse(batch.messages, most, api.cluster_port.wall_ms())?;
     let group = api.chat_to_write(&application, &group).await?;
     if api.group_value(group).await?.history_from_join && !batch.show_to_all_members {
         return Err(Failure::invalid(
@@ -180,9 +183,9 @@ fn about(at: usize, failure: Failure) -> Failure {
 }
 
 /// Parses the messages of a request, and checks their ids and times.
-fn parse(messages: Vec<Value>, now_ms: u64) -> Result<Vec<SourceMessage>, Failure> {
-    if messages.len() > MESSAGES {
-        let message = format!("messages: at most {MESSAGES} in one request");
+fn parse(messages: Vec<Value>, most: usize, now_ms: u64) -> Result<Vec<SourceMessage>, Failure> {
+    if messages.len() > most {
+        let message = format!("messages: at most {most} in one request (the setting `api_batch_messages`)");
         return Err(Failure::new(Code::TooLarge, message));
     }
     let (mut sources, mut ids) = (Vec::new(), BTreeSet::new());

@@ -1,4 +1,4 @@
-//! Limits how many requests an application or a webhook may send to a node.
+//! Limits how many requests an application or a webhook may send to a node, and their batches.
 
 use std::time::Duration;
 
@@ -30,19 +30,52 @@ impl<Sender: Ord> RateLimits<Sender> {
     }
 }
 
-/// Limits the requests of each API key. The rate can change while the node runs.
-pub struct KeyLimits(Mutex<(u32, RateLimiter<String, Instant>)>);
+/// The maximum sizes of the batches in one request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct BatchLimits {
+    /// The number of users that are created or updated.
+    pub users: usize,
+    /// The number of messages that are migrated.
+    pub messages: usize,
+}
+
+impl Default for BatchLimits {
+    fn default() -> Self {
+        Self {
+            users: 100,
+            messages: limits::migration::MESSAGES,
+        }
+    }
+}
+
+/// Limits the requests of each API key. The limits can change while the node runs.
+pub struct KeyLimits {
+    rate: Mutex<(u32, RateLimiter<String, Instant>)>,
+    batches: Mutex<BatchLimits>,
+}
 
 impl KeyLimits {
     /// Allows each key this many requests in a second, and those of five seconds at once.
     #[must_use]
     pub fn new(per_second: u32) -> Self {
-        Self(Mutex::new((per_second, limiter_of_keys(per_second))))
+        Self {
+            rate: Mutex::new((per_second, limiter_of_keys(per_second))),
+            batches: Mutex::default(),
+        }
+    }
+
+    /// Sets the maximum sizes of batches.
+    pub fn set_batches(&self, batches: BatchLimits) {
+        *self.batches.lock() = batches;
+    }
+
+    pub(crate) fn batches(&self) -> BatchLimits {
+        *self.batches.lock()
     }
 
     /// Sets the rate. If it differs from the former one, the counts begin again.
     pub fn set_rate(&self, per_second: u32) {
-        let mut held = self.0.lock();
+        let mut held = self.rate.lock();
         if held.0 != per_second {
             *held = (per_second, limiter_of_keys(per_second));
         }
@@ -50,7 +83,7 @@ impl KeyLimits {
 
     /// Counts a request of the key with this name, or refuses it.
     pub(crate) fn take(&self, key: String, now: Instant) -> Result<(), Failure> {
-        let (per_second, limiter) = &mut *self.0.lock();
+        let (per_second, limiter) = &mut *self.rate.lock();
         limiter.take(key, 1, now).map_err(|wait| {
             let message = format!(
                 "a key can send {per_second} requests a second to this node: wait as long as Retry-After says, or raise the setting `api_requests_per_second`"

@@ -54,6 +54,9 @@ pub trait LiveSignals: Send + Sync + 'static {
     /// uses the edge's value, so that applications and clients get the same list.
     fn named_members(&self) -> u32;
 
+    /// The maximum number of a user's conversations that are sorted or added up, also as at the edge.
+    fn listed_conversations(&self) -> usize;
+
     /// The number of sessions that have a group active.
     fn viewers(&self, group: GroupId) -> BoxFuture<'_, Result<u64, Fault>>;
 

@@ -15,10 +15,7 @@ use utoipa_axum::routes;
 use crate::answer::ErrorDetails;
 use crate::arguments::Body;
 use crate::users::{NewUser, User};
-use crate::{Api, Application, Failure};
-
-/// Maximum number of users in a batch.
-const BATCH_MAX: usize = 100;
+use crate::{Api, Application, Failure, KeyLimits};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new().routes(routes!(sync_users))
@@ -27,7 +24,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct UserBatch {
-    /// At most 100 users, each with another `sub`.
+    /// The users, each with another `sub`. The setting `api_batch_users` allows 100 by default.
     #[schema(value_type = Vec<NewUser>)]
     users: Vec<Value>,
 }
@@ -53,7 +50,7 @@ pub(crate) struct FailedUser {
     error: ErrorDetails,
 }
 
-/// Create or update up to 100 users
+/// Create or update many users
 ///
 /// Treats each user like `POST /v1/users`, and stores only what differs. A user that fails does not
 /// stop the others, and the status is still 200: check `failed`.
@@ -61,10 +58,12 @@ pub(crate) struct FailedUser {
 async fn sync_users(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
+    Extension(key_limits): Extension<Arc<KeyLimits>>,
     Body(batch): Body<UserBatch>,
 ) -> Result<Json<SyncedUsers>, Failure> {
-    if batch.users.len() > BATCH_MAX {
-        let message = format!("users: at most {BATCH_MAX} in one request, so none was stored");
+    let most = key_limits.batches().users;
+    if batch.users.len() > most {
+        let message = format!("users: at most {most} in one request (the setting `api_batch_users`), so none was stored");
         return Err(Failure::invalid(message));
     }
     let sub_of = |user: &Value| user["sub"].as_str().map(str::to_owned);

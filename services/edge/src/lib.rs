@@ -373,6 +373,17 @@ impl Edge {
         self.core.options.named_members
     }
 
+    /// The maximum number of a user's conversations that are sorted or added up.
+    #[must_use]
+    pub fn listed_conversations(&self) -> usize {
+        self.core.most_listed()
+    }
+
+    /// Changes [`Edge::listed_conversations`].
+    pub fn set_listed_conversations(&self, most: usize) {
+        self.core.listed_conversations.store(most, Ordering::Relaxed);
+    }
+
     /// Changes [`EdgeOptions::link_previews`].
     pub fn set_link_previews(&self, is_on: bool) {
         self.core.link_previews.store(is_on, Ordering::Relaxed);

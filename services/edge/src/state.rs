@@ -63,6 +63,8 @@ pub(crate) struct Core {
     /// `options`, and can change at runtime.
     pub(crate) find_users: AtomicBool,
     pub(crate) link_previews: AtomicBool,
+    /// The maximum number of a user's conversations that are sorted or added up.
+    pub(crate) listed_conversations: AtomicUsize,
     pub(crate) report_quota: ReportQuota,
     pub(crate) faces: Arc<Faces>,
     pub(crate) directory: Directory,
@@ -153,6 +155,7 @@ impl Core {
             quotas: UserQuotas::new(options.user_limits),
             lease_ms: watch::Sender::new(options.lease_ms),
             find_users: options.find_users.into(),
+            listed_conversations: folkmoot_wire::limits::conversations::LISTED.into(),
             link_previews: options.link_previews.into(),
             report_quota: ReportQuota::default(),
             faces,
@@ -187,6 +190,10 @@ impl Core {
     pub(crate) fn retry_within(&self, spread: Duration, code: Code) -> Fault {
         let after = 1 + self.random() % spread.as_millis() as u64;
         Fault::from(code).retry_after(after)
+    }
+
+    pub(crate) fn most_listed(&self) -> usize {
+        self.listed_conversations.load(Ordering::Relaxed)
     }
 
     pub(crate) fn finds_users(&self) -> bool {

@@ -59,6 +59,10 @@ impl LiveSignals for EdgeSignals {
         self.0.named_members()
     }
 
+    fn listed_conversations(&self) -> usize {
+        self.0.listed_conversations()
+    }
+
     fn viewers(&self, group: GroupId) -> BoxFuture<'_, Result<u64, Fault>> {
         Box::pin(self.0.viewers(group))
     }
@@ -114,6 +118,7 @@ pub(super) fn routes(running: &Running) -> Router {
         .route_layer(Extension(
             Arc::clone(&running.packs) as Arc<dyn PersonExports>
         ))
+        .route_layer(Extension(Arc::clone(&running.key_limits)))
         .route_layer(from_fn_with_state(noted, note_call))
         .route_layer(from_fn_with_state(gate, identify))
         .merge(routes.documentation)

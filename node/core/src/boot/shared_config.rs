@@ -303,6 +303,12 @@ impl Follower {
         if let Ok(rate) = config.api_rate() {
             self.key_limits.set_rate(rate);
         }
+        if let Ok(limits) = config.batch_limits() {
+            self.key_limits.set_batches(limits);
+        }
+        if let Ok(most) = config.listed_conversations() {
+            edge.set_listed_conversations(most);
+        }
         if let Ok(limits) = config.stream_limits() {
             edge.set_stream_limits(limits);
         }

@@ -404,6 +404,16 @@ pub const KEYS: &[Key] = &[
         "requests per second that a key may send to the HTTP API of this node, on average; five times as many at once",
     ),
     key(
+        "api_batch_users",
+        "100",
+        "users that one request of the HTTP API may create or update; at most 1000",
+    ),
+    key(
+        "api_batch_messages",
+        "500",
+        "old messages that one request of the HTTP API may migrate; at most 500",
+    ),
+    key(
         "user_streams",
         "256",
         "messages that a user may stream through this node at the same time",
@@ -427,6 +437,11 @@ pub const KEYS: &[Key] = &[
         "find_users",
         "on",
         "`off`: users cannot look up others by their ids in your application, such as phone numbers",
+    ),
+    key(
+        "listed_conversations",
+        "100000",
+        "a user with more conversations than this gets no sorted list of them, and no unread total",
     ),
     key(
         "named_members",

@@ -34,6 +34,8 @@ const GROUPS: &[(Effect, &[&str])] = &[
     (Effect::AtOnce, &["sends_per_second", "sends_burst", "work_ms", "user_sessions"]),
     (Effect::AtOnce, &["messages_daily_mb", "groups_daily", "adds_daily", "added_daily", "lookups_daily"]),
     (Effect::AtOnce, &["api_requests_per_second"]),
+    (Effect::AtOnce, &["api_batch_users", "api_batch_messages"]),
+    (Effect::AtOnce, &["listed_conversations"]),
     (Effect::AtOnce, &["user_streams", "node_streams", "stream_text_kib", "stream_pause_seconds"]),
     (Effect::AtOnce, &["push_templates_kib"]),
     (Effect::AtOnce, &["find_users"]),

@@ -295,6 +295,32 @@ fn streams_and_templates_have_their_default_limits_unless_they_are_set() {
 }
 
 #[test]
+fn batches_and_lists_have_their_default_limits_unless_they_are_set() {
+    use folkmoot_api::BatchLimits;
+    use folkmoot_wire::limits::conversations::LISTED;
+
+    let limits = |text: &str| {
+        let config = layers(text, &[], &[]).expect("a valid configuration");
+        let batches = config.batch_limits().expect("numbers");
+        (batches, config.listed_conversations().expect("a number"))
+    };
+    assert_eq!(limits(""), (BatchLimits::default(), LISTED));
+    let text = "api_batch_users = 1000\napi_batch_messages = 2\nlisted_conversations = 3\n";
+    let set = BatchLimits {
+        users: 1_000,
+        messages: 2,
+    };
+    assert_eq!(limits(text), (set, 3));
+    for wrong in [
+        ("api_batch_users", "1001"),
+        ("api_batch_messages", "501"),
+        ("listed_conversations", "0"),
+    ] {
+        assert!(layers("", &[], &[wrong]).is_err(), "{wrong:?}");
+    }
+}
+
+#[test]
 fn user_limits_have_the_defaults_of_the_edge_unless_they_are_set() {
     let config = layers("", &[], &[]).expect("a valid configuration");
     assert_eq!(

@@ -479,6 +479,7 @@ fn matching<'a>(session: &'a Session, filter: Option<&GroupFilter>) -> Conversat
         cluster_port: &*session.core.cluster_port,
         user: session.user,
         audience: session,
+        most: session.core.most_listed(),
         filter: filter.cloned().unwrap_or_default(),
     }
 }

@@ -159,3 +159,13 @@ async fn during_an_upgrade_the_own_list_has_the_groups_whose_home_cannot_sort() 
     groups.sort();
     assert_eq!((ids, page.newest_first), (groups, false));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_user_with_more_conversations_than_the_setting_allows_gets_no_sorted_list() {
+    let (world, _ann, mut bob, groups) = inbox(3).await;
+    let request = || sorted(3, Bytes::new(), GroupFilter::default());
+    world.edge().set_listed_conversations(2);
+    assert_eq!(error(bob.call(request()).await).0, Code::TooLarge);
+    world.edge().set_listed_conversations(3);
+    assert_eq!(list(&mut bob, request()).await.0, groups);
+}

@@ -12,7 +12,7 @@ async fn sync(shop: &App, users: Vec<Value>) -> Value {
     answer
 }
 
-async fn a_batch_stores_its_good_users_and_names_the_bad_ones(shop: &App) {
+async fn a_batch_stores_its_good_users_and_names_the_bad_ones(node: &Node, shop: &App) {
     let user = |n: usize| json!({ "sub": format!("u{n}"), "name": format!("User {n}"), "data": { "n": n } });
     let first = sync(shop, (0..100).map(user).collect()).await;
     assert_eq!(first["failed"], json!([]));
@@ -50,6 +50,9 @@ async fn a_batch_stores_its_good_users_and_names_the_bad_ones(shop: &App) {
     let many = json!({ "users": Vec::from_iter((100..201).map(user)) });
     assert_eq!(refused(shop.patch("/v1/users", many).await).0, 400);
     assert_eq!(shop.get("/v1/users/sub:u100").await.0, 404);
+    node.json(&["config", "set", "api_batch_users", "101"]);
+    let answer = sync(shop, (0..101).map(user).collect()).await;
+    assert_eq!(answer["users"][100]["sub"], "u100");
 }
 
 async fn a_new_name_shows_and_an_erasure_keeps_only_the_texts(node: &Node, shop: &App) {
@@ -152,7 +155,7 @@ fn an_application_syncs_renames_and_erases_users() {
     let node = &Node::start(&folder.path().join("node"), &flags, &[]);
     runtime().block_on(async {
         let shop = &App::new(node, "shop", ALL);
-        a_batch_stores_its_good_users_and_names_the_bad_ones(shop).await;
+        a_batch_stores_its_good_users_and_names_the_bad_ones(node, shop).await;
         a_new_name_shows_and_an_erasure_keeps_only_the_texts(node, shop).await;
     });
 }
