@@ -57,8 +57,8 @@ use utoipa_axum::router::OpenApiRouter;
 pub use answer::{Failure, unknown_path};
 pub use commands::Commands;
 pub use export::{PersonExports, zip_response};
-pub use rate_limit::{BatchLimits, KeyLimits};
 use rate_limit::RateLimits;
+pub use rate_limit::{BatchLimits, KeyLimits};
 pub use signals::LiveSignals;
 pub use slack::{
     card_markdown, emoji as slack_emoji, enclosed_address, escape_markdown, finish_lines,

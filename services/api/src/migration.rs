@@ -185,7 +185,8 @@ fn about(at: usize, failure: Failure) -> Failure {
 /// Parses the messages of a request, and checks their ids and times.
 fn parse(messages: Vec<Value>, most: usize, now_ms: u64) -> Result<Vec<SourceMessage>, Failure> {
     if messages.len() > most {
-        let message = format!("messages: at most {most} in one request (the setting `api_batch_messages`)");
+        let message =
+            format!("messages: at most {most} in one request (the setting `api_batch_messages`)");
         return Err(Failure::new(Code::TooLarge, message));
     }
     let (mut sources, mut ids) = (Vec::new(), BTreeSet::new());

@@ -63,7 +63,9 @@ async fn sync_users(
 ) -> Result<Json<SyncedUsers>, Failure> {
     let most = key_limits.batches().users;
     if batch.users.len() > most {
-        let message = format!("users: at most {most} in one request (the setting `api_batch_users`), so none was stored");
+        let message = format!(
+            "users: at most {most} in one request (the setting `api_batch_users`), so none was stored"
+        );
         return Err(Failure::invalid(message));
     }
     let sub_of = |user: &Value| user["sub"].as_str().map(str::to_owned);

@@ -381,7 +381,9 @@ impl Edge {
 
     /// Changes [`Edge::listed_conversations`].
     pub fn set_listed_conversations(&self, most: usize) {
-        self.core.listed_conversations.store(most, Ordering::Relaxed);
+        self.core
+            .listed_conversations
+            .store(most, Ordering::Relaxed);
     }
 
     /// Changes [`EdgeOptions::link_previews`].

@@ -155,7 +155,7 @@ impl Core {
             quotas: UserQuotas::new(options.user_limits),
             lease_ms: watch::Sender::new(options.lease_ms),
             find_users: options.find_users.into(),
-            listed_conversations: folkmoot_wire::limits::conversations::LISTED.into(),
+            listed_conversations: limits::conversations::LISTED.into(),
             link_previews: options.link_previews.into(),
             report_quota: ReportQuota::default(),
             faces,

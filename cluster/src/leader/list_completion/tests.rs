@@ -17,7 +17,10 @@ fn a_member_without_a_nick_belongs_to_a_pair_and_a_banned_id_to_nothing() {
             self_: None,
         })),
     };
-    assert_eq!(current_member(without_nick(MemberStatus::Member)), Some(user));
+    assert_eq!(
+        current_member(without_nick(MemberStatus::Member)),
+        Some(user)
+    );
     assert_eq!(current_member(without_nick(MemberStatus::Banned)), None);
     assert_eq!(author(without_nick(MemberStatus::Banned)), None);
 }
