@@ -13,22 +13,24 @@ use folkmoot_wire::{Code, GroupId};
 use crate::client::{Client, Inner};
 use crate::event::{Event, Events};
 
-/// Asks which of `groups` were deleted, and deletes their stored messages.
-pub(crate) async fn forget_if_deleted(client: Client, groups: Vec<GroupId>) {
+/// Asks which of `groups` were deleted, and deletes their stored messages. Returns those groups, or
+/// none if the request fails.
+pub(crate) async fn forget_if_deleted(client: Client, mut groups: Vec<GroupId>) -> Vec<GroupId> {
     let request = Request::ListGroups(ListGroups {
         groups: groups.iter().map(GroupId::to_bytes).collect(),
         only_deleted: true,
         ..ListGroups::default()
     });
-    let answer = client.request::<Groups>(request).await;
-    let (Ok(answer), Some(archive)) = (answer, client.archive()) else {
-        return;
+    let Ok(answer) = client.request::<Groups>(request).await else {
+        return Vec::new();
     };
-    for group in groups {
-        if answer.deleted.contains(&group.to_bytes()) {
-            archive.forget(group);
+    groups.retain(|group| answer.deleted.contains(&group.to_bytes()));
+    if let Some(archive) = client.archive() {
+        for group in &groups {
+            archive.forget(*group);
         }
     }
+    groups
 }
 
 /// Calls [`forget_if_deleted`] for each open group that is no longer found. Runs until the client

@@ -50,6 +50,8 @@ struct Shared {
     view_from: Option<u64>,
     /// Whether the reader wants to skip entries that are far behind the newest one.
     stays_at_end: bool,
+    /// Whether the stream ends because the edge no longer finds the group for this user.
+    is_not_found: bool,
 }
 
 /// The engine's end of the stream.
@@ -67,6 +69,11 @@ impl Feed {
 
     pub(crate) fn is_closed(&self) -> bool {
         self.tx.is_closed()
+    }
+
+    /// Tells the reader that the stream is about to end because the group is no longer found.
+    pub(crate) fn set_not_found(&self) {
+        lock(&self.shared).is_not_found = true;
     }
 
     pub(crate) fn take_credit(&self) -> usize {
@@ -149,6 +156,11 @@ impl Entries {
     /// Tells the engine that the reader is a view, and where it begins.
     pub(crate) fn set_view_from(&self, seq: u64) {
         lock(&self.shared).view_from = Some(seq);
+    }
+
+    /// Whether the stream ends because the group is no longer found.
+    pub(crate) fn is_not_found(&self) -> bool {
+        lock(&self.shared).is_not_found
     }
 
     pub(crate) fn stay_at_end(&self) {

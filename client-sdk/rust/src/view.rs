@@ -21,6 +21,7 @@ use crate::core::messages::{Change, MESSAGES_MAX, Message, Messages, fills_page}
 use crate::core::responses::Asked;
 use crate::core::timeline::{Point, Start};
 use crate::core::view_pager::ViewPager;
+use crate::deleted_groups::forget_if_deleted;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::expiry;
@@ -66,6 +67,8 @@ pub struct View {
     unsent: UnsentView,
     /// Whether the view reaches back to the oldest entry that this user can see.
     complete: bool,
+    /// Whether the view has asked the edge if the group was deleted.
+    has_checked_deletion: bool,
     responses: ResponseFeed,
     /// Receives the text of streamed messages while they are being written.
     growing: Growing,
@@ -182,6 +185,7 @@ impl Group {
             entries: self.entries_after(end, wait).await?,
             messages,
             complete: false,
+            has_checked_deletion: false,
             recall_check: missed_recalls::check(self),
             token: Arc::default(),
         })
@@ -251,6 +255,8 @@ impl View {
     /// Waits for the next change and applies it. `None` if the group was
     /// deactivated, this user lost access, another reader took over, or the
     /// client was closed. If you drop the future, no change is lost.
+    ///
+    /// If the group was deleted, the last change is [`Change::Expired`], and the view is empty.
     pub async fn next(&mut self) -> Option<Change> {
         loop {
             if let Some(change) = self.changes.pop_front() {
@@ -258,7 +264,10 @@ impl View {
             }
             let entry = tokio::select! {
                 biased;
-                entry = self.entries.next() => entry?,
+                entry = self.entries.next() => match entry {
+                    Some(entry) => entry,
+                    None => return Box::pin(self.empty_if_deleted()).await,
+                },
                 () = self.unsent.changed() => return Some(Change::Unsent),
                 // An error means that the client has ended, and so have the entries.
                 Ok(()) = self.own.changed() => {
@@ -369,6 +378,22 @@ impl View {
             }
             self.changes.extend(changes);
         }
+    }
+
+    /// Removes all messages if the entries have ended because the group was deleted.
+    async fn empty_if_deleted(&mut self) -> Option<Change> {
+        if self.has_checked_deletion || !self.entries.is_not_found() {
+            return None;
+        }
+        let (client, groups) = (self.group.client.clone(), vec![self.group.id]);
+        let deleted = forget_if_deleted(client, groups).await;
+        self.has_checked_deletion = true;
+        if deleted.is_empty() {
+            return None;
+        }
+        self.next_expiry_ms = self.messages.drop_expired(u64::MAX, 0, 0);
+        self.complete = true;
+        Some(Change::Expired)
     }
 
     /// Hides the messages that the user has deleted. Returns whether the set of hidden messages has

@@ -231,7 +231,8 @@ pub enum Change {
     /// them.
     Hidden,
     /// Messages have expired, by their own timers or the group's retention period, and were removed
-    /// from the view. Applications with a store of their own delete them there too.
+    /// from the view. The deletion of the group removes all messages in the same way. Applications
+    /// with a store of their own delete them there too.
     Expired,
     /// The private notices have changed.
     Notices,

@@ -240,6 +240,12 @@ impl Engine {
     }
 
     pub(super) fn access_lost(&mut self, group: GroupId, fault: Fault) {
+        if fault.code == Code::NotFound
+            && let Some(follow) = self.follows.groups.get(&group)
+            && let Some(feed) = &follow.feed
+        {
+            feed.set_not_found();
+        }
         self.drop_follow(group, &ClientError::Fault(fault.clone()));
         self.shared.rooms.end_readers(group);
         self.emit(Event::AccessLost { group, fault });

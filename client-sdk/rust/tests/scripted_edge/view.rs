@@ -3,8 +3,10 @@
 use std::time::Duration;
 
 use folkmoot_client::proto::server_frame::Body;
-use folkmoot_client::proto::{MessageReactions, MessageResponses, People, Person, ReactionCount};
-use folkmoot_client::{Change, Message};
+use folkmoot_client::proto::{
+    AccessLost, MessageReactions, MessageResponses, People, Person, ReactionCount,
+};
+use folkmoot_client::{Change, Code, Message};
 use tokio::time::timeout;
 
 use crate::support::store::ArchiveStore;
@@ -103,5 +105,50 @@ async fn the_list_shows_the_new_name_of_the_other_user_of_a_direct_group() {
     edge.tell(Body::Faces(People { people }));
     let change = timeout(Duration::from_secs(60), conversations.next()).await;
     assert_eq!(change, Ok(Some(())));
+    assert_eq!(conversations.list()[0].name, "Bo");
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_view_and_its_store_drop_the_messages_of_a_deleted_group_but_not_of_a_left_one() {
+    for (deleted, kept) in [(vec![group().to_bytes()], 0), (Vec::new(), 1)] {
+        let edge = Edge::start(LATENCY);
+        let store = ArchiveStore::default();
+        let builder = edge.builder(&store.memory).store(store.clone());
+        let client = builder.connect().await.expect("a session");
+        edge.say("hello");
+        let mut view = client.group(group()).view().await.expect("a view");
+        edge.state().deleted = deleted;
+        edge.tell(Body::AccessLost(AccessLost {
+            group: group().to_bytes(),
+            code: Code::NotFound as u32,
+        }));
+        let mut changes = Vec::new();
+        while let Some(change) = view.next().await {
+            changes.push(change);
+        }
+        assert_eq!(changes.contains(&Change::Expired), kept == 0);
+        assert_eq!((view.messages().count(), store.seqs().len()), (kept, kept));
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_list_asks_again_for_a_name_that_was_pushed_while_its_answer_was_under_way() {
+    let edge = Edge::start(LATENCY);
+    let client = connect(&edge).await;
+    let mut conversations = client.conversations().await.expect("the list");
+    let people = vec![Person {
+        user: peer().to_bytes(),
+        name: "Bo".into(),
+        ..Person::default()
+    }];
+    let idle = Duration::from_secs(3);
+    while let Ok(Some(())) = timeout(idle, conversations.next()).await {}
+    edge.state().name = "Old".into();
+    edge.state().first = Some(Body::Faces(People { people }));
+    client.limit_conversations(20);
+    let wait = Duration::from_secs(60);
+    assert_eq!(timeout(wait, conversations.next()).await, Ok(Some(())));
+    edge.state().name = "Bo".into();
+    assert_eq!(timeout(wait, conversations.next()).await, Ok(Some(())));
     assert_eq!(conversations.list()[0].name, "Bo");
 }

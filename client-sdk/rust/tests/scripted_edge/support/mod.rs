@@ -118,6 +118,8 @@ pub struct State {
     pub marks: Vec<u64>,
     /// The name of the group in the list.
     pub name: String,
+    /// The groups that the edge reports as deleted.
+    pub deleted: Vec<Bytes>,
     pub live: live::Live,
 }
 
@@ -313,8 +315,10 @@ impl Edge {
             }),
             ..GroupSummary::default()
         };
+        let deleted = self.state().deleted.clone();
         Groups {
             groups: vec![summary],
+            deleted,
             ..Groups::default()
         }
     }
