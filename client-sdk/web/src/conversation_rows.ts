@@ -84,6 +84,14 @@ export function knownOf(summary: GroupSummary): Known {
   };
 }
 
+/** Gives the other members the names that `nameOf` knows. Returns `known` itself if none differs. */
+export function withNames(known: Known, nameOf: (user: string) => string | undefined): Known {
+  const { others } = known.shown;
+  if (!others?.some(({ user, name }) => (nameOf(user) ?? name) !== name)) return known;
+  const renamed = others.map(({ user, name }) => ({ user, name: nameOf(user) ?? name }));
+  return { ...known, shown: { ...known.shown, others: renamed } };
+}
+
 /** A mark can be beyond the entries that the device has, and then lacks their count. */
 export const readCount = ({ shown, count }: Known, cursor: Cursor | undefined): number =>
   cursor === undefined ? 0 : cursor.seq >= (shown.headSeq ?? Infinity) ? count : cursor.count;

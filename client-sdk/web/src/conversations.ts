@@ -1,6 +1,6 @@
 /** The list of the user's conversations, with their last lines and unread counts. */
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { conversationOf, inOrder, knownOf, readCount } from "./conversation_rows.ts";
+import { conversationOf, inOrder, knownOf, readCount, withNames } from "./conversation_rows.ts";
 import { HIDDEN_CHANGED, type Conversation, type Known, type LastLine, type Unsent } from "./conversation_types.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, LocalCode } from "./errors.ts";
@@ -44,6 +44,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
   readonly #recounts = new Map<string, ReturnType<typeof setTimeout>>();
   readonly #unsent = new Map<string, Unsent>();
   readonly #marked = new MarkedCounts(() => this.#session(), () => this.#show());
+  /** The names that a server has pushed since the current update of the list began. Its answers can be older. */
+  readonly #pushedNames = new Map<string, string>();
   #list: readonly Conversation[] = [];
   /** The groups to ask for. */
   #stale = new Set<string>();
@@ -122,12 +124,12 @@ export class Conversations extends Emitter<ConversationsEvents> {
 
   /** @internal A server has pushed these names. */
   renamed(faces: ReadonlyMap<string, Face>): void {
+    if (this.#running) for (const [user, { name }] of faces) this.#pushedNames.set(user, name);
     let isChanged = false;
     for (const [group, known] of this.#groups) {
-      const { others } = known.shown;
-      if (!others?.some(({ user, name }) => (faces.get(user)?.name ?? name) !== name)) continue;
-      const renamed = others.map(({ user, name }) => ({ user, name: faces.get(user)?.name ?? name }));
-      this.#groups.set(group, { ...known, shown: { ...known.shown, others: renamed } });
+      const renamed = withNames(known, (user) => faces.get(user)?.name);
+      if (renamed === known) continue;
+      this.#groups.set(group, renamed);
       isChanged = true;
     }
     if (!isChanged) return;
@@ -295,6 +297,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#running = true;
     try {
       for (;;) {
+        this.#pushedNames.clear();
         const session = this.#session();
         if (session === undefined || (!this.#allStale && this.#stale.size + this.#news.size === 0)) return;
         let pause = LIST_PAUSE_MS;
@@ -405,7 +408,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
    */
   #update(groups: readonly GroupSummary[], before: ReadonlyMap<string, Known>): void {
     for (const summary of groups) {
-      const now = knownOf(summary);
+      const now = withNames(knownOf(summary), (user) => this.#pushedNames.get(user));
       const { shown } = now;
       const known = before.get(shown.group);
       if (shown.last !== undefined || known === undefined) {

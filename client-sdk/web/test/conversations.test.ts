@@ -245,3 +245,23 @@ test("a pushed name refreshes a row only if it differs", async (t) => {
   push("Robert");
   await until(() => conversations.list[0]?.others?.[0]?.name === "Robert", "the new name");
 });
+
+test("a pushed name outlasts an answer that was under way, but not a later one", async (t) => {
+  const { cluster, connect, network, rows, asked, pass } = seller(t, 1);
+  const { lists } = cluster;
+  assert.ok(lists);
+  cluster.lists = (request) => {
+    cluster.lists = lists;
+    const people = [{ user: userIdBytes(BOB), name: "Robert" }];
+    network.push({ case: "faces", value: create(PeopleSchema, { people }) });
+    return lists(request);
+  };
+  const { conversations } = connect();
+  await pass();
+  assert.deepEqual([conversations.list[0]?.others?.[0]?.name, asked()], ["Robert", ["newest 100"]]);
+
+  Object.assign(rows[0]?.others[0] ?? {}, { name: "Rob" });
+  conversations.touch(groupOf(1));
+  await pass(2 * LIST_PAUSE_MS);
+  assert.equal(conversations.list[0]?.others?.[0]?.name, "Rob");
+});
