@@ -119,6 +119,8 @@ pub(crate) struct Session {
     pub(crate) visitor: Option<Box<Visitor>>,
     /// The digits and the place of the face-to-face meeting that the user is currently in.
     pub(crate) meeting: parking_lot::Mutex<Option<(String, Place)>>,
+    /// Orders the requests that block or unblock a user: each reads the result of the one before.
+    pub(crate) block_order: tokio::sync::Mutex<()>,
     /// Whether the client accepts compressed answers.
     can_inflate: bool,
     /// Whether the client wants to be told how long the edge delays its `MarkRead` updates.
@@ -192,6 +194,7 @@ impl Session {
             token_creator: greeting.token_creator.clone(),
             visitor: greeting.visitor.clone().map(Box::new),
             meeting: parking_lot::Mutex::default(),
+            block_order: tokio::sync::Mutex::new(()),
             can_inflate: has(version::DEFLATE),
             pauses_marks: has(version::MARK_PAUSES),
             verifies_anonymous: has(version::ANONYMOUS),

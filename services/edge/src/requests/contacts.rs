@@ -62,6 +62,14 @@ pub(super) async fn update(
         may_ask(session, user).await?;
     }
     let own = session.user.self_group();
+    let (mut blocked, mut turn) = (request.blocked, None);
+    if blocked.is_some() {
+        turn = Some(session.block_order.lock().await);
+        // A repetition would get a new timestamp, and so cause another event for hooks.
+        if blocked == stored_block(session, user).await {
+            blocked = None;
+        }
+    }
     let set = command::Op::SetContact(SetContact {
         user: user.to_bytes(),
         hlc: cluster_port.stamp()?.as_u64(),
@@ -69,10 +77,11 @@ pub(super) async fn update(
         text,
         name: session.recipient.name.lock().clone(),
         remark,
-        blocked: request.blocked,
+        blocked,
         decline: request.decline,
     });
     session.change_own(set).await?;
+    drop(turn);
     let now = cluster_port.row_at_home(own, RowKey::Contact(user)).await?;
     let now = now
         .and_then(Row::content::<ContactValue>)
@@ -81,6 +90,19 @@ pub(super) async fn update(
         contacts: vec![contact(user, &now)],
         ..Contacts::default()
     }))
+}
+
+/// Whether the session's user blocks `user`. `None` if the home cannot confirm it now.
+async fn stored_block(session: &Session, user: UserId) -> Option<bool> {
+    let (own, key) = (session.user.self_group(), RowKey::Contact(user));
+    let row = session
+        .core
+        .cluster_port
+        .confirmed_row(own, key)
+        .await
+        .ok()?;
+    let stored = row.and_then(Row::content::<ContactValue>);
+    Some(stored.is_some_and(|stored| stored.blocked))
 }
 
 /// Trims a text and checks its length. `field` names it in the error.

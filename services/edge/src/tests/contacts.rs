@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_ports::DirectoryPort;
+use folkmoot_ports::{DirectoryPort, ReadPort};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
@@ -191,6 +191,24 @@ async fn blocked_users_and_strangers_are_kept_away() {
     // The direct group stays readable.
     let request = open(&mut bob, ann.user());
     assert_matches!(bob.call(request).await, Body::GroupCreated(_));
+}
+
+/// The id of a hook's `block` event contains the timestamp in this row.
+#[tokio::test(start_paused = true)]
+async fn a_repeated_block_or_unblock_leaves_the_row_as_it_is() {
+    let (world, mut ann, bob) = ann_and_bob().await;
+    let own = UserId::from_slice(&ann.user()).unwrap().self_group();
+    let other = UserId::from_slice(&bob.user()).unwrap();
+    for is_blocked in [false, true, false] {
+        let mut rows = Vec::new();
+        for _ in 0..2 {
+            let answer = update(&mut ann, blocked(bob.user(), is_blocked)).await;
+            assert_eq!(answer.blocked, is_blocked);
+            let row = ReadPort::row_at_home(&*world, own, RowKey::Contact(other)).await;
+            rows.push(row.unwrap());
+        }
+        assert_eq!(rows[0], rows[1]);
+    }
 }
 
 #[tokio::test(start_paused = true)]
