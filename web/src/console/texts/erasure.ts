@@ -41,13 +41,13 @@ export const erasure = {
     (name) => `抹除 ${name}？`,
   ),
   eraseHelp: text(
-    "The account and the name are deleted for good, and so are all messages, unless you keep them. The person's groups go to other members. They can sign up again as somebody new: to keep them out, disable them instead.",
-    "账号和名称将被永久删除；除非选择保留，所有消息也将被永久删除。其群组会转给其他成员。此人可以作为新用户重新注册；如要禁止其使用，请改为停用。",
+    "This permanently deletes the person's account and name. It also deletes their messages, unless you choose to keep them. Other members take over the person's groups. The person can sign up again. To prevent that, disable the account instead of erasing it.",
+    "此操作会永久删除该用户的账号和名称。如果不选择保留消息，消息也会一并删除。该用户的群组将由其他成员接管。抹除后，该用户仍可重新注册。如果不想让其再次注册，请停用账号，不要抹除。",
   ),
   keepMessages: text("Keep their messages", "保留其消息"),
   keepMessagesHelp: text(
-    "The other members still see the texts and files, without the name. Whatever the person has written about themselves stays readable.",
-    "其他成员仍能看到文字和文件，但不再显示其名称。此人在消息中写下的个人信息仍然可见。",
+    "Other members can still see the person's messages and files, but not the sender's name. Personal details in these messages are not removed.",
+    "其他成员仍能看到该用户的消息和文件，但看不到发送者的名称。消息中包含的个人信息不会被删除。",
   ),
   allGroups: text("All groups", "全部群组"),
   understood: text("I know that this cannot be undone", "我知道此操作无法撤销"),
