@@ -7670,6 +7670,12 @@ function knownOf(summary) {
     readTo: head && Number(summary.cursor?.seq ?? 0)
   };
 }
+function withNames(known, nameOf2) {
+  const { others } = known.shown;
+  if (!others?.some(({ user, name }) => (nameOf2(user) ?? name) !== name)) return known;
+  const renamed = others.map(({ user, name }) => ({ user, name: nameOf2(user) ?? name }));
+  return { ...known, shown: { ...known.shown, others: renamed } };
+}
 function conversationOf(known, own, cursor, unsent) {
   const { shown: shown2, count, time, editMentions = 0 } = known;
   const { group, peer, picture, data, key, others = [], last, applicants = 0, notify = "default" } = shown2;
@@ -16855,6 +16861,8 @@ var Conversations = class extends Emitter {
   #recounts = /* @__PURE__ */ new Map();
   #unsent = /* @__PURE__ */ new Map();
   #marked = new MarkedCounts(() => this.#session(), () => this.#show());
+  /** The names that a server has pushed since the current update of the list began. Its answers can be older. */
+  #pushedNames = /* @__PURE__ */ new Map();
   #list = [];
   /** The groups to ask for. */
   #stale = /* @__PURE__ */ new Set();
@@ -16923,12 +16931,12 @@ var Conversations = class extends Emitter {
   }
   /** @internal A server has pushed these names. */
   renamed(faces) {
+    if (this.#running) for (const [user, { name }] of faces) this.#pushedNames.set(user, name);
     let isChanged = false;
     for (const [group, known] of this.#groups) {
-      const { others } = known.shown;
-      if (!others?.some(({ user, name }) => (faces.get(user)?.name ?? name) !== name)) continue;
-      const renamed = others.map(({ user, name }) => ({ user, name: faces.get(user)?.name ?? name }));
-      this.#groups.set(group, { ...known, shown: { ...known.shown, others: renamed } });
+      const renamed = withNames(known, (user) => faces.get(user)?.name);
+      if (renamed === known) continue;
+      this.#groups.set(group, renamed);
       isChanged = true;
     }
     if (!isChanged) return;
@@ -17074,6 +17082,7 @@ var Conversations = class extends Emitter {
     this.#running = true;
     try {
       for (; ; ) {
+        this.#pushedNames.clear();
         const session = this.#session();
         if (session === void 0 || !this.#allStale && this.#stale.size + this.#news.size === 0) return;
         let pause3 = LIST_PAUSE_MS;
@@ -17173,7 +17182,7 @@ var Conversations = class extends Emitter {
    */
   #update(groups, before) {
     for (const summary of groups) {
-      const now = knownOf(summary);
+      const now = withNames(knownOf(summary), (user) => this.#pushedNames.get(user));
       const { shown: shown2 } = now;
       const known = before.get(shown2.group);
       if (shown2.last !== void 0 || known === void 0) {

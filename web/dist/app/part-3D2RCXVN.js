@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ZOVIHD3P.js";import"./part-VRWWLUYN.js";import"./part-JKRRRP3A.js";import"./part-IJAVLEBF.js";import"./part-DPKWERD4.js";import"./part-5WYNJ7ZV.js";import"./part-N63UTYOR.js";import"./part-76MQGRL2.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7XMW37YU.js";import"./part-ED5PLI5P.js";import"./part-CVMSW7F6.js";import"./part-5WYNJ7ZV.js";import"./part-N63UTYOR.js";import"./part-76MQGRL2.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-3R2JBQCV.js";import"./part-5WYNJ7ZV.js";import"./part-N63UTYOR.js";import"./part-76MQGRL2.js";export{r as setNotifications,o as showNotification,m as useNotifications};

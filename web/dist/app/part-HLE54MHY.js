@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-4NTNOZI6.js";import"./part-Z2GMHMIE.js";import"./part-V6E7TI67.js";import"./part-N63UTYOR.js";import"./part-76MQGRL2.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-ILIUVFWA.js";import"./part-NLMHONJK.js";import"./part-N63UTYOR.js";import"./part-76MQGRL2.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

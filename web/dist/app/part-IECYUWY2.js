@@ -1,1 +1,0 @@
-import{a as o}from"./part-BMVOYDN5.js";import"./part-MCWUKRVD.js";import"./part-H27XTHKE.js";import"./part-7BS7DHU5.js";import"./part-XWNBGXSS.js";import"./part-57EAV2U6.js";import"./part-BZJ7JQS3.js";import"./part-NM4XDPIJ.js";import"./part-5ZSIKQ42.js";import"./part-INIDPLL5.js";import"./part-N63UTYOR.js";import"./part-76MQGRL2.js";export{o as notebookOf};

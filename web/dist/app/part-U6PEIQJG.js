@@ -1,1 +1,0 @@
-import{a as o}from"./part-NKYHLOWI.js";import"./part-KMMAAUHN.js";import"./part-MS4H2YD2.js";import"./part-G54OOWGF.js";import"./part-XJRHRKDA.js";import"./part-5WYNJ7ZV.js";import"./part-N63UTYOR.js";import"./part-76MQGRL2.js";export{o as Devices};

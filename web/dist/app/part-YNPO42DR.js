@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-5ZKGVERU.js";import"./part-5WYNJ7ZV.js";import"./part-N63UTYOR.js";import"./part-76MQGRL2.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-U76NY3M7.js";import"./part-DNJDO7FU.js";import"./part-3MSYEVN2.js";import"./part-MS4H2YD2.js";import"./part-G54OOWGF.js";import"./part-XJRHRKDA.js";import"./part-5WYNJ7ZV.js";import"./part-N63UTYOR.js";import"./part-76MQGRL2.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-RBLEW33O.js";import"./part-ED5PLI5P.js";import"./part-CVMSW7F6.js";import"./part-FKMFT3VY.js";import"./part-5WYNJ7ZV.js";import"./part-N63UTYOR.js";import"./part-76MQGRL2.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

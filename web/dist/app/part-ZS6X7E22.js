@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-7QSFR7GY.js";import"./part-ILIUVFWA.js";import"./part-NLMHONJK.js";import"./part-N63UTYOR.js";import"./part-76MQGRL2.js";export{r as beginStream,o as ending,m as streamInGroup};
