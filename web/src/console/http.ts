@@ -1,8 +1,11 @@
 /** Calls to the node that serves the console. */
+import { inConsoleWords } from "./refusals.ts";
 import { t } from "./texts/common.ts";
 
 /** A preview asks every node, and a change waits for a majority. Neither takes this long. */
 const DEADLINE_MS = 40_000;
+/** These calls read all groups or the whole backup, or wait for each node to try a bucket. They have no deadline. */
+const SLOW = /^(GET \S+\/v1\/(retention|backup\/periods)|POST \S+\/v1\/(retention|holds|backup|backup\/check))$/;
 
 /** The body of a request. JSON leaves out what is `undefined`, and each change takes a reason for the audit log. */
 export type Body<T> = { [K in keyof T]: undefined extends T[K] ? T[K] | undefined : T[K] } & { reason?: string | undefined };
@@ -17,16 +20,17 @@ export class Refusal extends Error {
 /** Sends a GET, or a POST if there is a body. */
 export async function call<T>(path: string, body?: object): Promise<T> {
   const sent = body === undefined ? {} : { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
+  const signal = SLOW.test(`${sent.method ?? "GET"} ${path}`) ? null : AbortSignal.timeout(DEADLINE_MS);
   let response: Response;
   try {
-    response = await fetch(path, { ...sent, cache: "no-store", signal: AbortSignal.timeout(DEADLINE_MS) });
+    response = await fetch(path, { ...sent, cache: "no-store", signal });
   } catch {
     throw new Refusal(0, body === undefined ? t.noAnswer : t.noAnswerToChange);
   }
   const answer: unknown = await response.json().catch(() => undefined);
   if (response.ok && answer !== undefined) return answer as T;
   const message = (answer as { error?: { message?: string } } | undefined)?.error?.message;
-  throw new Refusal(response.status, message ?? t.unexpectedAnswer(response.status));
+  throw new Refusal(response.status, message === undefined ? t.unexpectedAnswer(response.status) : inConsoleWords(message));
 }
 
 export const statusOf = (error: unknown): number | undefined => (error instanceof Refusal ? error.status : undefined);

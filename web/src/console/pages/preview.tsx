@@ -10,6 +10,7 @@ import { showNote } from "../parts/notes.tsx";
 import { Failure, Loaded, Notice, NotReached, Tag } from "../parts/page.tsx";
 import { Table } from "../parts/table.tsx";
 import { language } from "../preferences.ts";
+import { inConsoleWords } from "../refusals.ts";
 import { cluster, preview as words } from "../texts/cluster.ts";
 import { t } from "../texts/common.ts";
 
@@ -26,7 +27,7 @@ function sentences({ summary, moves, survival }: Preview): string[] {
 
 function Outcome({ preview, advice }: { preview: Preview; advice: ReactNode }) {
   if (!preview.allowed) {
-    return <><Notice tone="critical" title={words.refused}>{preview.refusals.map((refusal) => <p key={refusal} lang="en">{refusal}</p>)}</Notice>{advice}</>;
+    return <><Notice tone="critical" title={words.refused}>{preview.refusals.map((refusal) => <p key={refusal} lang="en">{inConsoleWords(refusal)}</p>)}</Notice>{advice}</>;
   }
   return (
     <>

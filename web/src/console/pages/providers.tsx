@@ -1,6 +1,6 @@
 /** The providers of OpenID Connect, and who may use a password beside them. */
 import { useState } from "react";
-import type { PasswordRule, ProviderAttachment, ProviderChange, ProviderList, ProviderSettings } from "../answers.ts";
+import type { PasswordRule, ProviderAttachment, ProviderChange, ProviderList, ProviderRemoval, ProviderSettings } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import type { Body } from "../http.ts";
 import { ROLES } from "../choices.ts";
@@ -46,6 +46,7 @@ async function save(form: FormData, provider?: ProviderSettings) {
     allow: isChanged("allow") ? linesOf(textOf(form, "allow")) : undefined,
     roles: ROLES.some(isChanged) ? Object.fromEntries(roles) : undefined,
     recheck_seconds: isChanged("recheck_seconds") ? Number(textOf(form, "recheck_seconds")) : undefined,
+    accept_loss: form.has("consent") || undefined,
     people: (["same", "other"] as const).find((choice) => choice === textOf(form, "people")),
   } satisfies Body<ProviderChange>);
   const addresses = [[words.redirect, saved.redirect_uri], [words.afterSignOut, saved.post_logout_redirect_uri], [words.backChannel, saved.backchannel_logout_uri]] as const;
@@ -97,7 +98,7 @@ function ProviderFields({ provider }: { provider?: ProviderSettings }) {
 
 function buttons(provider: ProviderSettings) {
   const label = provider.label || provider.name;
-  const remove = () => change(path`/providers/${provider.name}/remove`).then(() => words.removed);
+  const remove = (form: FormData) => change(path`/providers/${provider.name}/remove`, { accept_loss: form.has("consent") } satisfies ProviderRemoval).then(() => words.removed);
   const attach = (form: FormData) =>
     change(path`/providers/${provider.name}/attach`, { user: textOf(form, "user"), sub: textOf(form, "sub"), take: form.has("take") } satisfies ProviderAttachment).then(() => words.attached);
   return (

@@ -14,7 +14,7 @@ import { t } from "../texts/common.ts";
 import { people } from "../texts/people.ts";
 
 async function save(user: string, form: FormData): Promise<string> {
-  const request: Body<NewRole> = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.get("credentials") === "pause" || undefined, adopt: form.get("credentials") === "adopt" || undefined };
+  const request: Body<NewRole> = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.get("credentials") === "pause" || form.has("consent") || undefined, adopt: form.get("credentials") === "adopt" || undefined };
   const { returns } = await change<ChangedRole>("/roles", request);
   return returns ? words.returns(t.roles[returns.role], returns.group, returns.provider) : words.saved;
 }

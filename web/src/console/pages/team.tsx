@@ -97,6 +97,7 @@ async function addGroup(form: FormData): Promise<string> {
   await change("/team/groups", {
     group: textOf(form, "group"),
     provider_group: textOf(form, "provider_group"),
+    confirmed: form.has("consent"),
   } satisfies NewTeamGroup);
   return words.saved;
 }

@@ -2,8 +2,9 @@
 import { useEffect, useRef, useState, type ReactNode } from "react";
 import { createPortal } from "react-dom";
 import { useWork } from "../api.ts";
+import { asksForConsent } from "../refusals.ts";
 import { t } from "../texts/common.ts";
-import { Button, type Look } from "./controls.tsx";
+import { Button, Choice, type Look } from "./controls.tsx";
 import { Icon } from "./icon.tsx";
 import { showNote } from "./notes.tsx";
 import { Failure } from "./page.tsx";
@@ -46,7 +47,7 @@ interface FormProps {
   children?: ReactNode;
 }
 
-function FormDialog({ title, help, action, submit, children, isRisky, onClose }: FormProps & { isRisky: boolean; onClose: () => void }) {
+export function FormDialog({ title, help, action, submit, children, isRisky, onClose }: FormProps & { isRisky: boolean; onClose: () => void }) {
   const { isBusy, error, run } = useWork();
   const [result, setResult] = useState<ReactNode>();
   const send = async (form: FormData): Promise<void> => {
@@ -62,6 +63,7 @@ function FormDialog({ title, help, action, submit, children, isRisky, onClose }:
           {help !== undefined && <p className="quiet">{help}</p>}
           {children}
           <Failure error={error} />
+          {asksForConsent(error) && <Choice type="checkbox" name="consent" label={t.consent} />}
           <div className="dialog-buttons">
             <Button onClick={onClose}>{t.cancel}</Button>
             <Button type="submit" look={isRisky ? "danger" : "main"} isBusy={isBusy}>{action}</Button>
