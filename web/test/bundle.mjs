@@ -11,6 +11,7 @@ export const dist = join(here, "../dist");
 export const fakeDemo = () => bundled(join(here, "fake_demo.ts"));
 /** Imports a module of the app that needs no browser. */
 export const appModule = (name) => bundled(join(here, "../src/app", name));
+export const consoleModule = (name) => bundled(join(here, "../src/console", name));
 export const sdkModule = (name, plugins) => bundled(join(sdk, "src", name), plugins);
 let realNodeModule;
 export const realNode = () => (realNodeModule ??= bundled(join(sdk, "test/support/real_node.ts")));

@@ -4,6 +4,7 @@ import { connect, createServer } from "node:net";
 import test from "node:test";
 import { Browser } from "./browser.mjs";
 import { realNode } from "./bundle.mjs";
+import { outage, retentionHoldsAndBackup } from "./console_data.mjs";
 import { fullSizeStep, step, User } from "./user.mjs";
 
 const PASSWORD = "a long enough secret";
@@ -145,7 +146,7 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await bob.reads("Take out of service");
     await giveBob("auditor", { pausedKey: "backup" });
     await bob.lacks("main .button");
-    assert.deepEqual(await navigation(bob), ["Now", "Map", "Groups", "Connections", "Storage", "Log"]);
+    assert.deepEqual(await navigation(bob), ["Now", "Map", "Groups", "Connections", "Storage", "Backup", "Log"]);
     await giveBob("moderator");
     await bob.reads("Not for your role", "h1");
     assert.deepEqual(await navigation(bob), ["Reports", "People", "Groups", "Filters", "Log"]);
@@ -187,6 +188,8 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await ada.press("Adopt", "dialog");
     await ada.reads("It works again", ".notes");
   });
+
+  await retentionHoldsAndBackup(t, { ada, node: nodes[0], group, bobId, inspect });
 
   await step("which node is in trouble?", async () => {
     await ada.press("Now", ".navigation");
@@ -248,6 +251,8 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await ada.press("Allow another passkey");
     await ada.reads("opens the console too", ".notes");
   });
+
+  await outage({ ada, others: [nodes[1], nodes[3]], inspect });
 
   assert.deepEqual([...ada.faults, ...bob.faults], []);
 });

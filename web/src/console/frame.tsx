@@ -1,6 +1,7 @@
 /** The navigation, and the page that the address names. */
 import { Component, useEffect, useRef, type ReactNode } from "react";
-import type { Session } from "./answers.ts";
+import type { Right, Session } from "./answers.ts";
+import { BackupPage } from "./backup/page.tsx";
 import { CasePage } from "./moderation/case.tsx";
 import { FiltersPage } from "./moderation/filters.tsx";
 import { ReportsPage } from "./moderation/queue.tsx";
@@ -22,10 +23,12 @@ import { StoragePage } from "./pages/storage.tsx";
 import { Button } from "./parts/controls.tsx";
 import { Icon } from "./parts/icon.tsx";
 import { Avatar } from "./parts/names.tsx";
-import { Page } from "./parts/page.tsx";
+import { Notice, Page } from "./parts/page.tsx";
+import { HoldsPage } from "./retention/holds.tsx";
+import { RetentionPage } from "./retention/page.tsx";
 import { addressOf, useRoute, type Route } from "./route.ts";
 import { SECTIONS, TABS, type Section } from "./sections.ts";
-import { useMay } from "./session.ts";
+import { callerName, useMay } from "./session.ts";
 import { t } from "./texts/common.ts";
 
 /** The section of a page, and its content. */
@@ -42,6 +45,9 @@ function pageAt({ page, id, query }: Route): [Section["name"] | undefined, React
     case "filters": return ["filters", <FiltersPage />];
     case "connections": return ["connections", <ConnectionsPage />];
     case "storage": return ["storage", <StoragePage />];
+    case "retention": return ["retention", <RetentionPage />];
+    case "holds": return ["holds", <HoldsPage />];
+    case "backup": return ["backup", <BackupPage />];
     case "log": return ["log", <LogPage query={query} />];
     case "rules": return ["rules", <RulesPage />];
     case "login": return ["more", <LoginPage />];
@@ -64,13 +70,21 @@ class Boundary extends Component<{ children: ReactNode }, { error?: Error }> {
   }
 }
 
+/** The rights of sections that the node withdraws while it cannot check a sign-in. */
+const WITHDRAWN_IN_OUTAGE: readonly Right[] = ["manage_people", "moderate", "manage_access"];
+
+function Refused({ right, session }: { right: Right; session: Session }) {
+  const isOutage = !session.checked && WITHDRAWN_IN_OUTAGE.includes(right);
+  return isOutage ? <Page title={t.notInOutage} help={t.notInOutageHelp} /> : <Page title={t.notAllowed} help={t.notAllowedHelp} />;
+}
+
 export function Frame({ session }: { session: Session }) {
   const may = useMay();
   const sections = SECTIONS.filter(({ right }) => may(right));
   const asked = useRoute();
   const route = { ...asked, page: asked.page || (sections[0]?.name ?? "more") };
   const [current, content] = pageAt(route);
-  const isAllowed = SECTIONS.every(({ name, right }) => name !== current || may(right));
+  const lacking = SECTIONS.find(({ name, right }) => name === current && !may(right))?.right;
   const isBehindMore = sections.slice(TABS).some(({ name }) => name === current);
   const place = `${route.page}/${route.id}`;
   const main = useRef<HTMLElement>(null);
@@ -79,7 +93,7 @@ export function Frame({ session }: { session: Session }) {
     main.current?.focus({ preventScroll: true });
     scrollTo(0, 0);
   }, [place]);
-  const name = session.name ?? t.thisMachine;
+  const name = callerName(session);
   return (
     <div className="console">
       <nav className="navigation" aria-label={t.mainPages}>
@@ -98,7 +112,8 @@ export function Frame({ session }: { session: Session }) {
         </a>
       </nav>
       <main ref={main} tabIndex={-1}>
-        <Boundary key={place}>{isAllowed ? content : <Page title={t.notAllowed} help={t.notAllowedHelp} />}</Boundary>
+        {!session.checked && <div className="page is-banner"><Notice tone="warning" title={t.outage} isAlert><p>{t.outageHelp}</p></Notice></div>}
+        <Boundary key={place}>{lacking === undefined ? content : <Refused right={lacking} session={session} />}</Boundary>
       </main>
     </div>
   );

@@ -38,6 +38,9 @@ export function useMay(): (right: Right) => boolean {
   return (right) => right === "signed_in" || session?.rights.includes(right) === true;
 }
 
+/** A person's name can be unknown during an outage. */
+export const callerName = (session: Session): string => session.name ?? (session.user === null ? t.thisMachine : t.you);
+
 /** Asks the node whether the sign-in and its role still hold. */
 export async function checkSession(): Promise<void> {
   const asked = generation;

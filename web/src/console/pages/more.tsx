@@ -7,7 +7,7 @@ import { Card, Page } from "../parts/page.tsx";
 import { language, setLanguage, setTheme, theme, type Language, type Theme } from "../preferences.ts";
 import { addressOf } from "../route.ts";
 import { SECTIONS, TABS } from "../sections.ts";
-import { signOut, useMay, useSession } from "../session.ts";
+import { callerName, signOut, useMay, useSession } from "../session.ts";
 import { roles } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
 
@@ -24,7 +24,7 @@ export function MorePage() {
   const [may, session] = [useMay(), useSession()];
   const leave = <ActionButton act={() => signOut().then(() => t.signedOut)}>{t.signOut}</ActionButton>;
   return (
-    <Page title={session?.name ?? t.thisMachine} help={session && `${t.roles[session.role]} · ${roles.may[session.role]}`}>
+    <Page title={session ? callerName(session) : t.you} help={session && `${t.roles[session.role]} · ${roles.may[session.role]}`}>
       <div className="card links">
         {SECTIONS.filter(({ right }) => may(right)).slice(TABS).map(({ name, icon }) => (
           <a key={name} className="only-phone" href={addressOf(name)}><Icon name={icon} />{t.pages[name]}</a>

@@ -4,7 +4,7 @@ import { useAnswer } from "../api.ts";
 import { clock, milliseconds, number } from "../format.ts";
 import { Chart } from "../parts/chart.tsx";
 import { Copyable } from "../parts/controls.tsx";
-import { ProblemNotice } from "../parts/findings.tsx";
+import { OF_BACKUP, ProblemNotice } from "../parts/findings.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Card, Loaded, NotReached, Page } from "../parts/page.tsx";
 import { addressOf } from "../route.ts";
@@ -28,9 +28,11 @@ function FigureCard({ title, page, figure, steps, format }: { title: string; pag
 
 function LackItem({ lack }: { lack: Problem }) {
   const [title, meaning] = inOwnWords(lack, lack.meaning);
+  const hasPage = OF_BACKUP.includes(lack.kind);
   return (
     <li>
-      <div><strong>{title}</strong><p className="quiet">{meaning}</p>{lack.command !== null && <Copyable value={lack.command} />}</div>
+      <div><strong>{title}</strong><p className="quiet">{meaning}</p>{!hasPage && lack.command !== null && <Copyable value={lack.command} />}</div>
+      {hasPage && <a className="button is-quiet" href={addressOf("backup")}>{t.lookAt(t.pages.backup)}</a>}
     </li>
   );
 }

@@ -2,7 +2,7 @@
 import type { AuditPage, DisabledChange, MembershipList, NotificationReason, PasswordLink, PersonDetails } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { moment, number, UNKNOWN } from "../format.ts";
-import { Holds } from "../moderation/holds.tsx";
+import { Holds } from "../retention/holds.tsx";
 import { DecidedCases } from "../moderation/queue.tsx";
 import { EraseButton, SweepButton, SweepStatus } from "../moderation/sweep.tsx";
 import { useSettingNames } from "../parts/adoption.tsx";

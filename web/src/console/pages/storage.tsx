@@ -1,11 +1,10 @@
-/** Free space and growth of each disk, the age of the backup, the holds, and the largest groups. */
-import type { BackupStatus, ClusterStorage, NodeStorage } from "../answers.ts";
+/** Free space and growth of each disk, and the largest groups. */
+import type { ClusterStorage, NodeStorage } from "../answers.ts";
 import { useAnswer } from "../api.ts";
 import { bytes, date, number, UNKNOWN } from "../format.ts";
-import { Holds } from "../moderation/holds.tsx";
 import { Chart } from "../parts/chart.tsx";
 import { GroupLink } from "../parts/names.tsx";
-import { Card, Facts, Loaded, NotReached, Page, Tag, When } from "../parts/page.tsx";
+import { Card, Facts, Loaded, NotReached, Page, Tag } from "../parts/page.tsx";
 import { Table } from "../parts/table.tsx";
 import { addressOf } from "../route.ts";
 import { cluster, storage as words } from "../texts/cluster.ts";
@@ -33,15 +32,6 @@ function DiskCard({ disk, steps }: { disk: NodeStorage; steps: ClusterStorage })
   );
 }
 
-function BackupCard() {
-  const backup = useAnswer<BackupStatus>("/backup").value;
-  return backup?.on === true && (
-    <Card title={words.backup}>
-      <Facts facts={[[words.saved, <When key="saved" time={backup.saved_ms} />], [words.checked, <When key="checked" time={backup.checked_ms} />]]} />
-    </Card>
-  );
-}
-
 export function StoragePage() {
   const answer = useAnswer<ClusterStorage>("/storage");
   return (
@@ -51,8 +41,6 @@ export function StoragePage() {
           <>
             <NotReached answer={disks} />
             <div className="tiles is-wide">{disks.nodes.map((disk) => <DiskCard key={disk.node} disk={disk} steps={disks} />)}</div>
-            <BackupCard />
-            <Holds />
             <Card title={words.largest}>
               <Table rows={disks.largest_groups} keyOf={(group) => group.id} empty={words.noGroups} columns={[
                 { title: t.group, cell: (group) => <GroupLink group={group} /> },

@@ -6,11 +6,14 @@ import { inOwnWords } from "../texts/findings.ts";
 import { Copyable } from "./controls.tsx";
 import { Notice } from "./page.tsx";
 
-/** The problems that the buttons for adopting end. Their command stays, because the backup has no such button. */
+/** The problems that the buttons for adopting end. Their command stays, because a paused backup has its button on another page. */
 const ADOPTABLE = ["credentials_paused", "settings_in_doubt"];
+/** The findings that the page Backup ends. */
+export const OF_BACKUP = ["no_backup", "backup_failing", "backup_behind", "backup_unchecked"];
 
 function destination({ action: { page, id }, kind, subject = "" }: Problem): [string, string] {
   if (ADOPTABLE.includes(kind)) return [addressOf("connections"), t.lookAt(t.pages.connections)];
+  if (OF_BACKUP.includes(kind)) return [addressOf("backup"), t.lookAt(t.pages.backup)];
   if (page === "node" || page === "region") return [addressOf(`${page}s`, id), t.lookAt(subject || id)];
   return [addressOf(page), t.lookAt(t.pages[page as keyof typeof t.pages] ?? page)];
 }
@@ -19,7 +22,7 @@ export function ProblemNotice({ problem }: { problem: Problem }) {
   const [title, meaning] = inOwnWords(problem, problem.meaning);
   const [address, label] = destination(problem);
   // What has no page of its own needs a command.
-  const hasPage = problem.action.page !== "now";
+  const hasPage = problem.action.page !== "now" || OF_BACKUP.includes(problem.kind);
   const action = (hasPage || ADOPTABLE.includes(problem.kind)) && address !== location.hash && <a className="button is-quiet" href={address}>{label}</a>;
   return (
     <Notice tone={problem.severity} title={title} action={action}>

@@ -1,4 +1,4 @@
-/** The texts about removing all that a person wrote, erasing a person, and holds. */
+/** The texts about removing all that a person wrote, and erasing a person. */
 import { text } from "../preferences.ts";
 import { counted } from "./common.ts";
 
@@ -75,10 +75,4 @@ export const erasure = {
     (node) => `节点 ${node} 清理文件`,
   ),
   stays: text("What stays", "仍保留的内容"),
-
-  holds: text("Legal holds", "法律保全"),
-  holdsHelp: text(
-    "Their messages are kept, and the erasure of their people waits. The command “folkmoot hold” changes them.",
-    "相关消息会被保留，相关用户的抹除会暂缓。可用“folkmoot hold”命令更改。",
-  ),
 };

@@ -1,0 +1,96 @@
+/** The form that begins the backup, continues it, or changes its place or its access key. */
+import { useRef, useState } from "react";
+import { saveFile } from "../../app/save_file.ts";
+import type { BackupPlace, BackupStatus, NewBackup } from "../answers.ts";
+import { change, useWork } from "../api.ts";
+import type { Body } from "../http.ts";
+import { Button, Choice, Field, textOf } from "../parts/controls.tsx";
+import { FormButton } from "../parts/dialog.tsx";
+import { Failure, Notice } from "../parts/page.tsx";
+import { backup as words } from "../texts/backup.ts";
+import { t } from "../texts/common.ts";
+import { keyFile, newRecoveryKey, type RecoveryKey } from "./recovery_key.ts";
+
+const placeOf = (written: string): string => written.trim().replace(/^(\/.*[^/])\/+$/, "$1");
+const needsAccessKey = (url: string): boolean => url.startsWith("s3://") && !/[?&]credentials=role(&|$)/.test(url);
+/** The end of the public key tells the files of several attempts apart. */
+const fileName = (publicKey: string): string => `folkmoot-recovery-${publicKey.slice(-6)}.txt`;
+
+/** The form gets the public key only after the download, so that no backup begins whose key nobody has. */
+function NewKey({ url }: { url: string }) {
+  const key = useRef<RecoveryKey>(undefined);
+  const [publicKey, setPublicKey] = useState<string>();
+  const { isBusy, error, run } = useWork();
+  const download = async (): Promise<void> => {
+    key.current ??= await newRecoveryKey().catch(() => Promise.reject(new Error(words.cannotMakeKey)));
+    saveFile(fileName(key.current.publicKey), new Blob([keyFile(key.current, url)], { type: "text/plain" }));
+    setPublicKey(key.current.publicKey);
+  };
+  return (
+    <>
+      <p className="quiet">{words.keyHelp}</p>
+      <div className="row">
+        <Button isBusy={isBusy} onClick={() => run(download)}>
+          {words.download}
+        </Button>
+      </div>
+      <Failure error={error} />
+      {publicKey !== undefined && <Choice type="checkbox" name="public_key" value={publicKey} label={words.haveFile(fileName(publicKey))} required />}
+    </>
+  );
+}
+
+function PlaceFields({ current }: { current: string | null }) {
+  const [written, setWritten] = useState(current ?? "");
+  const [keepsKey, setKeepsKey] = useState(false);
+  const url = placeOf(written);
+  const needsKey = url !== current && !keepsKey;
+  return (
+    <>
+      <Field label={words.place} help={words.placeHelp} name="url" pattern="\s*(/|s3://).+" required value={written} onChange={(event) => setWritten(event.target.value)} />
+      {needsAccessKey(url) && (
+        <>
+          <Field label={words.keyId} name="key_id" required />
+          <Field label={words.secret} help={words.secretHelp} name="secret" type="password" autoComplete="new-password" required />
+        </>
+      )}
+      {url === current && <p className="quiet">{words.keyStays}</p>}
+      {url !== current && current !== null && (
+        <Choice type="checkbox" label={words.keepKey} help={words.keepKeyHelp} checked={keepsKey} onChange={(event) => setKeepsKey(event.target.checked)} />
+      )}
+      {needsKey && <input type="hidden" name="needs_key" />}
+      {needsKey && <NewKey url={url} />}
+    </>
+  );
+}
+
+async function save(form: FormData) {
+  const publicKey = textOf(form, "public_key") || undefined;
+  if (form.has("needs_key") && publicKey === undefined) throw new Error(words.downloadFirst);
+  const request: Body<NewBackup> = {
+    url: placeOf(textOf(form, "url")),
+    key_id: textOf(form, "key_id"),
+    secret: textOf(form, "secret"),
+    public_key: publicKey,
+    // Another URL can lead to the existing backup, which the new key would not open.
+    if_known: publicKey === undefined ? undefined : "refuse",
+  };
+  const place = await change<BackupPlace>("/backup", request);
+  const warnings = [place.in_data_folder && words.inDataFolder, place.keeps_versions && words.keepsVersions];
+  return (
+    <>
+      <p>{place.known ? words.continues : words.begun}</p>
+      {publicKey !== undefined && <p>{words.keepFile(fileName(publicKey))}</p>}
+      {warnings.map((warning) => warning && <Notice key={warning} tone="warning"><p>{warning}</p></Notice>)}
+    </>
+  );
+}
+
+export function SetUpButton({ backup: { url, on } }: { backup: BackupStatus }) {
+  const label = on ? words.change : url === null ? words.setUp : words.turnOn;
+  return (
+    <FormButton label={label} look={on ? "quiet" : "main"} title={words.placeTitle} action={t.save} submit={save}>
+      <PlaceFields current={url} />
+    </FormButton>
+  );
+}
