@@ -98,6 +98,7 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await ada.press("Save", "dialog");
     if (pausedKey !== undefined) {
       await ada.reads(`would pause: key ${pausedKey}`, "dialog");
+      await ada.reads("Go on anyway", "dialog .check");
       await ada.click("dialog [value=pause]");
       await ada.press("Save", "dialog");
     }

@@ -7,7 +7,6 @@ import { apiOf, command, step } from "./user.mjs";
 
 const json = JSON.stringify;
 const open = (user, address) => user.browser.value(`void (location.hash = ${json(address)})`);
-const shown = async (node, ...words) => JSON.parse((await command(node, "--json", ...words)).stdout);
 
 /** Waits until a list of facts has this value. */
 const readsFact = (user, name, value) =>
@@ -46,7 +45,8 @@ export async function retentionHoldsAndBackup(t, { ada, node, group, bobId, insp
     await ada.press("Add a hold", "dialog");
     for (const name of ["case-7", "Bob", "Engine room"]) await ada.reads(name, "main .table");
     await inspect(ada, "holds");
-    const { groups, users } = await shown(node, "hold", "ls");
+    const { holds } = await ada.browser.value(`fetch("/admin/v1/holds").then((answer) => answer.json())`);
+    const [{ groups, users }] = holds;
     assert.deepEqual({ groups, users }, { groups: [group], users: [bobId] });
   });
 

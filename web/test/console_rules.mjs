@@ -17,7 +17,7 @@ test("a refusal gives advice that works in a dialog", async () => {
   for (const [message, expected] of [
     ["there is no hold a: see `folkmoot hold ls`", "there is no hold a"],
     ["Check the nodes, and repeat the command, or add --accept-loss", "Check the nodes, and try again"],
-    ["An owner can adopt it: `folkmoot adopt --hook \"3\"`", "An owner can adopt it."],
+    ['An owner can adopt it: `folkmoot adopt --hook "3"`', "An owner can adopt it."],
     ["no backups before `folkmoot restore --go-live`", "no backups before `folkmoot restore --go-live`"],
   ]) {
     assert.equal(inConsoleWords(message), expected);
@@ -42,7 +42,16 @@ test("the node still uses each phrase that the console replaces", async () => {
 test("a backup works only if it can restore a recent time", async () => {
   const { stateOf } = await consoleModule("backup/state.ts");
   const now_ms = 3_600_000;
-  const working = { url: "/b", on: true, paused: false, now_ms, saved_ms: now_ms - 60_000, from_ms: 0, errors: [], silent_nodes: [] };
+  const working = {
+    url: "/b",
+    on: true,
+    paused: false,
+    now_ms,
+    saved_ms: now_ms - 60_000,
+    from_ms: 0,
+    errors: [],
+    silent_nodes: [],
+  };
   for (const [difference, state] of [
     [{}, "working"],
     [{ url: null, on: false }, "none"],

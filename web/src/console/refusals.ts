@@ -8,12 +8,18 @@ const CONSENT = "To go on anyway, tick the box below.";
 
 /** Phrases of the node's messages, and what the console says instead. */
 export const PHRASES: readonly (readonly [string, string])[] = [
-  ["Adopt those that must go on working with `folkmoot adopt`, or repeat this with --accept-loss (`accept_loss`)", CONSENT],
+  [
+    "Adopt those that must go on working with `folkmoot adopt`, or repeat this with --accept-loss (`accept_loss`)",
+    CONSENT,
+  ],
   ["Ban those, then run `folkmoot team add-group` with --yes", `Ban those first. ${CONSENT}`],
   [", or add --accept-loss", ""],
   ["Try again, or add --accept-loss: those sessions may then stay valid", "Try again"],
   [". Add --yes to set it anyway", ""],
-  ["an owner can move the identity with `folkmoot provider attach --take`", "an owner can attach it with “Take it from the account that has it”"],
+  [
+    "an owner can move the identity with `folkmoot provider attach --take`",
+    "an owner can attach it with “Take it from the account that has it”",
+  ],
   ["or run `folkmoot provider passwords everybody`", "or allow passwords for everybody"],
   [" (--same-people)", ""],
   [" (--other-people)", ""],

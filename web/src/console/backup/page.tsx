@@ -30,7 +30,9 @@ const PAUSED = /the backup is paused, because .*/;
 function Verdict({ backup }: { backup: BackupStatus }) {
   const nodes = useAnswer<NodeList>("/nodes", false).value?.nodes;
   const nameOf = (id: number): string => nodes?.find(({ node }) => node === id)?.name || String(id);
-  const errors = backup.errors.map((error) => inConsoleWords(error).replace(/^node (\d+)/, (_, id) => nameOf(Number(id))));
+  const errors = backup.errors.map((error) =>
+    inConsoleWords(error).replace(/^node (\d+)/, (_, id) => nameOf(Number(id))),
+  );
   const state = stateOf(backup);
   const pause = PAUSED.exec(errors.join("\n"))?.[0];
   return (
@@ -38,8 +40,16 @@ function Verdict({ backup }: { backup: BackupStatus }) {
       <Notice tone={TONES[state]} title={words.states[state]}>
         <p>{words.statesHelp[state]}</p>
         {state === "restored" && <Copyable value="folkmoot restore --go-live" />}
-        {state === "failing" && pause === undefined && errors.map((error) => <p key={error}><code lang="en">{error}</code></p>)}
-        {state === "failing" && pause !== undefined && <Paused name={t.pages.backup} why={pause} request={{ backup: true }} />}
+        {state === "failing" &&
+          pause === undefined &&
+          errors.map((error) => (
+            <p key={error}>
+              <code lang="en">{error}</code>
+            </p>
+          ))}
+        {state === "failing" && pause !== undefined && (
+          <Paused name={t.pages.backup} why={pause} request={{ backup: true }} />
+        )}
       </Notice>
       {backup.on && <Missing names={backup.silent_nodes.map(nameOf)} />}
     </>
@@ -58,9 +68,19 @@ function Buttons({ backup }: { backup: BackupStatus }) {
   return (
     <>
       {backup.on && may("operate_cluster") && <ActionButton act={saveNow}>{words.saveNow}</ActionButton>}
-      {backup.url !== null && may("operate_cluster") && <FormButton label={words.check} title={words.checkTitle} help={words.checkHelp} submit={check} />}
+      {backup.url !== null && may("operate_cluster") && (
+        <FormButton label={words.check} title={words.checkTitle} help={words.checkHelp} submit={check} />
+      )}
       {may("manage_access") && <SetUpButton backup={backup} />}
-      {backup.on && may("manage_access") && <FormButton label={words.turnOff} look="risky" title={words.turnOffTitle} help={words.turnOffHelp} submit={turnOff} />}
+      {backup.on && may("manage_access") && (
+        <FormButton
+          label={words.turnOff}
+          look="risky"
+          title={words.turnOffTitle}
+          help={words.turnOffHelp}
+          submit={turnOff}
+        />
+      )}
     </>
   );
 }
@@ -69,7 +89,10 @@ function Periods() {
   // The node lists the whole backup for this answer, so it is not fetched regularly.
   const answer = useAnswer<BackupPeriods>("/backup/periods", false);
   return (
-    <Card title={words.periods} help={answer.value && words.periodsHelp(moment(answer.receivedAt ?? 0), bytes(answer.value.bytes))}>
+    <Card
+      title={words.periods}
+      help={answer.value && words.periodsHelp(moment(answer.receivedAt ?? 0), bytes(answer.value.bytes))}
+    >
       <Loaded answer={answer}>
         {({ periods, problems }) => (
           <>
@@ -84,7 +107,10 @@ function Periods() {
               empty={words.noPeriod}
               isNarrow
               columns={[
-                { title: words.from, cell: ([from = 0, until = 0]) => moment(Math.min(Math.ceil(from / 1_000) * 1_000, until)) },
+                {
+                  title: words.from,
+                  cell: ([from = 0, until = 0]) => moment(Math.min(Math.ceil(from / 1_000) * 1_000, until)),
+                },
                 { title: words.until, cell: ([, until = 0]) => moment(until) },
               ]}
             />
@@ -115,7 +141,10 @@ export function BackupPage() {
                     facts={[
                       [words.place, <code key="url">{backup.url}</code>],
                       ...(backup.on ? [[words.saved, <When key="saved" time={backup.saved_ms} />] as const] : []),
-                      [words.checked, backup.checked_ms === null ? words.notChecked : <When key="checked" time={backup.checked_ms} />],
+                      [
+                        words.checked,
+                        backup.checked_ms === null ? words.notChecked : <When key="checked" time={backup.checked_ms} />,
+                      ],
                     ]}
                   />
                 </Card>

@@ -14,9 +14,23 @@ function bech32(prefix: string, bytes: Uint8Array): string {
   const data = (bits.match(/.{1,5}/g) ?? []).map((group) => Number.parseInt(group.padEnd(5, "0"), 2));
   const codes = [...prefix].map((letter) => letter.charCodeAt(0));
   let sum = 1;
-  for (const value of [...codes.map((code) => code >> 5), 0, ...codes.map((code) => code & 31), ...data, 0, 0, 0, 0, 0, 0]) {
+  for (const value of [
+    ...codes.map((code) => code >> 5),
+    0,
+    ...codes.map((code) => code & 31),
+    ...data,
+    0,
+    0,
+    0,
+    0,
+    0,
+    0,
+  ]) {
     const top = sum >> 25;
-    sum = GENERATOR.reduce((next, term, bit) => ((top >> bit) & 1 ? next ^ term : next), ((sum & 0x1ffffff) << 5) ^ value);
+    sum = GENERATOR.reduce(
+      (next, term, bit) => ((top >> bit) & 1 ? next ^ term : next),
+      ((sum & 0x1ffffff) << 5) ^ value,
+    );
   }
   const checksum = [25, 20, 15, 10, 5, 0].map((shift) => ((sum ^ 1) >> shift) & 31);
   return `${prefix}1${[...data, ...checksum].map((value) => ALPHABET[value]).join("")}`;
@@ -32,4 +46,5 @@ export async function newRecoveryKey(): Promise<RecoveryKey> {
 }
 
 /** The content of a file for `folkmoot restore --key`. */
-export const keyFile = (key: RecoveryKey, url: string): string => `# The recovery key of the Folkmoot backup in ${url}\n${key.secret}\n`;
+export const keyFile = (key: RecoveryKey, url: string): string =>
+  `# The recovery key of the Folkmoot backup in ${url}\n${key.secret}\n`;

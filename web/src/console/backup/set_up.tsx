@@ -1,5 +1,5 @@
 /** The form that begins the backup, continues it, or changes its place or its access key. */
-import { useRef, useState } from "react";
+import { useState } from "react";
 import { saveFile } from "../../app/save_file.ts";
 import type { BackupPlace, BackupStatus, NewBackup } from "../answers.ts";
 import { change, useWork } from "../api.ts";
@@ -18,14 +18,15 @@ const fileName = (publicKey: string): string => `folkmoot-recovery-${publicKey.s
 
 /** The form gets the public key only after the download, so that no backup begins whose key nobody has. */
 function NewKey({ url }: { url: string }) {
-  const key = useRef<RecoveryKey>(undefined);
-  const [publicKey, setPublicKey] = useState<string>();
+  const [key, setKey] = useState<RecoveryKey>();
   const { isBusy, error, run } = useWork();
   const download = async (): Promise<void> => {
-    key.current ??= await newRecoveryKey().catch(() => Promise.reject(new Error(words.cannotMakeKey)));
-    saveFile(fileName(key.current.publicKey), new Blob([keyFile(key.current, url)], { type: "text/plain" }));
-    setPublicKey(key.current.publicKey);
+    const made = key ?? (await newRecoveryKey().catch(() => undefined));
+    if (made === undefined) throw new Error(words.cannotMakeKey);
+    saveFile(fileName(made.publicKey), new Blob([keyFile(made, url)], { type: "text/plain" }));
+    setKey(made);
   };
+  const publicKey = key?.publicKey;
   return (
     <>
       <p className="quiet">{words.keyHelp}</p>
@@ -35,7 +36,15 @@ function NewKey({ url }: { url: string }) {
         </Button>
       </div>
       <Failure error={error} />
-      {publicKey !== undefined && <Choice type="checkbox" name="public_key" value={publicKey} label={words.haveFile(fileName(publicKey))} required />}
+      {publicKey !== undefined && (
+        <Choice
+          type="checkbox"
+          name="public_key"
+          value={publicKey}
+          label={words.haveFile(fileName(publicKey))}
+          required
+        />
+      )}
     </>
   );
 }
@@ -47,16 +56,37 @@ function PlaceFields({ current }: { current: string | null }) {
   const needsKey = url !== current && !keepsKey;
   return (
     <>
-      <Field label={words.place} help={words.placeHelp} name="url" pattern="\s*(/|s3://).+" required value={written} onChange={(event) => setWritten(event.target.value)} />
+      <Field
+        label={words.place}
+        help={words.placeHelp}
+        name="url"
+        pattern="\s*(/|s3://).+"
+        required
+        value={written}
+        onChange={(event) => setWritten(event.target.value)}
+      />
       {needsAccessKey(url) && (
         <>
           <Field label={words.keyId} name="key_id" required />
-          <Field label={words.secret} help={words.secretHelp} name="secret" type="password" autoComplete="new-password" required />
+          <Field
+            label={words.secret}
+            help={words.secretHelp}
+            name="secret"
+            type="password"
+            autoComplete="new-password"
+            required
+          />
         </>
       )}
       {url === current && <p className="quiet">{words.keyStays}</p>}
       {url !== current && current !== null && (
-        <Choice type="checkbox" label={words.keepKey} help={words.keepKeyHelp} checked={keepsKey} onChange={(event) => setKeepsKey(event.target.checked)} />
+        <Choice
+          type="checkbox"
+          label={words.keepKey}
+          help={words.keepKeyHelp}
+          checked={keepsKey}
+          onChange={(event) => setKeepsKey(event.target.checked)}
+        />
       )}
       {needsKey && <input type="hidden" name="needs_key" />}
       {needsKey && <NewKey url={url} />}
@@ -81,7 +111,14 @@ async function save(form: FormData) {
     <>
       <p>{place.known ? words.continues : words.begun}</p>
       {publicKey !== undefined && <p>{words.keepFile(fileName(publicKey))}</p>}
-      {warnings.map((warning) => warning && <Notice key={warning} tone="warning"><p>{warning}</p></Notice>)}
+      {warnings.map(
+        (warning) =>
+          warning && (
+            <Notice key={warning} tone="warning">
+              <p>{warning}</p>
+            </Notice>
+          ),
+      )}
     </>
   );
 }

@@ -15,12 +15,36 @@ export function ageText(seconds: number): string {
   return (seconds / SECONDS[unit]).toLocaleString(locale, { style: "unit", unit, unitDisplay: "long" });
 }
 
-export function AgeField({ label, help, name, seconds }: { label: string; help: string; name: string; seconds: number }) {
+export function AgeField({
+  label,
+  help,
+  name,
+  seconds,
+}: {
+  label: string;
+  help: string;
+  name: string;
+  seconds: number;
+}) {
   const unit = seconds === 0 ? "day" : unitOf(seconds);
   return (
     <div className="age">
-      <Field label={label} help={help} name={name} type="number" min={1} placeholder={words.off} defaultValue={seconds / SECONDS[unit] || ""} />
-      <Select label={words.unit} aria-label={`${label}: ${words.unit}`} name={`${name}_unit`} defaultValue={unit} options={UNITS.map((unit) => [unit, words.units[unit]])} />
+      <Field
+        label={label}
+        help={help}
+        name={name}
+        type="number"
+        min={1}
+        placeholder={words.off}
+        defaultValue={seconds / SECONDS[unit] || ""}
+      />
+      <Select
+        label={words.unit}
+        aria-label={`${label}: ${words.unit}`}
+        name={`${name}_unit`}
+        defaultValue={unit}
+        options={UNITS.map((unit) => [unit, words.units[unit]])}
+      />
     </div>
   );
 }

@@ -22,12 +22,17 @@ const NAMES_AT_FIRST = 4;
 function Covered({ hold }: { hold: Hold }) {
   const [showsAll, setShowsAll] = useState(false);
   if (hold.all_groups) return erasure.allGroups;
-  const all = [...hold.users.map((id) => <PersonById key={id} id={id} />), ...hold.groups.map((id) => <GroupById key={id} id={id} />)];
+  const all = [
+    ...hold.users.map((id) => <PersonById key={id} id={id} />),
+    ...hold.groups.map((id) => <GroupById key={id} id={id} />),
+  ];
   const shown = showsAll ? all : all.slice(0, NAMES_AT_FIRST);
   return (
     <span className="row covered">
       {shown}
-      {shown.length < all.length && <Button onClick={() => setShowsAll(true)}>{words.more(all.length - shown.length)}</Button>}
+      {shown.length < all.length && (
+        <Button onClick={() => setShowsAll(true)}>{words.more(all.length - shown.length)}</Button>
+      )}
     </span>
   );
 }
@@ -36,7 +41,12 @@ async function add(form: FormData): Promise<string> {
   const [users, groups] = [form.getAll("users").map(String), form.getAll("groups").map(String)];
   // The node would take empty lists for "all groups".
   if (textOf(form, "scope") === "chosen" && users.length + groups.length === 0) throw new Error(words.chooseSome);
-  const hold: Body<NewHold> = { name: textOf(form, "name"), users, groups, reason: textOf(form, "reason") || undefined };
+  const hold: Body<NewHold> = {
+    name: textOf(form, "name"),
+    users,
+    groups,
+    reason: textOf(form, "reason") || undefined,
+  };
   await change("/holds", hold);
   return words.added;
 }
@@ -48,8 +58,23 @@ function HoldFields() {
       <Field label={t.name} help={words.nameHelp} name="name" pattern="[A-Za-z0-9_\-]+" maxLength={64} required />
       <fieldset className="stack">
         <legend className="unseen">{words.covers}</legend>
-        <Choice type="radio" name="scope" value="chosen" label={words.chosen} checked={!isForAll} onChange={() => setForAll(false)} />
-        <Choice type="radio" name="scope" value="all" label={erasure.allGroups} help={words.allHelp} checked={isForAll} onChange={() => setForAll(true)} />
+        <Choice
+          type="radio"
+          name="scope"
+          value="chosen"
+          label={words.chosen}
+          checked={!isForAll}
+          onChange={() => setForAll(false)}
+        />
+        <Choice
+          type="radio"
+          name="scope"
+          value="all"
+          label={erasure.allGroups}
+          help={words.allHelp}
+          checked={isForAll}
+          onChange={() => setForAll(true)}
+        />
       </fieldset>
       {!isForAll && (
         <>

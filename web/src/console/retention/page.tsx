@@ -26,9 +26,21 @@ function ChangeLimits({ limits }: { limits: AgeLimits }) {
     return proposed === null ? words.unchanged : words.proposedNote;
   };
   return (
-    <FormButton label={words.change} title={words.change} help={words.changeHelp} action={words.preview} submit={propose}>
+    <FormButton
+      label={words.change}
+      title={words.change}
+      help={words.changeHelp}
+      action={words.preview}
+      submit={propose}
+    >
       {LIMITS.map((name) => (
-        <AgeField key={name} name={name} label={words.limits[name]} help={words.limitsHelp[name]} seconds={limits[name]} />
+        <AgeField
+          key={name}
+          name={name}
+          label={words.limits[name]}
+          help={words.limitsHelp[name]}
+          seconds={limits[name]}
+        />
       ))}
     </FormButton>
   );
@@ -82,7 +94,15 @@ function EnforceDialog({ proposal: { limits, expired }, onClose }: { proposal: P
   );
 }
 
-function Proposed({ proposal, enforced, onEnforce }: { proposal: Proposal; enforced: AgeLimits; onEnforce: () => void }) {
+function Proposed({
+  proposal,
+  enforced,
+  onEnforce,
+}: {
+  proposal: Proposal;
+  enforced: AgeLimits;
+  onEnforce: () => void;
+}) {
   const discard = () => change("/retention", enforced).then(() => words.discarded);
   return (
     <Card title={words.proposal} help={words.proposalHelp}>
@@ -94,7 +114,11 @@ function Proposed({ proposal, enforced, onEnforce }: { proposal: Proposal; enfor
         columns={[
           { title: words.limit, cell: (name) => words.limits[name] },
           { title: words.inForce, kind: "number", cell: (name) => limitText(enforced[name]) },
-          { title: words.proposed, kind: "number", cell: (name) => <strong>{limitText(proposal.limits[name])}</strong> },
+          {
+            title: words.proposed,
+            kind: "number",
+            cell: (name) => <strong>{limitText(proposal.limits[name])}</strong>,
+          },
         ]}
       />
       <Expired title={words.wouldDelete} expired={proposal.expired} />
@@ -110,9 +134,17 @@ function Proposed({ proposal, enforced, onEnforce }: { proposal: Proposal; enfor
 
 function Archive({ seconds }: { seconds: number | null }) {
   const save = (form: FormData) =>
-    change("/retention/archive", { archive_seconds: ageOf(form, "age") } satisfies ArchiveAge).then(() => words.archiveSaved);
+    change("/retention/archive", { archive_seconds: ageOf(form, "age") } satisfies ArchiveAge).then(
+      () => words.archiveSaved,
+    );
   const edit = (
-    <FormButton label={words.changeArchive} title={words.archive} help={words.archiveWarning} action={t.save} submit={save}>
+    <FormButton
+      label={words.changeArchive}
+      title={words.archive}
+      help={words.archiveWarning}
+      action={t.save}
+      submit={save}
+    >
       <AgeField name="age" label={words.archiveAfter} help={words.archiveAfterHelp} seconds={seconds ?? 0} />
     </FormButton>
   );
@@ -131,14 +163,28 @@ export function RetentionPage() {
         {({ enforced, proposed, expired, holds, archive_seconds }) => (
           <>
             {proposed !== null && (
-              <Proposed proposal={{ limits: proposed, expired }} enforced={enforced} onEnforce={() => setConfirming({ limits: proposed, expired })} />
+              <Proposed
+                proposal={{ limits: proposed, expired }}
+                enforced={enforced}
+                onEnforce={() => setConfirming({ limits: proposed, expired })}
+              />
             )}
             <Card
               title={enforced.keep_seconds === 0 ? words.noLimit : words.deletes(ageText(enforced.keep_seconds))}
               help={words.inForceHelp}
               actions={<ChangeLimits limits={proposed ?? enforced} />}
             >
-              <Facts facts={[...factsOf(enforced), [t.pages.holds, <a key="holds" href={addressOf("holds")}>{words.holds(holds)}</a>]]} />
+              <Facts
+                facts={[
+                  ...factsOf(enforced),
+                  [
+                    t.pages.holds,
+                    <a key="holds" href={addressOf("holds")}>
+                      {words.holds(holds)}
+                    </a>,
+                  ],
+                ]}
+              />
               {proposed === null && <Expired title={words.waiting} expired={expired} />}
             </Card>
             <Archive seconds={archive_seconds} />

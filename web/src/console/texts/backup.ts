@@ -3,7 +3,10 @@ import { text } from "../preferences.ts";
 import { counted } from "./common.ts";
 
 export const backup = {
-  help: text("An encrypted copy of the cluster, in a folder or an S3 bucket.", "集群的加密副本，存放在目录或 S3 存储桶中。"),
+  help: text(
+    "An encrypted copy of the cluster, in a folder or an S3 bucket.",
+    "集群的加密副本，存放在目录或 S3 存储桶中。",
+  ),
   states: {
     none: text("This cluster has no backup", "此集群没有备份"),
     off: text("The backup is off", "备份已关闭"),
@@ -15,12 +18,30 @@ export const backup = {
     working: text("The backup works", "备份正常"),
   },
   statesHelp: {
-    none: text("A lost disk or a wrong command can lose all messages and files. An owner can set up a backup.", "磁盘损坏或一条错误的命令都可能导致所有消息和文件丢失。所有者可以设置备份。"),
-    off: text("Nothing new is saved. The cluster no longer deletes what is in the backup.", "不再保存新的数据，集群也不再删除备份中已有的内容。"),
-    restored: text("Stop the nodes of the original cluster, and then run this command on a node’s machine:", "请先停止原集群的节点，然后在节点所在的机器上运行以下命令："),
-    failing: text("A restore would lose what is new. The nodes keep trying.", "现在恢复会丢失新的数据。节点会持续重试。"),
-    unsaved: text("The nodes have not confirmed that all shards are saved. The first backup of a large cluster can take hours.", "节点尚未确认所有分片都已保存。大型集群的首次备份可能需要数小时。"),
-    behind: text("A restore would lose what is new. The folder or the bucket is too slow, or does not answer.", "现在恢复会丢失新的数据。目录或存储桶太慢，或者没有响应。"),
+    none: text(
+      "A lost disk or a wrong command can lose all messages and files. An owner can set up a backup.",
+      "磁盘损坏或一条错误的命令都可能导致所有消息和文件丢失。所有者可以设置备份。",
+    ),
+    off: text(
+      "Nothing new is saved. The cluster no longer deletes what is in the backup.",
+      "不再保存新的数据，集群也不再删除备份中已有的内容。",
+    ),
+    restored: text(
+      "Stop the nodes of the original cluster, and then run this command on a node’s machine:",
+      "请先停止原集群的节点，然后在节点所在的机器上运行以下命令：",
+    ),
+    failing: text(
+      "A restore would lose what is new. The nodes keep trying.",
+      "现在恢复会丢失新的数据。节点会持续重试。",
+    ),
+    unsaved: text(
+      "The nodes have not confirmed that all shards are saved. The first backup of a large cluster can take hours.",
+      "节点尚未确认所有分片都已保存。大型集群的首次备份可能需要数小时。",
+    ),
+    behind: text(
+      "A restore would lose what is new. The folder or the bucket is too slow, or does not answer.",
+      "现在恢复会丢失新的数据。目录或存储桶太慢，或者没有响应。",
+    ),
     partial: text("All shards are saved, but some nodes do not answer.", "所有分片都已保存，但部分节点没有响应。"),
     working: text("The nodes save what is new every minute.", "节点每分钟保存一次新的数据。"),
   },
@@ -33,14 +54,21 @@ export const backup = {
   saving: text("The nodes have begun to save what is new.", "节点已开始保存新的数据。"),
   check: text("Check", "检查"),
   checkTitle: text("Check the backup", "检查备份"),
-  checkHelp: text("A node reads the whole backup, and looks for missing and damaged objects. This can take long.", "节点会读取整个备份，查找缺失和损坏的对象。这可能需要较长时间。"),
+  checkHelp: text(
+    "A node reads the whole backup, and looks for missing and damaged objects. This can take long.",
+    "节点会读取整个备份，查找缺失和损坏的对象。这可能需要较长时间。",
+  ),
   noDamage: text(
-    (objects: number, size: string) => `The node has read ${counted(objects, "object")} (${size}), and found no damage.`,
+    (objects: number, size: string) =>
+      `The node has read ${counted(objects, "object")} (${size}), and found no damage.`,
     (objects, size) => `节点读取了 ${objects} 个对象（${size}），没有发现损坏。`,
   ),
   turnOff: text("Turn off", "关闭备份"),
   turnOffTitle: text("Turn the backup off?", "关闭备份？"),
-  turnOffHelp: text("Nothing new is saved from now on. What is saved stays until you delete it.", "此后不再保存新的数据。已保存的内容会一直保留，直到你删除它。"),
+  turnOffHelp: text(
+    "Nothing new is saved from now on. What is saved stays until you delete it.",
+    "此后不再保存新的数据。已保存的内容会一直保留，直到你删除它。",
+  ),
   turnedOff: text("The backup is off.", "备份已关闭。"),
 
   periods: text("Times that can be restored", "可恢复的时间"),
@@ -52,7 +80,10 @@ export const backup = {
   until: text("To", "到"),
   noPeriod: text("No time can be restored.", "没有可恢复的时间。"),
   notUsable: text("A part of the backup is not usable", "部分备份不可用"),
-  restoreHelp: text("A restore makes a new node on an empty machine, and needs the file with the recovery key:", "恢复会在一台空的机器上创建新节点，并且需要恢复密钥文件："),
+  restoreHelp: text(
+    "A restore makes a new node on an empty machine, and needs the file with the recovery key:",
+    "恢复会在一台空的机器上创建新节点，并且需要恢复密钥文件：",
+  ),
 
   setUp: text("Set up the backup", "设置备份"),
   turnOn: text("Turn on", "开启备份"),
@@ -64,21 +95,46 @@ export const backup = {
   ),
   keyId: text("Id of the access key", "访问密钥 ID"),
   secret: text("Secret of the access key", "访问密钥的机密"),
-  secretHelp: text("A permanent key that may read, write, list and delete. The cluster stores it.", "需要可读取、写入、列出和删除的长期密钥。集群会保存它。"),
+  secretHelp: text(
+    "A permanent key that may read, write, list and delete. The cluster stores it.",
+    "需要可读取、写入、列出和删除的长期密钥。集群会保存它。",
+  ),
   keyStays: text("The recovery key of this backup stays valid.", "此备份的恢复密钥仍然有效。"),
   keepKey: text("Keep the current recovery key", "沿用当前的恢复密钥"),
-  keepKeyHelp: text("Only if you still have it. In either case, the former backup stays until you delete it.", "仅当你仍持有它时才选择。无论如何，原有备份都会保留，直到你删除它。"),
-  keyHelp: text("Nobody can restore the backup without its recovery key. This browser makes the key, and the cluster never gets it.", "没有恢复密钥，任何人都无法恢复备份。密钥由此浏览器生成，集群不会获得它。"),
+  keepKeyHelp: text(
+    "Only if you still have it. In either case, the former backup stays until you delete it.",
+    "仅当你仍持有它时才选择。无论如何，原有备份都会保留，直到你删除它。",
+  ),
+  keyHelp: text(
+    "Nobody can restore the backup without its recovery key. This browser makes the key, and the cluster never gets it.",
+    "没有恢复密钥，任何人都无法恢复备份。密钥由此浏览器生成，集群不会获得它。",
+  ),
   download: text("Download the recovery key", "下载恢复密钥"),
   downloadFirst: text("Download the recovery key first.", "请先下载恢复密钥。"),
-  cannotMakeKey: text("This browser cannot make a recovery key. Use a current browser, and HTTPS.", "此浏览器无法生成恢复密钥。请使用新版浏览器和 HTTPS。"),
-  haveFile: text((name: string) => `I have the file ${name}`, (name) => `我已保存文件 ${name}`),
+  cannotMakeKey: text(
+    "This browser cannot make a recovery key. Use a current browser, and HTTPS.",
+    "此浏览器无法生成恢复密钥。请使用新版浏览器和 HTTPS。",
+  ),
+  haveFile: text(
+    (name: string) => `I have the file ${name}`,
+    (name) => `我已保存文件 ${name}`,
+  ),
   keepFile: text(
-    (name: string) => `Keep ${name} in a safe place outside the cluster, such as a password manager. Anybody with it and the backup can read the messages.`,
+    (name: string) =>
+      `Keep ${name} in a safe place outside the cluster, such as a password manager. Anybody with it and the backup can read the messages.`,
     (name) => `请将 ${name} 保存在集群之外的安全位置，例如密码管理器。持有它和备份的人都能读取消息。`,
   ),
   begun: text("The nodes write the first backup now.", "节点正在写入首次备份。"),
-  continues: text("The nodes continue the backup. Its recovery key stays valid.", "节点会继续此备份，其恢复密钥仍然有效。"),
-  inDataFolder: text("This folder is inside the node’s data folder, so the backup would be lost together with the data. Choose another disk, or a bucket.", "此目录位于节点的数据目录内，备份会随数据一同丢失。请选择另一块磁盘或存储桶。"),
-  keepsVersions: text("This bucket keeps versions. Without a lifecycle rule that removes old versions and their markers, deleted texts and files stay for ever.", "此存储桶保留历史版本。如果没有清除旧版本及其标记的生命周期规则，已删除的文字和文件会永久保留。"),
+  continues: text(
+    "The nodes continue the backup. Its recovery key stays valid.",
+    "节点会继续此备份，其恢复密钥仍然有效。",
+  ),
+  inDataFolder: text(
+    "This folder is inside the node’s data folder, so the backup would be lost together with the data. Choose another disk, or a bucket.",
+    "此目录位于节点的数据目录内，备份会随数据一同丢失。请选择另一块磁盘或存储桶。",
+  ),
+  keepsVersions: text(
+    "This bucket keeps versions. Without a lifecycle rule that removes old versions and their markers, deleted texts and files stay for ever.",
+    "此存储桶保留历史版本。如果没有清除旧版本及其标记的生命周期规则，已删除的文字和文件会永久保留。",
+  ),
 };

@@ -75,7 +75,7 @@ export const t = {
   notAllowed: text("Not for your role", "你的角色无权查看"),
   notAllowedHelp: text("Ask an owner if you need this page.", "如需查看此页面，请联系所有者。"),
   outage: text("Your home region does not answer", "你的归属区域没有响应"),
-  outageHelp: text("Too few of its nodes can be reached, so your sign-in cannot be checked. Your role is unchanged, but until they return, some pages and buttons are missing, and changes that last are refused.", "可连接的节点太少，因此无法验证你的登录。你的角色没有变化，但在节点恢复之前，部分页面和按钮不可用，有长期影响的更改也会被拒绝。"),
+  outageHelp: text("Too few of its nodes can be reached, so your sign-in cannot be checked. Your role is unchanged, but until they return, some pages and buttons are missing, and some changes are refused.", "可连接的节点太少，因此无法验证你的登录。你的角色没有变化，但在节点恢复之前，部分页面和按钮不可用，部分更改也会被拒绝。"),
   notInOutage: text("Not available during this outage", "故障期间不可用"),
   notInOutageHelp: text("If it cannot wait, use the commands on the machine of a node.", "如果不能等待，请在节点所在的机器上使用命令。"),
   broken: text("This page has a fault", "此页面出错了"),
