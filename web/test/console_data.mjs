@@ -28,6 +28,7 @@ export async function retentionHoldsAndBackup(t, { ada, node, group, bobId, insp
   const place = join(folder, "backup");
   const api = await apiOf({ node });
   await api("POST", `groups/${group}/messages`, { text: "An old message" });
+  const postedAt = Date.now();
 
   await step("an owner holds a person and a group, and picks both by name", async () => {
     await open(ada, "#/holds");
@@ -53,6 +54,7 @@ export async function retentionHoldsAndBackup(t, { ada, node, group, bobId, insp
   await step("a preview counts what new limits would delete, and what a hold protects", async () => {
     await open(ada, "#/retention");
     await ada.reads("sets no age limit", "h2");
+    await ada.sees(`Date.now() > ${postedAt + 1_000}`, "a message that is a second old");
     await proposeAge(ada, "1", "second");
     await readsFact(ada, "Conversations that a hold protects", "1");
     await readsFact(ada, "Messages", "0");

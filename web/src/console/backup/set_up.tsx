@@ -18,15 +18,16 @@ const fileName = (publicKey: string): string => `folkmoot-recovery-${publicKey.s
 
 /** The form gets the public key only after the download, so that no backup begins whose key nobody has. */
 function NewKey({ url }: { url: string }) {
-  const [key, setKey] = useState<RecoveryKey>();
+  const [saved, setSaved] = useState<{ key: RecoveryKey; url: string }>();
   const { isBusy, error, run } = useWork();
   const download = async (): Promise<void> => {
-    const made = key ?? (await newRecoveryKey().catch(() => undefined));
+    const made = saved?.key ?? (await newRecoveryKey().catch(() => undefined));
     if (made === undefined) throw new Error(words.cannotMakeKey);
     saveFile(fileName(made.publicKey), new Blob([keyFile(made, url)], { type: "text/plain" }));
-    setKey(made);
+    setSaved({ key: made, url });
   };
-  const publicKey = key?.publicKey;
+  // The file names the place, so another place needs another download.
+  const publicKey = saved?.url === url ? saved.key.publicKey : undefined;
   return (
     <>
       <p className="quiet">{words.keyHelp}</p>

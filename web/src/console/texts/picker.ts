@@ -20,8 +20,8 @@ export const picker = {
   nothing: text("Nothing has this name.", "没有匹配的结果。"),
   more: text("There are more results. Type more of the name.", "还有更多结果，请输入更完整的名称。"),
   incomplete: text(
-    "A region does not answer, so results may be missing. You can paste an id.",
-    "有区域没有响应，结果可能不完整。你可以粘贴 ID。",
+    "Some nodes do not answer, so results may be missing. You can paste an id.",
+    "部分节点没有响应，结果可能不完整。你可以粘贴 ID。",
   ),
   asTyped: text("Use it as typed", "按输入的内容使用"),
 };
