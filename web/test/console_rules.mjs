@@ -66,3 +66,24 @@ test("a backup works only if it can restore a recent time", async () => {
     assert.equal(stateOf({ ...working, ...difference }), state);
   }
 });
+
+test("limits need a new confirmation if they may delete more than their preview has shown", async () => {
+  const { isOutdated } = await consoleModule("retention/proposal.ts");
+  const limits = { keep_seconds: 60, at_least_seconds: 0, dissolved_seconds: 0 };
+  const expired = { messages: 1_000, dissolved_groups: 0, held_groups: 1, missing_shards: [1] };
+  for (const [difference, expected] of [
+    [{}, false],
+    [{ messages: 1_010 }, false],
+    [{ missing_shards: [] }, false],
+    [{ messages: 2_000 }, true],
+    [{ dissolved_groups: 1 }, true],
+    [{ held_groups: 0 }, true],
+    [{ missing_shards: [2] }, true],
+  ]) {
+    const report = { proposed: limits, expired: { ...expired, ...difference } };
+    assert.equal(isOutdated({ limits, expired }, report), expected, JSON.stringify(difference));
+  }
+  for (const proposed of [null, { ...limits, keep_seconds: 1 }]) {
+    assert.ok(!isOutdated({ limits, expired }, { proposed, expired: { ...expired, messages: 2_000 } }));
+  }
+});

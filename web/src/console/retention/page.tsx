@@ -1,7 +1,7 @@
 /** How long the cluster keeps messages. New limits are only proposed at first, with a preview of what they would delete. */
 import { useState } from "react";
 import type { AgeLimits, ArchiveAge, BackupStatus, ExpiredData, RetentionReport } from "../answers.ts";
-import { change, useAnswer } from "../api.ts";
+import { ask, change, useAnswer } from "../api.ts";
 import { stateOf } from "../backup/state.ts";
 import { list, number } from "../format.ts";
 import { ActionButton, Button, Choice, Field, textOf } from "../parts/controls.tsx";
@@ -13,8 +13,7 @@ import { t } from "../texts/common.ts";
 import { erasure } from "../texts/erasure.ts";
 import { retention as words } from "../texts/retention.ts";
 import { AgeField, ageOf, ageText } from "./age.tsx";
-
-const LIMITS = ["keep_seconds", "at_least_seconds", "dissolved_seconds"] as const;
+import { isOutdated, LIMITS, type Proposal } from "./proposal.ts";
 
 const limitText = (seconds: number): string => (seconds === 0 ? words.off : ageText(seconds));
 const factsOf = (limits: AgeLimits) => LIMITS.map((name) => [words.limits[name], limitText(limits[name])] as const);
@@ -73,15 +72,22 @@ function BackupWarning() {
   );
 }
 
-interface Proposal {
-  readonly limits: AgeLimits;
-  readonly expired: ExpiredData;
-}
-
-/** Enforces the limits that it shows. The node refuses them if somebody has proposed others meanwhile. */
-function EnforceDialog({ proposal: { limits, expired }, onClose }: { proposal: Proposal; onClose: () => void }) {
-  const enforce = (form: FormData) =>
-    change("/retention/enforce", { ...limits, reason: textOf(form, "reason") || undefined }).then(() => words.enforced);
+/**
+ * Enforces the limits that it shows. The node refuses them if somebody has proposed others meanwhile. It does not know
+ * which numbers the user has seen, so the dialog counts again first.
+ */
+function EnforceDialog({ proposal, onClose }: { proposal: Proposal; onClose: () => void }) {
+  const { limits } = proposal;
+  const [expired, setExpired] = useState(proposal.expired);
+  const enforce = async (form: FormData): Promise<string> => {
+    const report = await ask<RetentionReport>("/retention");
+    if (isOutdated({ limits, expired }, report)) {
+      setExpired(report.expired);
+      throw new Error(words.outdated);
+    }
+    await change("/retention/enforce", { ...limits, reason: textOf(form, "reason") || undefined });
+    return words.enforced;
+  };
   return (
     <FormDialog title={words.enforceTitle} action={words.enforce} isRisky submit={enforce} onClose={onClose}>
       <Facts facts={factsOf(limits)} />
@@ -89,7 +95,8 @@ function EnforceDialog({ proposal: { limits, expired }, onClose }: { proposal: P
       {expired.missing_shards.length > 0 && <p>{words.mayBeMore(list(expired.missing_shards.map(String)))}</p>}
       <BackupWarning />
       <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
-      <Choice type="checkbox" label={erasure.understood} required />
+      {/* New numbers need a new tick. */}
+      <Choice key={JSON.stringify(expired)} type="checkbox" label={erasure.understood} required />
     </FormDialog>
   );
 }
@@ -103,7 +110,12 @@ function Proposed({
   enforced: AgeLimits;
   onEnforce: () => void;
 }) {
-  const discard = () => change("/retention", enforced).then(() => words.discarded);
+  // Proposing the limits in force discards a proposal. They may have changed since the page has loaded.
+  const discard = async (): Promise<string> => {
+    const report = await change<RetentionReport>("/retention", enforced);
+    if (report.proposed !== null) await change("/retention", report.enforced);
+    return words.discarded;
+  };
   return (
     <Card title={words.proposal} help={words.proposalHelp}>
       <Table

@@ -70,6 +70,10 @@ export const retention = {
     (messages, groups) =>
       `按预览时的情况，将删除 ${messages} 条消息和 ${groups} 个已解散的群组，其余的到期后也会删除。即使受到保全，用户也不再能看到过期的消息。`,
   ),
+  outdated: text(
+    "The preview was out of date, so the limits are not enforced. Check the new numbers above, and confirm again.",
+    "预览已过时，因此限制尚未启用。请核对上方的新数字，然后再次确认。",
+  ),
   mayBeMore: text(
     (shards: string) => `These numbers leave out shards that did not answer: ${shards}.`,
     (shards) => `这些数字不含没有响应的分片：${shards}。`,
