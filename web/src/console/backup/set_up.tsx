@@ -3,7 +3,7 @@ import { useState } from "react";
 import { saveFile } from "../../app/save_file.ts";
 import type { BackupPlace, BackupStatus, NewBackup } from "../answers.ts";
 import { change, useWork } from "../api.ts";
-import type { Body } from "../http.ts";
+import { type Body, messageOf, statusOf } from "../http.ts";
 import { Button, Choice, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Failure, Notice } from "../parts/page.tsx";
@@ -53,8 +53,12 @@ function NewKey({ url }: { url: string }) {
 function PlaceFields({ current }: { current: string | null }) {
   const [written, setWritten] = useState(current ?? "");
   const [keepsKey, setKeepsKey] = useState(false);
+  // If the answer to Save is lost, `current` becomes the new place. The form must then keep the new key for a retry.
+  const [atOpening] = useState(current);
   const url = placeOf(written);
-  const needsKey = url !== current && !keepsKey;
+  const isCurrent = current !== null && url === placeOf(current);
+  const isUnchanged = isCurrent && current === atOpening;
+  const needsKey = !isUnchanged && !keepsKey;
   return (
     <>
       <Field
@@ -79,8 +83,8 @@ function PlaceFields({ current }: { current: string | null }) {
           />
         </>
       )}
-      {url === current && <p className="quiet">{words.keyStays}</p>}
-      {url !== current && current !== null && (
+      {isUnchanged && <p className="quiet">{words.keyStays}</p>}
+      {!isUnchanged && current !== null && (
         <Choice
           type="checkbox"
           label={words.keepKey}
@@ -89,6 +93,7 @@ function PlaceFields({ current }: { current: string | null }) {
           onChange={(event) => setKeepsKey(event.target.checked)}
         />
       )}
+      {isCurrent && <input type="hidden" name="is_current" />}
       {needsKey && <input type="hidden" name="needs_key" />}
       {needsKey && <NewKey url={url} />}
     </>
@@ -103,14 +108,18 @@ async function save(form: FormData) {
     key_id: textOf(form, "key_id"),
     secret: textOf(form, "secret"),
     public_key: publicKey,
-    // Another URL can lead to the existing backup, which the new key would not open.
-    if_known: publicKey === undefined ? undefined : "refuse",
+    // Another URL can lead to the existing backup, which the new key would not open. A retry finds its own backup.
+    if_known: publicKey === undefined || form.has("is_current") ? undefined : "refuse",
   };
-  const place = await change<BackupPlace>("/backup", request);
+  const place = await change<BackupPlace>("/backup", request).catch((error: unknown) => {
+    const status = statusOf(error) ?? 0;
+    if (publicKey === undefined || (status > 0 && status < 500)) throw error;
+    throw new Error(`${words.mayHaveBegun(fileName(publicKey))} (${messageOf(error)})`);
+  });
   const warnings = [place.in_data_folder && words.inDataFolder, place.keeps_versions && words.keepsVersions];
   return (
     <>
-      <p>{place.known ? words.continues : words.begun}</p>
+      <p>{place.known && publicKey === undefined ? words.continues : words.begun}</p>
       {publicKey !== undefined && <p>{words.keepFile(fileName(publicKey))}</p>}
       {warnings.map(
         (warning) =>

@@ -99,11 +99,14 @@ export const backup = {
     "A permanent key that may read, write, list and delete. The cluster stores it.",
     "需要可读取、写入、列出和删除的长期密钥。集群会保存它。",
   ),
-  keyStays: text("The recovery key of this backup stays valid.", "此备份的恢复密钥仍然有效。"),
+  keyStays: text(
+    "The recovery key of this backup stays valid. If you have lost it, choose another place, which gets a new key.",
+    "此备份的恢复密钥仍然有效。如果已丢失，请选择其他位置，以生成新的密钥。",
+  ),
   keepKey: text("Keep the current recovery key", "沿用当前的恢复密钥"),
   keepKeyHelp: text(
-    "Only if you still have it. In either case, the former backup stays until you delete it.",
-    "仅当你仍持有它时才选择。无论如何，原有备份都会保留，直到你删除它。",
+    "Only if you still have it. In either case, the former backup stays until you delete it, and only its own key opens it.",
+    "仅当你仍持有它时才选择。无论如何，原有备份都会保留，直到你删除它，且只能用它原来的密钥打开。",
   ),
   keyHelp: text(
     "Nobody can restore the backup without its recovery key. This browser makes the key, and the cluster never gets it.",
@@ -123,6 +126,10 @@ export const backup = {
     (name: string) =>
       `Keep ${name} in a safe place outside the cluster, such as a password manager. Anybody with it and the backup can read the messages.`,
     (name) => `请将 ${name} 保存在集群之外的安全位置，例如密码管理器。持有它和备份的人都能读取消息。`,
+  ),
+  mayHaveBegun: text(
+    (name: string) => `The backup may have begun with the new key. Keep ${name}, and save again.`,
+    (name) => `备份可能已使用新密钥开始。请保留 ${name}，然后再次保存。`,
   ),
   begun: text("The nodes write the first backup now.", "节点正在写入首次备份。"),
   continues: text(
