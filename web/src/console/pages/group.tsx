@@ -8,6 +8,7 @@ import { ActionButton, Field, Select, textOf } from "../parts/controls.tsx";
 import { DialogButton, FormButton } from "../parts/dialog.tsx";
 import { Avatar, nameOf, PersonLink } from "../parts/names.tsx";
 import { Card, Facts, Loaded, NotReached, Page, Pending, Tag, When, type Crumb } from "../parts/page.tsx";
+import { Picker } from "../parts/picker.tsx";
 import { Pages, SearchBox } from "../parts/search.tsx";
 import { Table } from "../parts/table.tsx";
 import { addressOf } from "../route.ts";
@@ -44,14 +45,14 @@ function Actions({ group }: { group: GroupDetails }) {
   const may = useMay();
   const regions = useAnswer<RegionList>(may("operate_cluster") ? "/regions" : undefined, false).value?.regions ?? [];
   const elsewhere = regions.map(({ region }) => region).filter((region) => region !== group.home);
-  const give = (form: FormData) => change(path`/groups/${group.id}/owner`, { user: textOf(form, "user") } satisfies NewGroupOwner).then(() => words.newOwner(textOf(form, "user")));
+  const give = (form: FormData) => change(path`/groups/${group.id}/owner`, { user: textOf(form, "user") } satisfies NewGroupOwner).then(() => words.givenToColleague);
   const dissolve = (form: FormData) => change(path`/groups/${group.id}/dissolve`, { reason: textOf(form, "reason") || undefined }).then(() => words.isDissolved);
   return (
     <>
       {elsewhere.length > 0 && <DialogButton label={words.move}>{(close) => <MoveDialog group={group} regions={elsewhere} onClose={close} />}</DialogButton>}
       {may("moderate") && group.dissolved !== true && (
         <FormButton label={words.giveToColleague} title={words.giveToColleague} help={words.giveToColleagueHelp} submit={give}>
-          <Field label={words.colleague} name="user" required />
+          <Picker of="person" label={people.person} name="user" required />
         </FormButton>
       )}
       {may("moderate") && group.dissolved !== true && <Freeze group={group} />}

@@ -8,9 +8,11 @@ import { duration, list } from "../format.ts";
 import { Choice, Copyable, Field, Lines, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Card, Loaded } from "../parts/page.tsx";
+import { Picker } from "../parts/picker.tsx";
 import { Table } from "../parts/table.tsx";
 import { providers as words, roles as roleWords } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
+import { people } from "../texts/people.ts";
 
 /** After a change of these, an id from the provider may name somebody else. */
 const NAMING: (keyof ProviderChange)[] = ["issuer", "client_id", "subject_claim"];
@@ -105,7 +107,7 @@ function buttons(provider: ProviderSettings) {
     <>
       <FormButton label={words.edit} title={label} action={t.save} submit={(form) => save(form, provider)}><ProviderFields provider={provider} /></FormButton>
       <FormButton label={words.attach} title={words.attachTitle(label)} help={words.attachHelp} submit={attach}>
-        <Field label={roleWords.who} name="user" required />
+        <Picker of="person" label={people.person} name="user" required />
         <Field label={words.idThere(provider.subject_claim)} name="sub" required />
         <Choice type="checkbox" name="take" label={words.take} help={words.takeHelp} />
       </FormButton>

@@ -8,6 +8,7 @@ import { Choice, Copyable, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { nameOf, PersonLink } from "../parts/names.tsx";
 import { Card, Loaded, Tag } from "../parts/page.tsx";
+import { Picker } from "../parts/picker.tsx";
 import { Table } from "../parts/table.tsx";
 import { adoption, roles as words } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
@@ -65,7 +66,7 @@ export function Roles() {
   const answer = useAnswer<RoleList>("/roles");
   const give = (
     <FormButton label={words.give} title={words.give} action={t.save} submit={(form) => save(textOf(form, "user"), form)}>
-      <Field label={words.who} name="user" required />
+      <Picker of="person" label={people.person} name="user" required />
       <RoleFields />
     </FormButton>
   );

@@ -11,7 +11,6 @@ export const roles = {
   give: text("Give a role", "授予角色"),
   change: text("Change role", "更改角色"),
   changeTitle: text((name: string) => `Role of ${name}`, (name) => `${name} 的角色`),
-  who: text("Sign-in name or id", "登录名或 ID"),
   passkeys: text("Passkeys for the console", "控制台通行密钥"),
   passkeyLink: text("Passkey link", "通行密钥链接"),
   passkeyLinkHelp: text((name: string) => `With this link, ${name} chooses a passkey that opens the console. It replaces their earlier ones.`, (name) => `${name} 可通过此链接选择用于打开控制台的通行密钥，之前的将被替换。`),

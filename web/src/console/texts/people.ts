@@ -93,7 +93,7 @@ export const groups = {
 
   makeOwner: text("Make owner", "设为群主"),
   giveToColleague: text("Give to a colleague", "转让给同事"),
-  colleague: text("Sign-in name or id", "登录名或 ID"),
+  givenToColleague: text("The colleague owns the group now.", "该同事现在是群主。"),
   giveToColleagueHelp: text("The colleague joins the group as its owner, and can read it.", "该同事将以群主身份加入群组，并可以阅读其内容。"),
   makeOwnerTitle: text((group: string, name: string) => `Give ${group} to ${name}?`, (group, name) => `将 ${group} 转让给 ${name}？`),
   makeOwnerHelp: text("The present owner stays in the group.", "现任群主仍留在群组中。"),
