@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { apiOf, command, step } from "./user.mjs";
+import { size } from "./size.mjs";
+import { apiOf, command, fullSizeStep, step } from "./user.mjs";
 
 const json = JSON.stringify;
 const open = (user, address) => user.browser.value(`void (location.hash = ${json(address)})`);
@@ -23,6 +24,7 @@ async function proposeAge(ada, count, unit) {
 }
 
 export async function retentionHoldsAndBackup(t, { ada, node, group, bobId, inspect }) {
+  const inspectAtFullSize = size(async () => {}, inspect);
   const folder = mkdtempSync(join(tmpdir(), "folkmoot-console-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const place = join(folder, "backup");
@@ -45,24 +47,30 @@ export async function retentionHoldsAndBackup(t, { ada, node, group, bobId, insp
     await ada.browser.press("Enter");
     await ada.press("Add a hold", "dialog");
     for (const name of ["case-7", "Bob", "Engine room"]) await ada.reads(name, "main .table");
-    await inspect(ada, "holds");
+    await inspectAtFullSize(ada, "holds");
     const { holds } = await ada.browser.value(`fetch("/admin/v1/holds").then((answer) => answer.json())`);
     const [{ groups, users }] = holds;
     assert.deepEqual({ groups, users }, { groups: [group], users: [bobId] });
   });
 
-  await step("a preview counts what new limits would delete, and what a hold protects", async () => {
+  await fullSizeStep("a preview counts what a hold protects", async () => {
     await open(ada, "#/retention");
     await ada.reads("sets no age limit", "h2");
     await ada.sees(`Date.now() > ${postedAt + 1_000}`, "a message that is a second old");
     await proposeAge(ada, "1", "second");
     await readsFact(ada, "Conversations that a hold protects", "1");
     await readsFact(ada, "Messages", "0");
+  });
+
+  await step("an owner ends the hold", async () => {
     await open(ada, "#/holds");
     await ada.press("End");
     await ada.click("dialog [type=checkbox]");
     await ada.press("End", "dialog");
     await ada.reads("There is no legal hold");
+  });
+
+  await fullSizeStep("a preview counts what new limits would delete", async () => {
     await open(ada, "#/retention");
     await readsFact(ada, "Messages", "1");
     await inspect(ada, "retention-preview");
@@ -71,10 +79,11 @@ export async function retentionHoldsAndBackup(t, { ada, node, group, bobId, insp
   });
 
   await step("only the limits that the owner has seen are enforced", async () => {
+    await open(ada, "#/retention");
     await proposeAge(ada, "1", "year");
     await ada.press("Enforce");
     await ada.reads("Only a backup brings", "dialog");
-    await inspect(ada, "retention-enforce");
+    await inspectAtFullSize(ada, "retention-enforce");
     await command(node, "retention", "--keep", "90d");
     await ada.click("dialog [type=checkbox]");
     await ada.press("Enforce", "dialog");
@@ -85,7 +94,7 @@ export async function retentionHoldsAndBackup(t, { ada, node, group, bobId, insp
     await ada.click("dialog [type=checkbox]");
     await ada.press("Enforce", "dialog");
     await ada.reads("The cluster deletes messages after 90 days", "h2");
-    await inspect(ada, "retention");
+    await inspectAtFullSize(ada, "retention");
   });
 
   await step("the recovery key that the browser makes opens the backup", async () => {
@@ -98,7 +107,7 @@ export async function retentionHoldsAndBackup(t, { ada, node, group, bobId, insp
     await ada.reads("Download the recovery key first", "dialog .problem");
     await ada.press("Download the recovery key");
     await ada.click("dialog [name=public_key]");
-    await inspect(ada, "backup-place");
+    await inspectAtFullSize(ada, "backup-place");
     await ada.press("Save", "dialog");
     await ada.reads("the first backup", "dialog [role=status]");
     await ada.press("Done", "dialog");
@@ -109,15 +118,18 @@ export async function retentionHoldsAndBackup(t, { ada, node, group, bobId, insp
     await ada.reads("The backup works", ".notice");
     await readsFact(ada, "Place", place);
     await ada.reads("Every second from");
-    await inspect(ada, "backup");
+    await inspectAtFullSize(ada, "backup");
   });
 
-  await step("a backup that fails says why", async () => {
+  await fullSizeStep("a backup that fails says why", async () => {
     renameSync(place, `${place}-unmounted`);
     await ada.press("Save now");
     await ada.reads("The backup fails", ".notice");
     await ada.reads(place, ".notice");
     await inspect(ada, "backup-fails");
+  });
+
+  await step("an owner turns the backup off", async () => {
     await ada.press("Turn off");
     await ada.press("Turn off", "dialog");
     await ada.reads("The backup is off", ".notice");
