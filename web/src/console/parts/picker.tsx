@@ -14,7 +14,7 @@ const TYPING_PAUSE_MS = 250;
 const OPTIONS_SHOWN = 6;
 const ID = /^[a-z0-9]{25}$/i;
 /** The other ways in which the admin API names a person. They also name people who have never signed in. */
-const ADDRESS_OR_SUB = /^(mail|sub):./;
+const WITH_PREFIX = /^(mail|sub|account|provider):./;
 
 type Subject = "group" | "person";
 
@@ -79,7 +79,7 @@ function useFound(of: Subject, search: string): Answer<Found> {
 function optionsFor(of: Subject, search: string, { value, error }: Answer<Found>): readonly Option[] {
   if (value !== undefined && value.options.length > 0) return value.options;
   const isUncertain = error !== undefined || value?.isComplete === false;
-  const isUsable = (isUncertain && ID.test(search)) || (of === "person" && ADDRESS_OR_SUB.test(search));
+  const isUsable = (isUncertain && ID.test(search)) || (of === "person" && WITH_PREFIX.test(search));
   return isUsable ? [{ id: search, name: search, detail: words.asTyped }] : [];
 }
 
