@@ -8,13 +8,14 @@ import { Choice, Copyable, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { nameOf, PersonLink } from "../parts/names.tsx";
 import { Card, Loaded, Tag } from "../parts/page.tsx";
+import { Picker } from "../parts/picker.tsx";
 import { Table } from "../parts/table.tsx";
 import { adoption, roles as words } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
 import { people } from "../texts/people.ts";
 
 async function save(user: string, form: FormData): Promise<string> {
-  const request: Body<NewRole> = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.get("credentials") === "pause" || undefined, adopt: form.get("credentials") === "adopt" || undefined };
+  const request: Body<NewRole> = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.get("credentials") === "pause" || form.has("consent") || undefined, adopt: form.get("credentials") === "adopt" || undefined };
   const { returns } = await change<ChangedRole>("/roles", request);
   return returns ? words.returns(t.roles[returns.role], returns.group, returns.provider) : words.saved;
 }
@@ -65,7 +66,7 @@ export function Roles() {
   const answer = useAnswer<RoleList>("/roles");
   const give = (
     <FormButton label={words.give} title={words.give} action={t.save} submit={(form) => save(textOf(form, "user"), form)}>
-      <Field label={words.who} name="user" required />
+      <Picker of="person" label={people.person} name="user" required />
       <RoleFields />
     </FormButton>
   );
