@@ -1,5 +1,5 @@
 /** Hooks for one group. Each takes the group's id, and keeps the group open while its component is mounted. Without an id, it is empty. */
-import { Code, FolkmootError, type FollowedThread, type Group, type Member, type Message, type OpenOptions, type Outgoing } from "@folkmoot/client";
+import { Code, FolkmootError, type FollowedThread, type Group, type Member, type Message, type OpenOptions, type Outgoing, type Upload } from "@folkmoot/client";
 import { useCallback, useMemo, useReducer, useSyncExternalStore } from "react";
 import { EMPTY_LIST, EMPTY_MAP, useLive, type Watch } from "./live.ts";
 import { useOpenGroups } from "./provider.ts";
@@ -54,6 +54,8 @@ export interface Timeline<Opened = Group> {
   readonly post: Group["post"];
   readonly retry: Group["retry"];
   readonly discard: Group["discard"];
+  readonly cancel: Group["cancel"];
+  readonly sendNow: Group["sendNow"];
   /** Call it when the screen shows new messages. */
   readonly markSeen: Group["markSeen"];
   readonly markRead: Group["markRead"];
@@ -79,6 +81,8 @@ export function useTimeline(id: string | undefined, options?: OpenOptions): Time
       post: group?.post.bind(group) ?? refuse,
       retry: group?.retry.bind(group) ?? refuse,
       discard: group?.discard.bind(group) ?? refuse,
+      cancel: group?.cancel.bind(group) ?? refuse,
+      sendNow: group?.sendNow.bind(group) ?? refuse,
       markSeen: group?.markSeen.bind(group) ?? (() => {}),
       markRead: group?.markRead.bind(group) ?? (async () => {}),
     };
@@ -92,6 +96,13 @@ export function useTimeline(id: string | undefined, options?: OpenOptions): Time
     watching: useLive(group, watchTimeline, ({ watching }) => watching, false),
     ...actions,
   };
+}
+
+const watchUpload: Watch<Upload> = (upload, changed) => [upload.on("change", changed)];
+
+/** The number of bytes that an upload has sent, such as one of the `uploads` of an unsent message. 0 without an upload. */
+export function useUploadProgress(upload: Upload | undefined): number {
+  return useLive(upload, watchUpload, ({ sent }) => sent, 0);
 }
 
 const watchThreads: Watch<Group> = (group, changed) => [group.threads.on("change", changed)];

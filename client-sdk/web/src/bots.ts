@@ -1,8 +1,10 @@
 /** What posts into a group without being a member: webhooks, and bots with commands. */
 import { create } from "@bufbuild/protobuf";
+import { whenOpen } from "./first_session.ts";
 import { CreateWebhookSchema, RevokeWebhookSchema, type GroupBots } from "./gen/folkmoot/v1/bots_pb.ts";
 import { base32Decode, base32Encode, randomBytes, userIdText } from "./ids.ts";
 import type { Session } from "./session.ts";
+import { untilAnswered } from "./until_answered.ts";
 
 const SECRET_LEN = 16;
 const HASH_LEN = 32;
@@ -47,7 +49,8 @@ export class Bots {
    */
   async createWebhook(name: string): Promise<string> {
     const value = create(CreateWebhookSchema, { group: this.#group, secret: randomBytes(SECRET_LEN), name });
-    const { path } = await this.#session().request({ case: "createWebhook", value }, "newWebhook");
+    await whenOpen(this.#session());
+    const { path } = await untilAnswered(() => this.#session().request({ case: "createWebhook", value }, "newWebhook"));
     return this.#url(path);
   }
 

@@ -3,7 +3,7 @@ import { Background } from "./background.ts";
 import { atMost, fullJitter } from "./backoff.ts";
 import { beginsCall } from "./calls/summary.ts";
 import { carrierSockets } from "./carriers.ts";
-import { fillList, outboxOf } from "./client_outbox.ts";
+import { fillList, openOutbox, outboxOf } from "./client_outbox.ts";
 import { ClientRequests } from "./client_requests.ts";
 import type { ClientState, ConnectOptions } from "./client_types.ts";
 import { EdgeFinder, EdgeList } from "./edges.ts";
@@ -30,7 +30,7 @@ import { mediaBase } from "./media_http.ts";
 import { isSelfGroup } from "./moderator_notice.ts";
 import type { GroupOpening } from "./opening.ts";
 import type { Outbox } from "./outbox.ts";
-import { ASKED } from "./outbox_records.ts";
+import { ASKED, type Finisher } from "./outbox_records.ts";
 import { Own } from "./own.ts";
 import { isHidden } from "./own_values.ts";
 import { People } from "./people.ts";
@@ -145,7 +145,7 @@ export class Folkmoot extends ClientRequests {
       leads: () => this.#tabs?.sendsOutbox !== false, serves: (group) => this.#gate !== undefined || !isEncrypted(group),
       // If the group was open before, the server answered that there is no such group. Ask again.
       joined: (group) => this.#session && this.#groups.get(group)?.attach(this.#session),
-      emit: (name, event) => this.emit(name, event),
+      emit: (name, event) => this.emit(name, event), upload: (group, file, about) => this.media(group).upload(file, about),
     });
     this.#media = new MediaKeys({
       base: () => (this.#session === undefined || this.#url === undefined ? undefined : mediaBase(this.#url)),
@@ -381,6 +381,9 @@ export class Folkmoot extends ClientRequests {
     const id = groupIdText(partsOf(link).group);
     return (await this.#outbox.add(id, { kind: "join", nick, link, reason }).done) === ASKED ? undefined : this.group(id);
   }
+
+  /** Sets the function that completes what was queued with `unfinished`, in this visit or an earlier one. */
+  readonly finishWith = (finisher: Finisher): void => this.#outbox.finishWith(finisher);
 
   /** Reads files of a group that need not be open, such as its picture. */
   media(group: string): Media {
@@ -664,7 +667,6 @@ export class Folkmoot extends ClientRequests {
     await this.#owner.saved;
     if (this.#owner.isAwaited) this.store?.abandon();
     this.#kept.leaveStore();
-    this.store?.onForeign?.();
     await this.#outbox.abandon(error);
     await this.store?.close();
     for (const part of [this.#conversations, this.people.contacts, ...this.#groups.values()]) part?.forget();
@@ -691,7 +693,7 @@ export class Folkmoot extends ClientRequests {
       });
       if (this.#state === "closed") return this.#tabs.close(); // it would keep the lead
     }
-    await this.#outbox.open();
+    await openOutbox(this.#outbox, store);
   }
 
   #begin(session: Session): void {

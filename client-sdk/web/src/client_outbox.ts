@@ -1,15 +1,19 @@
 /** Connects the outbox of a client with its open groups, its list of conversations and its events. */
+import { atMost } from "./backoff.ts";
 import type { ClientEvents } from "./client_types.ts";
 import type { Conversations } from "./conversations.ts";
 import { type FolkmootError, LocalCode } from "./errors.ts";
 import type { Group } from "./group.ts";
+import { TAB_ANSWER_MS } from "./limits.ts";
 import { Outbox, type OutboxHooks } from "./outbox.ts";
 import type { Item } from "./outbox_items.ts";
 import { isInLog, transmit } from "./outbox_requests.ts";
+import { deleteFiles, fileOwner, transact } from "./store/files.ts";
+import { result } from "./store/indexed_db.ts";
 import type { Store } from "./store/store.ts";
 import type { ThreadMarks } from "./thread_marks.ts";
 
-export interface OutboxHost extends Pick<OutboxHooks, "leads" | "serves" | "random"> {
+export interface OutboxHost extends Pick<OutboxHooks, "leads" | "serves" | "random" | "upload"> {
   readonly groups: ReadonlyMap<string, Group>;
   readonly threadMarks: ThreadMarks;
   list(): Conversations | undefined;
@@ -28,6 +32,22 @@ export function fillList(list: Conversations, outbox: Outbox): void {
     list.outbox(group, outbox.messages(group));
     for (const item of outbox.of(group)) showMark(list, item);
   }
+}
+
+/** Loads what earlier visits have left, and deletes the files that a closing page has left without their message. */
+export async function openOutbox(outbox: Outbox, store: Store): Promise<void> {
+  const readKeys = (...tables: IDBObjectStore[]) => Promise.all(tables.map((table) => result(table.getAllKeys())));
+  const [files = [], old = []] = (await store.withFiles(() => transact(store, readKeys))) ?? [];
+  const takeOver = async (id: IDBValidKey): Promise<void> => {
+    await (await import("./old_messages.ts")).takeOver(store, String(id));
+    await outbox.open();
+  };
+  if (old.length > 0) await atMost(TAB_ANSWER_MS, Promise.allSettled(old.map(takeOver)));
+  await outbox.open();
+  if (files.length === 0) return;
+  const needed = new Set([...old, ...(await store.unsent()).flatMap(({ id, files }) => (files ? fileOwner(id) : []))]);
+  for (const owner of new Set(files.map((key) => (key as [string])[0])))
+    if (!needed.has(owner) && store.problem === undefined) void deleteFiles(store, owner);
 }
 
 export function outboxOf(store: Store | undefined, host: OutboxHost): Outbox {

@@ -21,6 +21,7 @@ import type { FileData } from "./platform/platform.ts";
 import type { SearchOptions, SearchPage } from "./search_pages.ts";
 import type { Reply, ReplyCase, RequestShape, Session } from "./session.ts";
 import type { Store } from "./store/store.ts";
+import { untilAnswered } from "./until_answered.ts";
 
 /** The base class of `Folkmoot`, with the methods that only send requests. */
 export abstract class ClientRequests extends Emitter<ClientEvents> {
@@ -45,11 +46,11 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   /** @internal */
   protected abstract readonly ownState: () => Own;
 
-  /** Creates a group, with this user as its owner, and opens it. */
+  /** Creates a group, with this user as its owner, and opens it. If the answer is lost, it asks again until it knows. */
   async createGroup(wanted: NewGroup): Promise<Group> {
     const session = await whenOpen(this.need());
     const value = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
-    const made = await session.request({ case: "createGroup", value }, "groupCreated");
+    const made = await untilAnswered(() => this.need().request({ case: "createGroup", value }, "groupCreated"));
     return this.group(groupIdText(made.group));
   }
 

@@ -21,7 +21,7 @@ export { genesis, type Entry, type EntryKind } from "./entry.ts";
 export { Code, type ErrorReason, FolkmootError, LocalCode } from "./errors.ts";
 export type { Face } from "./faces.ts";
 export { Group } from "./group.ts";
-export type { GroupEvents, GroupHead, OpenOptions, Post, SignalValue, TextEdit } from "./group_types.ts";
+export type { GroupEvents, GroupHead, LaterUpload, OpenOptions, Post, QueuedPost, SignalValue, TextEdit } from "./group_types.ts";
 export type { GroupUnread, ListedGroup, UnreadCounts } from "./group_lists.ts";
 export {
   clientMsgIdText, groupIdBytes, groupIdText, hex, hlcMillis, isDirect, isEncrypted, messageIdBytes, messageIdText, newDevice,
@@ -45,7 +45,7 @@ export type { ThreadPage, ThreadQuery } from "./messages.ts";
 export type { BanPage, Moderation } from "./moderation.ts";
 export { REPORT_REASONS, type ModeratorDecision, type ModeratorNotice, type ReportReason } from "./moderator_notice.ts";
 export type { Signer, Unreadable } from "./opened.ts";
-export type { Outgoing, SendState } from "./outbox_records.ts";
+export type { Finisher, Outgoing, SendState, WaitingFile } from "./outbox_records.ts";
 export type { NewPacket, Packet } from "./packets.ts";
 export type { Notice } from "./own_values.ts";
 export type { Details, FoundUser, People, QuietTime } from "./people.ts";

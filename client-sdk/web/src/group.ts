@@ -19,7 +19,7 @@ import { changeOwn, leaveOutHidden } from "./group_own.ts";
 import { GroupLive, type LiveOptions } from "./group_live.ts";
 import { GroupRows } from "./group_rows.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
-import type { GroupHead, OpenOptions, OwnChange, Post, TextEdit } from "./group_types.ts";
+import type { GroupHead, OpenOptions, OwnChange, QueuedPost, TextEdit } from "./group_types.ts";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.ts";
 import { Invites } from "./invites.ts";
 import { Moderation } from "./moderation.ts";
@@ -27,7 +27,8 @@ import type { OpenLog } from "./open_row.ts";
 import { GroupOpening } from "./opening.ts";
 import type { Item } from "./outbox_items.ts";
 import type { Outgoing } from "./outbox_records.ts";
-import { checkPost, forwardedCopies, newMessageOf, toForward, type Forwarded } from "./posts.ts";
+import type { NewPacket } from "./packets.ts";
+import { checkPost, forwardedCopies, newMessageOf, toForward, withUploads, type Forwarded } from "./posts.ts";
 import { ReadPosition } from "./read_position.ts";
 import { ResponseRequests } from "./response_requests.ts";
 import { Roster, type Cursor, type Member } from "./roster.ts";
@@ -285,25 +286,34 @@ export class Group extends GroupLive {
    * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
    * or too many messages wait, the result has the state `failed`.
    */
-  send(text: string, options: Omit<Post, "text"> = {}): Outgoing {
-    return this.outbox.send(newMessageOf(text, options), options.handoverId);
+  send(text: string, options: Omit<QueuedPost, "text"> = {}): Outgoing {
+    const [message, uploads] = withUploads(newMessageOf(text, options), options.files, this.media);
+    return this.outbox.send(message, options.handoverId, uploads);
   }
   /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
   commands(): Promise<readonly SlashCommand[]> {
     return this.bots.commands();
   }
   /** As `send`, but the text is optional. Throws a TypeError if no server would take the message. */
-  post(message: Post): Outgoing {
+  post(message: QueuedPost): Outgoing {
     checkPost(message);
     return this.send(message.text ?? "", message);
+  }
+
+  /**
+   * Sends a red packet with money from the account of this user. It waits for a connection like a message, and is paid
+   * once. Resolves with the seq of its message. Rejects with `too_large` if the account contains less.
+   */
+  async sendPacket(packet: NewPacket): Promise<number> {
+    return this.outbox.resultOf(this.post({ packet }));
   }
 
   /**
    * Changes the text of any message of this user, and keeps its kind, data and files. It waits for a connection like a message.
    * Resolves with the seq of the edit, or with that of a later one with the same options, which replaces it while it waits.
    */
-  async editText(seq: number, text: string, options: TextEdit = {}): Promise<number> {
-    return this.outbox.add({ kind: "edit", seq, text, options }).done;
+  async editText(seq: number, text: string, { unfinished, ...options }: TextEdit & Pick<QueuedPost, "unfinished"> = {}): Promise<number> {
+    return this.outbox.add({ kind: "edit", seq, text, options, unfinished }).done;
   }
 
   /**
@@ -327,6 +337,10 @@ export class Group extends GroupLive {
   /** Sends a failed message again. */
   retry(outgoing: Outgoing): void {
     this.outbox.with("retry", outgoing);
+  }
+  /** Lets a message that `isHeldUp` pass the earlier ones. */
+  sendNow(outgoing: Outgoing): void {
+    this.outbox.with("sendNow", outgoing);
   }
   /** Removes a failed message. */
   discard(outgoing: Outgoing): void {

@@ -2,15 +2,18 @@
 import type { Entry } from "./entry.ts";
 import type { FolkmootError } from "./errors.ts";
 import { hex } from "./ids.ts";
-import { REACTION_ECHO_MS } from "./limits.ts";
+import { REACTION_ECHO_MS, SLOW_CHANGE_MS } from "./limits.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Item } from "./outbox_items.ts";
-import { type Anchor, type EntryChange, HANDED_OVER, type NewMessage, type Outgoing } from "./outbox_records.ts";
+import { type Anchor, type EntryChange, HANDED_OVER, type NewMessage, type Outgoing, type Preparations } from "./outbox_records.ts";
 import type { Session } from "./session.ts";
 import type { Timeline } from "./timeline.ts";
 import type { View } from "./view.ts";
 
 const anchorOf = ({ seq, chain }: Entry): Anchor => ({ seq, chain: hex(chain) });
+
+/** A timer that keeps no process alive. */
+const later = (run: () => void, ms: number): void => void (setTimeout(run, ms) as { unref?: () => void }).unref?.();
 
 export class GroupOutbox {
   /** The session whose server has confirmed the timeline. */
@@ -39,13 +42,18 @@ export class GroupOutbox {
     return this.#outbox.markOf(this.#id);
   }
 
-  send(message: NewMessage, handoverId: string | undefined): Outgoing {
+  send(message: NewMessage & Preparations, handoverId: string | undefined, sources?: Item["sources"]): Outgoing {
     const id = handoverId === undefined ? undefined : HANDED_OVER + handoverId;
-    return this.#outbox.add(this.#id, message, { id, refusal: this.refusal }) as unknown as Outgoing;
+    return this.#outbox.add(this.#id, message, { id, refusal: this.refusal, sources }) as unknown as Outgoing;
+  }
+
+  /** Resolves with the seq of a message. If a server refuses it, it does not stay in the outbox. */
+  async resultOf(outgoing: Outgoing): Promise<number> {
+    return outgoing.done.finally(() => this.#outbox.isClosed || this.with("discard", outgoing));
   }
 
   /** Queues a change of an entry, such as an edit or a reaction. Throws a TypeError if `change.seq` is no valid seq. */
-  add(change: EntryChange, evenIfClosed = false): Item {
+  add(change: EntryChange & Preparations, evenIfClosed = false): Item {
     if (!Number.isSafeInteger(change.seq) || change.seq < 0) throw new TypeError("a message is named by its seq");
     const seq = Math.max(change.seq, "root" in change ? change.root : 0);
     // A later entry can be the anchor, because its chain also covers all entries before it.
@@ -58,10 +66,10 @@ export class GroupOutbox {
   }
 
   /**
-   * Retries, discards or cancels an outgoing message of this group. Returns false if the message is not from this
+   * Retries, hurries, discards or cancels an outgoing message of this group. Returns false if the message is not from this
    * group.
    */
-  with<K extends "retry" | "discard" | "cancel">(action: K, outgoing: Outgoing): ReturnType<Outbox[K]> | false {
+  with<K extends "retry" | "sendNow" | "discard" | "cancel">(action: K, outgoing: Outgoing): ReturnType<Outbox[K]> | false {
     // Applications may pass a copy.
     const item = this.#outbox.of(this.#id).find(({ key }) => key === outgoing.key) ?? (outgoing as unknown as Item);
     return item.record?.group === this.#id && (this.#outbox[action](item) as ReturnType<Outbox[K]>);
@@ -97,27 +105,40 @@ export class GroupOutbox {
     for (const item of this.#outbox.of(this.#id)) if (item.state === "sending") this.added(item, view);
   }
 
-  added({ record, done }: Item, view: View | undefined): void {
-    if (record.kind !== "reaction" || view === undefined) return;
-    const end = view.expectReaction(record.seq, record.emoji, record.on);
-    done.then(() => (setTimeout(end, REACTION_ECHO_MS) as { unref?: () => void }).unref?.(), end);
+  added(item: Item, view: View | undefined): void {
+    const { record, done } = item;
+    if (view === undefined) return;
+    if (record.kind === "reaction" || record.kind === "vote") {
+      const end =
+        record.kind === "vote"
+          ? view.expectVote(record.seq, record.choices)
+          : view.expectReaction(record.seq, record.emoji, record.on);
+      done.then(() => later(end, REACTION_ECHO_MS), end);
+    } else if ((record.kind === "edit" || record.kind === "recall") && !item.isSlow) {
+      // The connection may be lost without the client knowing it yet.
+      later(() => {
+        if (item.state !== "sending" || !this.#outbox.of(this.#id).includes(item)) return;
+        item.isSlow = true;
+        this.#showTexts(view);
+      }, SLOW_CHANGE_MS);
+    }
   }
 
-  changed({ record: { kind }, wasOffline }: Item, view: View | undefined): void {
+  changed({ record: { kind }, isSlow }: Item, view: View | undefined): void {
     if (kind === "message") {
       this.#messages = undefined;
       view?.showUnsent(this.messages);
-    } else if (wasOffline && view !== undefined && (kind === "edit" || kind === "recall")) this.#showTexts(view);
+    } else if (isSlow && view !== undefined && (kind === "edit" || kind === "recall")) this.#showTexts(view);
   }
 
   /**
-   * Shows in advance the edits and recalls that were made offline. Those made online are not shown: their entry arrives
+   * Shows in advance the edits and recalls that wait for a connection. The others are not shown: their entry arrives
    * in a moment, and programs expect the new text to come with it.
    */
   #showTexts(view: View): void {
     const texts = new Map<number, string | null>();
-    for (const { record, wasOffline, state } of this.#outbox.of(this.#id)) {
-      if (!wasOffline || state === "failed") continue;
+    for (const { record, isSlow, state } of this.#outbox.of(this.#id)) {
+      if (!isSlow || state === "failed") continue;
       if (record.kind === "recall") texts.set(record.seq, null);
       if (record.kind === "edit" && texts.get(record.seq) !== null) texts.set(record.seq, record.text);
     }

@@ -18,9 +18,9 @@ import { findMembers, findReactors, findReaders, readReceipts } from "./members.
 import { readMessages, readSeqAt, readShownReplies, type ThreadPage, type ThreadQuery } from "./messages.ts";
 import type { Own } from "./own.ts";
 import { isHidden } from "./own_values.ts";
-import type { NewPacket } from "./packets.ts";
 import { RequestQueue } from "./request_queue.ts";
 import type { Session } from "./session.ts";
+import { untilAnswered } from "./until_answered.ts";
 import type { Message } from "./view.ts";
 
 /** A base class of `Group`, with the methods that only send requests. */
@@ -56,21 +56,14 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
    * user id.
    */
   async tell(user: string, text: string): Promise<void> {
-    await this.requestQueue.tell(userIdBytes(user), text, newClientMsgId((await whenOpen(this.need())).stamp));
+    const clientMsgId = newClientMsgId((await whenOpen(this.need())).stamp);
+    const value = { group: this.#bytes, clientMsgId, user: userIdBytes(user), text };
+    await untilAnswered(() => this.need().request({ case: "tellMember", value }, "ok"));
   }
 
   /** Closes a poll for good. Only its author and admins can do this. */
   async closePoll(seq: number): Promise<void> {
     await this.requestQueue.closePoll(seq);
-  }
-
-  /**
-   * Sends a red packet with money from the account of this user. Resolves with the seq of its message. Rejects with
-   * `too_large` if the account contains less.
-   */
-  async sendPacket(packet: NewPacket): Promise<number> {
-    const { seq } = await this.requestQueue.sendPacket(packet, newClientMsgId((await whenOpen(this.need())).stamp));
-    return Number(seq);
   }
 
   /**

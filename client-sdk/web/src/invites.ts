@@ -1,10 +1,12 @@
 /** Links and other invitations into groups, and users who ask to join. */
 import type { Invites as WireInvites } from "./gen/folkmoot/v1/invites_pb.ts";
 import type { Invite } from "./gen/folkmoot/v1/entry_pb.ts";
+import { whenOpen } from "./first_session.ts";
 import { base32Decode, base32Encode, groupIdBytes, groupIdText, objectIdText, randomBytes, userIdBytes, userIdText } from "./ids.ts";
 import { LIST_PAGES } from "./limits.ts";
 import type { Media } from "./media.ts";
 import type { Session } from "./session.ts";
+import { untilAnswered } from "./until_answered.ts";
 
 const SECRET_LEN = 16;
 
@@ -126,7 +128,9 @@ export class Invites {
   /** Makes a link with which users can join. It is safe at the end of a web address. */
   async link({ uses = 0, validFor = 0, approval = false, accounts = false, accountKind = "", accountUntil = 0 }: NewLink = {}): Promise<string> {
     const secret = randomBytes(SECRET_LEN);
-    await this.#change({ secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts, accountKind, accountUntilMs: BigInt(Math.ceil(accountUntil)) });
+    const link = { secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts, accountKind, accountUntilMs: BigInt(Math.ceil(accountUntil)) };
+    await whenOpen(this.#session());
+    await untilAnswered(() => this.#change(link));
     return this.#text(secret);
   }
 

@@ -12,7 +12,7 @@ import type { View } from "./view.ts";
 const OLDEST = 0n;
 
 function bytesOf(view: View): Uint8Array {
-  const newest = view.messages.slice(-RESPONSES_MAX).map((message) => ({ ...message, reactions: view.confirmedReactions(message) }));
+  const newest = view.messages.slice(-RESPONSES_MAX).map((message) => ({ ...message, reactions: view.confirmedReactions(message), poll: view.confirmedPoll(message) }));
   const answered = newest.filter(({ reactions, poll, packet, call, replies }) => (
     reactions.length > 0 || poll !== undefined || packet !== undefined || call !== undefined || replies > 0
   ));

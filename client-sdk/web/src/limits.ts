@@ -139,6 +139,10 @@ export const QUEUED_REQUEST_MS = 30_000;
 export const KEEP_RESPONSES_MS = 500;
 /** For this time after the start of a client, requests wait for its first session. */
 export const FIRST_SESSION_MS = 15_000;
+/** Bytes of the files of unsent messages that a store keeps. Further files are sent only while their client is open. */
+export const KEPT_FILES_BYTES = 500_000_000;
+/** An edit or a recall that has had no answer for this time shows in the view in advance. */
+export const SLOW_CHANGE_MS = 500;
 /** Messages with a `handoverId` that a store remembers after they have left. It forgets the oldest. */
 export const HANDOVERS_MAX = 1_000;
 

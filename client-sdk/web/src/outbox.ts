@@ -6,6 +6,8 @@
  * A round is one request, or several messages. Each of these names the one before it, which the node does not let it
  * overtake. Rounds double while all succeed, so a client at its rate limit sends little in vain.
  *
+ * A message that waits for its files or its final text keeps its place, and holds up the later ones: see `Preparation`.
+ *
  * An accepted message is stored in the region of the node, so the next one can follow. It is sent again in the next
  * session, or if its result takes too long. The read mark of a group goes beside the rest: in a large group, the server
  * names a pause in which it would pass on no further mark.
@@ -17,7 +19,8 @@ import {
   ACCEPTED_ASK_MS, CANCELLED_LAST_LOOK_MS, CANCELLED_WATCH_MS, MARK_PAUSE_MAX_MS, OUTBOX_MAX, QUEUED_REQUEST_MS, SENDS_AT_ONCE,
 } from "./limits.ts";
 import { type Item, type ItemsHooks, type Note, OutboxItems } from "./outbox_items.ts";
-import { type Action, type Anchor, CHANGE, errorFields, isMark, type Waiting } from "./outbox_records.ts";
+import { markHeldUp, Preparation, type PreparationHost } from "./outbox_preparation.ts";
+import { type Action, type Anchor, CHANGE, errorFields, type Finisher, isMark, isUnprepared, type Waiting } from "./outbox_records.ts";
 import type { Session } from "./session.ts";
 import type { Store } from "./store/store.ts";
 
@@ -30,7 +33,7 @@ export interface Answer {
   readonly pauseMs?: number;
 }
 
-export interface OutboxHooks extends ItemsHooks {
+export interface OutboxHooks extends ItemsHooks, Pick<PreparationHost, "upload"> {
   /** Whether this tab sends for all. */
   leads(): boolean;
   /** Sends a record once. `follows`: the client message id before it in its round. Rejects with a FolkmootError. */
@@ -47,6 +50,8 @@ export interface Origin {
   readonly checkedIn?: Session | undefined;
   /** The group is closed. */
   readonly refusal?: FolkmootError | undefined;
+  /** The uploads of the `files` of a message. */
+  readonly sources?: Item["sources"];
 }
 
 type Timer = ReturnType<typeof setTimeout>;
@@ -61,15 +66,19 @@ export function unlessOtherHistory(error: FolkmootError): void {
 const cancelId = (clientMsgId: Uint8Array): string => `${CHANGE}cancel ${clientMsgIdText(clientMsgId)}`;
 const isWatch = (record: Waiting): record is Waiting & { kind: "cancel" } => record.kind === "cancel" && record.seq === 0;
 const makesEntry = ({ kind }: Waiting): boolean => ["message", "edit", "recall", "cancel", "join", "leave"].includes(kind);
+const isReady = ({ record, state, isHeldUp }: Item): boolean => state === "sending" && !isHeldUp && !isUnprepared(record);
 /**
  * Only a first attempt shares a round: the home can put off an older id alone, if a wrong clock has dated it in the future.
- * A command for a bot does not either, because the node runs it without waiting for the messages before it.
+ * A command for a bot and a red packet do not either, because the node runs them without waiting for the messages before them.
  */
-const canShareRound = ({ record, state, clientMsgId }: Item): boolean =>
-  record.kind === "message" && state === "sending" && clientMsgId === undefined && !record.text.startsWith("/");
+const canShareRound = (item: Item): boolean => {
+  const { record, clientMsgId } = item;
+  return record.kind === "message" && isReady(item) && clientMsgId === undefined && !record.text.startsWith("/") && record.packet === undefined;
+};
 
 export class Outbox extends OutboxItems {
   readonly #hooks: OutboxHooks;
+  readonly #preparation: Preparation;
   /** The groups with a request under way, other than a read mark. */
   readonly #busy = new Set<string>();
   /** By group and kind. A kind that the server puts off holds up no other. */
@@ -86,19 +95,32 @@ export class Outbox extends OutboxItems {
   constructor(store: Store | undefined, hooks: OutboxHooks) {
     super(store, hooks);
     this.#hooks = hooks;
+    this.#preparation = new Preparation({
+      store, waiting: this.waiting, upload: hooks.upload, update: (item, change) => this.update(item, change), load: (item) => this.load(item),
+      end: (item, error) => this.end(item, error), changed: (item) => this.changed(item), kick: (group) => this.kick(group),
+    });
+  }
+
+  /** Sets the function that completes unfinished messages and edits, also those that wait already. */
+  finishWith(finisher: Finisher): void {
+    this.#preparation.finisher = finisher;
+    for (const item of this.waiting.values()) this.#preparation.follow(item);
   }
 
   /** The item fails at once if the outbox is closed, and with `queue_full` if too much waits in the group. */
-  add(group: string, action: Action, { id, anchor, checkedIn, refusal }: Origin = {}): Item {
+  add(group: string, action: Action, { id, anchor, checkedIn, refusal, sources }: Origin = {}): Item {
     id ??= (action.kind === "message" ? "" : `${CHANGE}${action.kind} `) + hex(randomBytes(8));
     const known = this.waiting.get(id);
     if (known !== undefined) return known;
     const item = this.itemOf({ ...action, id, group, anchor, order: this.nextOrder(), version: 0 }, true);
     item.checkedIn = checkedIn;
+    item.sources = sources;
     const { closed } = this;
     const why = closed ?? refusal ?? this.#refusalOf(item);
     if (why === undefined) this.#enter(item);
     else this.fail(item, why);
+    // No later call can send them, and without a session they would try for ever.
+    if (why?.code === LocalCode.Closed) for (const source of sources ?? []) source.then((upload) => upload.cancel()).catch(() => {});
     if (closed !== undefined && action.kind === "message" && this.#refusalOf(item) === undefined) {
       this.insert(item);
       // After a refused token, the next visit shows the message as failed. The store of a closed client may be another user's.
@@ -120,6 +142,13 @@ export class Outbox extends OutboxItems {
     // The group's home remembers the ids that it refused, so this message needs a new id.
     const clientMsgId = code >= 300 && code < 500 ? undefined : item.clientMsgId;
     void this.update(item, { clientMsgId, error: undefined, isAccepted: false });
+    this.kick(item.record.group);
+  }
+
+  /** Lets a message pass those that hold it up. */
+  sendNow(item: Item): void {
+    if (!item.isHeldUp) return;
+    void this.update(item, { goesAhead: true });
     this.kick(item.record.group);
   }
 
@@ -188,7 +217,9 @@ export class Outbox extends OutboxItems {
     for (;;) {
       this.hurry(group, true);
       const isOpen = ({ state, record, isOwn }: Item): boolean => state === "sending" && !isWatch(record) && (isOwn || record.kind !== "mark");
-      if (!this.of(group).some(isOpen)) return;
+      // What stands behind a refused file waits for the user.
+      const isStuck = this.of(group).some(({ state, record }) => state === "failed" && isUnprepared(record));
+      if (!this.of(group).some((item) => isOpen(item) && !(isStuck && item.isHeldUp))) return;
       await new Promise<void>((resolve) => this.#flushes.push(resolve));
     }
   }
@@ -197,6 +228,7 @@ export class Outbox extends OutboxItems {
   attach(session: Session): void {
     this.session = session;
     this.#endPauses();
+    this.#preparation.reconnected();
     for (const item of this.waiting.values()) {
       const { record } = item;
       item.isLeftToWriter = false;
@@ -219,10 +251,16 @@ export class Outbox extends OutboxItems {
   }
 
   override close(why: FolkmootError): void {
+    this.#preparation.close();
     super.close(why);
     this.#endPauses();
     clearTimeout(this.#ask);
     this.#wakeFlushes();
+  }
+
+  protected changing(item: Item): void {
+    markHeldUp(this.of(item.record.group));
+    this.#preparation.follow(item);
   }
 
   protected heard({ record, result }: Note): void {
@@ -273,7 +311,7 @@ export class Outbox extends OutboxItems {
     for (const item of this.of(group)) {
       const { kind } = item.record;
       if (kind === "mark" || isWatch(item.record) || !this.waits(item)) continue;
-      const canLeave = item.state === "sending" && !this.#pauses.has(`${group} ${kind}`);
+      const canLeave = isReady(item) && !this.#pauses.has(`${group} ${kind}`);
       if (kind === "join" || kind === "leave") return canLeave && !isBehind ? item : undefined;
       if (canLeave) return item;
       isBehind = true;

@@ -12,6 +12,7 @@ import {
   errorFields,
   errorOf,
   inOrder,
+  NOT_UPLOADED,
   type Outgoing,
   outranks,
   type SendState,
@@ -19,7 +20,9 @@ import {
   type Waiting,
 } from "./outbox_records.ts";
 import type { Session } from "./session.ts";
+import { deleteFiles } from "./store/files.ts";
 import type { Store } from "./store/store.ts";
+import type { Upload } from "./upload.ts";
 
 /** A record of the outbox with its state and result. The item of a message also serves as its `Outgoing`. */
 export interface Item {
@@ -37,6 +40,16 @@ export interface Item {
   resolve(result: number | Promise<number>): void;
   reject(error: FolkmootError): void;
   isStored?: boolean;
+  /** Whether the store had the item when this client started. */
+  isLeftOver?: boolean;
+  /** These three as in `Outgoing`. */
+  isHeldUp: boolean;
+  isKept: boolean | undefined;
+  uploads?: readonly Upload[] | undefined;
+  /** The uploads with which a call of this client has made the item. */
+  sources?: readonly Promise<Upload>[] | undefined;
+  /** Resolves when `isKept` is known. */
+  kept?: Promise<void>;
   /** Whether this tab has a request for the item in flight. */
   isSending?: boolean;
   /** The session whose server is known to have the same history of the group as the record refers to. */
@@ -45,8 +58,8 @@ export interface Item {
   isLeftToWriter?: boolean;
   /** For a read mark: whether it skips the pause that the server has asked for. */
   isUrgent?: boolean;
-  /** Whether this tab was offline when it learned of the item. */
-  wasOffline?: boolean;
+  /** Whether this tab was offline when it learned of the item, or has waited for its answer for some time. */
+  isSlow?: boolean;
   /**
    * The final result of a tentative message, if that arrives before the response which says that the message was
    * accepted.
@@ -124,6 +137,8 @@ export abstract class OutboxItems {
 
   /** Sends those items of a group that are ready to be sent. */
   protected abstract kick(group: string): void;
+  /** Called before the listeners learn that an item is new, has another state, or is gone. */
+  protected abstract changing(item: Item): void;
   /** Called after each note of another tab. */
   protected abstract heard(note: Note): void;
 
@@ -152,6 +167,8 @@ export abstract class OutboxItems {
     // The clock may have been set back since the earlier visit.
     const isEarly = items.some(({ isOwn, record }) => !isOwn && record.order > (Date.now() + 1) * 1_000);
     for (const item of items) {
+      item.isLeftOver = !item.isOwn;
+      this.changing(item);
       if (item.isOwn && isEarly) void this.update(item, { order: this.nextOrder() });
       // A tab may have been closed between its write and its note.
       else if (item.isStored) this.tell({ record: item.record, isStored: true });
@@ -200,6 +217,11 @@ export abstract class OutboxItems {
     await this.store?.written;
   }
 
+  protected changed(item: Item): void {
+    this.changing(item);
+    this.#hooks.changed(item);
+  }
+
   protected nextOrder(): number {
     this.#lastOrder = Math.max(this.#lastOrder + 1, Date.now() * 1_000);
     return this.#lastOrder;
@@ -213,6 +235,8 @@ export abstract class OutboxItems {
       isOwn,
       state: "sending" as const,
       seq: undefined,
+      isHeldUp: false,
+      isKept: isOwn && record.files !== undefined ? undefined : true,
       ...outcome(),
     };
     const content = record.kind === "message" && { ...record, data: dataFromWire(record.data ?? ""), error: undefined };
@@ -226,7 +250,7 @@ export abstract class OutboxItems {
     this.#groups.set(group, items);
     this.waiting.set(id, item);
     this.#lastOrder = Math.max(this.#lastOrder, order);
-    item.wasOffline = !this.session?.alive;
+    item.isSlow = !this.session?.alive;
     this.#hooks.added(item);
     this.dropReplaced(item);
   }
@@ -280,7 +304,7 @@ export abstract class OutboxItems {
     // The item stays listed in place of its entry, until that entry arrives.
     const awaitsEntry =
       ["message", "edit", "recall"].includes(record.kind) && (item.seq ?? 0) > this.#hooks.tip(record.group);
-    if (awaitsEntry) this.#hooks.changed(item);
+    if (awaitsEntry) this.changed(item);
     else this.#unlist(item);
     this.kick(record.group);
   }
@@ -371,13 +395,19 @@ export abstract class OutboxItems {
     const asksAgain = record !== item.record && item.record.isAccepted && item.state === "sending";
     const hasMoved = order !== item.record.order;
     Object.assign(item, { record, clientMsgId, delayedBy: delayedBy && errorOf(delayedBy) });
+    if (record.kind === "message") {
+      // A preparation changes these.
+      const { text, mentions, mentionsAll, preview, files } = record;
+      const attachments = files ? record.attachments.filter(({ object }) => object !== NOT_UPLOADED.object) : record.attachments;
+      Object.assign(item, { text, mentions, mentionsAll, preview, files, attachments });
+    }
     if (hasMoved) this.#groups.get(group)?.sort((one, other) => inOrder(one.record, other.record));
     if (error === undefined) {
       if (item.state === "failed") Object.assign(item, outcome(), { became: undefined });
       Object.assign(item, { state: isAccepted && !asksAgain ? "accepted" : "sending", error: undefined });
     } else if (item.state !== "failed") this.fail(item, errorOf(error));
     this.#release(group);
-    this.#hooks.changed(item);
+    this.changed(item);
   }
 
   /** Removes a record from memory and from the store. If there is a `result`, tells it to the other tabs. */
@@ -387,6 +417,7 @@ export abstract class OutboxItems {
     if (this.#ended.size > OUTBOX_MAX) this.#ended.delete(this.#ended.values().next().value as string);
     // Each tab deletes the record itself, because its own write may come after another tab's deletion.
     const deleted = this.store?.deleteUnsent(record.id);
+    if (record.files !== undefined && this.store !== undefined) void deleteFiles(this.store, record.id);
     if (result === undefined) return;
     const note = { record, result: result instanceof FolkmootError ? errorFields(result) : result };
     // Tell twice: now for a tab that finds the record missing from the store, and after the deletion for a tab that has
@@ -400,6 +431,6 @@ export abstract class OutboxItems {
     const left = this.of(group).filter((one) => one !== item);
     if (left.length > 0) this.#groups.set(group, left);
     else this.#groups.delete(group);
-    this.#hooks.changed(item);
+    this.changed(item);
   }
 }

@@ -23,6 +23,10 @@ export async function transmit(session: Session, record: Waiting, follows?: Uint
   const ask = (request: RequestShape) => session.request(request, "ok") as Promise<Answer>;
   switch (record.kind) {
     case "message": {
+      if (record.packet !== undefined) {
+        const value = { ...record.packet, cents: BigInt(record.packet.cents), group, clientMsgId: clientMsgId as Uint8Array };
+        return session.request({ case: "sendPacket", value }, "sent");
+      }
       const value = sendOf(group, { ...record, clientMsgId, data: dataFromWire(record.data ?? "") });
       if (follows !== undefined) value.follows = follows;
       return session.request({ case: "send", value }, "sent");

@@ -53,6 +53,16 @@ export function counted(poll: Poll, told: Pick<PollValue, "votes" | "voters" | "
   return { ...poll, options, voters: Number(told.voters), closed: told.closed };
 }
 
+/** The poll after these choices have replaced the vote of this user. */
+export function withVote(poll: Poll, choices: readonly number[]): Poll {
+  const options = poll.options.map(({ text, votes, own }, at) => {
+    const isChosen = choices.includes(at);
+    return { text, votes: Math.max(0, votes - Number(own)) + Number(isChosen), own: isChosen };
+  });
+  const hasVoted = (all: readonly PollOption[]): number => Number(all.some(({ own }) => own));
+  return { ...poll, options, voters: Math.max(0, poll.voters - hasVoted(poll.options)) + hasVoted(options) };
+}
+
 export function samePoll(one: Poll | undefined, other: Poll | undefined): boolean {
   if (one === undefined || other === undefined) return one === other;
   const isSame = ({ votes, own }: PollOption, at: number): boolean => votes === other.options[at]?.votes && own === other.options[at].own;

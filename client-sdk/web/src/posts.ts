@@ -5,21 +5,25 @@ import { contentOf, type Extras } from "./attachments.ts";
 import { asError, Code, FolkmootError } from "./errors.ts";
 import { type Send, SendSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
-import type { Post } from "./group_types.ts";
+import type { Post, QueuedPost } from "./group_types.ts";
 import { isEncrypted, userIdBytes } from "./ids.ts";
 import { ATTACHMENTS_MAX, FORWARDED_OFTEN, FORWARDS, POLL_OPTIONS_MAX, POLL_OPTIONS_MIN } from "./limits.ts";
 import type { Media } from "./media.ts";
-import type { NewMessage, Outgoing } from "./outbox_records.ts";
+import { type NewMessage, type Outgoing, type Preparations, waitingFile, withFiles } from "./outbox_records.ts";
 import { pollAgain } from "./polls.ts";
+import { Upload } from "./upload.ts";
 import type { Message } from "./view.ts";
 
 /** Maximum number of characters in the name of a forwarded message's author. */
 const FORWARDED_FROM_MAX = 256;
 
 /** Throws a TypeError if no server would take this message. */
-export function checkPost({ text = "", attach: attachments = [], poll }: Post): void {
-  if (text === "" && attachments.length === 0 && poll === undefined) {
-    throw new TypeError("a message needs a text, an attachment or a poll");
+export function checkPost({ text = "", attach = [], files = [], poll, packet, thread }: QueuedPost): void {
+  const attachments = [...attach, ...files];
+  const isEmpty = text === "" && attachments.length === 0 && poll === undefined;
+  if (isEmpty && packet === undefined) throw new TypeError("a message needs a text, an attachment or a poll");
+  if (packet !== undefined && (!isEmpty || thread !== undefined)) {
+    throw new TypeError("a red packet can have no text, attachment, poll or thread");
   }
   if (poll !== undefined && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
     throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
@@ -94,10 +98,28 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
 }
 
 /** Builds the outbox's form of a message. Throws a TypeError if `post.data` is not an object. */
-export function newMessageOf(text: string, post: Omit<Post, "text">): NewMessage {
-  const { action = false, mentions = [], replyTo, thread } = post;
+export function newMessageOf(text: string, post: Omit<QueuedPost, "text">): NewMessage & Preparations {
+  const { action = false, mentions = [], replyTo, thread, unfinished, packet } = post;
   const extras = extrasOf(post);
-  return { ...extras, kind: "message", text, action, mentions, replyTo, thread, data: dataToWire(extras.data) };
+  return { ...extras, kind: "message", text, action, mentions, replyTo, thread, data: dataToWire(extras.data), ...(unfinished && { unfinished }), ...(packet && { packet: { ...packet } }) };
+}
+
+/** Adds the files of a post to its message, and begins their uploads. Returns these, unless all are done. */
+export function withUploads(
+  message: NewMessage,
+  files: QueuedPost["files"] = [],
+  media: Media,
+): [NewMessage & Preparations, Promise<Upload>[]?] {
+  if (files.length === 0) return [message];
+  const all = files.map((one) => (one instanceof Upload || "upload" in one ? one : media.upload(one)));
+  const uploaded = all.flatMap((one) => (one instanceof Upload && one.attachment) || []);
+  if (uploaded.length === all.length) return [{ ...message, attachments: [...message.attachments, ...uploaded] }];
+  const described = all.map((one) => {
+    if (one instanceof Upload) return waitingFile(one);
+    const { name = "file", type, size } = one.file as File;
+    return { name, type, size };
+  });
+  return [withFiles(message, described), all.map(async (one) => (one instanceof Upload ? one : one.upload))];
 }
 
 type Sendable = Extras & Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread" | "clientMsgId">;

@@ -1,17 +1,16 @@
 /**
- * Sends the requests of the user in one group, that must not arrive much later, in the order of the calls: red packets,
- * settings and private state. If the server is busy or the session ends, the queue tries again for some time.
+ * Sends the requests of the user in one group, that must not arrive much later, in the order of the calls: shares of red
+ * packets, settings and private state. If the server is busy or the session ends, the queue tries again for some time.
  */
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import { fullJitter } from "./backoff.ts";
 import { asError, disconnected, type FolkmootError } from "./errors.ts";
-import { ChangeSettingsSchema, SetGroupDataSchema, type Sent } from "./gen/folkmoot/v1/client_pb.ts";
-import { EndPollSchema, SendPacketSchema, TakeShareSchema } from "./gen/folkmoot/v1/responses_pb.ts";
+import { ChangeSettingsSchema, SetGroupDataSchema } from "./gen/folkmoot/v1/client_pb.ts";
+import { EndPollSchema, TakeShareSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { SettingsChange, Taken } from "./gen/folkmoot/v1/entry_pb.ts";
-import { TellMemberSchema, UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1/own_pb.ts";
+import { UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1/own_pb.ts";
 import { newClientMsgId } from "./ids.ts";
 import { QUEUED_REQUEST_MS } from "./limits.ts";
-import type { NewPacket } from "./packets.ts";
 import type { Reply, ReplyCase, Request, Session } from "./session.ts";
 
 export class RequestQueue {
@@ -41,12 +40,6 @@ export class RequestQueue {
     await this.#queue({ case: "setGroupData", value: create(SetGroupDataSchema, { group: this.#group, data }) }, "sent");
   }
 
-  /** A repeated attempt has the same `clientMsgId`, so the user pays once. */
-  sendPacket({ cents, shares, equal = false, greeting = "", seconds = 0 }: NewPacket, clientMsgId: Uint8Array): Promise<Sent> {
-    const value = create(SendPacketSchema, { group: this.#group, clientMsgId, greeting, cents: BigInt(cents), shares, equal, seconds });
-    return this.#queue({ case: "sendPacket", value }, "sent");
-  }
-
   take(seq: number): Promise<Taken> {
     return this.#queue({ case: "takeShare", value: create(TakeShareSchema, { group: this.#group, seq: BigInt(seq) }) }, "taken");
   }
@@ -54,10 +47,6 @@ export class RequestQueue {
   /** Changes what the user keeps about the group. */
   keep(change: MessageInitShape<typeof UpdateOwnSchema>): Promise<OwnStates> {
     return this.#queue({ case: "updateOwn", value: create(UpdateOwnSchema, { ...change, group: this.#group }) }, "own");
-  }
-
-  async tell(user: Uint8Array, text: string, clientMsgId: Uint8Array): Promise<void> {
-    await this.#queue({ case: "tellMember", value: create(TellMemberSchema, { group: this.#group, clientMsgId, user, text }) }, "ok");
   }
 
   #queue<K extends ReplyCase>(request: Request, expect: K): Promise<Reply<K>> {

@@ -4,7 +4,7 @@ import type { MessageReactions, OwnReactions, Responses as Answer } from "./gen/
 import { userIdText } from "./ids.ts";
 import { REPLIERS } from "./limits.ts";
 import { sharedOut, type Packet } from "./packets.ts";
-import { counted, type Poll } from "./polls.ts";
+import { counted, type Poll, withVote } from "./polls.ts";
 
 /** The members who reacted to a message with the same emoji. */
 export interface Reaction {
@@ -92,6 +92,8 @@ function withExpected(reactions: readonly Reaction[], { emoji, on }: Expected): 
 
 export class Responses {
   #expected: readonly Expected[] = [];
+  /** The votes of this user that no server has confirmed, by the seq of their poll. */
+  readonly #votes = new Map<number, readonly number[]>();
   readonly #reactions = new Latest<MessageReactions>();
   readonly #own = new Latest<OwnReactions>();
   readonly #counted = new Map<number, Counted>();
@@ -145,10 +147,18 @@ export class Responses {
     return () => void (this.#expected = this.#expected.filter((one) => one !== expected));
   }
 
+  /** The same for a vote. It replaces an earlier one in the same poll. */
+  expectVote(seq: number, choices: readonly number[]): () => void {
+    this.#votes.set(seq, choices);
+    return () => void (this.#votes.get(seq) === choices && this.#votes.delete(seq));
+  }
+
   /** Ends the expectations that the server's state fulfils, so that a change on another device shows. */
   #confirm(seq: number): void {
     const own = this.#own.get(seq)?.emoji ?? [];
     this.#expected = this.#expected.filter((one) => one.seq !== seq || own.includes(one.emoji) !== one.on);
+    const [wanted, told] = [this.#votes.get(seq), this.#own.get(seq)?.choices ?? []];
+    if (wanted?.length === told.length && wanted.every((choice) => told.includes(choice))) this.#votes.delete(seq);
   }
 
   reactions(seq: number): readonly Reaction[] {
@@ -164,8 +174,14 @@ export class Responses {
 
   /** Returns the poll of a message with its current votes. */
   poll(seq: number, poll: Poll | undefined): Poll | undefined {
+    const [confirmed, choices] = [this.confirmedPoll(seq, poll), this.#votes.get(seq)];
+    return confirmed && choices ? withVote(confirmed, choices) : confirmed;
+  }
+
+  confirmedPoll(seq: number, poll: Poll | undefined): Poll | undefined {
     const told = this.#reactions.get(seq)?.poll;
-    return poll === undefined || told === undefined ? poll : counted(poll, told, this.#own.get(seq)?.choices ?? []);
+    // Without totals, the poll can only have a vote that was expected.
+    return poll && (told === undefined ? withVote(poll, []) : counted(poll, told, this.#own.get(seq)?.choices ?? []));
   }
 
   /** Returns the red packet of a message with what was taken. */

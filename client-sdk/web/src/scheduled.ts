@@ -8,6 +8,7 @@ import { ContentSchema } from "./gen/folkmoot/v1/entry_pb.ts";
 import type { Post } from "./group_types.ts";
 import { groupIdBytes, newDevice, userIdBytes, userIdText } from "./ids.ts";
 import { previewOf, type LinkPreview } from "./link_preview.ts";
+import { untilAnswered } from "./until_answered.ts";
 
 /** What a scheduled message can have. Its preview loses the picture, which would take the room of many messages. */
 export type ScheduledPost = Omit<Post, "poll" | "keepFor" | "action" | "forwarded" | "handoverId">;
@@ -73,12 +74,13 @@ export class Scheduled {
 
   /**
    * Lets the home post a message at `time`, at most a year ahead, if this user may post then. No device has to be connected.
-   * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.
+   * A user can schedule 50 messages with 12 KiB in a group. If the answer is lost, it asks again. A call with the same `id` adds no second message.
    */
   async add(post: ScheduledPost, time: number, id: bigint = newDevice()): Promise<bigint> {
     const message = messageOf(id, post, time);
     this.#client.openingOf(this.#id)?.outdate("nothingScheduled");
-    await this.#client.request({ case: "schedule", value: { group: this.#group, message } }, "ok");
+    const attempt = () => this.#client.request({ case: "schedule", value: { group: this.#group, message } }, "ok");
+    await (this.#client.state === "online" ? untilAnswered(attempt) : attempt());
     return id;
   }
 

@@ -17,7 +17,7 @@ export interface UploadOptions {
   /** Media type. The server checks it against the content. Default: that of the file. */
   readonly type?: string;
   /** Picture to show until the video plays. For a picture, the server makes it. */
-  readonly preview?: FileData;
+  readonly preview?: FileData | undefined;
   /** Size of a video in pixels. */
   readonly width?: number;
   readonly height?: number;
@@ -26,7 +26,7 @@ export interface UploadOptions {
   /** Loudness of a sound over time, from 0 to 255. At most 64 values. */
   readonly waveform?: Uint8Array;
   /** The `address` of an upload of the same file that an earlier visit began: it continues there. An encrypted one begins again. */
-  readonly begun?: string;
+  readonly begun?: string | undefined;
   /** It is for `group.set({ picture })`. The server sees the picture of an encrypted group too. */
   readonly isGroupPicture?: boolean;
 }
@@ -51,6 +51,9 @@ export class Upload extends Emitter<UploadEvents> {
   readonly type: string;
   /** In bytes. */
   readonly size: number;
+  /** The file and the options that `group.media.upload` got. */
+  readonly file: FileData;
+  readonly options: UploadOptions;
   /** Resolves with the attachment for `group.post`. Rejects if the upload fails or is cancelled. */
   readonly done: Promise<Attachment>;
   readonly #access: MediaAccess;
@@ -59,7 +62,7 @@ export class Upload extends Emitter<UploadEvents> {
   #file: Blob;
   readonly #isEncrypted: boolean;
   #sealed: SealedFile | undefined;
-  readonly #options: UploadOptions;
+  #attachment: Attachment | undefined;
   #resolve!: (attachment: Attachment) => void;
   #reject!: (error: FolkmootError) => void;
   #state: UploadState = "sending";
@@ -76,8 +79,8 @@ export class Upload extends Emitter<UploadEvents> {
     super();
     this.#access = access;
     this.#group = group;
-    this.#file = file;
-    this.#options = options;
+    this.file = this.#file = file;
+    this.options = options;
     this.name = options.name ?? ("name" in file && typeof file.name === "string" ? file.name : "file");
     this.type = options.type ?? file.type;
     this.size = file.size;
@@ -99,6 +102,10 @@ export class Upload extends Emitter<UploadEvents> {
   /** Where the server keeps the upload. After a restart, pass it on as `begun`. */
   get address(): string | undefined {
     return this.#path;
+  }
+  /** The result, once the state is `done`. */
+  get attachment(): Attachment | undefined {
+    return this.#attachment;
   }
   /** Why the upload failed, or why it waits. */
   get error(): FolkmootError | undefined {
@@ -158,6 +165,7 @@ export class Upload extends Emitter<UploadEvents> {
         const attachment = await this.#attempt(signal);
         if (signal.aborted) continue;
         this.#error = undefined;
+        this.#attachment = attachment;
         this.#set("done");
         this.#resolve(attachment);
       } catch (thrown) {
@@ -236,7 +244,7 @@ export class Upload extends Emitter<UploadEvents> {
 
   /** Adds what only the sender knows. */
   async #described(attachment: Attachment): Promise<Attachment> {
-    const { width, height, duration, waveform } = this.#options;
+    const { width, height, duration, waveform } = this.options;
     const preview = await this.#preview?.done;
     return {
       ...attachment, duration, waveform: waveform?.slice(0, 64),

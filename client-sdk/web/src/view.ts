@@ -361,6 +361,21 @@ export class View extends Emitter<ViewEvents> {
     };
   }
 
+  /** @internal The same for a vote. */
+  expectVote(seq: number, choices: readonly number[]): () => void {
+    const ends = [this.#responses.expectVote(seq, choices), ...[...this.#linked].map((view) => view.expectVote(seq, choices))];
+    this.#report([seq]);
+    return () => {
+      for (const end of ends) end();
+      this.#report([seq]);
+    };
+  }
+
+  /** @internal The poll of a message with the votes that a server has confirmed. */
+  confirmedPoll({ seq, poll }: Message): Poll | undefined {
+    return this.#responses.confirmedPoll(seq, poll);
+  }
+
   /** @internal The reactions to a message that a server has confirmed. */
   confirmedReactions({ seq, recalled }: Message): readonly Reaction[] {
     return recalled ? NO_REACTIONS : this.#responses.confirmed(seq);

@@ -2,6 +2,7 @@
 import { hex, randomBytes } from "../ids.ts";
 import { STORE_SCAN } from "../limits.ts";
 import { livingTabs, liveAs } from "../platform/browser.ts";
+import { done, openExisting, result } from "./indexed_db.ts";
 import { Store, UNSENT_VALUES, type StoreLimits } from "./store.ts";
 import { ALL_TABS, SECRET, Unusable, type ConnectionEvents, type Driver, type EntryRow, type MessageRow, type Tables } from "./tables.ts";
 
@@ -51,12 +52,12 @@ export class BrowserStore extends Store {
     return hasFiles || hasOthers;
   }
 
-  /** Resolves with whether messages that wait for an upload remain. */
+  /** Resolves with whether files of unsent messages remain, or messages that earlier versions kept beside them. */
   async #clearFiles(keepsUnsent: boolean): Promise<boolean> {
     const db = keepsUnsent ? await openExisting(this.filesName) : undefined;
-    const count = db?.transaction("messages").objectStore("messages").count();
+    const counts = db && ["files", "messages"].map((table) => result(db.transaction(table).objectStore(table).count()));
     db?.close(); // after the transaction
-    if (count !== undefined && (await result(count)) > 0) return true;
+    if ((await Promise.all(counts ?? [])).some((count) => count > 0)) return true;
     await deleteDatabase(this.filesName);
     return false;
   }
@@ -107,23 +108,8 @@ const FAULTS: Readonly<Record<string, ReturnType<Driver["faultOf"]>>> = {
   VersionError: "final", SecurityError: "final",
 };
 
-const result = <T>(request: IDBRequest<T>): Promise<T> => new Promise((resolve, reject) => {
-  request.onsuccess = () => resolve(request.result);
-  // If an earlier request has aborted the transaction, only the transaction has the reason.
-  request.onerror = () => reject(request.transaction?.error ?? request.error);
-});
-const done = (transaction: IDBTransaction): Promise<void> => new Promise((resolve, reject) => {
-  transaction.oncomplete = () => resolve();
-  transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
-});
 const seqs = (group: string, from = 0, to = Infinity): IDBKeyRange => IDBKeyRange.bound([group, from], [group, to]);
 const filesNameOf = (name: string): string => `${name} files`;
-
-function openExisting(name: string): Promise<IDBDatabase | undefined> {
-  const request = indexedDB.open(name);
-  request.onupgradeneeded = () => request.transaction?.abort(); // a deleted database must not come back
-  return result(request).catch((error: Error) => (error.name === "AbortError" ? undefined : Promise.reject(error)));
-}
 
 const deleteDatabase = (name: string): Promise<void> => new Promise((resolve, reject) => {
   const request = indexedDB.deleteDatabase(name);

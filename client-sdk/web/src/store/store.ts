@@ -96,8 +96,6 @@ async function deleteBeforeOldGap(db: Tables, group: string): Promise<void> {
 export abstract class Store {
   /** @internal Opens entries of an encrypted conversation. A client with encryption sets it. */
   openEntries: ((group: string, entries: readonly SealedEntry[], isNewestPage: boolean) => Promise<void>) | undefined;
-  /** @internal Called before the store closes, if the client's user turns out not to own it. The user of `withFiles` sets it. */
-  onForeign: (() => void) | undefined;
   readonly #limits: StoreLimits;
   readonly #database: Database;
   readonly #rawKey: Uint8Array | undefined;
@@ -127,7 +125,7 @@ export abstract class Store {
   }
 
   /**
-   * @internal Names the IndexedDB database for messages that wait for an upload, if the store has one. It is a database of
+   * @internal Names the IndexedDB database for the files of unsent messages, if the store has one. It is a database of
    * its own, so that a large file delays no other write. The store deletes it with its unsent messages.
    */
   get filesName(): string | undefined {

@@ -1,4 +1,5 @@
 /** An outbox without a client, whose server is a function. */
+import assert from "node:assert/strict";
 import { NO_EXTRAS } from "../../src/attachments.ts";
 import { Outbox, type OutboxHooks } from "../../src/outbox.ts";
 import type { Session } from "../../src/session.ts";
@@ -8,7 +9,7 @@ import { GROUP } from "./harness.ts";
 export function bareOutbox(transmit: OutboxHooks["transmit"], store?: Store) {
   const outbox = new Outbox(store, {
     ...{ transmit, tip: () => Infinity, serves: () => true, leads: () => true, random: () => 0 },
-    ...{ hasHistory: async () => true, added() {}, changed() {} },
+    ...{ hasHistory: async () => true, added() {}, changed() {}, upload: () => assert.fail("no files") },
   });
   const message = { ...NO_EXTRAS, data: "", action: false, mentions: [], replyTo: undefined, thread: undefined };
   return {
