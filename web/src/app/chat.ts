@@ -1,7 +1,6 @@
 /** What the components share about a client: the groups that are open, the names of people, drafts and files. */
 import { createContext, useContext, useMemo } from "react";
 import type { Draft } from "./composer/drafts.ts";
-import { findMentions } from "./composer/typed_names.ts";
 import { Keys } from "./encryption/keys.ts";
 import { isLarge } from "./group/size.ts";
 import { useEvents } from "./hooks.ts";
@@ -72,7 +71,7 @@ export class Chat {
   /** The names of groups that have left the user's list, by their ids. Their messages can still be on this device. */
   readonly departures: LocalValues<{ name?: string | undefined }>;
   readonly previews: Previews;
-  readonly uploads: Uploads;
+  readonly uploads = new Uploads();
   /** By `draftKey`. */
   readonly drafts: LocalValues<Draft>;
   /** How many people had read and received the user's last message, by the id of the group. */
@@ -99,6 +98,7 @@ export class Chat {
   /** The user has sent a message from this page. */
   onSent: () => void = () => {};
 
+  /** Use `openChat` instead. */
   constructor(client: Folkmoot, { subject = "", keptAs, hasFiles = true, openGroup }: ChatOptions) {
     this.client = client;
     this.subject = subject;
@@ -121,9 +121,6 @@ export class Chat {
     this.keys = new Keys(client, keptAs);
     // The previews of encrypted pictures are kept opened.
     this.keys.on("change", () => ["ended", "forgotten"].includes(this.keys.encryption?.state ?? "") && void this.previews.forget());
-    this.uploads = new Uploads((id) => this.open(id), client.store, (id, typed) => findMentions(this, () => this.open(id), typed));
-    void this.uploads.restore();
-    client.on("welcome", () => void this.uploads.restore()); // another tab may have been closed
     client.on("state", (state) => state === "closed" && this.uploads.close());
     client.on("notApplied", ({ error }) => tell(t.somethingFailed(reason(error))));
     client.on("notRecalled", ({ error }) => {

@@ -1,7 +1,6 @@
 /** The rows of a list of conversations. */
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { type KeyboardEvent, type MouseEvent, type ReactNode, Suspense, useLayoutEffect, useRef } from "react";
-import { useChat } from "./chat.ts";
 import { isCounted, isUnread, mentionsIn, unreadIn } from "./counts.ts";
 import { Lock } from "./encryption/lock.tsx";
 import { useContact } from "./friends/contacts.ts";
@@ -109,8 +108,6 @@ export function Entry({
   const { go, ownsPage } = useHost();
   const me = useMe();
   const title = useTitle(conversation);
-  const { uploads } = useChat();
-  useEvents(uploads, "change");
   const isOnline = useOnline().has(peer);
   const isCompact = useCompact();
   const isSaved = isMarkedAsSaved(conversation);
@@ -119,10 +116,7 @@ export function Entry({
   // A call in a direct chat counts as a mention, but needs no "@" badge, because the row already shows the call.
   const endsWithDirectCall = peer !== undefined && last?.text === CALL_TEXT;
   const unread = unreadIn(conversation);
-  const files = uploads.waiting({ id: group });
-  const unsent = files.some(({ isFailed }) => isFailed)
-    ? "failed"
-    : (conversation.unsent ?? (files.length > 0 ? "waiting" : undefined));
+  const { unsent } = conversation;
   const isBlocked = useContact(last?.sender ?? "").blocked && peer === undefined;
   const senderName = useLastSender(last?.sender ?? "", isCurrent) ?? last?.nick ?? "";
   // Shows only the first name, to leave room for the text.

@@ -5,7 +5,8 @@ import { forgetInTab, LOST_UNSENT, read, remember, rememberStore, renewed, Sessi
 import { call, deletedUser } from "./accounts/api.ts";
 import { endSession } from "./accounts/cookie.ts";
 import { encryptStore, forgetAccountKey, forgetEncryption, keepAccountKey } from "./accounts/encrypted_store.ts";
-import { Chat } from "./chat.ts";
+import { type Chat } from "./chat.ts";
+import { openChat } from "./open_chat.ts";
 import { forgetEmoji } from "./composer/emoji_store.ts";
 import { deviceName } from "./encryption/device_name.ts";
 import { endNotifications } from "./push_subscription.ts";
@@ -78,7 +79,7 @@ export class Session {
       // Other pages have no WebCrypto. Strict modes of browsers turn WebAssembly off.
       ...(isSecureContext && "WebAssembly" in globalThis && { encryption: () => import("../../../client-sdk/web/src/encryption/module.ts"), deviceName: deviceName(navigator.userAgent) }),
     });
-    this.chat = new Chat(client, { subject: profile?.name ?? subject, keptAs: this.store.name });
+    this.chat = openChat(client, { subject: profile?.name ?? subject, keptAs: this.store.name });
     client.on("error", ({ code }) => {
       if (code < 200 || code >= 300) return;
       // The server refused the token. It may have other keys now.
@@ -136,9 +137,9 @@ export class Session {
     if (this.#isSignedOut) return;
     // After a new password, or once the server has its data back, the same person signs in again.
     const keepsUnsent = this.#deletion === undefined && (farewell === undefined ? ["new password", "new server"].includes(ending) : farewell.keepsUnsent === true);
-    const { admission, client, uploads } = this.chat;
+    const { admission, client } = this.chat;
     const { until } = admission.get("own") ?? {};
-    const hasUnsent = client.conversations.list.some(({ group, unsent }) => unsent ?? uploads.waiting({ id: group })[0]);
+    const hasUnsent = client.conversations.list.some(({ unsent }) => unsent);
     if (hasUnsent && !keepsUnsent && ending !== "deleted" && this.#deletion === undefined) write(LOST_UNSENT, true);
     // Somebody may have ended the session because the device is lost.
     const forgotten = farewell === undefined ? this.forget(ending, ending !== "deleted", keepsUnsent) : this.#follow(keepsUnsent, farewell.encrypts === true);

@@ -32,14 +32,14 @@ const QuietMark = optionalPart(() => import("./alerts/quiet_mark.tsx"), "QuietMa
 export function Sidebar({ current, onNew, onSettings, onFound }: {
   current: string | undefined; onNew: () => void; onSettings: () => void; onFound: (group: string, seq: number) => void;
 }) {
-  const { client, subject, uploads } = useChat();
+  const { client, subject } = useChat();
   const { config } = useSession();
   const { team, until, hasDirectory, reachesPeople, may } = useRights();
   const mayBegin = reachesPeople || may("create") || may("join");
   const me = useMe();
   const name = useName(me) ?? subject;
   const all = useConversations();
-  const conversations = all.filter((one) => isBegun(one, current) || uploads.waiting({ id: one.group }).length > 0);
+  const conversations = all.filter((one) => isBegun(one, current));
   const [text, setText] = useState("");
   const [showsHidden, setShowsHidden] = useState(false);
   const menu = useConversationMenu();

@@ -2,7 +2,8 @@
 import { useOpenGroups } from "@folkmoot/react";
 import { type KeyboardEvent, type ReactNode, type SyntheticEvent, useCallback, useState } from "react";
 import { createPortal } from "react-dom";
-import { Chat, ChatProvider } from "../app/chat.ts";
+import { type Chat, ChatProvider } from "../app/chat.ts";
+import { openChat } from "../app/open_chat.ts";
 import { useMedia } from "../app/hooks.ts";
 import { usePreferences } from "../app/preferences.ts";
 import { usePageTexts } from "./page_texts.ts";
@@ -29,7 +30,7 @@ let nextKey = 0;
 
 function sharedChat(groups: OpenGroups): { chat: Chat; key: number } {
   const openGroup = (id: string) => groups.open(id);
-  const shared = chats.get(groups) ?? { chat: new Chat(groups.client, { openGroup }), key: nextKey++ };
+  const shared = chats.get(groups) ?? { chat: openChat(groups.client, { openGroup }), key: nextKey++ };
   chats.set(groups, shared);
   return shared;
 }

@@ -2,7 +2,8 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { createRoot } from "react-dom/client";
 import { followPreferences } from "../app/appearance.ts";
-import { Chat } from "../app/chat.ts";
+import { type Chat } from "../app/chat.ts";
+import { openChat } from "../app/open_chat.ts";
 import { HostProvider } from "../app/host.ts";
 import { Boundary } from "../app/parts/boundary.tsx";
 import { Notes } from "../app/parts/toasts.tsx";
@@ -40,7 +41,7 @@ function useSettings(): { settings: Settings | undefined; problem: string } {
 
 /** Connects one user in each region. They keep nothing: the next demo is another cluster. */
 const connect = (panes: readonly PaneSettings[]): readonly Chat[] => panes.map(({ region, ws, token }) => (
-  new Chat(Folkmoot.connect({ urls: [ws], token, carriers: ["websocket"], client: "folkmoot-demo/0.1.0" }), { subject: `visitor in ${region}`, hasFiles: false })
+  openChat(Folkmoot.connect({ urls: [ws], token, carriers: ["websocket"], client: "folkmoot-demo/0.1.0" }), { subject: `visitor in ${region}`, hasFiles: false })
 ));
 
 function choices(from: Settings): readonly GroupChoice[] {

@@ -1,21 +1,15 @@
 /** Makes a message of what the user has typed: the same way for sending, editing and scheduling. */
 import type { Chat } from "../chat.ts";
-import { knownMembers } from "../group/members.ts";
 import { withBoldStars } from "../markup.ts";
 import { t } from "../preferences.ts";
-import type { Group, LinkPreview, Post } from "../sdk.ts";
+import type { Group, LinkPreview, Message, Post } from "../sdk.ts";
 import { emojiCodesIn } from "./emoji_codes.ts";
-import type { Picked } from "./mentions.ts";
-import { ifSoon } from "./soon.ts";
-import { findMentions, findUnchosen, mentionsIn, namesToFind, type TypedNames } from "./typed_names.ts";
+import { removedByEdit } from "./mentions.ts";
+import { findUnchosen, mentionsIn, namesToFind, type TypedNames } from "./typed_names.ts";
+import { pickedAgain, tryMarkup, tryPreview, type Unfinished } from "./unfinished.ts";
 
 /** Maximum size of a text in bytes: the servers' limit, minus room for the rest of the message. */
 const TEXT_MOST = 60_000;
-/**
- * Maximum wait for emoji codes to be replaced. The first one on a device loads and indexes all emoji, which takes a
- * slow phone many seconds.
- */
-const EMOJI_WAIT_MS = 20_000;
 
 export interface Typed extends TypedNames {
   /** The text before the user began to edit it. */
@@ -26,16 +20,15 @@ export interface Typed extends TypedNames {
 
 export type Composed = Post & { readonly text: string; readonly mentions: readonly string[] };
 
-/**
- * Builds the message without waiting. If its emoji or the parser have to load, `finalText` resolves with its text, and
- * never rejects. If `unchosen` is set, the server must still be asked for the mentioned members. Errors that it throws
- * are worded for the user.
- */
+const ifAny = (unfinished: Unfinished): Unfinished | undefined =>
+  Object.values(unfinished).some((part) => part !== undefined) ? unfinished : undefined;
+
+/** Builds the message without waiting. `unfinished` says what it still lacks. Errors are worded for the user. */
 export function composeNow(
   chat: Chat,
   group: Group,
   typed: Typed,
-): { post: Composed; finalText?: Promise<string>; unchosen: TypedNames | undefined } {
+): { post: Composed; unfinished: Unfinished | undefined } {
   const { picked, mayMentionAll, before } = typed;
   const action = before === undefined && /^\s*\/me \s*\S/.test(typed.text);
   const written = typed.text.trim().slice(action ? "/me ".length : 0);
@@ -53,35 +46,34 @@ export function composeNow(
   const isTextFinal = isCommand || (bold !== undefined && emojiCodesIn(text).length === 0);
   const needsNames = namesToFind(group, typed.text, picked).length > 0;
   const unchosen = needsNames ? { text: typed.text, picked, mayMentionAll } : undefined;
-  if (isTextFinal) return { post, unchosen };
-  const finished = import("./finish_text.ts").then(({ finishText }) => finishText(chat, group, written, before ?? ""));
-  return { post, unchosen, finalText: ifSoon(finished, EMOJI_WAIT_MS).then((final) => final ?? text) };
+  const markup = isTextFinal ? undefined : { written, before: before ?? "" };
+  return { post, unfinished: ifAny({ markup, unchosen }) };
 }
 
-/** Builds the message, and waits for its emoji, mentions and link preview. Errors are worded for the user. */
+/** Puts an edit into the outbox without waiting, unless it changes nothing. Throws like `composeNow`. */
+export function queueEdit(chat: Chat, group: Group, message: Message, typed: Typed): Promise<number> | undefined {
+  const { post, unfinished } = composeNow(chat, group, typed);
+  const { text, mentions, preview = null } = post;
+  if (text === message.text && preview?.url === message.preview?.url) return undefined;
+  const needsNames = unfinished?.unchosen !== undefined || namesToFind(group, message.text, []).length > 0;
+  const names = needsNames && {
+    unchosen: { text: typed.text, picked: typed.picked, mayMentionAll: typed.mayMentionAll },
+    edited: { text: message.text, mentions: message.mentions },
+  };
+  return group.editText(message.seq, text, {
+    ...{ preview, mentions, ...removedByEdit(message.text, post, pickedAgain(chat, group, message.mentions)) },
+    unfinished: ifAny({ ...unfinished, ...names, linked: typed.preview === true ? text : undefined }),
+  });
+}
+
+/** Builds a message to schedule, and waits for its emoji, mentions and link preview. Errors are worded for the user. */
 export async function compose(chat: Chat, group: Group, typed: Typed): Promise<Composed> {
   const now = composeNow(chat, group, typed);
-  // An edit waits for a connection, and so does the search for the members that it mentions.
-  const search =
-    typed.before === undefined
-      ? findUnchosen(group, typed.text, typed.picked)
-      : now.unchosen && findMentions(chat, () => group, now.unchosen);
-  const [text = now.post.text] = await Promise.all([now.finalText, search]);
+  const markup = now.unfinished?.markup;
+  const [text = now.post.text] = await Promise.all([
+    markup && tryMarkup(chat, group, markup),
+    findUnchosen(group, typed.text, typed.picked),
+  ]);
   const post = { ...now.post, text, ...mentionsIn(chat.names, group, typed) };
-  if (typed.preview !== true) return post;
-  const preview = await ifSoon(
-    import("../links/previews.ts").then(({ previewIn }) => previewIn(chat.client, post.text)),
-  );
-  return { ...post, preview };
-}
-
-/**
- * Restores the chosen mentions of a message that is back in the composer, so that the names still mean these users, not
- * their namesakes.
- */
-export function pickedAgain(chat: Chat, group: Group, users: readonly string[]): Picked[] {
-  const members = knownMembers(group);
-  return users.flatMap((user) =>
-    [chat.names.known(user), members.get(user)?.nick].flatMap((nick) => (nick ? [{ user, nick, at: -1 }] : [])),
-  );
+  return typed.preview === true ? { ...post, preview: await tryPreview(chat.client, text) } : post;
 }

@@ -13,29 +13,27 @@ import { plain } from "../markup.ts";
 import { useAddFiles, useDrop } from "../media/chosen.tsx";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
-import { orLater } from "../or_later.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { anchorOf, tell, type Anchor } from "../parts/toasts.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
-import { isEncrypted, type Group, type LinkPreview, type Message, type Outgoing, type Post, type UploadOptions } from "../sdk.ts";
+import { isEncrypted, type Group, type LinkPreview, type Message, type Post, type UploadOptions } from "../sdk.ts";
 import type { ScheduledMessage } from "../sdk_extras.ts";
 import type { About } from "./about.ts";
 import { addLabel, useAllowed } from "./allowed.ts";
 import { isInCodeBlock } from "./code_block.ts";
 import { useCompletion } from "./completion.ts";
-import { compose, composeNow, pickedAgain, type Composed, type Typed } from "./compose.ts";
+import { compose, composeNow, queueEdit, type Composed, type Typed } from "./compose.ts";
 import { draftKey, NO_EDIT, quoteOf } from "./drafts.ts";
 import { useField } from "./field.ts";
-import { removedByEdit } from "./mentions.ts";
 import { focusComposer } from "./focus.ts";
 import type { Mark } from "./marks.ts";
-import { acceptReturned } from "./returned.ts";
+import { acceptReturned, returnToComposer } from "./returned.ts";
 import { markOf } from "./shortcuts.ts";
-import { ifSoon } from "./soon.ts";
 import { Suggestions } from "./suggestions.tsx";
-import { findUnchosen, mentionsIn } from "./typed_names.ts";
+import { mentionsIn } from "./typed_names.ts";
+import { pickedAgain } from "./unfinished.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
@@ -84,7 +82,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const period = useSettings(group)?.keepFor ?? 0;
   const mayMentionAll = useMayMentionAll(group);
   const hasTouch = useMedia(TOUCH);
-  useEvents(uploads, "change", "progress");
+  useEvents(uploads, "change");
   const key = draftKey(group, thread);
 
   /** The scheduled message that the user edits. It stays scheduled as it is until the user saves. */
@@ -223,22 +221,23 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   };
   const send = async (): Promise<void> => {
     if (slow?.mustWait === true) return tell(slow.words);
-    const { post, finalText, unchosen } = composeNow(chat, group, typed(false));
-    const addPreview = (outgoing: Outgoing): void => {
-      import("../links/previews.ts").then(({ addPreviewLater }) => addPreviewLater(client, group, outgoing)).catch(() => {});
-    };
-    uploads.send(group, { ...post, ...placed }, files, { finalText, unchosen, onPosted: wantsPreview && post.preview === undefined ? addPreview : undefined });
+    const { post, unfinished } = composeNow(chat, group, typed(false));
+    const outgoing = uploads.send(group, { ...post, ...placed, unfinished });
+    if (wantsPreview && post.preview === undefined) import("../links/previews.ts").then(({ addPreviewLater }) => addPreviewLater(client, group, outgoing)).catch(() => {});
     cleared();
     if (post.text !== "" || !hasScreenKeyboard()) area.current?.focus();
     sent();
   };
-  const saveEdit = async ({ seq, text: before, preview: previewBefore, mentions: mentioned }: Message): Promise<void> => {
-    // Only a known name shows that the edit removes its mention.
-    const [post] = await Promise.all([composed(), ifSoon(findUnchosen(group, before, []))]);
-    const { preview, mentions } = post;
-    const removed = removedByEdit(before, post, pickedAgain(chat, group, mentioned));
-    if (post.text !== before || preview?.url !== previewBefore?.url) await orLater(client, group.editText(seq, post.text, { preview: preview ?? null, mentions, ...removed }));
-    if (field.keepTypedSince()) onAbout(undefined);
+  const saveEdit = async (message: Message): Promise<void> => {
+    queueEdit(chat, group, message, typed(true))?.catch((error: unknown) => {
+      if (client.state === "closed" || client.state === "refused") return; // the outbox keeps it
+      tell(t.somethingFailed(reason(error)));
+      // The refused text returns, but never in place of what the user has begun since.
+      if (area.current?.value || drafts.get(key)?.about !== undefined) return void returnToComposer(group, { ...(thread && { thread }), text });
+      onAbout({ kind: "edit", message, isRestored: true });
+      drafts.update(key, { edited: text });
+    });
+    onAbout(undefined);
   };
   const saveScheduled = async (message: ScheduledMessage): Promise<void> => {
     const { replaceScheduled, hasTimeLeft } = await import("../later/send_later.tsx");
@@ -247,7 +246,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     if (field.keepTypedSince()) endAbout();
   };
   const maySubmit = (): boolean => {
-    const hasRefused = files.some((one) => one.error !== undefined);
+    const hasRefused = files.some((one) => one.upload?.state === "failed");
     if (hasRefused) tell(t.removeFailed);
     return !isEmpty && !hasRefused && !isBusy.current;
   };
@@ -270,8 +269,8 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const maySchedule = allowed.scheduling && !isEmpty && edited === undefined && (isEdit || (timer === 0 && !text.startsWith("/me ")));
   const schedule = (): void => setScheduling(maySubmit() && !asksAboutAll("schedule"));
 
-  const sendAlone = (post: Post, withFiles = false): void => {
-    uploads.send(group, { ...post, ...placed }, withFiles ? uploads.chosen(group, thread) : []);
+  const sendAlone = (post: Post): void => {
+    group.post({ ...post, ...placed });
     sent();
   };
   // A recorder that cannot load would take the whole conversation with it.
@@ -280,10 +279,12 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     setRecording(false);
     if (!hasTouch) requestAnimationFrame(() => area.current?.focus());
   };
+  const keepVoice = (file: File, options: UploadOptions): void => uploads.add(group, thread, [file], options);
   const sendVoice = (file: File, options: UploadOptions): void => {
     endRecording();
-    uploads.add(group, thread, [file], options);
-    sendAlone({}, true);
+    keepVoice(file, options);
+    uploads.send(group, placed);
+    sent();
   };
 
   const { suggested, chosen, setChosen, pick, takesKey } = useCompletion(group, field, me, mayMentionAll && edited === undefined, submit);
@@ -342,7 +343,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
       {isOver && <p className="drop-here">{t.dropHere}</p>}
       {files.length > 0 && <Suspense><ChosenFiles files={files} onRemove={(one) => uploads.remove(group, thread, one)} /></Suspense>}
       {hasFormats && !isRecording && <Suspense><FormatBar onMark={setMark} onClose={() => setFormats(false)} /></Suspense>}
-      {isRecording && <Suspense><Recorder onDone={sendVoice} onCancel={endRecording} /></Suspense>}
+      {isRecording && <Suspense><Recorder onDone={sendVoice} onInterrupted={keepVoice} onCancel={endRecording} /></Suspense>}
       <div className="composer-row" hidden={isRecording}>
         {!isEdit && <IconButton icon="clip" className={mayAdd ? "" : "only-phone"} label={addLabel(allowed)} onClick={(event) => setAdding({ anchor: anchorOf(event.currentTarget) })} />}
         <input

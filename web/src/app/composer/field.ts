@@ -4,7 +4,7 @@ import { flushSync } from "react-dom";
 import { useChat } from "../chat.ts";
 import { hasFocus } from "../keys.ts";
 import type { Group } from "../sdk.ts";
-import { pickedAgain } from "./compose.ts";
+import { pickedAgain } from "./unfinished.ts";
 import { draftKey } from "./drafts.ts";
 import type { TextChange } from "./marks.ts";
 import { afterEdit, type Picked } from "./mentions.ts";

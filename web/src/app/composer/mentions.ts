@@ -15,8 +15,12 @@ export interface Picked extends Named {
   readonly at: number;
 }
 
-/** The positions of the signs that begin a mention, but not of those in mail addresses. Chinese keyboards write ＠. */
-export const signsIn = (text: string): number[] => [...text.matchAll(/[@＠]/g)].map(({ index }) => index).filter((at) => !isInsideWord(text[at - 1], "a"));
+/** Matches the signs that can begin a mention. Source code is matched first, so that nothing inside it counts. */
+const SIGNS = /(?:^|\n) *(```|~~~)[^`\n]*\n[\s\S]*?(?:\1|$)|(`+)(?!`)(?:(?!\n\n)[\s\S])*?[^`]\2(?!`)|([@＠])/g;
+
+/** The positions of the signs that begin a mention, but not of those in mail addresses or code. Chinese keyboards write ＠. */
+export const signsIn = (text: string): number[] =>
+  [...text.matchAll(SIGNS)].flatMap(({ index, 3: sign }) => (sign === undefined || isInsideWord(text[index - 1], "a") ? [] : index));
 
 /** The name that the user is writing: what stands between an @ and the caret. */
 export function mentionAt(text: string, caret: number): { start: number; prefix: string } | undefined {

@@ -31,7 +31,10 @@ function databaseOf(language: string): Database {
 
 /** The emoji for a code such as `thumbsup`. */
 export async function emojiNamed(language: string, code: string): Promise<string | undefined> {
-  const found = await databaseOf(language).getEmojiByShortcode(code);
+  const found = await databaseOf(language).getEmojiByShortcode(code).catch(() => {
+    databases.delete(language); // one that has failed to load never tries again
+    return null;
+  });
   return found !== null && "unicode" in found ? found.unicode : undefined;
 }
 

@@ -10,7 +10,7 @@ export const MENTIONS_MOST = 64;
 /** Maximum number of search requests for each typed name. */
 const REQUESTS_MOST = 6;
 
-/** The inputs that determine whom a message mentions. The browser stores them with a message that waits to be sent. */
+/** The inputs that determine whom a message mentions. The outbox stores them with a message that waits to be sent. */
 export interface TypedNames {
   readonly text: string;
   readonly picked: readonly Picked[];
@@ -80,6 +80,14 @@ export function mentionsIn(names: NameCache, group: Group, { text, picked, mayMe
   };
 }
 
+/** Never resolves if the client has stopped. */
+export async function whenOnline(client: Folkmoot): Promise<void> {
+  if (client.state === "online") return;
+  await new Promise((resolve) => {
+    const stop = client.on("welcome", () => resolve(stop()));
+  });
+}
+
 /**
  * Resolves the mentions of a text, and retries until the server answers: the message could not be sent earlier anyway.
  */
@@ -90,11 +98,7 @@ export async function findMentions(
 ): Promise<Mentions> {
   const answered = new Map();
   for (let attempt = 0; ; attempt++) {
-    if (client.state !== "online") {
-      await new Promise((resolve) => {
-        const stop = client.on("welcome", () => resolve(stop()));
-      });
-    }
+    await whenOnline(client);
     const group = open();
     try {
       await findUnchosen(group, typed.text, typed.picked, answered);

@@ -46,7 +46,7 @@ export function SendLater({ group, files, placed, replaces, compose, onDone, onC
   }, []);
   const schedule = async (time: number): Promise<void> => {
     const post = await compose();
-    const attach = await Promise.all(files.map(({ done }) => done));
+    const attach = await Promise.all(files.map(async ({ begun }) => (await begun).done));
     // The message is still in the composer, from where the user may have sent or scheduled it since.
     if (!isOpen.current) throw new Error("the user has closed the dialog");
     if (replaces !== undefined) await replaceScheduled(client, group, replaces, post, time);

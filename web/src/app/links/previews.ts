@@ -38,9 +38,10 @@ export async function previewIn(client: Folkmoot, text: string): Promise<LinkPre
 }
 
 /** A message never waits for a page: if the user was faster, an edit adds the preview. */
-export async function addPreviewLater(client: Folkmoot, group: Group, { text, done }: Outgoing): Promise<void> {
+export async function addPreviewLater(client: Folkmoot, group: Group, outgoing: Outgoing): Promise<void> {
   // The message first: without a connection, it waits for one.
-  const seq = await done;
+  const seq = await outgoing.done;
+  const { text } = outgoing; // only now is it final
   const preview = seq === 0 ? undefined : await previewIn(client, text);
   const message = preview && await group.message(seq);
   if (message !== undefined && message.edited === undefined && !message.recalled) await group.editText(seq, text, { preview });

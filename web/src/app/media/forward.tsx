@@ -51,7 +51,7 @@ export function Forward({ group, messages, onClose, onSent = onClose }: { group:
         const current = await group.message(seq);
         // A node could put another encrypted message in its place, and read the copy.
         const copies = await forwardedCopies(isEncrypted(group.id) && current?.recalled === false ? shown : current, group.media, groups, author || withBotLabel(sender, nick));
-        for (const copy of copies) chat.uploads.send(copy.group, copy.post, []);
+        for (const copy of copies) copy.group.post(copy.post);
         forwarded.add(seq);
       }
       tell(t.forwardedTo(groups.length));

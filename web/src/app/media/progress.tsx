@@ -1,5 +1,5 @@
 /** Files that are on their way to the server, with their progress. */
-import { type ReactNode, useState } from "react";
+import { useEffect, useState } from "react";
 import { useChat } from "../chat.ts";
 import { returnToComposer } from "../composer/returned.ts";
 import { useEvents } from "../hooks.ts";
@@ -7,32 +7,44 @@ import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { tell } from "../parts/popover.tsx";
 import { bytes, reason, t } from "../preferences.ts";
-import { FolkmootError, type Group, STICKER_KIND } from "../sdk.ts";
-import { Attachments } from "./attachments.tsx";
+import type { Group, Outgoing, Upload, WaitingFile } from "../sdk.ts";
+import { postOf } from "../timeline/unsent.ts";
 import { words } from "./texts.ts";
-import type { Chosen, Waiting } from "./uploads.ts";
+import type { Chosen } from "./uploads.ts";
 
-function stateOf({ upload, file, error: refused }: Chosen): string {
-  const error = refused ?? (upload?.error?.name === "disconnected" ? undefined : upload?.error);
-  if (error !== undefined) return (error instanceof FolkmootError && t.fileErrors[error.name]) || reason(error);
-  if (upload?.state === "done") return bytes(upload.size);
-  if (upload?.state === "waiting") return t.uploadWaits;
-  return `${Math.floor((100 * (upload?.sent ?? 0)) / (upload ?? file).size)}%`;
+function stateOf({ size }: WaitingFile, upload: Upload | undefined): string {
+  const error = upload?.error?.name === "disconnected" ? undefined : upload?.error;
+  if (error !== undefined) return t.fileErrors[error.name] ?? reason(error);
+  // Another tab may be uploading it.
+  if (upload === undefined || upload.state === "done") return bytes(size);
+  if (upload.state === "waiting") return t.uploadWaits;
+  return `${Math.floor((100 * upload.sent) / upload.size)}%`;
+}
+
+/** The address of a picture, for as long as the component shows it. */
+function usePicture(file: Blob | undefined): string | undefined {
+  const [address, setAddress] = useState<string>();
+  useEffect(() => {
+    if (!file?.type.startsWith("image/")) return;
+    const made = URL.createObjectURL(file);
+    setAddress(made);
+    return () => URL.revokeObjectURL(made);
+  }, [file]);
+  return address;
 }
 
 /** A photo shows as itself. Other files, refused ones, and pictures that the browser cannot draw show as a card. */
-function ChosenFile({ chosen, onRemove }: { chosen: Chosen; onRemove: ((one: Chosen) => void) | undefined }) {
-  const { file, picture, upload, error } = chosen;
-  const [isBroken, setBroken] = useState(false);
-  const hasPicture = picture !== undefined && !isBroken;
-  const isRunning = error === undefined && upload?.state !== "done";
+function FileCard({ file, upload, onRemove }: { file: WaitingFile; upload: Upload | undefined; onRemove?: () => void }) {
+  useEvents(upload, "change");
+  const picture = usePicture(upload?.file);
+  const [broken, setBroken] = useState<string>();
+  const hasPicture = picture !== undefined && picture !== broken;
+  const isRefused = upload?.state === "failed";
+  const isRunning = upload !== undefined && !isRefused && upload.state !== "done";
   return (
-    <li
-      className={error !== undefined ? "chosen is-refused" : hasPicture ? "chosen is-photo" : "chosen"}
-      title={file.name}
-    >
+    <li className={isRefused ? "chosen is-refused" : hasPicture ? "chosen is-photo" : "chosen"} title={file.name}>
       {hasPicture ? (
-        <img src={picture} alt="" onError={() => setBroken(true)} />
+        <img src={picture} alt="" onError={() => setBroken(picture)} />
       ) : (
         <span className="file-icon">
           <Icon name="file" />
@@ -40,71 +52,62 @@ function ChosenFile({ chosen, onRemove }: { chosen: Chosen; onRemove: ((one: Cho
       )}
       <span className="two-lines">
         <strong dir="auto">{file.name}</strong>
-        <small role={error === undefined ? undefined : "alert"}>{stateOf(chosen)}</small>
+        <small role={isRefused ? "alert" : undefined}>{stateOf(file, upload)}</small>
       </span>
-      {isRunning && <progress max={(upload ?? file).size} value={upload?.sent ?? 0} aria-label={file.name} />}
-      {onRemove !== undefined && (
-        <IconButton icon="close" size={16} label={t.removeFile(file.name)} onClick={() => onRemove(chosen)} />
-      )}
+      {isRunning && <progress max={upload.size} value={upload.sent} aria-label={file.name} />}
+      {onRemove !== undefined && <IconButton icon="close" size={16} label={t.removeFile(file.name)} onClick={onRemove} />}
     </li>
   );
 }
 
-export function ChosenFiles({
-  files,
-  onRemove,
-  children,
-}: {
-  files: readonly Chosen[];
-  onRemove?: (one: Chosen) => void;
-  children?: ReactNode;
-}) {
-  useEvents(useChat().uploads, "progress");
+export function ChosenFiles({ files, onRemove }: { files: readonly Chosen[]; onRemove: (one: Chosen) => void }) {
   return (
     <ul className="chosen-files" aria-label={t.files}>
       {files.map((one) => (
-        <ChosenFile key={one.key} chosen={one} onRemove={onRemove} />
+        <FileCard key={one.key} file={one.file} upload={one.upload} onRemove={() => onRemove(one)} />
       ))}
-      {children}
     </ul>
   );
 }
 
-/** Shows the attachments of a message that waits for uploads, and the buttons that cancel it or send it now. */
-export function WaitingContent({ group, waiting }: { group: Group; waiting: Waiting }) {
-  const { client, uploads } = useChat();
+/** Shows the files for which a message waits, and the buttons that cancel it or send it now. */
+export function WaitingContent({ group, outgoing }: { group: Group; outgoing: Outgoing }) {
+  const { client } = useChat();
   useEvents(client, "state");
-  useEvents(uploads, "change");
-  const { files, post, isFailed, uploaded } = waiting;
-  const hasUploads = uploads.waiting(group).some((one) => one.files.length > 0);
+  useEvents(group, "outbox");
+  const { files, uploads, state, isHeldUp, isKept, text } = outgoing;
+  const earlier = group.outgoing.slice(0, group.outgoing.indexOf(outgoing)).filter((one) => one.files !== undefined);
+  const isBehindRefused = earlier.some((one) => one.state === "failed");
   const cancel = (): void => {
     // Cancelling is meant for the files, so the message's text goes back to the composer.
-    if (post.text && !returnToComposer(group, post)) tell(words().noPlaceForText);
-    else uploads.discard(waiting);
+    if (text !== "" && !returnToComposer(group, postOf(outgoing))) tell(words().noPlaceForText);
+    else group.cancel(outgoing);
   };
   return (
     <>
-      {!isFailed && uploaded !== undefined && hasUploads && client.state === "online" && (
+      {isHeldUp && earlier.length > 0 && (client.state === "online" || isBehindRefused) && (
         <p className="behind-upload">
-          {words().behindUpload}{" "}
-          <button type="button" className="link-button" onClick={() => uploads.sendNow(waiting)}>
-            {t.sendNow}
-          </button>
+          {isBehindRefused ? words().behindRefused : words().behindUpload}{" "}
+          {files === undefined && (
+            <button type="button" className="link-button" onClick={() => group.sendNow(outgoing)}>
+              {t.sendNow}
+            </button>
+          )}
         </p>
       )}
-      {post.attach !== undefined && (
-        <Attachments group={group} files={post.attach} asSticker={post.kind === STICKER_KIND} />
-      )}
-      {post.poll !== undefined && <p dir="auto">📊 {post.poll.question}</p>}
-      {files.length > 0 && (
-        <ChosenFiles files={files}>
-          {!isFailed && (
+      {files !== undefined && (
+        <ul className="chosen-files" aria-label={t.files}>
+          {[...files.entries()].map(([at, file]) => (
+            <FileCard key={at} file={file} upload={uploads?.[at]} />
+          ))}
+          {state !== "failed" && (
             <li className="cancel-upload">
               <IconButton icon="close" size={18} label={words().cancelUpload} onClick={cancel} />
             </li>
           )}
-        </ChosenFiles>
+        </ul>
       )}
+      {files !== undefined && isKept === false && state !== "failed" && <small role="status">{t.stayHere}</small>}
     </>
   );
 }

@@ -7,6 +7,7 @@ import { tell } from "../parts/popover.tsx";
 import { length, t } from "../preferences.ts";
 import type { UploadOptions } from "../sdk.ts";
 import { announce } from "./audio_focus.ts";
+import { words } from "./texts.ts";
 
 const TYPES = ["audio/webm;codecs=opus", "audio/mp4", "audio/ogg;codecs=opus"];
 /** The loudness is measured this often. */
@@ -27,12 +28,19 @@ function waveform(levels: readonly number[]): Uint8Array {
   });
 }
 
-/** Records from the moment when it shows. */
-export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: UploadOptions) => void; onCancel: () => void }) {
+type Recorded = (file: File, about: UploadOptions) => void;
+
+/** Records from the moment when it shows. If it disappears while it records, `onInterrupted` gets what it has. */
+export function Recorder({ onDone, onInterrupted, onCancel }: { onDone: Recorded; onInterrupted: Recorded; onCancel: () => void }) {
   const [passed, setPassed] = useState(0);
   const finish = useRef<() => void>(() => {});
-  const latest = useRef({ onDone, onCancel });
-  latest.current = { onDone, onCancel };
+  const latest = useRef({ onDone, onInterrupted, onCancel });
+  latest.current = { onDone, onInterrupted, onCancel };
+  const isDiscarded = useRef(false);
+  const discard = (): void => {
+    isDiscarded.current = true;
+    onCancel();
+  };
   useEffect(() => {
     let isEnded = false;
     let stop = (): void => {};
@@ -66,11 +74,12 @@ export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: Upl
       recorder.ondataavailable = ({ data }) => parts.push(data);
       recorder.onstop = () => {
         const duration = Date.now() - start;
-        if (isEnded) return;
-        if (duration < LEAST_MS || levels.length === 0) return latest.current.onCancel();
+        if (isDiscarded.current) return;
+        if (duration < LEAST_MS || levels.length === 0) return isEnded ? undefined : latest.current.onCancel();
         const [kind = ""] = recorder.mimeType.split(";");
         const file = new File(parts, `voice.${kind === "audio/mp4" ? "m4a" : kind.split("/")[1]}`, { type: kind });
-        latest.current.onDone(file, { duration, waveform: waveform(levels) });
+        latest.current[isEnded ? "onInterrupted" : "onDone"](file, { duration, waveform: waveform(levels) });
+        if (isEnded) tell(words().recordingKept);
       };
       finish.current = () => recorder.state === "recording" && recorder.stop();
       recorder.start();
@@ -83,13 +92,14 @@ export function Recorder({ onDone, onCancel }: { onDone: (file: File, about: Upl
     });
     return () => {
       isEnded = true;
+      finish.current();
       stop();
       announce({ kind: "recorded" });
     };
   }, []);
   return (
-    <div className="recorder" onKeyDown={onEscape(onCancel)}>
-      <IconButton icon="trash" label={t.discard} onClick={onCancel} />
+    <div className="recorder" onKeyDown={onEscape(discard)}>
+      <IconButton icon="trash" label={t.discard} onClick={discard} />
       <span className="recording" role="status">{t.recording}</span>
       <span className="grow" role="timer">{length(passed)}</span>
       <button type="button" className="send" autoFocus aria-label={t.sendVoice} title={t.sendVoice} onClick={() => finish.current()}><Icon name="send" /></button>

@@ -3,8 +3,8 @@ import { useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 import { Dialog } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
-import { Code, FolkmootError, PACKET_SHARE_MAX, PACKET_SHARES_MAX, type Group } from "../sdk.ts";
+import { t } from "../preferences.ts";
+import { PACKET_SHARE_MAX, PACKET_SHARES_MAX, type Group } from "../sdk.ts";
 import { centsOf, money } from "./money.ts";
 import { useIsDirect } from "./packet.tsx";
 
@@ -20,7 +20,6 @@ export function NewPacketDialog({ group, onSent, onClose }: { group: Group; onSe
   const [equal, setEqual] = useState(false);
   const [greeting, setGreeting] = useState("");
   const [problem, setProblem] = useState("");
-  const [isSending, setSending] = useState(false);
   const [cents, shares] = [centsOf(amount), Number(count)];
 
   /** What is wrong with the amount and the number of shares. */
@@ -31,26 +30,20 @@ export function NewPacketDialog({ group, onSent, onClose }: { group: Group; onSe
     if (cents > shares * PACKET_SHARE_MAX) return t.amountTooLarge(money(shares * PACKET_SHARE_MAX));
     return balance !== undefined && cents > balance ? t.notEnoughMoney : undefined;
   };
-  const send = async (event: FormEvent): Promise<void> => {
+  const send = (event: FormEvent): void => {
     event.preventDefault();
     event.stopPropagation(); // the form of the composer is around this one
     const found = wrong();
     setProblem(found ?? "");
-    if (found !== undefined || cents === undefined || isSending) return;
-    setSending(true);
-    try {
-      await group.sendPacket({ cents, shares, equal, greeting: greeting.trim() || t.bestWishes });
-      onSent();
-      onClose();
-    } catch (error) {
-      const isPoor = error instanceof FolkmootError && error.code === Code.TooLarge;
-      setProblem(isPoor ? t.notEnoughMoney : t.somethingFailed(reason(error)));
-      setSending(false);
-    }
+    if (found !== undefined || cents === undefined) return;
+    // From here on, its row in the timeline says whether it waits or was refused.
+    group.post({ packet: { cents, shares, equal, greeting: greeting.trim() || t.bestWishes } });
+    onSent();
+    onClose();
   };
   return (
     <Dialog title={t.newPacket} onClose={onClose}>
-      <form className="form packet-form" onInput={() => setProblem("")} onSubmit={(event) => void send(event)}>
+      <form className="form packet-form" onInput={() => setProblem("")} onSubmit={send}>
         <label>{t.amount}
           <input className="field packet-amount" value={amount} inputMode="decimal" placeholder={money(0)} autoComplete="off" onChange={(event) => setAmount(event.target.value)} />
         </label>
@@ -70,7 +63,7 @@ export function NewPacketDialog({ group, onSent, onClose }: { group: Group; onSe
           <input className="field" value={greeting} maxLength={GREETING_MOST} dir="auto" placeholder={t.bestWishes} onChange={(event) => setGreeting(event.target.value)} />
         </label>
         {problem !== "" && <p className="problem" role="alert">{problem}</p>}
-        <button className="button packet-send" disabled={amount.trim() === "" || count.trim() === "" || isSending}>
+        <button className="button packet-send" disabled={amount.trim() === "" || count.trim() === ""}>
           {cents === undefined || cents === 0 ? t.sendPacket : t.sendAmount(money(cents))}
         </button>
         <p className="packet-note">{balance !== undefined && <>{t.balance(money(balance))}<br /></>}{t.packetHelp}</p>

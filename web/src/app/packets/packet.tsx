@@ -4,7 +4,7 @@ import { useConversation } from "../chat.ts";
 import { useMe } from "../names.ts";
 import { anchorOf } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
-import type { Group, Message, Packet } from "../sdk.ts";
+import type { Group, Message, NewPacket, Packet } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
 import { money } from "./money.ts";
 
@@ -55,6 +55,20 @@ export function PacketCard({ group, packet, message }: { group: Group; packet: P
       </span>
       <span className="packet-kind">{t.packet}</span>
     </button>
+  );
+}
+
+/** A packet that is still in the outbox. */
+export function UnsentPacket({ packet: { greeting, cents } }: { packet: NewPacket }) {
+  return (
+    <div className="packet">
+      <Envelope isOpen={false} />
+      <span className="packet-words">
+        <strong dir="auto">{greeting}</strong>
+        <span>{money(cents)}</span>
+      </span>
+      <span className="packet-kind">{t.packet}</span>
+    </div>
   );
 }
 

@@ -41,8 +41,7 @@ const MARK_PAUSE_MS = 3_000;
 export function Thread({ group, root }: { group: Group; root: number }) {
   const outboxVersion = useEvents(group, "outbox", "tentative");
   useEvents(group, "members", "cursors", "head");
-  const { client, uploads } = useChat();
-  const uploadsVersion = useEvents(uploads, "change");
+  const { client } = useChat();
   const { go } = useHost();
   const me = useMe();
   const isPhone = useMedia(PHONE);
@@ -80,14 +79,14 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const maker = useRef(new Rows()).current;
   const showsFirst = isComplete || (!isLoading && client.state !== "online");
   const rows = useMemo((): readonly Row[] => {
-    const rest = maker.of(replies, group.outgoing, root, uploads.waiting(group), group.tentative);
+    const rest = maker.of(replies, group.outgoing, root, group.tentative);
     if (!showsFirst) return rest;
     const count = Math.max(replies.length, first?.replies ?? 0);
     const time = first?.time ?? rest[0]?.time ?? Date.now();
     const line: Row = { kind: "line", key: "count", text: count === 0 ? t.threadEmpty : t.replies(count), time };
     if (first !== undefined) return [{ kind: "message", key: "first", message: first, time }, line, ...rest];
     return isFirstMissing ? [{ ...line, text: words().firstMissing }, ...rest] : rest;
-  }, [maker, replies, first, isFirstMissing, showsFirst, outboxVersion, uploadsVersion]);
+  }, [maker, replies, first, isFirstMissing, showsFirst, outboxVersion]);
   const list = useList(rows);
   const newKey = opened && firstUnread(rows, Math.max(opened.read, root), opened.last, me);
 

@@ -27,20 +27,14 @@ function useOver({ closed, closesAt }: Poll): boolean {
 export function PollCard({ group, poll, message }: { group: Group; poll: Poll; message?: Message }) {
   const actions = useActions();
   const isOver = useOver(poll);
-  const told = poll.options.flatMap(({ own }, at) => (own ? [at] : []));
-  // What the user has just chosen. The votes of all arrive a moment later.
-  const [wanted, setWanted] = useState<readonly number[]>();
-  useEffect(() => setWanted(undefined), [told.join()]);
-  const own = wanted ?? told;
+  const own = poll.options.flatMap(({ own }, at) => (own ? [at] : []));
   const most = Math.max(1, poll.voters);
 
   const choose = (at: number): void => {
     if (message === undefined) return;
     const others = poll.several ? own.filter((one) => one !== at) : [];
     const choices = own.includes(at) ? others : [...others, at];
-    setWanted(choices);
     group.vote(message.seq, choices).catch((error: unknown) => {
-      setWanted(undefined);
       const isLate = error instanceof FolkmootError && error.code === Code.Forbidden && group.knownSettings?.frozen !== true;
       tell(isLate ? t.pollClosed : t.somethingFailed(reason(error)));
     });

@@ -238,7 +238,7 @@ export const en = {
   removeFile: (name: string) => `Remove ${name}`,
   files: "Files",
   uploadWaits: "Waiting for a connection",
-  stayHere: "These files are too large to continue after a reload. Keep this page open until they are sent.",
+  stayHere: "The browser has no room to keep these files for a reload. Keep this page open until they are sent.",
   tooManyFiles: (most: number) => `A message can have at most ${most} files.`,
   emptyFile: (name: string) => `${name} is empty.`,
   noFolders: "Only files can be attached, not folders.",

@@ -284,7 +284,7 @@ export const zh: Texts = {
   removeFile: (name) => `移除 ${name}`,
   files: "文件",
   uploadWaits: "正在等待连接",
-  stayHere: "这些文件太大，重新加载后无法继续上传。发送完成前请不要关闭此页面。",
+  stayHere: "浏览器没有空间保存这些文件，重新加载后无法继续上传。发送完成前请不要关闭此页面。",
   tooManyFiles: (most) => `一条消息最多可以有 ${most} 个文件。`,
   emptyFile: (name) => `${name} 是空文件。`,
   noFolders: "只能添加文件，不能添加文件夹。",

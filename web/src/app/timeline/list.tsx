@@ -19,7 +19,7 @@ import { day, isSameDay, t } from "../preferences.ts";
 import { badge, type Group, type Message } from "../sdk.ts";
 import { END_PX, useEnd } from "./end.ts";
 import { EventsRow, NoticeRow } from "./events.tsx";
-import { OutgoingRow, TentativeRow, WaitingRow } from "./pending.tsx";
+import { OutgoingRow, TentativeRow } from "./pending.tsx";
 import { useResize } from "./resize.ts";
 import { continues, type Row, sizeOf } from "./rows.ts";
 
@@ -201,8 +201,6 @@ export function RowList(props: RowListProps) {
         return (
           <OutgoingRow {...common} outgoing={row.outgoing} time={row.time} quoted={quoted(row.outgoing.replyTo)} />
         );
-      case "waiting":
-        return <WaitingRow {...common} waiting={row.waiting} quoted={quoted(row.waiting.post.replyTo)} />;
       case "line":
         return (
           <div className="thread-count" tabIndex={-1}>

@@ -1,12 +1,11 @@
 /** Messages that are not in the log yet. */
 import { type ReactNode, Suspense, useState } from "react";
 import { useChat } from "../chat.ts";
-import { hasComposer, returnToComposer } from "../composer/returned.ts";
+import { hasComposer } from "../composer/returned.ts";
 import { Doubt } from "../encryption/lazy_lines.tsx";
 import { whyNotSent } from "../friends/blocked.tsx";
 import { TOUCH } from "../hooks.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
-import type { Waiting } from "../media/uploads.ts";
 import { useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -14,6 +13,7 @@ import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { type Anchor, anchorOf, pointOf } from "../parts/toasts.tsx";
 import { reason, t } from "../preferences.ts";
 import {
+  Code,
   type Entry,
   type Group,
   LocalCode,
@@ -21,17 +21,17 @@ import {
   type NewPoll,
   type Outgoing,
   pollOf,
-  STICKER_KIND,
 } from "../sdk.ts";
 import { knownRefusal } from "../texts/refusals.ts";
 import { MessageBody } from "./body.ts";
 import { Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
 import { Status } from "./receipt.tsx";
 import { isOnContent, isTapOnContent } from "./touch.ts";
-import { fitsComposer, postOf } from "./unsent.ts";
+import { fitsComposer, postOf, takeBack } from "./unsent.ts";
 
 const PendingMenu = lazyPart(() => import("./pending_menu.tsx"), "PendingMenu");
 const NewPollDialog = lazyPart(() => import("../polls/new_poll.tsx"), "NewPollDialog");
+const UnsentPacket = optionalPart(() => import("../packets/packet.tsx"), "UnsentPacket");
 const WaitingContent = optionalPart(() => import("../media/progress.tsx"), "WaitingContent");
 
 interface RowProps {
@@ -53,7 +53,7 @@ function OwnRow({
 }: RowProps & {
   time: number;
   replyTo: number | undefined;
-  unsent: Outgoing | Waiting;
+  unsent: Outgoing;
   status: "sending" | "accepted" | "committed" | "failed";
   children: ReactNode;
 }) {
@@ -151,15 +151,21 @@ function whyDelayed({ state, delayedBy }: Outgoing): string | undefined {
   return why && `${why} ${t.goesOutLater}`;
 }
 
+function whyFailed(group: Group, { error, files, packet }: Outgoing): string {
+  if (packet !== undefined && error?.code === Code.TooLarge) return t.notEnoughMoney;
+  return (files && t.fileErrors[error?.name ?? ""]) ?? whyNotSent(group, error);
+}
+
 export function OutgoingRow({ outgoing, time, ...row }: RowProps & { outgoing: Outgoing; time: number }) {
   const { group } = row;
-  const { state, text, mentions, replyTo, attachments, forwarded, forwardedFrom, poll, error } = outgoing;
+  const chat = useChat();
+  const { state, text, mentions, replyTo, attachments, forwarded, forwardedFrom, poll, packet } = outgoing;
   const [editsPoll, setEditsPoll] = useState(false);
   const delay = whyDelayed(outgoing);
   const mayEdit = hasComposer(group, outgoing.thread) && (poll !== undefined || fitsComposer(outgoing));
   const edit = (): void => {
     if (poll !== undefined) setEditsPoll(true);
-    else if (returnToComposer(group, postOf(outgoing))) group.discard(outgoing);
+    else if (hasComposer(group, outgoing.thread) && group.cancel(outgoing)) takeBack(chat, group, outgoing);
   };
   const replacePoll = (changed: NewPoll): void => {
     group.post({ ...postOf(outgoing), poll: changed });
@@ -179,6 +185,10 @@ export function OutgoingRow({ outgoing, time, ...row }: RowProps & { outgoing: O
       )}
       <OwnRow {...row} time={time} replyTo={replyTo} unsent={outgoing} status={state}>
         {forwarded > 0 && <Forwarded from={forwardedFrom} />}
+        <Suspense>
+          {(outgoing.files !== undefined || outgoing.isHeldUp) && <WaitingContent group={group} outgoing={outgoing} />}
+          {packet !== undefined && <UnsentPacket packet={packet} />}
+        </Suspense>
         <Attachments group={group} files={attachments} asSticker={isSticker(outgoing)} />
         {poll !== undefined && <PollCard group={group} poll={pollOf(poll)} />}
         {text !== "" && !isSticker(outgoing) && (
@@ -203,7 +213,7 @@ export function OutgoingRow({ outgoing, time, ...row }: RowProps & { outgoing: O
         )}
         {state === "failed" && (
           <Failure
-            text={t.failedWhy(whyNotSent(group, error))}
+            text={t.failedWhy(whyFailed(group, outgoing))}
             onEdit={mayEdit ? edit : undefined}
             onRetry={() => group.retry(outgoing)}
             onDiscard={() => group.discard(outgoing)}
@@ -211,33 +221,6 @@ export function OutgoingRow({ outgoing, time, ...row }: RowProps & { outgoing: O
         )}
       </OwnRow>
     </>
-  );
-}
-
-/** A message that waits for its files, or for those of an earlier one. */
-export function WaitingRow({ waiting, ...row }: RowProps & { waiting: Waiting }) {
-  const { group } = row;
-  const { uploads } = useChat();
-  const { post, time, isFailed, isKept } = waiting;
-  const { text = "", mentions = [], replyTo, kind } = post;
-  return (
-    <OwnRow {...row} time={time} replyTo={replyTo} unsent={waiting} status={isFailed ? "failed" : "sending"}>
-      {post.forwarded !== undefined && <Forwarded from={post.forwarded.from} />}
-      <Suspense>
-        <WaitingContent group={group} waiting={waiting} />
-      </Suspense>
-      {text !== "" && kind !== STICKER_KIND && (
-        <MessageBody group={group.id} text={text} sender={group.me ?? ""} contentKind={kind} data={post.data}>
-          <div className="text">
-            <Text group={group} text={text} mentions={mentions} />
-          </div>
-        </MessageBody>
-      )}
-      {isKept === false && !isFailed && <small role="status">{t.stayHere}</small>}
-      {isFailed && (
-        <Failure text={t.failed} onRetry={() => uploads.retry(waiting)} onDiscard={() => uploads.discard(waiting)} />
-      )}
-    </OwnRow>
   );
 }
 

@@ -1,5 +1,4 @@
 /** The rows of a timeline: messages, events such as joins, and what is still to be sent. */
-import type { Waiting } from "../media/uploads.ts";
 import { isPicture, sizeInTimeline } from "../media/pictures.ts";
 import { clientMsgIdText, type Entry, type KeyChange, type Message, type Notice, type Outgoing } from "../sdk.ts";
 
@@ -12,8 +11,6 @@ export type Row =
   /** What others have written while the group's home cannot be reached. */
   | { readonly kind: "tentative"; readonly key: string; readonly entry: Entry; readonly time: number }
   | { readonly kind: "outgoing"; readonly key: string; readonly outgoing: Outgoing; readonly time: number }
-  /** Its files are still on their way to the server. */
-  | { readonly kind: "waiting"; readonly key: string; readonly waiting: Waiting; readonly time: number }
   /** A line that only this user sees. */
   | { readonly kind: "notice"; readonly key: string; readonly notice: Notice; readonly time: number }
   /** A change of those who can read an encrypted conversation. */
@@ -136,7 +133,7 @@ export class Rows {
 
   /** The rows of a group, or of one of its threads. */
   of(
-    messages: readonly Message[], outgoing: readonly Outgoing[], thread: number | undefined, waiting: readonly Waiting[],
+    messages: readonly Message[], outgoing: readonly Outgoing[], thread: number | undefined,
     tentative: readonly Entry[] = [], notices: readonly Notice[] = [], changes: readonly KeyChange[] = [],
   ): readonly Row[] {
     for (const { key, clientMsgId } of [...this.#pending, ...outgoing]) {
@@ -163,7 +160,6 @@ export class Rows {
       if (time === undefined) this.#times.set(item.key, (time = Date.now()));
       rows.push({ kind: "outgoing", key: `o${item.key}`, outgoing: item, time });
     }
-    for (const one of waiting) if (belongsTo(thread, one.post)) rows.push({ kind: "waiting", key: `w${one.id}`, waiting: one, time: one.time });
     return rows;
   }
 }
@@ -175,7 +171,7 @@ export function continues(row: Row, before: Row | undefined, me: string | undefi
   if (row.kind === "keys" || before.kind === "keys") return false;
   // Bots of applications have a name, but no id.
   const senderOf = (one: typeof row): string | undefined => (one.kind === "message" ? one.message.sender || `bot ${one.message.nick}` : one.kind === "tentative" ? one.entry.sender : me);
-  const answers = row.kind === "tentative" ? undefined : (row.kind === "outgoing" ? row.outgoing : row.kind === "waiting" ? row.waiting.post : row.message).replyTo;
+  const answers = row.kind === "tentative" ? undefined : (row.kind === "outgoing" ? row.outgoing : row.message).replyTo;
   return senderOf(row) === senderOf(before) && row.time - before.time < TOGETHER_MS && answers === undefined;
 }
 
@@ -191,7 +187,7 @@ export const pollHeight = ({ options }: { readonly options: readonly unknown[] }
 
 export const sizeOf = (row: Row | undefined): number => {
   if (row === undefined || row.kind === "events" || row.kind === "notice" || row.kind === "line" || row.kind === "deleted" || row.kind === "keys") return 30;
-  if (row.kind === "waiting") return 100;
+  if (row.kind === "outgoing" && (row.outgoing.files ?? row.outgoing.packet) !== undefined) return 100;
   if (row.kind === "message" && row.message.call !== undefined) return 30 + CALL_PX;
   const isPacket = row.kind === "message" && row.message.packet !== undefined;
   const { text, attachments, poll } = row.kind === "outgoing" ? row.outgoing : row.kind === "tentative" ? row.entry : row.message;

@@ -66,14 +66,13 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
 }) {
   /** Nothing leads back to what the user has missed. */
   const skipsUnread = isReplay || stayAtEnd || group.watching;
-  const { client, uploads } = useChat();
+  const { client } = useChat();
   const { openThread } = useActions();
   const me = useMe();
   const online = useOnline();
   useEvents(group, "outbox", "tentative", "reset", "members", "cursors", "notices", "head");
   useEvents(group.view, "change");
   useEvents(client, "state");
-  useEvents(uploads, "change");
   /** While the user is far back in the history. */
   const [past, setPast] = useState<HistoryWindow>();
   useEvents(past, "change");
@@ -94,8 +93,6 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
   const rows = useRef(new Rows()).current;
   const outgoing = group.outgoing;
   const sending = outgoing.map((one) => `${one.key}${one.state}${one.clientMsgId === undefined}`).join();
-  const waiting = uploads.waiting(group);
-  const uploading = waiting.map((one) => one.id).join();
   const tentative = group.tentative;
   const others = tentative.map((one) => one.hlc).join();
   const isComplete = past === undefined ? group.complete : !past.hasOlder;
@@ -111,9 +108,9 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
   const hidesEvents = isOnlyForOwner(settings) || !isOn("events");
   const hidesDepartures = (settings?.memberCap ?? 0) > SILENT_JOINS_ABOVE;
   const all = useMemo(() => {
-    const made = rows.of(listed, isCut ? [] : outgoing, undefined, isCut ? [] : waiting, isCut ? [] : tentative, notices, changes);
+    const made = rows.of(listed, isCut ? [] : outgoing, undefined, isCut ? [] : tentative, notices, changes);
     return made.filter((row) => row.kind !== "events" || !(hidesEvents || (hidesDepartures && row.messages[0]?.kind === "leave")));
-  }, [rows, listed, isCut, sending, uploading, others, told, changed, hidesEvents, hidesDepartures]);
+  }, [rows, listed, isCut, sending, others, told, changed, hidesEvents, hidesDepartures]);
 
   const list = useList(all, isPast);
   useLayoutEffect(() => held.note(stayAtEnd || group.watching ? list : undefined));
