@@ -277,17 +277,17 @@ test("a team signs in", { timeout: 600_000 }, async (t) => {
     await bob.browser.value(`void dispatchEvent(new Event("online"))`);
     await bob.reads("You were signed out on this device", PAGE);
     const count = `(db, table) => new Promise((resolve) => (db.transaction(table).objectStore(table).count().onsuccess = ({ target }) => resolve(target.result)))`;
-    await bob.sees(`window.rows === "0,1" || void (indexedDB.open("folkmoot of ${bobId}").onsuccess = async ({ target: { result: db } }) => {
+    await bob.sees(`window.rows === "0,2" || void (indexedDB.open("folkmoot of ${bobId}").onsuccess = async ({ target: { result: db } }) => {
       window.rows = String(await Promise.all(["entries", "outbox"].map((table) => (${count})(db, table))));
       db.close();
-    })`, "a store with only the unsent message");
+    })`, "a store with only the unsent messages");
     await bob.sees(`localStorage.getItem("folkmoot encrypted store folkmoot of ${bobId}") === "{}"`, "the end of the encryption");
     const fieldsIn = (table, range) => bob.browser.value(`new Promise((resolve) => (indexedDB.open("folkmoot of ${bobId}").onsuccess = ({ target: { result: db } }) => {
       db.transaction("${table}").objectStore("${table}").getAll(${range}).onsuccess = ({ target }) => resolve(target.result.map((row) => Object.keys(row).join()));
       db.close();
     }))`);
     for (const [table, range] of [["outbox", ""], ["state", `IDBKeyRange.bound("note ", "note!")`], ["state", `IDBKeyRange.bound("draft ", "draft!")`]]) {
-      assert.deepEqual(await fieldsIn(table, range), ["id,keyId,encrypted"], `${table} ${range}`);
+      assert.deepEqual([...new Set(await fieldsIn(table, range))], ["id,keyId,encrypted"], `${table} ${range}`);
     }
     assert.ok(!(await bob.browser.value("JSON.stringify([localStorage, sessionStorage])")).includes(key), "the key is gone");
     // A tab that the browser had unloaded still names the user.

@@ -103,20 +103,23 @@ function stallUploads() {
   window.fetch = (url, ...more) => (String(url).includes("/v1/media/") ? new Promise(() => {}) : fetch(url, ...more));
 }
 
-/** Runs in the page. Returns the stored messages that wait for an upload, and their names, texts and contents. */
+/** Runs in the page. Counts the stored files of unsent messages, and returns the names, texts and contents. */
 async function readWaiting() {
   if (!(await indexedDB.databases()).some(({ name }) => name === "shop files")) return { count: 0, text: "" };
   const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
-  const db = await result(indexedDB.open("shop files"));
-  const read = (table) => result(db.transaction(table).objectStore(table).getAll());
-  const [messages, files] = await Promise.all([read("messages"), read("files")]);
-  db.close();
+  const read = async (name, table) => {
+    const db = await result(indexedDB.open(name));
+    const rows = result(db.transaction(table).objectStore(table).getAll());
+    db.close();
+    return rows;
+  };
+  const [messages, files] = await Promise.all([read("shop", "outbox"), read("shop files", "files")]);
   const textOf = async (value) => {
     if (value instanceof Blob) return `${value.name} ${await value.text()}`;
     if (value instanceof Uint8Array) return new TextDecoder().decode(value);
     return value instanceof Object ? (await Promise.all(Object.values(value).map(textOf))).join() : value;
   };
-  return { count: messages.length, text: await textOf([messages, files]) };
+  return { count: files.length, text: await textOf([messages, files]) };
 }
 
 test("a message whose file still uploads belongs to the client's store", { timeout: 300_000 }, async (t) => {

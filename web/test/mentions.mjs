@@ -25,6 +25,13 @@ test("a typed name means the members who have all of it", () => {
   ]) assert.deepEqual(mentionedIn(text, members, []), users, text);
 });
 
+test("a name in code is no mention", () => {
+  for (const text of ["`ssh @ann`", "``a ` @ann``", "```\n@ann\n```", "see\n```sh\nssh @ann", "~~~\n@ann\n~~~", "```ssh @ann```"])
+    assert.deepEqual(mentionedIn(text, members, []), [], text);
+  for (const text of ["`a` @ann `b`", "it`s @ann", "```\na\n```\n@ann", "好~~~ @ann\n好", "a`\n\n@ann `", "- a\n    - @ann"])
+    assert.deepEqual(mentionedIn(text, members, []), ["ann"], text);
+});
+
 test("a typed name waits for a connection and for an answer, but not after a refusal", async () => {
   const listeners = new Set();
   const client = { state: "waiting", on: (_, listener) => (listeners.add(listener), () => listeners.delete(listener)) };

@@ -1,5 +1,5 @@
 /**
- * Two tabs and a second device do random things, with cuts and reloads. A seed repeats what they do, but not the exact
+ * Two tabs and a second device do random things, with cuts, lost answers and reloads. A seed repeats what they do, but not the exact
  * schedule. `SEEDS=20 FROM=100` selects the seeds.
  */
 import assert from "node:assert/strict";
@@ -10,6 +10,7 @@ import { Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { type Message, View } from "../src/view.ts";
 import { fakeBrowser } from "./support/fake_browser.ts";
 import type { FakeLog } from "./support/fake_cluster.ts";
+import { FakeMedia } from "./support/fake_media.ts";
 import { FakeNetwork } from "./support/fake_socket.ts";
 import { ANN, BOB, eventually, groupOf, range, world } from "./support/harness.ts";
 
@@ -31,6 +32,8 @@ function generator(seed: number): (end: number) => number {
 /** What the user has done in one group, on one device. Texts begin with the name of the device. */
 class Deeds {
   readonly sent: string[] = [];
+  /** What a message has beside its text, by its text. */
+  readonly extras = new Map<string, "file" | "mention" | "packet">();
   readonly cancelled = new Set<string>();
   readonly edits = new Map<number, string>();
   readonly recalls = new Set<number>();
@@ -48,7 +51,7 @@ function viewOf(log: FakeLog): View {
 }
 
 /** Nothing is lost, doubled or out of order in the log. */
-function checkLog(log: FakeLog, device: string, deeds: Deeds): void {
+function checkLog(log: FakeLog, device: string, deeds: Deeds, media: FakeMedia): void {
   const [entries, view] = [log.entries.map(readEntry), viewOf(log)];
   const own = (wanted: string) => entries.filter(({ kind, text }) => kind === wanted && text.startsWith(device));
   const isKept = (text: string): boolean => !deeds.cancelled.has(text);
@@ -56,6 +59,13 @@ function checkLog(log: FakeLog, device: string, deeds: Deeds): void {
   assert.deepEqual(texts.filter(isKept), deeds.sent.filter(isKept));
   for (const { seq, text } of own("message")) {
     assert.equal(view.get(seq)?.recalled, !isKept(text) || deeds.recalls.has(seq), `the recall of ${text}`);
+  }
+  for (const { text, attachments, mentions, packet } of own("message")) {
+    const extra = deeds.extras.get(text);
+    assert.deepEqual(
+      [attachments.map(({ object }) => media.files.get(object)?.content), mentions, packet?.cents],
+      [extra === "file" ? [text] : [], extra === "mention" ? [BOB] : [], extra === "packet" ? 100 : undefined],
+    );
   }
   const recalled = entries.filter(({ kind }) => kind === "recall").map(({ header }) => `recall ${header.target}`);
   const written = [...texts, ...own("edit").map(({ text }) => text), ...recalled];
@@ -93,6 +103,7 @@ async function run(t: TestContext, seed: number): Promise<void> {
   const oneOf = <T>(all: readonly T[]): T | undefined => all[below(all.length)];
   const w = world(3);
   w.cluster.countsUnread = true;
+  const media = new FakeMedia(t);
   const second = w.cluster.log(groupOf(2));
   for (const sender of [ANN, BOB]) second.append({ kind: Kind.JOIN, sender, nick: "someone" });
   const logs = [w.log, second];
@@ -102,6 +113,14 @@ async function run(t: TestContext, seed: number): Promise<void> {
     const open = () => {
       const tab = openTab({ WebSocket: network.WebSocket }, `${name} ${device}`);
       tab.client.conversations.on("change", () => {});
+      // Like an app, it needs the server to find the member whose name the user has typed.
+      tab.client.finishWith(async (id, typed) => {
+        while (tab.client.state !== "closed") {
+          const found = await tab.client.findMembers(id, typed).catch(() => pause(5));
+          if (found) return { mentions: found.members.map(({ user }) => user) };
+        }
+        return {};
+      });
       return tab;
     };
     return { device, network, open, deeds: new Map(logs.map((log) => [log, new Deeds()])) };
@@ -137,8 +156,15 @@ async function run(t: TestContext, seed: number): Promise<void> {
       if (message !== undefined) call(act(message.seq));
     };
     const send = (): void => {
+      const extra = pickOf(["file", "mention", "packet", undefined, undefined] as const);
+      const posts = {
+        file: { text, files: [new File([text], "file")] },
+        mention: { text, unfinished: { users: [BOB] } },
+        packet: { packet: { cents: 100, shares: 1, greeting: text } },
+      };
       deeds.sent.push(text);
-      call(group().send(text).done);
+      if (extra !== undefined) deeds.extras.set(text, extra);
+      call(group().post(extra === undefined ? { text } : posts[extra]).done);
     };
     const edit = withMessage(device, (seq) => {
       deeds.edits.set(seq, text);
@@ -149,7 +175,7 @@ async function run(t: TestContext, seed: number): Promise<void> {
       return group().react(seq, device, flag);
     });
     const actions = [
-      ...[send, send, send, send, edit, edit, react, react],
+      ...[send, send, send, send, send, send, edit, edit, react, react],
       withMessage(device, (seq) => {
         deeds.recalls.add(seq);
         return group().moderation.recall(seq);
@@ -160,7 +186,7 @@ async function run(t: TestContext, seed: number): Promise<void> {
       }),
       () => {
         const outgoing = pickOf(group().outgoing);
-        if (outgoing !== undefined && group().cancel(outgoing)) deeds.cancelled.add(outgoing.text);
+        if (outgoing !== undefined && group().cancel(outgoing)) deeds.cancelled.add(outgoing.packet?.greeting ?? outgoing.text);
       },
       () => {
         deeds.read = Math.max(deeds.read, group().tip?.seq ?? 0);
@@ -189,6 +215,7 @@ async function run(t: TestContext, seed: number): Promise<void> {
         for (const { tab } of screens) tab.client.reconnectNow();
       }),
       () => (flag ? w.edge.loseAnswers++ : w.edge.refuseSends.push(Code.Busy)),
+      () => media.loseAnswers++,
       async () => {
         await screen.tab.close();
         screen.tab = screen.on.open();
@@ -202,7 +229,7 @@ async function run(t: TestContext, seed: number): Promise<void> {
   for (const { network } of [browser, phone]) network.down.clear();
   for (const { tab } of screens) tab.client.reconnectNow();
   await settles(async () => {
-    for (const { device, deeds } of [browser, phone]) for (const [log, done] of deeds) checkLog(log, device, done);
+    for (const { device, deeds } of [browser, phone]) for (const [log, done] of deeds) checkLog(log, device, done, media);
     // Only the watches for cancelled messages that have never arrived stay.
     for (const { tab } of screens) {
       assert.deepEqual(

@@ -2,11 +2,11 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Code, FolkmootError } from "../../src/errors.ts";
 import {
-  ActivatedSchema, BumpSchema, ClientFrameSchema, CursorsSchema, DeliverSchema, ErrorSchema, GapSchema, GroupCreatedSchema, LogSliceSchema, MarkedSchema, MemberOrder, MembersSchema, OkSchema, PongSchema, ReadersSchema, ReceiptsSchema, RowsChangedSchema, SentSchema, ServerFrameSchema, UnreadSchema, WelcomeSchema, type Activated, type ClientFrame, type Closing, type Edges, type Hello, type History, type Resume, type Send, type ServerFrame,
+  ActivatedSchema, BumpSchema, ClientFrameSchema, CursorsSchema, DeliverSchema, ErrorSchema, GapSchema, GroupCreatedSchema, LogSliceSchema, MarkedSchema, MemberOrder, MembersSchema, OkSchema, PongSchema, ReadersSchema, ReceiptsSchema, RowsChangedSchema, SendSchema, SentSchema, ServerFrameSchema, UnreadSchema, WelcomeSchema, type Activated, type ClientFrame, type Closing, type Edges, type Hello, type History, type Resume, type Send, type ServerFrame,
 } from "../../src/gen/folkmoot/v1/client_pb.ts";
 import { PresencesSchema } from "../../src/gen/folkmoot/v1/watch_pb.ts";
 import { ResponsesSchema } from "../../src/gen/folkmoot/v1/responses_pb.ts";
-import { Kind, Role } from "../../src/gen/folkmoot/v1/entry_pb.ts";
+import { ContentSchema, Kind, Role } from "../../src/gen/folkmoot/v1/entry_pb.ts";
 import { Streaming } from "../../src/gen/folkmoot/v1/live_pb.ts";
 import { clientMsgIdText, groupIdText, hex, sameBytes, userIdBytes, userIdText } from "../../src/ids.ts";
 import { answerChat, type Context } from "./fake_chat.ts";
@@ -175,6 +175,11 @@ export class FakeSession {
         if (settings.delay > 0) setTimeout(() => this.#send(request.value, answer), settings.delay);
         else this.#send(request.value, answer);
         return;
+      case "sendPacket": {
+        const { group, clientMsgId, greeting, cents, shares } = request.value;
+        const body = toBinary(ContentSchema, create(ContentSchema, { text: greeting, packet: { greeting, cents, shares } }));
+        return this.#send(create(SendSchema, { group, clientMsgId, kind: Kind.MESSAGE, body }), answer);
+      }
       case "markRead": {
         const log = this.#log(request.value.group);
         if (Number(request.value.seq) > log.entries.length) throw FolkmootError.of(Code.CursorAhead);
@@ -245,9 +250,17 @@ export class FakeSession {
         return answer({ case: "group", value: infoOf(this.#log(request.value.group), this.#user) });
       case "createGroup": {
         if (request.value.clientMsgId.length !== 16) throw FolkmootError.of(Code.Invalid);
-        const log = this.#cluster.log(groupIdText(Uint8Array.of(0, 1, 0, 9, 1, ...new Uint8Array(10), this.#cluster.logs.length)));
+        const key = hex(request.value.clientMsgId);
+        const log = this.#cluster.logs.find(({ byClientMsgId }) => byClientMsgId.has(key))
+          ?? this.#cluster.log(groupIdText(Uint8Array.of(0, 1, 0, 9, 1, ...new Uint8Array(10), this.#cluster.logs.length)));
         log.hidden = true;
-        const seq = log.append({ kind: Kind.JOIN, sender: this.#user, nick: request.value.nick });
+        const seq = log.byClientMsgId.get(key) ?? log.append({ kind: Kind.JOIN, sender: this.#user, nick: request.value.nick });
+        log.byClientMsgId.set(key, seq);
+        if (settings.loseAnswers > 0) {
+          settings.loseAnswers--;
+          this.ended();
+          return this.#hangUp();
+        }
         return answer({ case: "groupCreated", value: create(GroupCreatedSchema, { group: log.bytes, seq: BigInt(seq) }) });
       }
       case "getUnread": {
