@@ -96,7 +96,7 @@ export class Preparation {
       if (!signal.aborted) await new Promise((resolve) => signal.addEventListener("abort", resolve));
     };
     const held = locks?.request(`${store?.channel} prepare ${id}`, { signal }, hold) ?? Promise.resolve().then(hold);
-    held.catch(() => signal.aborted || hold()); // some frames get no locks
+    held.catch(() => (signal.aborted ? undefined : hold())); // some frames get no locks
   }
 
   /** Stores the files of a new message, and after them the previews of its videos. */

@@ -116,8 +116,9 @@ async function run(t: TestContext, seed: number): Promise<void> {
       // Like an app, it needs the server to find the member whose name the user has typed.
       tab.client.finishWith(async (id, typed) => {
         while (tab.client.state !== "closed") {
-          const found = await tab.client.findMembers(id, typed).catch(() => pause(5));
+          const found = await tab.client.findMembers(id, typed).catch(() => undefined);
           if (found) return { mentions: found.members.map(({ user }) => user) };
+          await pause(5);
         }
         return {};
       });

@@ -4,7 +4,7 @@ import { type KeyboardEvent, type MouseEvent, type ReactNode, Suspense, useLayou
 import { isCounted, isUnread, mentionsIn, unreadIn } from "./counts.ts";
 import { Lock } from "./encryption/lock.tsx";
 import { useContact } from "./friends/contacts.ts";
-import { PHONE, useEvents, useMedia } from "./hooks.ts";
+import { PHONE, useMedia } from "./hooks.ts";
 import { useHost } from "./host.ts";
 import { plain } from "./markup.ts";
 import { lastInWords } from "./media/files.ts";

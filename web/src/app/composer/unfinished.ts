@@ -75,6 +75,7 @@ export async function finish(chat: Chat, open: () => Group, unfinished: Unfinish
   ]);
   const removed =
     edited &&
+    unchosen &&
     found &&
     removedByEdit(edited.text, { ...unchosen, ...found }, pickedAgain(chat, open(), edited.mentions));
   const preview = linked === undefined ? undefined : await tryPreview(chat.client, linked);
