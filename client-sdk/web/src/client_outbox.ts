@@ -8,6 +8,7 @@ import { TAB_ANSWER_MS } from "./limits.ts";
 import { Outbox, type OutboxHooks } from "./outbox.ts";
 import type { Item } from "./outbox_items.ts";
 import { isInLog, transmit } from "./outbox_requests.ts";
+import { livingTabs } from "./platform/browser.ts";
 import { deleteFiles, fileOwner, transact } from "./store/files.ts";
 import { result } from "./store/indexed_db.ts";
 import type { Store } from "./store/store.ts";
@@ -42,7 +43,13 @@ export async function openOutbox(outbox: Outbox, store: Store): Promise<void> {
     await (await import("./old_messages.ts")).takeOver(store, String(id));
     await outbox.open();
   };
-  if (old.length > 0) await atMost(TAB_ANSWER_MS, Promise.allSettled(old.map(takeOver)));
+  if (old.length > 0) {
+    // New messages wait for those of closed pages, but not for those that an open page still has.
+    const held = await livingTabs();
+    const moves = old.map((id) => ({ id, moved: takeOver(id).catch(() => {}) }));
+    const free = moves.filter(({ id }) => !held.includes(`${store.filesName} ${id}`));
+    await atMost(TAB_ANSWER_MS, Promise.all(free.map(({ moved }) => moved)));
+  }
   await outbox.open();
   if (files.length === 0) return;
   const needed = new Set([...old, ...(await store.unsent()).flatMap(({ id, files }) => (files ? fileOwner(id) : []))]);

@@ -173,6 +173,7 @@ export abstract class OutboxItems {
       // A tab may have been closed between its write and its note.
       else if (item.isStored) this.tell({ record: item.record, isStored: true });
     }
+    for (const group of this.groups) this.kick(group);
   }
 
   /** Removes the committed items that the timeline of a group has now. */

@@ -1,5 +1,5 @@
 /** A simulated cluster for tests: logs in memory, and servers that speak the protocol and can fail on demand. */
-import { create, toBinary } from "@bufbuild/protobuf";
+import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import type { Groups } from "../../src/gen/folkmoot/v1/client_pb.ts";
 import type { ListGroups } from "../../src/gen/folkmoot/v1/conversations_pb.ts";
 import { genesis } from "../../src/entry.ts";
@@ -10,6 +10,7 @@ import {
 } from "../../src/gen/folkmoot/v1/entry_pb.ts";
 import type { Signals, Streaming } from "../../src/gen/folkmoot/v1/live_pb.ts";
 import { groupIdBytes, sameBytes, userIdBytes } from "../../src/ids.ts";
+import { HOLDS_PACKET, HOLDS_POLL } from "../../src/limits.ts";
 import { FakeReactions } from "./fake_reactions.ts";
 
 export interface Said {
@@ -48,6 +49,16 @@ export interface Pushed {
 }
 
 /** One group's log and rows. */
+/** What a node notes in the header of a message. A body that is encrypted or damaged holds nothing. */
+function holdsOf(body: Uint8Array): number {
+  try {
+    const { poll, packet } = fromBinary(ContentSchema, body);
+    return (poll ? HOLDS_POLL : 0) | (packet ? HOLDS_PACKET : 0);
+  } catch {
+    return 0;
+  }
+}
+
 export class FakeLog {
   readonly id: string;
   readonly bytes: Uint8Array;
@@ -118,7 +129,7 @@ export class FakeLog {
     const id = new Uint8Array(12);
     new DataView(id.buffer).setBigUint64(0, this.#hlc);
     const header = toBinary(EntryHeaderSchema, create(EntryHeaderSchema, {
-      seq: BigInt(seq), hlc: this.#hlc, epoch: { generation: 1, term: 1n }, id, kind,
+      seq: BigInt(seq), hlc: this.#hlc, epoch: { generation: 1, term: 1n }, id, kind, holds: countable ? holdsOf(body) : 0,
       sender: said.sender === "" ? new Uint8Array() : userIdBytes(said.sender), nick: said.nick, countable, hlcInEventId: true,
       count: BigInt(count), clientMsgId: said.clientMsgId ?? new Uint8Array(),
       mentions: (said.mentions ?? []).map(userIdBytes),
