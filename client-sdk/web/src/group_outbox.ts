@@ -5,7 +5,14 @@ import { hex } from "./ids.ts";
 import { REACTION_ECHO_MS, SLOW_CHANGE_MS } from "./limits.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Item } from "./outbox_items.ts";
-import { type Anchor, type EntryChange, HANDED_OVER, type NewMessage, type Outgoing, type Preparations } from "./outbox_records.ts";
+import {
+  type Anchor,
+  type EntryChange,
+  HANDED_OVER,
+  type NewMessage,
+  type Outgoing,
+  type Preparations,
+} from "./outbox_records.ts";
 import type { Session } from "./session.ts";
 import type { Timeline } from "./timeline.ts";
 import type { View } from "./view.ts";
@@ -69,7 +76,10 @@ export class GroupOutbox {
    * Retries, hurries, discards or cancels an outgoing message of this group. Returns false if the message is not from this
    * group.
    */
-  with<K extends "retry" | "sendNow" | "discard" | "cancel">(action: K, outgoing: Outgoing): ReturnType<Outbox[K]> | false {
+  with<K extends "retry" | "sendNow" | "discard" | "cancel">(
+    action: K,
+    outgoing: Outgoing,
+  ): ReturnType<Outbox[K]> | false {
     // Applications may pass a copy.
     const item = this.#outbox.of(this.#id).find(({ key }) => key === outgoing.key) ?? (outgoing as unknown as Item);
     return item.record?.group === this.#id && (this.#outbox[action](item) as ReturnType<Outbox[K]>);

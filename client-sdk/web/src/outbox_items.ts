@@ -399,7 +399,9 @@ export abstract class OutboxItems {
     if (record.kind === "message") {
       // A preparation changes these.
       const { text, mentions, mentionsAll, preview, files } = record;
-      const attachments = files ? record.attachments.filter(({ object }) => object !== NOT_UPLOADED.object) : record.attachments;
+      const attachments = files
+        ? record.attachments.filter(({ object }) => object !== NOT_UPLOADED.object)
+        : record.attachments;
       Object.assign(item, { text, mentions, mentionsAll, preview, files, attachments });
     }
     if (hasMoved) this.#groups.get(group)?.sort((one, other) => inOrder(one.record, other.record));

@@ -7,6 +7,7 @@ import { asError, FolkmootError, LocalCode } from "./errors.ts";
 import { KEPT_FILES_BYTES } from "./limits.ts";
 import type { Item } from "./outbox_items.ts";
 import { errorFields, type Finisher, isUnprepared, NOT_UPLOADED, type Waiting, waitingFile } from "./outbox_records.ts";
+import type { FileData } from "./platform/platform.ts";
 import { deleteFiles, keepFiles, readFiles } from "./store/files.ts";
 import type { Store } from "./store/store.ts";
 import type { Upload, UploadOptions } from "./upload.ts";
@@ -15,7 +16,7 @@ export interface PreparationHost {
   readonly store: Store | undefined;
   /** The items that have no result yet, and failed messages, by id. */
   readonly waiting: ReadonlyMap<string, Item>;
-  upload(group: string, file: Blob, options: UploadOptions): Upload;
+  upload(group: string, file: FileData, options: UploadOptions): Upload;
   update(item: Item, change: Partial<Waiting>): Promise<void>;
   /** Reads the record of the item from the store again. */
   load(item: Item): Promise<void>;
@@ -189,8 +190,7 @@ export function markHeldUp(items: readonly Item[]): void {
   for (const item of items) {
     const { record } = item;
     if (blocked.size === 0 && !item.isHeldUp && !isUnprepared(record)) continue;
-    const places =
-      record.kind === "message" ? [record.thread ?? 0, ...(record.alsoInGroup ? [0] : [])] : [record.kind];
+    const places = record.kind === "message" ? [record.thread ?? 0, ...(record.alsoInGroup ? [0] : [])] : [record.kind];
     const mayWait = item.state === "sending" && record.clientMsgId === undefined && !record.goesAhead;
     item.isHeldUp = mayWait && places.some((place) => blocked.has(place));
     if (item.isHeldUp || isUnprepared(record)) for (const place of places) blocked.add(place);

@@ -110,11 +110,13 @@ export interface Preparations extends Pick<Outgoing, "files"> {
   readonly unfinished?: object | undefined;
 }
 
-export type Action = Preparations & (
-  | NewMessage
-  | EntryChange
-  | { readonly kind: "join"; readonly nick: string; readonly link?: string; readonly reason?: string }
-  | { readonly kind: "leave" });
+export type Action = Preparations &
+  (
+    | NewMessage
+    | EntryChange
+    | { readonly kind: "join"; readonly nick: string; readonly link?: string; readonly reason?: string }
+    | { readonly kind: "leave" }
+  );
 
 /**
  * An entry that identifies the history which the user saw. After a restored backup, the same seqs can name other
@@ -157,7 +159,10 @@ export const isUnprepared = ({ files, unfinished }: Preparations): boolean => (f
 /** Stands for `files` among the attachments of a record. It cannot be encoded, so no tab sends the message without them. */
 export const NOT_UPLOADED = { object: "not uploaded", type: "", name: "", size: 0 } as Attachment;
 
-export function withFiles(message: NewMessage & Preparations, files: readonly WaitingFile[]): NewMessage & Preparations {
+export function withFiles(
+  message: NewMessage & Preparations,
+  files: readonly WaitingFile[],
+): NewMessage & Preparations {
   return files.length === 0 ? message : { ...message, files, attachments: [...message.attachments, NOT_UPLOADED] };
 }
 

@@ -24,7 +24,12 @@ export async function transmit(session: Session, record: Waiting, follows?: Uint
   switch (record.kind) {
     case "message": {
       if (record.packet !== undefined) {
-        const value = { ...record.packet, cents: BigInt(record.packet.cents), group, clientMsgId: clientMsgId as Uint8Array };
+        const value = {
+          ...record.packet,
+          cents: BigInt(record.packet.cents),
+          group,
+          clientMsgId: clientMsgId as Uint8Array,
+        };
         return session.request({ case: "sendPacket", value }, "sent");
       }
       const value = sendOf(group, { ...record, clientMsgId, data: dataFromWire(record.data ?? "") });

@@ -101,7 +101,18 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
 export function newMessageOf(text: string, post: Omit<QueuedPost, "text">): NewMessage & Preparations {
   const { action = false, mentions = [], replyTo, thread, unfinished, packet } = post;
   const extras = extrasOf(post);
-  return { ...extras, kind: "message", text, action, mentions, replyTo, thread, data: dataToWire(extras.data), ...(unfinished && { unfinished }), ...(packet && { packet: { ...packet } }) };
+  return {
+    ...extras,
+    kind: "message",
+    text,
+    action,
+    mentions,
+    replyTo,
+    thread,
+    data: dataToWire(extras.data),
+    ...(unfinished && { unfinished }),
+    ...(packet && { packet: { ...packet } }),
+  };
 }
 
 /** Adds the files of a post to its message, and begins their uploads. Returns these, unless all are done. */

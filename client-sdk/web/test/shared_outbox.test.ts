@@ -187,7 +187,8 @@ async function run(t: TestContext, seed: number): Promise<void> {
       }),
       () => {
         const outgoing = pickOf(group().outgoing);
-        if (outgoing !== undefined && group().cancel(outgoing)) deeds.cancelled.add(outgoing.packet?.greeting ?? outgoing.text);
+        if (outgoing !== undefined && group().cancel(outgoing))
+          deeds.cancelled.add(outgoing.packet?.greeting ?? outgoing.text);
       },
       () => {
         deeds.read = Math.max(deeds.read, group().tip?.seq ?? 0);
@@ -230,7 +231,8 @@ async function run(t: TestContext, seed: number): Promise<void> {
   for (const { network } of [browser, phone]) network.down.clear();
   for (const { tab } of screens) tab.client.reconnectNow();
   await settles(async () => {
-    for (const { device, deeds } of [browser, phone]) for (const [log, done] of deeds) checkLog(log, device, done, media);
+    for (const { device, deeds } of [browser, phone])
+      for (const [log, done] of deeds) checkLog(log, device, done, media);
     // Only the watches for cancelled messages that have never arrived stay.
     for (const { tab } of screens) {
       assert.deepEqual(

@@ -48,7 +48,6 @@ export interface Pushed {
   signals?: Signals;
 }
 
-/** One group's log and rows. */
 /** What a node notes in the header of a message. A body that is encrypted or damaged holds nothing. */
 function holdsOf(body: Uint8Array): number {
   try {
@@ -59,6 +58,7 @@ function holdsOf(body: Uint8Array): number {
   }
 }
 
+/** One group's log and rows. */
 export class FakeLog {
   readonly id: string;
   readonly bytes: Uint8Array;

@@ -4,11 +4,11 @@ import { flushSync } from "react-dom";
 import { useChat } from "../chat.ts";
 import { hasFocus } from "../keys.ts";
 import type { Group } from "../sdk.ts";
-import { pickedAgain } from "./unfinished.ts";
 import { draftKey } from "./drafts.ts";
 import type { TextChange } from "./marks.ts";
 import { afterEdit, type Picked } from "./mentions.ts";
 import { MENTIONS_MOST } from "./typed_names.ts";
+import { pickedAgain } from "./unfinished.ts";
 
 /** A sent or scheduled message that the user edits. */
 export interface Original {

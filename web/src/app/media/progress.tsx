@@ -34,7 +34,15 @@ function usePicture(file: Blob | undefined): string | undefined {
 }
 
 /** A photo shows as itself. Other files, refused ones, and pictures that the browser cannot draw show as a card. */
-function FileCard({ file, upload, onRemove }: { file: WaitingFile; upload: Upload | undefined; onRemove?: () => void }) {
+function FileCard({
+  file,
+  upload,
+  onRemove,
+}: {
+  file: WaitingFile;
+  upload: Upload | undefined;
+  onRemove?: () => void;
+}) {
   useEvents(upload, "change");
   const picture = usePicture(upload?.file);
   const [broken, setBroken] = useState<string>();
@@ -55,7 +63,9 @@ function FileCard({ file, upload, onRemove }: { file: WaitingFile; upload: Uploa
         <small role={isRefused ? "alert" : undefined}>{stateOf(file, upload)}</small>
       </span>
       {isRunning && <progress max={upload.size} value={upload.sent} aria-label={file.name} />}
-      {onRemove !== undefined && <IconButton icon="close" size={16} label={t.removeFile(file.name)} onClick={onRemove} />}
+      {onRemove !== undefined && (
+        <IconButton icon="close" size={16} label={t.removeFile(file.name)} onClick={onRemove} />
+      )}
     </li>
   );
 }

@@ -12,16 +12,7 @@ import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { type Anchor, anchorOf, pointOf } from "../parts/toasts.tsx";
 import { reason, t } from "../preferences.ts";
-import {
-  Code,
-  type Entry,
-  type Group,
-  LocalCode,
-  type Message,
-  type NewPoll,
-  type Outgoing,
-  pollOf,
-} from "../sdk.ts";
+import { Code, type Entry, type Group, LocalCode, type Message, type NewPoll, type Outgoing, pollOf } from "../sdk.ts";
 import { knownRefusal } from "../texts/refusals.ts";
 import { MessageBody } from "./body.ts";
 import { Forwarded, Head, PollCard, Quote, Side, Text, withTime } from "./parts.tsx";
@@ -165,7 +156,10 @@ export function OutgoingRow({ outgoing, time, ...row }: RowProps & { outgoing: O
   const mayEdit = hasComposer(group, outgoing.thread) && (poll !== undefined || fitsComposer(outgoing));
   const edit = (): void => {
     if (poll !== undefined) setEditsPoll(true);
-    else if (hasComposer(group, outgoing.thread) && group.cancel(outgoing)) takeBack(chat, group, outgoing);
+    else if (hasComposer(group, outgoing.thread)) {
+      group.discard(outgoing);
+      takeBack(chat, group, outgoing);
+    }
   };
   const replacePoll = (changed: NewPoll): void => {
     group.post({ ...postOf(outgoing), poll: changed });
