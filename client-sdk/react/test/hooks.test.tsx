@@ -8,7 +8,7 @@ import { eventually } from "../../web/test/support/harness.ts";
 import { RealNode, idOf } from "../../web/test/support/real_node.ts";
 import {
   FolkmootProvider, useConnection, useConversations, useConversationsLoaded, useDraft, useInbox, useMembers, useThreads, useTimeline,
-  useBlocked, useConnect, useCounts, useModeratorNotices, useViewers, type Timeline,
+  useBlocked, useConnect, useCounts, useModeratorNotices, useUploadProgress, useViewers, type Timeline,
 } from "../src/index.ts";
 import { OpenGroups } from "../src/open_groups.ts";
 
@@ -63,6 +63,19 @@ test("a limit loads only the newest conversations, and a higher one loads more",
   await eventually(() => screen.current === "new", "the newest conversation");
   screen.update(client, names(2));
   await eventually(() => screen.current === "new,old", "the older conversation");
+});
+
+test("a file, a red packet and a text leave in the order of writing, and the upload shows its progress", async (t) => {
+  const id = await node.createGroup("files", "flo");
+  const client = node.client({ urls: [`ws://${node.local}/v1/ws`], token: () => node.token("flo") });
+  const file = new File(["seven teapots"], "order.txt");
+  const upload = client.media(id).upload(file);
+  const screen = await mount(t, client, () => ({ ...useTimeline(id), sent: useUploadProgress(upload) }));
+  const { post } = screen.current;
+  await Promise.all([{ files: [upload] }, { packet: { cents: 100, shares: 1 } }, { text: "after" }].map((one) => post(one).done));
+  await eventually(() => screen.current.messages.at(-1)?.text === "after" && screen.current.sent === file.size, "the messages");
+  const shown = screen.current.messages.slice(-3).map(({ attachments, packet, text }) => attachments[0]?.name ?? packet?.cents ?? text);
+  assert.deepEqual(shown, ["order.txt", 100, "after"]);
 });
 
 test("a timeline shows unsent, new and edited messages, keeps unchanged ones, and follows its id", async (t) => {
