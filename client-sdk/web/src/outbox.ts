@@ -79,6 +79,8 @@ const canShareRound = (item: Item): boolean => {
 export class Outbox extends OutboxItems {
   readonly #hooks: OutboxHooks;
   readonly #preparation: Preparation;
+  /** The groups with unprepared items. In the others, a change need not look at the whole queue. */
+  readonly #preparing = new Set<string>();
   /** The groups with a request under way, other than a read mark. */
   readonly #busy = new Set<string>();
   /** By group and kind. A kind that the server puts off holds up no other. */
@@ -259,7 +261,9 @@ export class Outbox extends OutboxItems {
   }
 
   protected changing(item: Item): void {
-    markHeldUp(this.of(item.record.group));
+    const { group } = item.record;
+    if (isUnprepared(item.record)) this.#preparing.add(group);
+    if (this.#preparing.has(group) && !markHeldUp(this.of(group))) this.#preparing.delete(group);
     this.#preparation.follow(item);
   }
 

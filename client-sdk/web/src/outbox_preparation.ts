@@ -184,8 +184,11 @@ export class Preparation {
   }
 }
 
-/** Sets `isHeldUp` for the items of a group. Threads do not wait for each other, nor do messages and edits. */
-export function markHeldUp(items: readonly Item[]): void {
+/**
+ * Sets `isHeldUp` for the items of a group, and returns whether any is unprepared. Threads do not wait for each other,
+ * nor do messages and edits.
+ */
+export function markHeldUp(items: readonly Item[]): boolean {
   const blocked = new Set<number | string>();
   for (const item of items) {
     const { record } = item;
@@ -195,4 +198,5 @@ export function markHeldUp(items: readonly Item[]): void {
     item.isHeldUp = mayWait && places.some((place) => blocked.has(place));
     if (item.isHeldUp || isUnprepared(record)) for (const place of places) blocked.add(place);
   }
+  return blocked.size > 0;
 }
