@@ -219,8 +219,7 @@ export class Outbox extends OutboxItems {
     for (;;) {
       this.hurry(group, true);
       const isOpen = ({ state, record, isOwn }: Item): boolean => state === "sending" && !isWatch(record) && (isOwn || record.kind !== "mark");
-      // What stands behind a refused file waits for the user.
-      const isStuck = this.of(group).some(({ state, record }) => state === "failed" && isUnprepared(record));
+      const isStuck = this.#isStuck(group);
       if (!this.of(group).some((item) => isOpen(item) && !(isStuck && item.isHeldUp))) return;
       await new Promise<void>((resolve) => this.#flushes.push(resolve));
     }
@@ -309,12 +308,18 @@ export class Outbox extends OutboxItems {
     return this.of(group).find((item) => item.record.kind === "message" && item.clientMsgId && clientMsgIdText(item.clientMsgId) === text);
   }
 
-  /** The first item that can leave. A join or a leave overtakes nothing, and nothing overtakes it. */
+  /** Whether the held-up messages of a group wait for the user, because a file was refused. */
+  #isStuck(group: string): boolean {
+    return this.#preparing.has(group) && this.of(group).some(({ state, record }) => state === "failed" && isUnprepared(record));
+  }
+
+  /** The first item that can leave. A join or a leave overtakes only what waits for the user, and nothing overtakes it. */
   #next(group: string): Item | undefined {
+    const isStuck = this.#isStuck(group);
     let isBehind = false;
     for (const item of this.of(group)) {
       const { kind } = item.record;
-      if (kind === "mark" || isWatch(item.record) || !this.waits(item)) continue;
+      if (kind === "mark" || isWatch(item.record) || !this.waits(item) || (isStuck && item.isHeldUp)) continue;
       const canLeave = isReady(item) && !this.#pauses.has(`${group} ${kind}`);
       if (kind === "join" || kind === "leave") return canLeave && !isBehind ? item : undefined;
       if (canLeave) return item;

@@ -108,6 +108,9 @@ export class Preparation {
     const files = Promise.all(sources).then(
       (uploads) => {
         item.uploads ??= uploads;
+        // A conversion may have changed the names and types, and an unfinished message notes its uploads only later.
+        if (item.record.unfinished !== undefined && !this.#isClosed)
+          void this.#host.update(item, { files: uploads.map(waitingFile) });
         return [...uploads.map(({ file }) => file), ...uploads.map(({ options }) => options.preview)];
       },
       () => [],

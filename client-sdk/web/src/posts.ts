@@ -18,13 +18,10 @@ import type { Message } from "./view.ts";
 const FORWARDED_FROM_MAX = 256;
 
 /** Throws a TypeError if no server would take this message. */
-export function checkPost({ text = "", attach = [], files = [], poll, packet, thread }: QueuedPost): void {
+export function checkPost({ text = "", attach = [], files = [], poll, packet }: QueuedPost): void {
   const attachments = [...attach, ...files];
   const isEmpty = text === "" && attachments.length === 0 && poll === undefined;
   if (isEmpty && packet === undefined) throw new TypeError("a message needs a text, an attachment or a poll");
-  if (packet !== undefined && (!isEmpty || thread !== undefined)) {
-    throw new TypeError("a red packet can have no text, attachment, poll or thread");
-  }
   if (poll !== undefined && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
     throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
   }
@@ -97,9 +94,21 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
   );
 }
 
-/** Builds the outbox's form of a message. Throws a TypeError if `post.data` is not an object. */
+/** The request for a red packet would drop other content, so that is an error. */
+function checkPacket(text: string, { attach = [], files = [], poll, packet, thread }: Omit<QueuedPost, "text">): void {
+  if (packet === undefined) return;
+  if (text !== "" || attach.length + files.length > 0 || poll !== undefined || thread !== undefined) {
+    throw new TypeError("a red packet can have no text, attachment, poll or thread");
+  }
+  if (![packet.cents, packet.shares, packet.seconds ?? 0].every((value) => Number.isSafeInteger(value) && value >= 0)) {
+    throw new TypeError("the cents, shares and seconds of a red packet must be whole numbers, and not negative");
+  }
+}
+
+/** Builds the outbox's form of a message. Throws a TypeError if `post.data` is not an object, or a red packet is malformed. */
 export function newMessageOf(text: string, post: Omit<QueuedPost, "text">): NewMessage & Preparations {
   const { action = false, mentions = [], replyTo, thread, unfinished, packet } = post;
+  checkPacket(text, post);
   const extras = extrasOf(post);
   return {
     ...extras,

@@ -71,6 +71,27 @@ test("a refused file holds up later messages until the user tries again or cance
   await eventually(async () => (await storedFiles(store)) === 0, "the deletion of the files");
 });
 
+test("a refused file does not keep the user from leaving", async (t) => {
+  const { media, open } = browser(t);
+  const { client, group } = await open();
+  media.refused.add("wrong");
+  const wrong = group.send("wrong", { files: [file("wrong")] });
+  const after = group.send("after");
+  await assert.rejects(wrong.done, { name: "too_large" });
+  assert.equal(after.isHeldUp, true);
+  await client.leaveGroup(GROUP);
+});
+
+test("a file that is still being read at a sign-out is not stored", async (t) => {
+  const store = new BrowserStore({ name: browser(t).name });
+  const read = Promise.withResolvers<Blob[]>();
+  const kept = keepFiles(store, "late", read.promise);
+  await eventually(async () => (await transact(store, () => true)) === true, "the database");
+  await store.delete();
+  read.resolve([file("late")]);
+  assert.deepEqual([await kept, await transact(store, () => true)], [false, undefined]);
+});
+
 test("without space, a file is sent from memory, and after a reload it fails in its place", async (t) => {
   const { media, open, added } = browser(t);
   const first = await open();
@@ -138,6 +159,8 @@ for (const key of [undefined, new Uint8Array(32).fill(7)]) {
 test("a red packet whose answer is lost waits through a reload and is sent once", async (t) => {
   const { w, open, added } = browser(t);
   const first = await open();
+  assert.throws(() => first.group.send("lost", { packet: { cents: 100, shares: 1 } }), TypeError);
+  await assert.rejects(first.group.sendPacket({ cents: 0.5, shares: 1 }), TypeError);
   w.edge.refuseSends = [Code.TooLarge];
   await assert.rejects(first.group.sendPacket({ cents: 900, shares: 1 }), { name: "too_large" });
   assert.deepEqual(first.group.outgoing, []);

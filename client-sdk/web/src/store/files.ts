@@ -55,13 +55,15 @@ export async function transact<T>(
 /** Keeps the files of the message with this id, after its record. Resolves with false if the browser refuses them. */
 export async function keepFiles(store: Store, id: string, files: Promise<(Blob | undefined)[]>): Promise<boolean> {
   const isKept = await store.withFiles(async (cipher) => {
+    // Create the database first, so that it stays deleted if the user signs out while the files are read.
+    await transact(store, () => {}, create);
     const contents = await Promise.all((await files).map((file) => (file && cipher ? sealFile(cipher, file) : file)));
     await store.written;
     const put = (table: IDBObjectStore): boolean => {
       for (const [at, file] of contents.entries()) if (file !== undefined) table.put(file, [fileOwner(id), at]);
       return true;
     };
-    return transact(store, put, create);
+    return transact(store, put);
   });
   return isKept === true;
 }

@@ -43,7 +43,7 @@ export class Uploads extends Emitter<{ change: undefined }> {
   }
 
   #unkept(): readonly Outgoing[] {
-    return this.#sent.filter(({ files, isKept, error }) => files !== undefined && isKept !== true && error?.name !== "closed");
+    return this.#sent.filter(({ files, isKept, error }) => files !== undefined && isKept !== true && error === undefined);
   }
 
   #choose(group: Group, thread: number | undefined, files: readonly Chosen[]): void {
