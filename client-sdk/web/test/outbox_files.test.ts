@@ -84,11 +84,11 @@ test("a refused file does not keep the user from leaving", async (t) => {
 
 test("a file that is still being read at a sign-out is not stored", async (t) => {
   const store = new BrowserStore({ name: browser(t).name });
-  const read = Promise.withResolvers<Blob[]>();
-  const kept = keepFiles(store, "late", read.promise);
+  let endReading!: (files: Blob[]) => void;
+  const kept = keepFiles(store, "late", new Promise((resolve) => (endReading = resolve)));
   await eventually(async () => (await transact(store, () => true)) === true, "the database");
   await store.delete();
-  read.resolve([file("late")]);
+  endReading([file("late")]);
   assert.deepEqual([await kept, await transact(store, () => true)], [false, undefined]);
 });
 
