@@ -14,7 +14,7 @@ var __export = (target, all) => {
 };
 
 // src/limits.ts
-var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, TOKEN_PATIENCE_MS, REACH_DEADLINE_MS, TOKEN_LEAD_MS, TOKEN_PAUSE_MS, HANDOVER_MS, HANDOVER_CHECK_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, UNANSWERED_MS, PATIENT_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, SENDS_AT_ONCE, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, HIDDEN_RUN_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, DELIVERY_GROUP, LAST_LINE_BYTES, MENTIONS_MAX, HELLO_OPENINGS, OPENING_FRESH_MS, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, FIRST_SESSION_MS, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGE_GROUPS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, BODY_MAX, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, SIGNAL_COUNT_MAX, SIGNAL_INTERVAL_MS, WAITING_COUNT_NAMES, WAITING_COUNT_MAX, STREAM_TEXT_MAX, STREAM_CUT_RANGE, PIECE_INTERVAL_MS, STREAM_ASK_MS, STREAM_IDLE_ASKS, GROWING_TEXTS_MAX, WATCH_AGAIN_MS, WATCH_AGAIN_MAX_MS, STAY_AT_END_ENTRIES, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_CALL_MS, INCOMING_CONCURRENCY_MAX, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX, LAST_LINE_MAX, SIGN_OUT_FLUSH_MS, SIGN_OUT_PUSH_MS;
+var VERSION_MIN, VERSION_MAX, CONNECT_DEADLINE_MS, CARRIER_DEADLINE_MS, HTTP_STREAM_MS, TOKEN_DEADLINE_MS, TOKEN_PATIENCE_MS, REACH_DEADLINE_MS, TOKEN_LEAD_MS, TOKEN_PAUSE_MS, HANDOVER_MS, HANDOVER_CHECK_MS, REQUEST_DEADLINE_MS, DEFAULT_PORT, LOOK_SPREAD_MS, STAY_MS, HEARTBEAT_MS, PONG_DEADLINE_MS, CHECK_DEADLINE_MS, UNANSWERED_MS, PATIENT_MS, BACKGROUND_MS, AWAY_MS, AWAY_CHECK_MS, AWAY_RETRY_MS, CLOCK_ERROR_MS, FRAME_MAX, OPEN_REQUESTS, UNSENT_REQUESTS, BACKOFF_BASE_MS, BACKOFF_CAP_MS, OUTBOX_MAX, SENDS_AT_ONCE, PAGE, FIRST_PAGE, PAGE_MESSAGES, LARGE_PAGE, SCANNED_ENTRIES, HIDDEN_RUN_ENTRIES, TIMELINE_ENTRIES, CATCH_UP_ENTRIES, PUSHES_AHEAD, FETCH_TRIES, CHAIN_TRIES, MEMBERS_MAX, SMALL_GROUP, DELIVERY_GROUP, LAST_LINE_BYTES, MENTIONS_MAX, HELLO_OPENINGS, OPENING_FRESH_MS, ADMINS_MAX, FACES_MAX, MARK_PAUSE_MAX_MS, ACCEPTED_ASK_MS, TENTATIVE_MAX, STORE_BYTES, STORE_AGE_MS, STORE_CHECK_EVERY, STORE_SHARES, STORE_FULL_PAUSE_MS, STORE_RETRY_MS, TAB_ANSWER_MS, TAB_SILENCE_MS, STORE_SCAN, SQLITE_ROWS, QUEUED_REQUEST_MS, KEEP_RESPONSES_MS, FIRST_SESSION_MS, KEPT_FILES_BYTES, SLOW_CHANGE_MS, HANDOVERS_MAX, CANCELLED_WATCH_MS, CANCELLED_LAST_LOOK_MS, REACTION_ECHO_MS, RESPONSES_MAX, MEETING_ASK_MS, MEETING_MS, ENTER_MS, NAMED_PEOPLE, UPLOAD_PIECE, UPLOAD_PIECE_MIN, TRANSFERS_AT_ONCE, UPLOAD_TRIES, UPLOAD_WAIT_MS, MEDIA_KEY_MS, CDN_PAUSE_MS, FORWARDS, FORWARDED_OFTEN, ATTACHMENTS_MAX, STICKER_KIND, POLL_OPTIONS_MIN, POLL_OPTIONS_MAX, HOLDS_POLL, HOLDS_PACKET, HOLDS_CALL, CALL_TEXT, DRAFT_MAX, DRAFT_PAUSE_MS, HIDE_AT_ONCE, OWN_WAIT_MS, NAMED_GROUPS, THREAD_MARKS_MAX, INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, INBOX_REFRESH_MS, MESSAGES_AT_ONCE, REPLIERS, LIST_PAGE_GROUPS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, PUSH_TRIES, HELLO_GROUPS, ACTIVE_GROUPS_MAX, WATCHED_USERS, EXPIRED_UNREAD_MAX, BODY_MAX, SIGNAL_NAME_MAX, SIGNAL_VALUE_MAX, SIGNAL_COUNT_MAX, SIGNAL_INTERVAL_MS, WAITING_COUNT_NAMES, WAITING_COUNT_MAX, STREAM_TEXT_MAX, STREAM_CUT_RANGE, PIECE_INTERVAL_MS, STREAM_ASK_MS, STREAM_IDLE_ASKS, GROWING_TEXTS_MAX, WATCH_AGAIN_MS, WATCH_AGAIN_MAX_MS, STAY_AT_END_ENTRIES, INCOMING_PAGE, INCOMING_AHEAD, INCOMING_SLOW_MS, INCOMING_CALL_MS, INCOMING_CONCURRENCY_MAX, INCOMING_LIST_MS, INCOMING_GROUPS_MAX, REPORT_QUOTE_MAX, LAST_LINE_MAX, SIGN_OUT_FLUSH_MS, SIGN_OUT_PUSH_MS;
 var init_limits = __esm({
   "src/limits.ts"() {
     "use strict";
@@ -87,6 +87,8 @@ var init_limits = __esm({
     QUEUED_REQUEST_MS = 3e4;
     KEEP_RESPONSES_MS = 500;
     FIRST_SESSION_MS = 15e3;
+    KEPT_FILES_BYTES = 5e8;
+    SLOW_CHANGE_MS = 500;
     HANDOVERS_MAX = 1e3;
     CANCELLED_WATCH_MS = 24 * 36e5;
     CANCELLED_LAST_LOOK_MS = 3e4;
@@ -337,7 +339,7 @@ var init_errors = __esm({
     "use strict";
     init_codes();
     init_codes();
-    LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5, Encryption: 6 };
+    LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5, Encryption: 6, FileLost: 7 };
     FolkmootError = class _FolkmootError extends Error {
       /** One of `Code` for an error from the server; one of `LocalCode`, below 100, for an error of this client. */
       code;
@@ -528,10 +530,17 @@ var init_app_data = __esm({
 });
 
 // src/outbox_records.ts
+function withFiles(message, files) {
+  return files.length === 0 ? message : { ...message, files, attachments: [...message.attachments, NOT_UPLOADED] };
+}
+function waitingFile({ name, type, size, address, options }) {
+  const { preview, name: _name, type: _type, begun, ...about } = options;
+  return { name, type, size, about, begun: address };
+}
 function subjectOf(action) {
   switch (action.kind) {
     case "edit":
-      return `edit ${action.seq} ${action.body === void 0} ${JSON.stringify(action.options)}`;
+      return `edit ${action.seq} ${action.body === void 0} ${JSON.stringify([action.options, action.unfinished])}`;
     case "reaction":
       return `reaction ${action.seq} ${action.emoji}`;
     case "vote":
@@ -544,7 +553,7 @@ function subjectOf(action) {
       return void 0;
   }
 }
-var HANDED_OVER, CHANGE, ASKED, errorFields, errorOf, encode, decode, isMark, inOrder, outranks;
+var HANDED_OVER, CHANGE, ASKED, isUnprepared, NOT_UPLOADED, errorFields, errorOf, encode, decode, isMark, inOrder, outranks;
 var init_outbox_records = __esm({
   "src/outbox_records.ts"() {
     "use strict";
@@ -552,6 +561,8 @@ var init_outbox_records = __esm({
     HANDED_OVER = "handed over ";
     CHANGE = "change ";
     ASKED = -1;
+    isUnprepared = ({ files, unfinished }) => (files ?? unfinished) !== void 0;
+    NOT_UPLOADED = { object: "not uploaded", type: "", name: "", size: 0 };
     errorFields = ({ code, name, message, temporary, reason }) => ({
       code,
       name,
@@ -565,6 +576,91 @@ var init_outbox_records = __esm({
     isMark = (record) => record.kind === "mark" || record.kind === "threadMark";
     inOrder = (one, other) => one.order - other.order || (one.id < other.id ? -1 : 1);
     outranks = (one, other) => (isMark(one) && isMark(other) && one.seq - other.seq || inOrder(one, other)) > 0;
+  }
+});
+
+// src/store/indexed_db.ts
+function openExisting(name) {
+  const request = indexedDB.open(name);
+  request.onupgradeneeded = () => request.transaction?.abort();
+  return result(request).catch((error) => error.name === "AbortError" ? void 0 : Promise.reject(error));
+}
+var result, done;
+var init_indexed_db = __esm({
+  "src/store/indexed_db.ts"() {
+    "use strict";
+    result = (request) => new Promise((resolve, reject) => {
+      request.onsuccess = () => resolve(request.result);
+      request.onerror = () => reject(request.transaction?.error ?? request.error);
+    });
+    done = (transaction) => new Promise((resolve, reject) => {
+      transaction.oncomplete = () => resolve();
+      transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
+    });
+  }
+});
+
+// src/store/files.ts
+async function sealFile({ seal }, file) {
+  const content = await seal(new Uint8Array(await file.arrayBuffer()));
+  const header = await seal(new TextEncoder().encode(encode({ type: file.type })));
+  return { header, content: new Blob([content]) };
+}
+async function readFile(cipher, stored) {
+  if (cipher === void 0) return stored;
+  const { header, content } = stored;
+  const { name = "file", type } = await unsealJson(cipher, header);
+  return new File([await cipher.unseal(new Uint8Array(await content.arrayBuffer()))], name, { type });
+}
+function create(name) {
+  const request = indexedDB.open(name, 1);
+  request.onupgradeneeded = () => {
+    request.result.createObjectStore("messages", { keyPath: "id" });
+    request.result.createObjectStore("files");
+  };
+  return result(request);
+}
+async function transact(store, work, open = openExisting) {
+  const db = store.filesName === void 0 ? void 0 : await open(store.filesName);
+  if (db === void 0) return void 0;
+  const transaction = db.transaction(["files", "messages"], "readwrite");
+  db.close();
+  const found = work(transaction.objectStore("files"), transaction.objectStore("messages"));
+  return (await Promise.all([found, done(transaction)]))[0];
+}
+async function keepFiles(store, id, files) {
+  const isKept = await store.withFiles(async (cipher) => {
+    await transact(store, () => {
+    }, create);
+    const contents = await Promise.all((await files).map((file) => file && cipher ? sealFile(cipher, file) : file));
+    await store.written;
+    const put = (table) => {
+      for (const [at, file] of contents.entries()) if (file !== void 0) table.put(file, [fileOwner(id), at]);
+      return true;
+    };
+    return transact(store, put);
+  });
+  return isKept === true;
+}
+async function readFiles(store, id, count) {
+  const files = await store.withFiles(async (cipher) => {
+    const read2 = (table) => Promise.all(Array.from({ length: count }, (_, at) => result(table.get([fileOwner(id), at]))));
+    return Promise.all((await transact(store, read2) ?? []).map((stored) => stored && readFile(cipher, stored)));
+  });
+  return files ?? [];
+}
+async function deleteFiles(store, id) {
+  await store.withFiles(() => transact(store, (table) => void table.delete(filesOf(fileOwner(id)))));
+}
+var fileOwner, unsealJson, filesOf;
+var init_files = __esm({
+  "src/store/files.ts"() {
+    "use strict";
+    init_outbox_records();
+    init_indexed_db();
+    fileOwner = (id) => id.startsWith(HANDED_OVER) ? id.slice(HANDED_OVER.length) : id;
+    unsealJson = async ({ unseal }, sealed) => decode(new TextDecoder().decode(await unseal(sealed)));
+    filesOf = (owner) => IDBKeyRange.bound([owner], [owner, Infinity]);
   }
 });
 
@@ -981,7 +1077,7 @@ var init_wrappers = __esm({
 });
 
 // node_modules/@bufbuild/protobuf/dist/esm/create.js
-function create(schema, init) {
+function create2(schema, init) {
   if (isMessage(init, schema)) {
     return init;
   }
@@ -1863,7 +1959,7 @@ function localMessageMapper(field) {
     const valueLocalName = wrapperDesc.fields[0].localName;
     return {
       toMessage: (local) => {
-        const message = create(wrapperDesc);
+        const message = create2(wrapperDesc);
         if (local !== void 0) {
           message[valueLocalName] = local;
         }
@@ -1874,7 +1970,7 @@ function localMessageMapper(field) {
   }
   const childDesc = field.message;
   return {
-    toMessage: (local) => local === void 0 ? create(childDesc) : local,
+    toMessage: (local) => local === void 0 ? create2(childDesc) : local,
     toLocal: (message) => message
   };
 }
@@ -3440,7 +3536,7 @@ function makeReadContext(options) {
   return Object.assign(Object.assign({ readUnknownFields: true, recursionLimit: 100 }, options), { depth: 0 });
 }
 function fromBinary(schema, bytes2, options) {
-  const message = create(schema);
+  const message = create2(schema);
   compiledReader(schema).read(message, new BinaryReader(bytes2), makeReadContext(options), bytes2.byteLength);
   return message;
 }
@@ -4701,7 +4797,7 @@ var init_nearby_pb = __esm({
 });
 
 // src/gen/folkmoot/v1/own_pb.ts
-var file_folkmoot_v1_own, UpdateOwnSchema, TellMemberSchema;
+var file_folkmoot_v1_own, UpdateOwnSchema;
 var init_own_pb = __esm({
   "src/gen/folkmoot/v1/own_pb.ts"() {
     "use strict";
@@ -4709,12 +4805,11 @@ var init_own_pb = __esm({
     init_entry_pb();
     file_folkmoot_v1_own = /* @__PURE__ */ fileDesc("ChVmb2xrbW9vdC92MS9vd24ucHJvdG8SC2ZvbGttb290LnYxIvcBCglVcGRhdGVPd24SDQoFZ3JvdXAYASABKAwSEgoFZHJhZnQYAiABKAlIAIgBARINCgVhZnRlchgDIAEoBhIMCgRoaWRlGAQgAygEEhAKCGNsZWFyX3RvGAUgASgEEhgKC211dGVfZm9yX21zGAYgASgESAGIAQESFAoGZm9sZGVyGKoBIAEoCUgCiAEBEhsKDW1hcmtlZF91bnJlYWQYqwEgASgISAOIAQESFAoLdW5yZWFkX2Zyb20Y8AEgASgEQggKBl9kcmFmdEIOCgxfbXV0ZV9mb3JfbXNCCQoHX2ZvbGRlckIQCg5fbWFya2VkX3VucmVhZCIlCgZHZXRPd24SDQoFc2luY2UYASABKAYSDAoEcGFnZRgCIAEoDCJPCglPd25TdGF0ZXMSJQoGZ3JvdXBzGAEgAygLMhUuZm9sa21vb3QudjEuT3duU3RhdGUSDQoFc2luY2UYAiABKAYSDAoEbmV4dBgDIAEoDCI/CghPd25TdGF0ZRINCgVncm91cBgBIAEoDBIkCgV2YWx1ZRgCIAEoCzIVLmZvbGttb290LnYxLk93blZhbHVlIk4KClRlbGxNZW1iZXISDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIMCgR1c2VyGAMgASgMEgwKBHRleHQYBCABKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
     UpdateOwnSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 0);
-    TellMemberSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_own, 4);
   }
 });
 
 // src/gen/folkmoot/v1/responses_pb.ts
-var file_folkmoot_v1_responses, EndPollSchema, SendPacketSchema, TakeShareSchema, GetResponsesSchema, ResponsesSchema;
+var file_folkmoot_v1_responses, EndPollSchema, TakeShareSchema, GetResponsesSchema, ResponsesSchema;
 var init_responses_pb = __esm({
   "src/gen/folkmoot/v1/responses_pb.ts"() {
     "use strict";
@@ -4723,7 +4818,6 @@ var init_responses_pb = __esm({
     init_entry_pb();
     file_folkmoot_v1_responses = /* @__PURE__ */ fileDesc("Chtmb2xrbW9vdC92MS9yZXNwb25zZXMucHJvdG8SC2ZvbGttb290LnYxIkQKB1JlYWN0VG8SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWVtb2ppGAMgASgJEg4KBnJlbW92ZRgEIAEoCCI1CgZWb3RlSW4SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg8KB2Nob2ljZXMYAyADKA0iJQoHRW5kUG9sbBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQigwEKClNlbmRQYWNrZXQSDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIQCghncmVldGluZxgDIAEoCRINCgVjZW50cxgEIAEoBBIOCgZzaGFyZXMYBSABKA0SDQoFZXF1YWwYBiABKAgSDwoHc2Vjb25kcxgHIAEoDSInCglUYWtlU2hhcmUSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIgwKCkdldEJhbGFuY2UiJwoHQmFsYW5jZRISCgVjZW50cxgBIAEoBEgAiAEBQggKBl9jZW50cyI3CgxHZXRSZXNwb25zZXMSDQoFZ3JvdXAYASABKAwSDAoEZnJvbRgCIAEoBBIKCgJ0bxgDIAEoBCJfCglSZXNwb25zZXMSDQoFZ3JvdXAYASABKAwSLwoIbWVzc2FnZXMYAiADKAsyHS5mb2xrbW9vdC52MS5NZXNzYWdlUmVzcG9uc2VzEhIKCmNvdW50ZWRfdG8YAyABKAQisQEKEE1lc3NhZ2VSZXNwb25zZXMSCwoDc2VxGAEgASgEEjAKCXJlYWN0aW9ucxgCIAEoCzIdLmZvbGttb290LnYxLk1lc3NhZ2VSZWFjdGlvbnMSJgoDb3duGAMgASgLMhkuZm9sa21vb3QudjEuT3duUmVhY3Rpb25zEg8KB3JlcGxpZXMYBCABKAQSEgoKbGFzdF9yZXBseRgFIAEoBBIRCghyZXBsaWVycxjwASADKAwixQEKEE1lc3NhZ2VSZWFjdGlvbnMSDgoGY2hhbmdlGAEgASgEEioKBmNvdW50cxgCIAMoCzIaLmZvbGttb290LnYxLlJlYWN0aW9uQ291bnQSJAoEcG9sbBgDIAEoCzIWLmZvbGttb290LnYxLlBvbGxWYWx1ZRIoCgZwYWNrZXQYBCABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZRIlCgRjYWxsGL4BIAEoCzIWLmZvbGttb290LnYxLkNhbGxWYWx1ZSKCAQoMT3duUmVhY3Rpb25zEg4KBmNoYW5nZRgBIAEoBBINCgVlbW9qaRgCIAMoCRIPCgdjaG9pY2VzGAMgAygNEhMKC3NoYXJlX2NlbnRzGAQgASgEEi0KC3JpbmdfYW5zd2VyGL4BIAEoDjIXLmZvbGttb290LnYxLlJpbmdBbnN3ZXIiRgoLR2V0UmVhY3RvcnMSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWVtb2ppGAMgASgJEgwKBHBhZ2UYBCABKAwiTwoIUmVhY3RvcnMSDQoFZ3JvdXAYASABKAwSJgoIcmVhY3RvcnMYAiADKAsyFC5mb2xrbW9vdC52MS5SZWFjdG9yEgwKBG5leHQYAyABKAwiYQoHUmVhY3RvchIMCgR1c2VyGAEgASgMEg0KBWVtb2ppGAIgAygJEg8KB2Nob2ljZXMYAyADKA0SEwoLc2hhcmVfY2VudHMYBCABKAQSEwoLc2hhcmVfYXRfbXMYBSABKARiBnByb3RvMw", [file_folkmoot_v1_call_state, file_folkmoot_v1_entry]);
     EndPollSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_responses, 2);
-    SendPacketSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_responses, 3);
     TakeShareSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_responses, 4);
     GetResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_responses, 7);
     ResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_responses, 8);
@@ -4818,7 +4912,7 @@ var init_client_pb = __esm({
 
 // src/act.ts
 async function act(session, group, kind, what = {}) {
-  const value = create(SendSchema, {
+  const value = create2(SendSchema, {
     group,
     clientMsgId: what.clientMsgId ?? newClientMsgId((await whenOpen(session)).stamp),
     kind,
@@ -5131,6 +5225,14 @@ function counted(poll, told, own) {
   const options = poll.options.map(({ text }, at) => ({ text, votes: Number(told.votes[at] ?? 0n), own: own.includes(at) }));
   return { ...poll, options, voters: Number(told.voters), closed: told.closed };
 }
+function withVote(poll, choices) {
+  const options = poll.options.map(({ text, votes, own }, at) => {
+    const isChosen = choices.includes(at);
+    return { text, votes: Math.max(0, votes - Number(own)) + Number(isChosen), own: isChosen };
+  });
+  const hasVoted = (all) => Number(all.some(({ own }) => own));
+  return { ...poll, options, voters: Math.max(0, poll.voters - hasVoted(poll.options)) + hasVoted(options) };
+}
 function samePoll(one, other) {
   if (one === void 0 || other === void 0) return one === other;
   const isSame = ({ votes, own }, at) => votes === other.options[at]?.votes && own === other.options[at].own;
@@ -5140,7 +5242,7 @@ function pollFromWire({ question, options, several, anonymous, closesAtMs }) {
   return { question, options, several, anonymous, closesAt: closesAtMs === 0n ? void 0 : Number(closesAtMs) };
 }
 function pollToWire({ question, options, several = false, anonymous = false, closesAt = 0 }) {
-  return create(PollSchema, { question, options: [...options], several, anonymous, closesAtMs: BigInt(Math.round(closesAt)) });
+  return create2(PollSchema, { question, options: [...options], several, anonymous, closesAtMs: BigInt(Math.round(closesAt)) });
 }
 function pollInWords({ question, options }) {
   return [`📊 ${question}`, ...options.map((option) => `• ${option}`)].join("\n");
@@ -5180,7 +5282,7 @@ function encryptedToWire(attachment) {
 function toWire(attachment) {
   if (attachment.object.includes("#")) throw new TypeError("an encrypted file can only be sent in a message of its own conversation");
   const { object, type, name, size, width, height, thumbhash, duration, waveform, thumbnail } = attachment;
-  return create(AttachmentSchema, {
+  return create2(AttachmentSchema, {
     object: objectIdBytes(object),
     type,
     name,
@@ -5206,7 +5308,7 @@ function inWords(attachments) {
 function contentOf(text, { attachments, forwarded, forwardedFrom = "", poll, preview, contentKind = "", data }, isEncrypted2 = false) {
   const fallback = text === "" && (attachments.length > 0 || poll !== void 0);
   const words = poll === void 0 ? inWords(attachments) : pollInWords(poll);
-  return create(ContentSchema, {
+  return create2(ContentSchema, {
     text: fallback ? words : text,
     fallback,
     attachments: attachments.map(isEncrypted2 ? encryptedToWire : toWire),
@@ -5233,11 +5335,591 @@ var init_attachments = __esm({
   }
 });
 
-// src/posts.ts
-function checkPost({ text = "", attach: attachments = [], poll }) {
-  if (text === "" && attachments.length === 0 && poll === void 0) {
-    throw new TypeError("a message needs a text, an attachment or a poll");
+// src/emitter.ts
+var Emitter;
+var init_emitter = __esm({
+  "src/emitter.ts"() {
+    "use strict";
+    Emitter = class {
+      #listeners = /* @__PURE__ */ new Map();
+      /** Calls `listener` for each event. Returns a function that removes the listener. */
+      on(name, listener) {
+        let set2 = this.#listeners.get(name);
+        if (set2 === void 0) this.#listeners.set(name, set2 = /* @__PURE__ */ new Set());
+        set2.add(listener);
+        return () => set2.delete(listener);
+      }
+      emit(name, event) {
+        for (const listener of [...this.#listeners.get(name) ?? []]) {
+          try {
+            listener(event);
+          } catch (error) {
+            queueMicrotask(() => {
+              throw error;
+            });
+          }
+        }
+      }
+    };
   }
+});
+
+// src/media_http.ts
+function mediaBase(url) {
+  const http = url.replace(/^ws/, "http");
+  return /\/v1\/ws$/.test(http) ? http.replace(/\/v1\/ws$/, "/v1/media") : `${new URL(http).origin}/v1/media`;
+}
+async function mediaRequest(access, path, request) {
+  for (let renew = false; ; renew = true) {
+    const base = access.base();
+    if (base === void 0) throw disconnected("not connected now");
+    const headers = { authorization: `Bearer ${await access.token(renew)}`, ...request.headers };
+    const response = await send(base + path, { ...request, headers });
+    if (response.status < 400 || response.status === 404 && request.mayMiss === true) return response;
+    if (response.status === 413 && request.mayBeTooLarge === true) return response;
+    if (response.status === 401 && !renew) continue;
+    throw errorOf2(response);
+  }
+}
+function send(url, request) {
+  return request.progress !== void 0 && "XMLHttpRequest" in globalThis ? sendWithProgress(url, request) : fetchAll(url, request);
+}
+async function fetchAll(url, { method, headers, body, signal, progress }) {
+  try {
+    const response = await fetch(url, { method, headers: headers ?? {}, body: body ?? null, signal: signal ?? null, cache: "no-store" });
+    const content = response.ok && method === "GET" ? { file: await response.blob(), text: "" } : { text: await response.text() };
+    if (response.ok && body instanceof Blob) progress?.(body.size);
+    return { status: response.status, header: (name) => response.headers.get(name), ...content };
+  } catch (error) {
+    throw disconnected(asError(error).message);
+  }
+}
+function sendWithProgress(url, { method, headers, body, signal, progress }) {
+  return new Promise((resolve, reject) => {
+    const request = new XMLHttpRequest();
+    const abort = () => request.abort();
+    request.open(method, url);
+    for (const [name, value] of Object.entries(headers ?? {})) request.setRequestHeader(name, value);
+    request.upload.onprogress = ({ loaded }) => progress?.(loaded);
+    request.onload = () => {
+      resolve({ status: request.status, header: (name) => request.getResponseHeader(name), text: request.responseText });
+    };
+    request.onerror = request.onabort = () => reject(disconnected("the connection broke"));
+    request.onloadend = () => signal?.removeEventListener("abort", abort);
+    signal?.addEventListener("abort", abort);
+    if (signal?.aborted === true) return reject(disconnected("aborted"));
+    request.send(body ?? null);
+  });
+}
+function errorOf2({ status, text }) {
+  try {
+    const error = JSON.parse(text);
+    if (typeof error.code === "number") {
+      const temporary = error.temporary || status === 409;
+      return new FolkmootError(error.code, error.name, error.message, temporary, error.retry_after_ms ?? 0);
+    }
+  } catch {
+  }
+  return new FolkmootError(LocalCode.Protocol, "http", `the server answered with status ${status}`, status >= 500);
+}
+var init_media_http = __esm({
+  "src/media_http.ts"() {
+    "use strict";
+    init_errors();
+  }
+});
+
+// src/transfers.ts
+async function transferRequest(access, path, request) {
+  const turns = turnsOfClients.get(access) ?? new Turns();
+  turnsOfClients.set(access, turns);
+  await turns.begin(request.signal);
+  try {
+    return await mediaRequest(access, path, request);
+  } finally {
+    turns.end();
+  }
+}
+var Turns, turnsOfClients;
+var init_transfers = __esm({
+  "src/transfers.ts"() {
+    "use strict";
+    init_errors();
+    init_limits();
+    init_media_http();
+    Turns = class {
+      #running = 0;
+      /** The functions that start the waiting transfers, in the order of their arrival. */
+      #waiting = /* @__PURE__ */ new Set();
+      /** Resolves when the transfer may start; call `end` afterwards. Rejects if `signal` is aborted first. */
+      begin(signal) {
+        return new Promise((resolve, reject) => {
+          const start = () => {
+            signal?.removeEventListener("abort", abort);
+            this.#waiting.delete(start);
+            this.#running++;
+            resolve();
+          };
+          const abort = () => {
+            this.#waiting.delete(start);
+            reject(disconnected("aborted"));
+          };
+          if (signal?.aborted === true) return abort();
+          if (this.#running < TRANSFERS_AT_ONCE) return start();
+          this.#waiting.add(start);
+          signal?.addEventListener("abort", abort, { once: true });
+        });
+      }
+      end() {
+        this.#running--;
+        const [next] = this.#waiting;
+        next?.();
+      }
+    };
+    turnsOfClients = /* @__PURE__ */ new WeakMap();
+  }
+});
+
+// src/encryption/places.ts
+async function read(file) {
+  if (file.size > READ_MAX)
+    throw new FolkmootError(Code.TooLarge, "too_large", "the file is too large to remove its place", false);
+  return new Uint8Array(await file.arrayBuffer());
+}
+function find(bytes2, text, from) {
+  const [first, second] = [text.charCodeAt(0), text.charCodeAt(1)];
+  for (let at = bytes2.indexOf(first, from); at >= 0; at = bytes2.indexOf(first, at + 1)) {
+    if (bytes2[at + 1] === second && textAt(bytes2, at, text.length) === text) return at;
+  }
+  return -1;
+}
+function eraseGps(tiff) {
+  const [view, isLittle] = [viewOf(tiff), tiff[0] === 73];
+  const short = (at) => at + 2 <= tiff.length ? view.getUint16(at, isLittle) : 0;
+  const long = (at) => at + 4 <= tiff.length ? view.getUint32(at, isLittle) : 0;
+  const fieldsAt = (at) => Array.from({ length: Math.min(short(at), 512) }, (_, index) => at + 2 + 12 * index);
+  const pointer = fieldsAt(long(4)).find((field) => short(field) === GPS_TAG);
+  const directory = pointer === void 0 ? 0 : long(pointer + 8);
+  if (directory < 8) return;
+  const fields = fieldsAt(directory);
+  for (const field of fields) {
+    const length = (VALUE_BYTES[short(field + 2)] ?? 0) * long(field + 4);
+    if (length > 4 && length <= 1024) tiff.fill(0, long(field + 8), long(field + 8) + length);
+  }
+  tiff.fill(0, directory, directory + 2 + 12 * fields.length);
+}
+function cleanPicture(bytes2) {
+  for (const mark of ["II*\0", "MM\0*"]) {
+    for (let at = find(bytes2, mark, 0); at >= 0; at = find(bytes2, mark, at + 1)) {
+      const isExif = at === 0 || /exif/i.test(textAt(bytes2, Math.max(0, at - 8), 8)) || ["\b\0\0\0", "\0\0\0\b"].includes(textAt(bytes2, at + 4, 4));
+      if (isExif) eraseGps(bytes2.subarray(at));
+    }
+  }
+  for (let at = find(bytes2, "<rdf:RDF", 0); at >= 0; at = find(bytes2, "<rdf:RDF", at + 1)) {
+    const ends = [find(bytes2, "</rdf:RDF>", at) + "</rdf:RDF>".length, bytes2.indexOf(255, at), bytes2.indexOf(0, at)];
+    bytes2.fill(32, at, Math.min(...ends.filter((end2) => end2 > at)));
+  }
+  for (let at = find(bytes2, "moov", 4); at >= 0; at = find(bytes2, "moov", at + 1)) {
+    if (textAt(bytes2, at + 8, 4) === "mvhd") cleanBoxes(bytes2.subarray(at - 4));
+  }
+  return bytes2;
+}
+function cleanPng(bytes2) {
+  const parts = [bytes2.subarray(0, 8)];
+  for (let at = 8; at + 12 <= bytes2.length; ) {
+    const end2 = at + 12 + viewOf(bytes2).getUint32(at);
+    if (!["eXIf", "tEXt", "iTXt", "zTXt"].includes(textAt(bytes2, at + 4, 4))) parts.push(bytes2.subarray(at, end2));
+    at = end2;
+  }
+  return new Blob(parts);
+}
+function cleanBoxes(bytes2, depth = 0) {
+  for (let at = 0; at + 8 <= bytes2.length; ) {
+    const [size, name] = [viewOf(bytes2).getUint32(at) || bytes2.length - at, textAt(bytes2, at + 4, 4)];
+    if (size < 8) break;
+    if ((name === "moov" || name === "trak") && depth < 2) cleanBoxes(bytes2.subarray(at + 8, at + size), depth + 1);
+    if (["udta", "meta", "uuid"].includes(name))
+      bytes2.fill(0, at + 8, at + size).set(new TextEncoder().encode("free"), at + 4);
+    at += size;
+  }
+  return bytes2;
+}
+async function cleanVideo(file) {
+  const parts = [];
+  let at = 0;
+  while (at + 16 <= file.size && parts.length < BOXES_MAX) {
+    const head = await read(file.slice(at, at + 16));
+    const short = viewOf(head).getUint32(0);
+    const size = short === 1 ? Number(viewOf(head).getBigUint64(8)) : short || file.size - at;
+    if (size < 8) break;
+    const box = file.slice(at, at + size);
+    parts.push(["moov", "udta", "meta", "uuid"].includes(textAt(head, 4, 4)) ? cleanBoxes(await read(box)) : box);
+    at += box.size;
+  }
+  return new Blob([...parts, file.slice(at)]);
+}
+async function withoutPlaces(file) {
+  const start = textAt(await read(file.slice(0, 12)), 0, 12);
+  if (start.startsWith("PNG\r\n")) return cleanPng(await read(file));
+  if (/^(\xff\xd8\xff|RIFF.{4}WEBP|.{4}ftyp(hei|hev|mif|msf|avi))/s.test(start))
+    return new Blob([cleanPicture(await read(file))]);
+  return /^.{4}ftyp(iso|mp4|qt|M4|3g|avc|XAVC|MSNV|dash)/s.test(start) ? cleanVideo(file) : file;
+}
+var READ_MAX, BOXES_MAX, GPS_TAG, VALUE_BYTES, textAt, viewOf;
+var init_places = __esm({
+  "src/encryption/places.ts"() {
+    "use strict";
+    init_errors();
+    READ_MAX = 256 * 1024 * 1024;
+    BOXES_MAX = 1e4;
+    GPS_TAG = 34853;
+    VALUE_BYTES = [0, 1, 1, 2, 4, 8, 1, 1, 2, 4, 8, 4, 8];
+    textAt = (bytes2, at, length) => String.fromCharCode(...bytes2.subarray(at, at + length));
+    viewOf = (bytes2) => new DataView(bytes2.buffer, bytes2.byteOffset, bytes2.length);
+  }
+});
+
+// src/encryption/files.ts
+var files_exports = {};
+__export(files_exports, {
+  addressOf: () => addressOf,
+  openFile: () => openFile,
+  sealFile: () => sealFile2,
+  transform: () => transform
+});
+async function transform(way, secret, file) {
+  const key = await crypto.subtle.importKey("raw", secret, "AES-GCM", false, [way]);
+  const size = way === "encrypt" ? PIECE : PIECE + TAG;
+  const count = Math.max(1, Math.ceil(file.size / size));
+  const hashes = new Uint8Array(32 * count);
+  const parts = [];
+  for (let first = 0; first < count; first += BATCH) {
+    const bytes2 = new Uint8Array(await file.slice(first * size, (first + BATCH) * size).arrayBuffer());
+    const pieces = Array.from({ length: Math.min(BATCH, count - first) }, async (_, at) => {
+      const [index, input, iv] = [first + at, bytes2.subarray(at * size, (at + 1) * size), new Uint8Array(12)];
+      new DataView(iv.buffer).setBigUint64(3, BigInt(index));
+      iv[11] = Number(index === count - 1);
+      const output = await crypto.subtle[way]({ name: "AES-GCM", iv }, key, input);
+      hashes.set(new Uint8Array(await crypto.subtle.digest("SHA-256", way === "encrypt" ? output : input)), 32 * index);
+      return output;
+    });
+    parts.push(new Blob(await Promise.all(pieces)));
+  }
+  return [new Blob(parts), new Uint8Array(await crypto.subtle.digest("SHA-256", hashes))];
+}
+async function measure(file) {
+  const picture = await globalThis.createImageBitmap?.(file).catch(() => void 0);
+  if (picture === void 0) return {};
+  const { width, height } = picture;
+  try {
+    const scale = PREVIEW_PIXELS / Math.max(width, height);
+    if (scale >= 1) return { width, height };
+    const canvas = new OffscreenCanvas(Math.max(1, Math.round(width * scale)), Math.max(1, Math.round(height * scale)));
+    const pen = canvas.getContext("2d");
+    pen.fillStyle = "white";
+    pen.fillRect(0, 0, canvas.width, canvas.height);
+    pen.drawImage(picture, 0, 0, canvas.width, canvas.height);
+    return { width, height, preview: await canvas.convertToBlob({ type: "image/jpeg", quality: 0.8 }) };
+  } catch {
+    return { width, height };
+  } finally {
+    picture.close();
+  }
+}
+async function sealFile2(original, name, claimedType) {
+  const type = claimedType.split(";")[0] || "application/octet-stream";
+  const plain = await withoutPlaces(original);
+  const key = randomBytes(32);
+  const [file, hash] = await transform("encrypt", key, plain);
+  const { width, height, preview } = await (type.startsWith("image/") ? measure(plain) : void 0) ?? {};
+  const unknown = { thumbhash: void 0, duration: void 0, waveform: void 0, thumbnail: void 0 };
+  const described = { ...unknown, name, type, size: plain.size, width, height };
+  const attachment = (id) => {
+    if (id.includes("#")) throw protocolError("it gave the file an invalid id");
+    return { ...described, object: withSecret(id, { key, hash, type }) };
+  };
+  return { file, preview, attachment };
+}
+async function openFile(sealed, object) {
+  const { key, hash, type } = splitSecret(object);
+  const opened2 = await transform("decrypt", key, sealed).catch(() => void 0);
+  if (opened2 === void 0 || !sameBytes(opened2[1], hash))
+    throw encryptionError("damaged", "this is not the file that was sent: ask for it again");
+  return new Blob([opened2[0]], { type: SAFE_TYPE.test(type) ? type : "application/octet-stream" });
+}
+function addressOf(object, read2) {
+  const known = addresses.get(object);
+  clearTimeout(known?.timer);
+  const url = known?.url ?? read2().then((file) => URL.createObjectURL(file));
+  const free = () => {
+    clearTimeout(timer);
+    addresses.delete(object);
+    url.then((address) => URL.revokeObjectURL(address)).catch(() => {
+    });
+  };
+  const timer = setTimeout(free, MEDIA_KEY_MS);
+  timer.unref?.();
+  addresses.set(object, { url, timer });
+  url.catch(free);
+  return url;
+}
+var PIECE, TAG, BATCH, PREVIEW_PIXELS, SAFE_TYPE, addresses;
+var init_files2 = __esm({
+  "src/encryption/files.ts"() {
+    "use strict";
+    init_errors();
+    init_file_secret();
+    init_ids();
+    init_limits();
+    init_places();
+    PIECE = 65536;
+    TAG = 16;
+    BATCH = 64;
+    PREVIEW_PIXELS = 640;
+    SAFE_TYPE = /^(image\/(jpeg|png|gif|webp|avif|heic)|(audio|video)\/[a-z0-9.-]+)$/;
+    addresses = /* @__PURE__ */ new Map();
+  }
+});
+
+// src/upload.ts
+function base64(text) {
+  return btoa(String.fromCharCode(...new TextEncoder().encode(text)));
+}
+function attachmentOfJson(text) {
+  const { thumbhash, ...rest } = JSON.parse(text);
+  const placeholder = thumbhash === void 0 ? void 0 : Uint8Array.from(atob(thumbhash), (c) => c.charCodeAt(0));
+  const unknown = { width: void 0, height: void 0, duration: void 0, waveform: void 0, thumbnail: void 0 };
+  return { ...unknown, ...rest, thumbhash: placeholder };
+}
+function pause(ms, signal) {
+  return new Promise((resolve) => {
+    const end2 = () => {
+      clearTimeout(timer);
+      signal.removeEventListener("abort", end2);
+      resolve();
+    };
+    const timer = setTimeout(end2, ms);
+    signal.addEventListener("abort", end2);
+  });
+}
+var TUS, Upload;
+var init_upload = __esm({
+  "src/upload.ts"() {
+    "use strict";
+    init_backoff();
+    init_emitter();
+    init_errors();
+    init_ids();
+    init_limits();
+    init_transfers();
+    TUS = { "tus-resumable": "1.0.0" };
+    Upload = class _Upload extends Emitter {
+      name;
+      type;
+      /** In bytes. */
+      size;
+      /** The file and the options that `group.media.upload` got. */
+      file;
+      options;
+      /** Resolves with the attachment for `group.post`. Rejects if the upload fails or is cancelled. */
+      done;
+      #access;
+      #group;
+      /** What the server gets. */
+      #file;
+      #isEncrypted;
+      #sealed;
+      #attachment;
+      #resolve;
+      #reject;
+      #state = "sending";
+      #sent = 0;
+      #piece = UPLOAD_PIECE;
+      #error;
+      #path;
+      #preview;
+      #abort = new AbortController();
+      #running = false;
+      /** `group.media.upload` makes it. */
+      constructor(access, group, file, options) {
+        super();
+        this.#access = access;
+        this.#group = group;
+        this.file = this.#file = file;
+        this.options = options;
+        this.name = options.name ?? ("name" in file && typeof file.name === "string" ? file.name : "file");
+        this.type = options.type ?? file.type;
+        this.size = file.size;
+        this.#isEncrypted = isEncrypted(group) && options.isGroupPicture !== true;
+        this.#path = this.#isEncrypted ? void 0 : options.begun;
+        this.done = new Promise((resolve, reject) => [this.#resolve, this.#reject] = [resolve, reject]);
+        this.done.catch(() => {
+        });
+        if (options.preview !== void 0) this.#preview = new _Upload(access, group, options.preview, { name: "preview" });
+        void this.#run();
+      }
+      get state() {
+        return this.#state;
+      }
+      /** Number of bytes that the server has or is receiving. */
+      get sent() {
+        return this.#sent;
+      }
+      /** Where the server keeps the upload. After a restart, pass it on as `begun`. */
+      get address() {
+        return this.#path;
+      }
+      /** The result, once the state is `done`. */
+      get attachment() {
+        return this.#attachment;
+      }
+      /** Why the upload failed, or why it waits. */
+      get error() {
+        return this.#error;
+      }
+      /** Stops sending until `resume`. The server keeps what it has for a day. */
+      pause() {
+        if (this.#state !== "sending" && this.#state !== "waiting") return;
+        this.#set("paused");
+        this.#stop();
+      }
+      /** Continues after `pause`, and tries a failed upload again at once while it waits. */
+      resume() {
+        if (this.#state !== "paused" && this.#state !== "waiting") return;
+        this.#set("sending");
+        this.#stop();
+        void this.#run();
+      }
+      /** Ends the upload, and deletes what the server has. */
+      cancel() {
+        if (this.#state === "done" || this.#state === "failed" || this.#state === "cancelled") return;
+        this.#set("cancelled");
+        this.#stop();
+        this.#preview?.cancel();
+        if (this.#path !== void 0) this.#request(this.#path, { method: "DELETE" }).catch(() => {
+        });
+        this.#reject(closedError("the upload was cancelled"));
+      }
+      #stop() {
+        this.#abort.abort();
+        this.#abort = new AbortController();
+      }
+      #set(state) {
+        this.#state = state;
+        this.emit("change", this);
+      }
+      #progress(sent) {
+        this.#sent = Math.min(sent, this.size);
+        this.emit("change", this);
+      }
+      async #run() {
+        if (this.#running) return;
+        this.#running = true;
+        let failures = 0;
+        let counted2 = 0;
+        while (this.#state === "sending" || this.#state === "waiting") {
+          const { signal } = this.#abort;
+          const before = this.#sent;
+          try {
+            const attachment = await this.#attempt(signal);
+            if (signal.aborted) continue;
+            this.#error = void 0;
+            this.#attachment = attachment;
+            this.#set("done");
+            this.#resolve(attachment);
+          } catch (thrown) {
+            if (signal.aborted) continue;
+            const error = asError(thrown);
+            if (this.#sent > before) [failures, counted2] = [0, 0];
+            const isLost = error.code === LocalCode.Disconnected;
+            if (!isLost && (!error.temporary || error.retryAfterMs > UPLOAD_WAIT_MS || ++counted2 > UPLOAD_TRIES)) {
+              this.#error = error;
+              this.#set("failed");
+              this.#reject(error);
+              break;
+            }
+            this.#error = error;
+            this.#set("waiting");
+            await pause(Math.max(error.retryAfterMs, fullJitter(++failures, this.#access.random)), signal);
+            if (this.#state === "waiting") this.#set("sending");
+          }
+        }
+        this.#running = false;
+      }
+      /** Sends what the server does not have yet. Rejects when the connection breaks. */
+      async #attempt(signal) {
+        if (this.#isEncrypted && this.#sealed === void 0) await this.#encrypt();
+        const { size } = this.#file;
+        const path = this.#path ?? await this.#create(signal);
+        const state = await this.#request(path, { method: "HEAD", signal, mayMiss: true });
+        let offset = state.status === 404 ? size : Number(state.header("upload-offset"));
+        this.#progress(offset);
+        while (offset < size) {
+          const from = offset;
+          const length = Math.min(this.#piece, size - from);
+          const response = await this.#request(path, {
+            method: "PATCH",
+            signal,
+            body: this.#file.slice(from, from + length),
+            mayBeTooLarge: length > UPLOAD_PIECE_MIN,
+            headers: { "upload-offset": String(from), "content-type": "application/offset+octet-stream" },
+            progress: (sent) => this.#progress(from + sent)
+          });
+          if (response.status === 413) {
+            this.#piece = Math.ceil(length / 2);
+            return this.#attempt(signal);
+          }
+          offset = Number(response.header("upload-offset"));
+          this.#progress(offset);
+        }
+        const finished = await this.#request(path, { method: "POST", signal, mayMiss: true });
+        if (finished.status === 404) {
+          this.#path = void 0;
+          return this.#attempt(signal);
+        }
+        const stored = attachmentOfJson(finished.text);
+        return this.#described(this.#sealed?.attachment(stored.object) ?? stored);
+      }
+      async #encrypt() {
+        this.#sealed = await (await Promise.resolve().then(() => (init_files2(), files_exports))).sealFile(this.#file, this.name, this.type);
+        this.#file = this.#sealed.file;
+        const { preview } = this.#sealed;
+        if (preview !== void 0 && this.#state !== "cancelled") this.#preview ??= new _Upload(this.#access, this.#group, preview, { name: "preview" });
+      }
+      async #create(signal) {
+        const metadata = this.#isEncrypted ? `filetype ${base64("application/octet-stream")}` : `filename ${base64(this.name)},filetype ${base64(this.type)}`;
+        const headers = { "upload-length": String(this.#file.size), "upload-metadata": metadata };
+        const created = await this.#request(`/${this.#group}`, { method: "POST", headers, signal });
+        const id = created.header("location")?.split("/").at(-1) ?? "";
+        this.#path = `/uploads/${id}`;
+        return this.#path;
+      }
+      #request(path, request) {
+        return transferRequest(this.#access, path, { ...request, headers: { ...TUS, ...request.headers } });
+      }
+      /** Adds what only the sender knows. */
+      async #described(attachment) {
+        const { width, height, duration, waveform } = this.options;
+        const preview = await this.#preview?.done;
+        return {
+          ...attachment,
+          duration,
+          waveform: waveform?.slice(0, 64),
+          width: attachment.width ?? width,
+          height: attachment.height ?? height,
+          thumbhash: attachment.thumbhash ?? preview?.thumbhash,
+          thumbnail: attachment.thumbnail ?? preview?.thumbnail ?? preview?.object
+        };
+      }
+    };
+  }
+});
+
+// src/posts.ts
+function checkPost({ text = "", attach = [], files = [], poll, packet }) {
+  const attachments = [...attach, ...files];
+  const isEmpty = text === "" && attachments.length === 0 && poll === void 0;
+  if (isEmpty && packet === void 0) throw new TypeError("a message needs a text, an attachment or a poll");
   if (poll !== void 0 && (poll.options.length < POLL_OPTIONS_MIN || poll.options.length > POLL_OPTIONS_MAX)) {
     throw new TypeError(`a poll needs ${POLL_OPTIONS_MIN} to ${POLL_OPTIONS_MAX} options`);
   }
@@ -5283,10 +5965,43 @@ async function forwardedCopies(message, media, to, author) {
     })
   );
 }
+function checkPacket(text, { attach = [], files = [], poll, packet, thread }) {
+  if (packet === void 0) return;
+  if (text !== "" || attach.length + files.length > 0 || poll !== void 0 || thread !== void 0) {
+    throw new TypeError("a red packet can have no text, attachment, poll or thread");
+  }
+  if (![packet.cents, packet.shares, packet.seconds ?? 0].every((value) => Number.isSafeInteger(value) && value >= 0)) {
+    throw new TypeError("the cents, shares and seconds of a red packet must be whole numbers, and not negative");
+  }
+}
 function newMessageOf(text, post) {
-  const { action = false, mentions = [], replyTo, thread } = post;
+  const { action = false, mentions = [], replyTo, thread, unfinished, packet } = post;
+  checkPacket(text, post);
   const extras = extrasOf(post);
-  return { ...extras, kind: "message", text, action, mentions, replyTo, thread, data: dataToWire(extras.data) };
+  return {
+    ...extras,
+    kind: "message",
+    text,
+    action,
+    mentions,
+    replyTo,
+    thread,
+    data: dataToWire(extras.data),
+    ...unfinished && { unfinished },
+    ...packet && { packet: { ...packet } }
+  };
+}
+function withUploads(message, files = [], media) {
+  if (files.length === 0) return [message];
+  const all = files.map((one) => one instanceof Upload || "upload" in one ? one : media.upload(one));
+  const uploaded = all.flatMap((one) => one instanceof Upload && one.attachment || []);
+  if (uploaded.length === all.length) return [{ ...message, attachments: [...message.attachments, ...uploaded] }];
+  const described = all.map((one) => {
+    if (one instanceof Upload) return waitingFile(one);
+    const { name = "file", type, size } = one.file;
+    return { name, type, size };
+  });
+  return [withFiles(message, described), all.map(async (one) => one instanceof Upload ? one : one.upload)];
 }
 function sendOf(group, item) {
   try {
@@ -5296,7 +6011,7 @@ function sendOf(group, item) {
   }
 }
 function encode2(group, item) {
-  return create(SendSchema, {
+  return create2(SendSchema, {
     group,
     clientMsgId: item.clientMsgId ?? new Uint8Array(),
     kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
@@ -5321,7 +6036,9 @@ var init_posts = __esm({
     init_entry_pb();
     init_ids();
     init_limits();
+    init_outbox_records();
     init_polls();
+    init_upload();
     FORWARDED_FROM_MAX = 256;
   }
 });
@@ -6139,7 +6856,7 @@ var init_blake3 = __esm({
 // src/group_settings.ts
 function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages, callers, ...texts }) {
   const given = Object.fromEntries(Object.entries(texts).filter(([, value]) => value !== void 0));
-  return create(SettingsChangeSchema, {
+  return create2(SettingsChangeSchema, {
     ...given,
     announcementVersion: since?.version ?? new Uint8Array(),
     pin: BigInt(pin ?? 0),
@@ -6147,9 +6864,9 @@ function changeToWire({ since, pin, unpin, rules, picture, keepFor, keepMessages
     ...callers && { callers: CALLERS.indexOf(callers) },
     ...keepFor !== void 0 && { keepMs: BigInt(keepFor) },
     ...keepMessages !== void 0 && { keepMessages: BigInt(keepMessages) },
-    ...picture !== void 0 && { picture: picture === null ? create(AttachmentSchema) : toWire(picture) },
+    ...picture !== void 0 && { picture: picture === null ? create2(AttachmentSchema) : toWire(picture) },
     ...rules && {
-      rules: create(GroupRulesSchema, {
+      rules: create2(GroupRulesSchema, {
         adminsPost: rules.adminsPost,
         membersAdd: rules.membersAdd,
         editWithinMs: BigInt(rules.editWithin),
@@ -6334,7 +7051,7 @@ function packetFromWire({ greeting, cents, shares, equal }) {
 }
 function packetToWire({ state, taken, takenCents, endsAt }) {
   const code = Object.entries(STATES).find(([, name]) => name === state)?.[0];
-  return create(PacketValueSchema, { state: Number(code), taken, takenCents: BigInt(takenCents), rules: { endsAtMs: BigInt(endsAt) } });
+  return create2(PacketValueSchema, { state: Number(code), taken, takenCents: BigInt(takenCents), rules: { endsAtMs: BigInt(endsAt) } });
 }
 function sharedOut(packet, told, own) {
   return {
@@ -6382,7 +7099,7 @@ function link(previous, header, hash) {
 }
 function blanked({ header: whole, chain }) {
   const header = toBinary(EntryHeaderSchema, { ...fromBinary(EntryHeaderSchema, whole), nick: "", anonymous: false, blank: true });
-  return create(SealedEntrySchema, { header, bodyHash: checksum(header, chain), chain });
+  return create2(SealedEntrySchema, { header, bodyHash: checksum(header, chain), chain });
 }
 function isBlank({ header, chain, bodyHash: hash }) {
   if (chain.length !== CHAIN_LEN || !sameBytes(hash, checksum(header, chain))) return false;
@@ -6393,7 +7110,7 @@ function anonymized(sealed) {
   if (sealed.bodyHash.length > 0) return blanked(sealed);
   const { body, chain } = sealed;
   const header = toBinary(EntryHeaderSchema, { ...fromBinary(EntryHeaderSchema, sealed.header), nick: "", anonymous: true });
-  return create(SealedEntrySchema, { header, salt: anonymousChecksum(header, body, chain), body, chain });
+  return create2(SealedEntrySchema, { header, salt: anonymousChecksum(header, body, chain), body, chain });
 }
 function isAnonymous({ header, salt, body, chain, bodyHash: hash }) {
   if (hash.length > 0 || salt.length !== CHAIN_LEN || chain.length !== CHAIN_LEN) return false;
@@ -6534,37 +7251,8 @@ var init_entry = __esm({
     userText = (id) => id.length === 0 ? "" : userIdText(id);
     EMPTY = { text: "", fallback: false, ...NO_EXTRAS, packet: void 0 };
     isMessage2 = ({ kind }) => kind === "message" || kind === "action" || kind === "notice";
-    isOverwritten = (edit, later) => edit.kind === "edit" && later.kind === "edit" && !later.erased && edit.sender === later.sender && edit.signer === later.signer && edit.attachments.length + edit.mentions.length + edit.header.removedMentions.length === 0 && !edit.header.removesMentionOfAll;
+    isOverwritten = (edit, later2) => edit.kind === "edit" && later2.kind === "edit" && !later2.erased && edit.sender === later2.sender && edit.signer === later2.signer && edit.attachments.length + edit.mentions.length + edit.header.removedMentions.length === 0 && !edit.header.removesMentionOfAll;
     bySeq = (one, other) => one.seq - other.seq;
-  }
-});
-
-// src/emitter.ts
-var Emitter;
-var init_emitter = __esm({
-  "src/emitter.ts"() {
-    "use strict";
-    Emitter = class {
-      #listeners = /* @__PURE__ */ new Map();
-      /** Calls `listener` for each event. Returns a function that removes the listener. */
-      on(name, listener) {
-        let set2 = this.#listeners.get(name);
-        if (set2 === void 0) this.#listeners.set(name, set2 = /* @__PURE__ */ new Set());
-        set2.add(listener);
-        return () => set2.delete(listener);
-      }
-      emit(name, event) {
-        for (const listener of [...this.#listeners.get(name) ?? []]) {
-          try {
-            listener(event);
-          } catch (error) {
-            queueMicrotask(() => {
-              throw error;
-            });
-          }
-        }
-      }
-    };
   }
 });
 
@@ -6614,6 +7302,8 @@ var init_responses = __esm({
     };
     Responses = class {
       #expected = [];
+      /** The votes of this user that no server has confirmed, by the seq of their poll. */
+      #votes = /* @__PURE__ */ new Map();
       #reactions = new Latest();
       #own = new Latest();
       #counted = /* @__PURE__ */ new Map();
@@ -6661,10 +7351,17 @@ var init_responses = __esm({
         this.#expected = [...this.#expected.filter((one) => one.seq !== seq || one.emoji !== emoji), expected];
         return () => void (this.#expected = this.#expected.filter((one) => one !== expected));
       }
+      /** The same for a vote. It replaces an earlier one in the same poll. */
+      expectVote(seq, choices) {
+        this.#votes.set(seq, choices);
+        return () => void (this.#votes.get(seq) === choices && this.#votes.delete(seq));
+      }
       /** Ends the expectations that the server's state fulfils, so that a change on another device shows. */
       #confirm(seq) {
         const own = this.#own.get(seq)?.emoji ?? [];
         this.#expected = this.#expected.filter((one) => one.seq !== seq || own.includes(one.emoji) !== one.on);
+        const [wanted, told] = [this.#votes.get(seq), this.#own.get(seq)?.choices ?? []];
+        if (wanted?.length === told.length && wanted.every((choice) => told.includes(choice))) this.#votes.delete(seq);
       }
       reactions(seq) {
         return this.#expected.filter((one) => one.seq === seq).reduce(withExpected, this.confirmed(seq));
@@ -6677,8 +7374,12 @@ var init_responses = __esm({
       }
       /** Returns the poll of a message with its current votes. */
       poll(seq, poll) {
+        const [confirmed, choices] = [this.confirmedPoll(seq, poll), this.#votes.get(seq)];
+        return confirmed && choices ? withVote(confirmed, choices) : confirmed;
+      }
+      confirmedPoll(seq, poll) {
         const told = this.#reactions.get(seq)?.poll;
-        return poll === void 0 || told === void 0 ? poll : counted(poll, told, this.#own.get(seq)?.choices ?? []);
+        return poll && (told === void 0 ? withVote(poll, []) : counted(poll, told, this.#own.get(seq)?.choices ?? []));
       }
       /** Returns the red packet of a message with what was taken. */
       packet(seq, packet) {
@@ -6985,6 +7686,19 @@ var init_view = __esm({
           this.#report([seq]);
         };
       }
+      /** @internal The same for a vote. */
+      expectVote(seq, choices) {
+        const ends = [this.#responses.expectVote(seq, choices), ...[...this.#linked].map((view) => view.expectVote(seq, choices))];
+        this.#report([seq]);
+        return () => {
+          for (const end2 of ends) end2();
+          this.#report([seq]);
+        };
+      }
+      /** @internal The poll of a message with the votes that a server has confirmed. */
+      confirmedPoll({ seq, poll }) {
+        return this.#responses.confirmedPoll(seq, poll);
+      }
       /** @internal The reactions to a message that a server has confirmed. */
       confirmedReactions({ seq, recalled }) {
         return recalled ? NO_REACTIONS : this.#responses.confirmed(seq);
@@ -7057,7 +7771,7 @@ function messagesOf({ entries, changes }) {
   return view.messages;
 }
 async function readThread(session, group, thread, { before = 0, limit = 0 }) {
-  const value = create(GetMessagesSchema, { group, thread: BigInt(thread), before: BigInt(before), limit });
+  const value = create2(GetMessagesSchema, { group, thread: BigInt(thread), before: BigInt(before), limit });
   const answer = await session.request({ case: "getMessages", value }, "messages");
   return { messages: messagesOf(answer), more: answer.more };
 }
@@ -7069,11 +7783,11 @@ async function readShownReplies(session, group, thread, wanted, shownOf) {
   return isSkipped ? readShownReplies(session, group, thread, { ...wanted, before }, shownOf) : { messages: shown2, more };
 }
 async function readSeqAt(session, group, time) {
-  const value = create(GetMessagesSchema, { group, atMs: BigInt(Math.max(1, Math.floor(time))) });
+  const value = create2(GetMessagesSchema, { group, atMs: BigInt(Math.max(1, Math.floor(time))) });
   return Number((await session.request({ case: "getMessages", value }, "messages")).seqAtTime) || void 0;
 }
 async function readMessages(session, group, seqs2) {
-  const value = create(GetMessagesSchema, { group, seqs: seqs2.map(BigInt) });
+  const value = create2(GetMessagesSchema, { group, seqs: seqs2.map(BigInt) });
   return messagesOf(await session.request({ case: "getMessages", value }, "messages")).filter(({ seq }) => seqs2.includes(seq));
 }
 var init_messages = __esm({
@@ -7125,7 +7839,7 @@ async function editOnce(session, group, seq, text, { preview: newPreview, ...men
   const preview = newPreview === void 0 && oldPreview && text.includes(oldPreview.url) ? oldPreview : newPreview;
   const fallback = text === "" && message.attachments.length > 0;
   const words = fallback ? inWords(message.attachments) : text;
-  const content = create(ContentSchema, { text: words, fallback, kind, data, ...preview && { preview } });
+  const content = create2(ContentSchema, { text: words, fallback, kind, data, ...preview && { preview } });
   const body = toBinary(ContentSchema, content);
   return act(session, group, 13 /* EDIT */, {
     ...mentions,
@@ -7152,6 +7866,133 @@ var init_edit_text = __esm({
   }
 });
 
+// src/platform/browser.ts
+function onReturn(check) {
+  const platform = globalThis;
+  const page = platform.document;
+  const ended = new AbortController();
+  const { signal } = ended;
+  page?.addEventListener?.("visibilitychange", () => page.visibilityState === "visible" && check(), { signal });
+  platform.addEventListener?.("online", check, { signal });
+  return () => ended.abort();
+}
+function onAway(report) {
+  const page = globalThis.document;
+  if (page?.addEventListener === void 0) return () => {
+  };
+  let lastInput = Date.now();
+  let lastPointer = "";
+  const check = () => report(page.visibilityState === "hidden" || Math.abs(Date.now() - lastInput) >= AWAY_MS);
+  const noteInput = (event) => {
+    if (event.type === "pointermove") {
+      const pointer = `${event.screenX} ${event.screenY}`;
+      if (pointer === lastPointer) return;
+      lastPointer = pointer;
+    }
+    lastInput = Date.now();
+    check();
+  };
+  const names = [...INPUT_EVENTS, "visibilitychange"];
+  for (const name of names) page.addEventListener(name, noteInput, { capture: true, passive: true });
+  const leave = () => report(true);
+  page.defaultView?.addEventListener("pagehide", leave);
+  const timer = setInterval(check, AWAY_CHECK_MS);
+  check();
+  return () => {
+    clearInterval(timer);
+    page.defaultView?.removeEventListener("pagehide", leave);
+    for (const name of names) page.removeEventListener(name, noteInput, { capture: true });
+  };
+}
+function onFreeze(freeze, resume) {
+  const page = globalThis.document;
+  const ended = new AbortController();
+  page?.addEventListener?.("freeze", freeze, { signal: ended.signal });
+  page?.addEventListener?.("resume", resume, { signal: ended.signal });
+  return () => ended.abort();
+}
+function locks() {
+  return globalThis.navigator?.locks;
+}
+function liveAs(name) {
+  let release = () => {
+  };
+  const released = new Promise((resolve) => release = resolve);
+  locks()?.request(name, { mode: "shared" }, () => released).catch(() => {
+  });
+  return release;
+}
+async function livingTabs() {
+  const state = await locks()?.query();
+  return (state?.held ?? []).map((lock) => lock.name ?? "");
+}
+var browserPlatform, INPUT_EVENTS;
+var init_browser = __esm({
+  "src/platform/browser.ts"() {
+    "use strict";
+    init_errors();
+    init_limits();
+    browserPlatform = {
+      carriers: ["websocket", "webtransport", "http"],
+      get values() {
+        const { get, enumerable } = Object.getOwnPropertyDescriptor(globalThis, "localStorage") ?? {};
+        return get !== void 0 && !enumerable ? void 0 : globalThis.localStorage;
+      },
+      async webSocket() {
+        const { WebSocket } = globalThis;
+        if (WebSocket !== void 0) return WebSocket;
+        throw new FolkmootError(LocalCode.Closed, "no_websocket", "this platform has no WebSocket: pass a class as the option `WebSocket`", false);
+      },
+      fillRandom(bytes2) {
+        if (!("crypto" in globalThis)) throw new TypeError("this platform has no random numbers: pass `platform`, see `nativePlatform`");
+        crypto.getRandomValues(bytes2);
+      },
+      // A hidden page keeps its session.
+      watch(listener) {
+        const ends = [onAway((isAway) => listener.away(isAway)), onReturn(() => listener.check())];
+        return () => ends.forEach((end2) => end2());
+      }
+    };
+    INPUT_EVENTS = ["pointerdown", "pointermove", "wheel", "keydown", "input", "click"];
+  }
+});
+
+// src/old_messages.ts
+var old_messages_exports = {};
+__export(old_messages_exports, {
+  takeOver: () => takeOver
+});
+async function takeOver(store, oldId) {
+  const move = () => store.withFiles(async (cipher) => {
+    const [row, contents = []] = await transact(
+      store,
+      (files, messages) => Promise.all([result(messages.get(oldId)), result(files.getAll(filesOf(oldId)))])
+    ) ?? [];
+    if (row === void 0) return;
+    if (!await store.hasTaken(oldId)) {
+      const { group, post, unchosen, time, files } = cipher ? await unsealJson(cipher, row.sealed) : row;
+      const described = contents.map(async (stored, at) => {
+        const { name, type, size } = await readFile(cipher, stored);
+        return { ...files[at], name, type, size };
+      });
+      const message = newMessageOf(post.text ?? "", { ...post, unfinished: unchosen && { unchosen } });
+      const progress = { id: HANDED_OVER + oldId, group, order: time * 1e3, version: 0 };
+      await store.keepUnsent({ ...withFiles(message, await Promise.all(described)), ...progress });
+    }
+    if (store.problem === void 0) await transact(store, (_, messages) => void messages.delete(oldId));
+  });
+  await (globalThis.navigator?.locks?.request(`${store.filesName} ${oldId}`, move) ?? move());
+}
+var init_old_messages = __esm({
+  "src/old_messages.ts"() {
+    "use strict";
+    init_outbox_records();
+    init_posts();
+    init_files();
+    init_indexed_db();
+  }
+});
+
 // src/group_lists.ts
 async function allPages(read2) {
   const pages = [];
@@ -7164,7 +8005,7 @@ async function allPages(read2) {
 }
 async function readUnread(server) {
   const pages = await allPages((page) => server.request({ case: "getUnread", value: { page } }, "unread"));
-  return create(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
+  return create2(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
 }
 async function readUnreadCounts(server) {
   const { groups, unknown } = await readUnread(server);
@@ -7254,7 +8095,7 @@ var init_meetings = __esm({
       leave() {
         if (this.over) return;
         this.#stop();
-        const value = create(LeaveMeetingSchema, this.#where);
+        const value = create2(LeaveMeetingSchema, this.#where);
         try {
           this.#host.session().request({ case: "leaveMeeting", value }, "ok").catch(() => {
           });
@@ -7833,7 +8674,7 @@ async function searchStore(store, query, options, isAnswered) {
 }
 async function searchServer(client, query, options) {
   const { group, sender, before = 0, after = 0, mentionsMe = false, limit = 0, page = "" } = options;
-  const value = create(SearchSchema, {
+  const value = create2(SearchSchema, {
     query,
     limit,
     mentionsMe,
@@ -8102,7 +8943,7 @@ function unzlibSync(data, opts) {
   return inflt(data.subarray(zls(data, opts && opts.dictionary), -4), { i: 2 }, opts && opts.out, opts && opts.dictionary);
 }
 var u82, u16, i32, fleb, fdeb, clim, freb, _a, fl, revfl, _b, fd, revfd, rev, x, i, hMap, flt, i, i, i, i, fdt, i, flrm, fdrm, max, bits, bits16, shft, slc, ec, err, inflt, et, zls, td, tds;
-var init_browser = __esm({
+var init_browser2 = __esm({
   "node_modules/fflate/esm/browser.js"() {
     u82 = Uint8Array;
     u16 = Uint16Array;
@@ -8478,7 +9319,7 @@ async function inflate(deflated) {
 }
 var init_inflate_native = __esm({
   "src/inflate_native.ts"() {
-    init_browser();
+    init_browser2();
     init_limits();
   }
 });
@@ -8667,7 +9508,7 @@ var init_session = __esm({
       }
       /** Sends a request and waits for its reply. Rejects with a FolkmootError. */
       request(shape, expect, deadlineMs) {
-        const request = create(ClientFrameSchema, { request: shape }).request;
+        const request = create2(ClientFrameSchema, { request: shape }).request;
         const gated = this.#hooks.gate?.request(this, request);
         if (gated !== void 0) return gated.then((body) => replyOf(body, expect));
         if (isForEncrypted(request)) return Promise.reject(noEncryption());
@@ -8679,7 +9520,7 @@ var init_session = __esm({
       }
       /** Sends a signal that gets no answer, not even an error. Only for a server with the feature "signals". */
       sendUnanswered(request) {
-        if (this.alive) this.#send(toBinary(ClientFrameSchema, create(ClientFrameSchema, { request })));
+        if (this.alive) this.#send(toBinary(ClientFrameSchema, create2(ClientFrameSchema, { request })));
       }
       /** Tells the server not to send the entries of these groups any more. */
       async deactivate(groups) {
@@ -8712,7 +9553,7 @@ var init_session = __esm({
           const isPing = request.case === "ping";
           if (!isPing && this.#unsent.size >= UNSENT_REQUESTS) return reject(FolkmootError.of(Code.TooManyRequests));
           const id = this.#nextId++;
-          const bytes2 = toBinary(ClientFrameSchema, create(ClientFrameSchema, { id, request }));
+          const bytes2 = toBinary(ClientFrameSchema, create2(ClientFrameSchema, { id, request }));
           if (bytes2.length > (this.#welcome?.maxFrame || FRAME_MAX)) {
             return reject(FolkmootError.of(Code.FrameTooLarge));
           }
@@ -8761,7 +9602,7 @@ var init_session = __esm({
       goodbye() {
         if (this.#dead === void 0) {
           const request = { case: "goodbye", value: {} };
-          this.#send(toBinary(ClientFrameSchema, create(ClientFrameSchema, { id: this.#nextId++, request })));
+          this.#send(toBinary(ClientFrameSchema, create2(ClientFrameSchema, { id: this.#nextId++, request })));
         }
         this.end(disconnected("goodbye"));
       }
@@ -9579,7 +10420,7 @@ var init_device = __esm({
         let missing = users.filter((user) => !sameBytes(user, me));
         const lists = missing.length < users.length ? [{ user: me, signed: (await this.refresh()).signed }] : [];
         while (missing.length > 0) {
-          const value = create(GetDevicesSchema, { users: missing.slice(0, USERS_AT_ONCE) });
+          const value = create2(GetDevicesSchema, { users: missing.slice(0, USERS_AT_ONCE) });
           const answer = await ask(this.#context, { case: "getDevices", value }, "devices");
           const found = answer.users.filter(({ user }) => missing.some((one) => sameBytes(one, user)));
           if (found.length === 0) throw FolkmootError.of(Code.Unavailable);
@@ -9664,7 +10505,7 @@ var init_device = __esm({
         if (this.#isTiedToSession || this.state !== "ready" || this.#context.host.options.visit) return answer;
         this.#isTiedToSession = true;
         const { devices, ownKeys } = answer;
-        const value = create(SetDevicesSchema, { replaces: devices?.change, devices, ownKeys });
+        const value = create2(SetDevicesSchema, { replaces: devices?.change, devices, ownKeys });
         const tied = await ask(this.#context, { case: "setDevices", value }, "ownKeys").catch(() => answer);
         this.#answer = sameBytes(rowsOf(tied).signed, rowsOf(answer).signed) && sameBytes(tied.ownKeys, ownKeys) ? tied : answer;
         return this.#answer;
@@ -9690,7 +10531,7 @@ var init_device = __esm({
             keyPackage: handover !== void 0 && device === handover.device ? handover.sealed : new Uint8Array()
           }))
         };
-        const value = create(SetDevicesSchema, { replaces: current2.devices?.change, devices, ownKeys: rows.ownKeys });
+        const value = create2(SetDevicesSchema, { replaces: current2.devices?.change, devices, ownKeys: rows.ownKeys });
         for (let attempt2 = 1; ; attempt2++) {
           try {
             return await ask(this.#context, { case: "setDevices", value }, "ownKeys");
@@ -9800,7 +10641,7 @@ async function fetchEntries(context, group, seqs2) {
   const all = { entries: [], changes: [] };
   const missing = new Set(seqs2);
   while (missing.size > 0) {
-    const value = create(GetMessagesSchema, {
+    const value = create2(GetMessagesSchema, {
       group: groupIdBytes(group),
       seqs: [...missing].slice(0, MESSAGES_AT_ONCE)
     });
@@ -9827,97 +10668,6 @@ var init_entries = __esm({
     headerOf = (entry) => fromBinary(EntryHeaderSchema, entry.header);
     changesKeys = (entry) => !openings.has(entry) && [3 /* JOIN */, 4 /* LEAVE */, 10 /* BAN */, 20 /* REKEY */].includes(headerOf(entry).kind);
     isFromReader = ({ signer }) => signer !== void 0 && signer !== "non_reader";
-  }
-});
-
-// src/platform/browser.ts
-function onReturn(check) {
-  const platform = globalThis;
-  const page = platform.document;
-  const ended = new AbortController();
-  const { signal } = ended;
-  page?.addEventListener?.("visibilitychange", () => page.visibilityState === "visible" && check(), { signal });
-  platform.addEventListener?.("online", check, { signal });
-  return () => ended.abort();
-}
-function onAway(report) {
-  const page = globalThis.document;
-  if (page?.addEventListener === void 0) return () => {
-  };
-  let lastInput = Date.now();
-  let lastPointer = "";
-  const check = () => report(page.visibilityState === "hidden" || Math.abs(Date.now() - lastInput) >= AWAY_MS);
-  const noteInput = (event) => {
-    if (event.type === "pointermove") {
-      const pointer = `${event.screenX} ${event.screenY}`;
-      if (pointer === lastPointer) return;
-      lastPointer = pointer;
-    }
-    lastInput = Date.now();
-    check();
-  };
-  const names = [...INPUT_EVENTS, "visibilitychange"];
-  for (const name of names) page.addEventListener(name, noteInput, { capture: true, passive: true });
-  const leave = () => report(true);
-  page.defaultView?.addEventListener("pagehide", leave);
-  const timer = setInterval(check, AWAY_CHECK_MS);
-  check();
-  return () => {
-    clearInterval(timer);
-    page.defaultView?.removeEventListener("pagehide", leave);
-    for (const name of names) page.removeEventListener(name, noteInput, { capture: true });
-  };
-}
-function onFreeze(freeze, resume) {
-  const page = globalThis.document;
-  const ended = new AbortController();
-  page?.addEventListener?.("freeze", freeze, { signal: ended.signal });
-  page?.addEventListener?.("resume", resume, { signal: ended.signal });
-  return () => ended.abort();
-}
-function locks() {
-  return globalThis.navigator?.locks;
-}
-function liveAs(name) {
-  let release = () => {
-  };
-  const released = new Promise((resolve) => release = resolve);
-  locks()?.request(name, { mode: "shared" }, () => released).catch(() => {
-  });
-  return release;
-}
-async function livingTabs() {
-  const state = await locks()?.query();
-  return (state?.held ?? []).map((lock) => lock.name ?? "");
-}
-var browserPlatform, INPUT_EVENTS;
-var init_browser2 = __esm({
-  "src/platform/browser.ts"() {
-    "use strict";
-    init_errors();
-    init_limits();
-    browserPlatform = {
-      carriers: ["websocket", "webtransport", "http"],
-      get values() {
-        const { get, enumerable } = Object.getOwnPropertyDescriptor(globalThis, "localStorage") ?? {};
-        return get !== void 0 && !enumerable ? void 0 : globalThis.localStorage;
-      },
-      async webSocket() {
-        const { WebSocket } = globalThis;
-        if (WebSocket !== void 0) return WebSocket;
-        throw new FolkmootError(LocalCode.Closed, "no_websocket", "this platform has no WebSocket: pass a class as the option `WebSocket`", false);
-      },
-      fillRandom(bytes2) {
-        if (!("crypto" in globalThis)) throw new TypeError("this platform has no random numbers: pass `platform`, see `nativePlatform`");
-        crypto.getRandomValues(bytes2);
-      },
-      // A hidden page keeps its session.
-      watch(listener) {
-        const ends = [onAway((isAway) => listener.away(isAway)), onReturn(() => listener.check())];
-        return () => ends.forEach((end2) => end2());
-      }
-    };
-    INPUT_EVENTS = ["pointerdown", "pointermove", "wheel", "keydown", "input", "click"];
   }
 });
 
@@ -9962,7 +10712,7 @@ var init_vault = __esm({
   "src/encryption/vault.ts"() {
     "use strict";
     init_errors();
-    init_browser2();
+    init_browser();
     init_node_files();
     LOCK_WAIT_MS = 3e4;
     FILE_ENDING = ".key";
@@ -10062,7 +10812,7 @@ function keyCheck(key) {
 async function readCopies(context, group, from, to) {
   const copies = [];
   for (let at = BigInt(from); at <= to; ) {
-    const value = create(GetKeyCopiesSchema, { group: groupIdBytes(group), from: at, to: BigInt(to) });
+    const value = create2(GetKeyCopiesSchema, { group: groupIdBytes(group), from: at, to: BigInt(to) });
     const page = await ask(context, { case: "getKeyCopies", value }, "keyCopies");
     copies.push(...page.copies);
     if (page.next <= at) break;
@@ -10234,7 +10984,7 @@ var init_tree_update = __esm({
       #conversation = NONE;
       #storedNumber = 0;
       #hasTree = false;
-      #home = create(GroupKeysValueSchema);
+      #home = create2(GroupKeysValueSchema);
       #tree;
       #copy = NONE;
       #members = [];
@@ -10323,10 +11073,10 @@ var init_tree_update = __esm({
         this.#foundOldKey();
       }
       async #readHome(withTree = false) {
-        const value = create(GetGroupKeysSchema, { group: this.#id, withTree });
+        const value = create2(GetGroupKeysSchema, { group: this.#id, withTree });
         const answer = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
         if (answer.value?.change !== this.#home.change) this.#lists.clear();
-        this.#home = answer.value ?? create(GroupKeysValueSchema);
+        this.#home = answer.value ?? create2(GroupKeysValueSchema);
         this.#tree = answer.tree;
         if (this.#home.leaving.length > 0 || this.#home.oldest > this.#storedNumber) this.#forbidKey();
         const number = Number(this.#home.number);
@@ -10411,7 +11161,7 @@ var init_tree_update = __esm({
       async #send({ info, tree, copies, ...rekey }) {
         const body = { ...rekey, number: BigInt(rekey.number), previousCheck: this.#home.check };
         const clientMsgId = newClientMsgId(needSession(this.#context).stamp);
-        const value = create(RekeySchema, {
+        const value = create2(RekeySchema, {
           group: this.#id,
           clientMsgId,
           body,
@@ -10592,7 +11342,7 @@ var init_trees = __esm({
         const update = async () => this.#active.has(group) && this.update(group);
         timers2.run(`look at ${group}`, LOOK_AFTER_MS, async () => {
           if (!this.#active.has(group)) return;
-          const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
+          const value = create2(GetGroupKeysSchema, { group: groupIdBytes(group) });
           const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
           const pause3 = home.value?.leaving.length ? (host.options.random ?? Math.random)() * REKEY_WITHIN_MS : 0;
           timers2.run(`update ${group}`, pause3, update);
@@ -10608,7 +11358,7 @@ var init_trees = __esm({
         this.#context.timers.run(`see who waits in ${group}`, LOOK_AT_CLOSED_MS, async () => {
           const status = await this.lastStatus(group);
           if (status.access !== "ready" || this.#active.has(group)) return;
-          const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
+          const value = create2(GetGroupKeysSchema, { group: groupIdBytes(group) });
           const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
           const waiting = home.value?.waiting.map(userIdText) ?? [];
           if (waiting.join() === status.waiting.join()) this.#hooks.checked(await this.lastStatus(group));
@@ -10672,7 +11422,7 @@ var init_trees = __esm({
        */
       async checkedKey(group) {
         const { core, vault } = this.#context;
-        const empty = create(SendSchema, { clientMsgId: new Uint8Array(PLACED_LEN) });
+        const empty = create2(SendSchema, { clientMsgId: new Uint8Array(PLACED_LEN) });
         const header = boundOf(groupIdBytes(group), this.#device.user, 0n, empty);
         const { check } = await this.seal(group, header, new Uint8Array(), 0);
         const conversation = await vault.get(nameOf(group, "state")) ?? new Uint8Array();
@@ -10839,7 +11589,7 @@ var init_call_keys = __esm({
       look(afterMs = 0) {
         this.#run("check", afterMs, async () => {
           this.look(LOOK_MS);
-          const value = create(GetGroupKeysSchema, { group: groupIdBytes(this.group) });
+          const value = create2(GetGroupKeysSchema, { group: groupIdBytes(this.group) });
           const { value: home } = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
           if (home === void 0) return;
           const [number, isLeaving] = [this.#key?.number ?? 0, home.leaving.length > 0];
@@ -11242,7 +11992,7 @@ var init_api = __esm({
       async openNotification(group, { header, body, copy }) {
         try {
           if (copy) await this.#keyring.take(encrypted(group), fromBinary(OwnKeyCopySchema, base64Decode(copy)));
-          const sealed = create(SealedEntrySchema, { header: base64Decode(header), body: base64Decode(body) });
+          const sealed = create2(SealedEntrySchema, { header: base64Decode(header), body: base64Decode(body) });
           await this.#opener.open(encrypted(group), [sealed]);
           const entry = readEntry(sealed);
           return isFromReader(entry) ? messageOf(entry) : void 0;
@@ -11294,7 +12044,7 @@ var init_chosen = __esm({
        * nobody gets a `join`, which lets fewer people in.
        */
       async withJoins(group, people) {
-        const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
+        const value = create2(GetGroupKeysSchema, { group: groupIdBytes(group) });
         const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys").catch(() => void 0);
         return people.map(({ user, nick }) => {
           const join = joinOf(home?.value, user);
@@ -11392,11 +12142,11 @@ var init_chosen = __esm({
             return error2;
           }
         );
-        const body = toBinary(JoinBodySchema, create(JoinBodySchema, { nick }));
-        const join = create(SendSchema, { group, clientMsgId: hexToBytes(clientMsgId), kind: 3 /* JOIN */, subject, body });
+        const body = toBinary(JoinBodySchema, create2(JoinBodySchema, { nick }));
+        const join = create2(SendSchema, { group, clientMsgId: hexToBytes(clientMsgId), kind: 3 /* JOIN */, subject, body });
         const refusal = await refusalOf(ask(this.#context, { case: "send", value: join }, "sent"));
         if (refusal?.code !== Code.Forbidden) return { user, isInvited: false, error: refusal };
-        const value = create(ChangeInviteSchema, { group, user: subject });
+        const value = create2(ChangeInviteSchema, { group, user: subject });
         const error = await refusalOf(ask(this.#context, { case: "changeInvite", value }, "invites"));
         return { user, isInvited: error === void 0, error };
       }
@@ -11949,13 +12699,13 @@ function withFilesAndPoll(send2) {
   const files = attachments.flatMap(({ object, thumbnail }) => thumbnail.length > 0 ? [object, thumbnail] : [object]);
   if (poll === void 0) return { ...send2, files };
   const { options, several, anonymous, closesAtMs } = poll;
-  return { ...send2, files, poll: create(PollRulesSchema, { options: options.length, several, anonymous, closesAtMs }) };
+  return { ...send2, files, poll: create2(PollRulesSchema, { options: options.length, several, anonymous, closesAtMs }) };
 }
 async function earlierResult(session, send2, obstacle) {
   if (obstacle.temporary || obstacle.code < Code.NotFound) throw obstacle;
   const body = toBinary(
     EncryptedBodySchema,
-    create(EncryptedBodySchema, { salt: new Uint8Array(16), box: new Uint8Array(16) })
+    create2(EncryptedBodySchema, { salt: new Uint8Array(16), box: new Uint8Array(16) })
   );
   const value = { ...send2, body, cipher: 1 /* MLS */, key: 2n ** 64n - 1n };
   return session.forward({ case: "send", value }).catch(() => Promise.reject(obstacle));
@@ -12179,12 +12929,12 @@ var init_outbound = __esm({
       async #startCall(session, group, start) {
         const users = isDirect(group) ? (await this.#trees.update(group)).readers.map(userIdBytes) : start.ring;
         const ring = users.filter((user) => !sameBytes(user, session.welcome.user));
-        const plain = create(SendSchema, {
+        const plain = create2(SendSchema, {
           group: start.group,
           clientMsgId: start.clientMsgId,
           kind: 1 /* MESSAGE */,
           mentions: ring,
-          body: toBinary(ContentSchema, create(ContentSchema, { text: CALL_TEXT }))
+          body: toBinary(ContentSchema, create2(ContentSchema, { text: CALL_TEXT }))
         });
         return this.#sendMessage(session, group, plain, ({ body, key, keyCheck: keyCheck2 }) => ({
           case: "startCall",
@@ -12204,7 +12954,7 @@ var init_outbound = __esm({
           if (result2 instanceof FolkmootError) return earlierResult(session, send2, result2);
           const { number, check, salt, sealed } = result2;
           if (send2.kind !== 13 /* EDIT */ && !this.#accepted.has(id)) this.#keepOrder(group, number);
-          const body = toBinary(EncryptedBodySchema, create(EncryptedBodySchema, { salt, box: sealed }));
+          const body = toBinary(EncryptedBodySchema, create2(EncryptedBodySchema, { salt, box: sealed }));
           const value = { ...send2, body, cipher: 1 /* MLS */, key: BigInt(number), keyCheck: check };
           try {
             const reply = await session.forward(requestOf(value));
@@ -12269,7 +13019,7 @@ async function searchLog(context, opener, search2) {
   if (!Number.isSafeInteger(before) || before < 0) throw invalid("page: must be `next` of the previous page");
   const hits = [];
   for (let pages = 0; pages < LOG_PAGES && hits.length < limit && before !== 1; pages++) {
-    const value = create(HistorySchema, {
+    const value = create2(HistorySchema, {
       group: search2.group,
       before: BigInt(before),
       limit: LARGE_PAGE,
@@ -12295,12 +13045,12 @@ async function searchLog(context, opener, search2) {
       const [message] = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
       if (!message || (message.edited ?? message.seq) !== seq || !matches(message) || context.host.hides(group, message.seq))
         continue;
-      if (hits.push(create(SearchHitSchema, { group: search2.group, entry, change, words })) < limit) continue;
+      if (hits.push(create2(SearchHitSchema, { group: search2.group, entry, change, words })) < limit) continue;
       before = seq;
       break;
     }
   }
-  return create(SearchResultsSchema, { hits, next: new TextEncoder().encode(before > 1 ? `${before}` : "") });
+  return create2(SearchResultsSchema, { hits, next: new TextEncoder().encode(before > 1 ? `${before}` : "") });
 }
 var LOG_PAGES, DAY_MS, invalid;
 var init_search2 = __esm({
@@ -12698,207 +13448,6 @@ var init_cdn_part = __esm({
   }
 });
 
-// src/encryption/places.ts
-async function read(file) {
-  if (file.size > READ_MAX)
-    throw new FolkmootError(Code.TooLarge, "too_large", "the file is too large to remove its place", false);
-  return new Uint8Array(await file.arrayBuffer());
-}
-function find2(bytes2, text, from) {
-  const [first, second] = [text.charCodeAt(0), text.charCodeAt(1)];
-  for (let at = bytes2.indexOf(first, from); at >= 0; at = bytes2.indexOf(first, at + 1)) {
-    if (bytes2[at + 1] === second && textAt(bytes2, at, text.length) === text) return at;
-  }
-  return -1;
-}
-function eraseGps(tiff) {
-  const [view, isLittle] = [viewOf(tiff), tiff[0] === 73];
-  const short = (at) => at + 2 <= tiff.length ? view.getUint16(at, isLittle) : 0;
-  const long = (at) => at + 4 <= tiff.length ? view.getUint32(at, isLittle) : 0;
-  const fieldsAt = (at) => Array.from({ length: Math.min(short(at), 512) }, (_, index) => at + 2 + 12 * index);
-  const pointer = fieldsAt(long(4)).find((field) => short(field) === GPS_TAG);
-  const directory = pointer === void 0 ? 0 : long(pointer + 8);
-  if (directory < 8) return;
-  const fields = fieldsAt(directory);
-  for (const field of fields) {
-    const length = (VALUE_BYTES[short(field + 2)] ?? 0) * long(field + 4);
-    if (length > 4 && length <= 1024) tiff.fill(0, long(field + 8), long(field + 8) + length);
-  }
-  tiff.fill(0, directory, directory + 2 + 12 * fields.length);
-}
-function cleanPicture(bytes2) {
-  for (const mark of ["II*\0", "MM\0*"]) {
-    for (let at = find2(bytes2, mark, 0); at >= 0; at = find2(bytes2, mark, at + 1)) {
-      const isExif = at === 0 || /exif/i.test(textAt(bytes2, Math.max(0, at - 8), 8)) || ["\b\0\0\0", "\0\0\0\b"].includes(textAt(bytes2, at + 4, 4));
-      if (isExif) eraseGps(bytes2.subarray(at));
-    }
-  }
-  for (let at = find2(bytes2, "<rdf:RDF", 0); at >= 0; at = find2(bytes2, "<rdf:RDF", at + 1)) {
-    const ends = [find2(bytes2, "</rdf:RDF>", at) + "</rdf:RDF>".length, bytes2.indexOf(255, at), bytes2.indexOf(0, at)];
-    bytes2.fill(32, at, Math.min(...ends.filter((end2) => end2 > at)));
-  }
-  for (let at = find2(bytes2, "moov", 4); at >= 0; at = find2(bytes2, "moov", at + 1)) {
-    if (textAt(bytes2, at + 8, 4) === "mvhd") cleanBoxes(bytes2.subarray(at - 4));
-  }
-  return bytes2;
-}
-function cleanPng(bytes2) {
-  const parts = [bytes2.subarray(0, 8)];
-  for (let at = 8; at + 12 <= bytes2.length; ) {
-    const end2 = at + 12 + viewOf(bytes2).getUint32(at);
-    if (!["eXIf", "tEXt", "iTXt", "zTXt"].includes(textAt(bytes2, at + 4, 4))) parts.push(bytes2.subarray(at, end2));
-    at = end2;
-  }
-  return new Blob(parts);
-}
-function cleanBoxes(bytes2, depth = 0) {
-  for (let at = 0; at + 8 <= bytes2.length; ) {
-    const [size, name] = [viewOf(bytes2).getUint32(at) || bytes2.length - at, textAt(bytes2, at + 4, 4)];
-    if (size < 8) break;
-    if ((name === "moov" || name === "trak") && depth < 2) cleanBoxes(bytes2.subarray(at + 8, at + size), depth + 1);
-    if (["udta", "meta", "uuid"].includes(name))
-      bytes2.fill(0, at + 8, at + size).set(new TextEncoder().encode("free"), at + 4);
-    at += size;
-  }
-  return bytes2;
-}
-async function cleanVideo(file) {
-  const parts = [];
-  let at = 0;
-  while (at + 16 <= file.size && parts.length < BOXES_MAX) {
-    const head = await read(file.slice(at, at + 16));
-    const short = viewOf(head).getUint32(0);
-    const size = short === 1 ? Number(viewOf(head).getBigUint64(8)) : short || file.size - at;
-    if (size < 8) break;
-    const box = file.slice(at, at + size);
-    parts.push(["moov", "udta", "meta", "uuid"].includes(textAt(head, 4, 4)) ? cleanBoxes(await read(box)) : box);
-    at += box.size;
-  }
-  return new Blob([...parts, file.slice(at)]);
-}
-async function withoutPlaces(file) {
-  const start = textAt(await read(file.slice(0, 12)), 0, 12);
-  if (start.startsWith("PNG\r\n")) return cleanPng(await read(file));
-  if (/^(\xff\xd8\xff|RIFF.{4}WEBP|.{4}ftyp(hei|hev|mif|msf|avi))/s.test(start))
-    return new Blob([cleanPicture(await read(file))]);
-  return /^.{4}ftyp(iso|mp4|qt|M4|3g|avc|XAVC|MSNV|dash)/s.test(start) ? cleanVideo(file) : file;
-}
-var READ_MAX, BOXES_MAX, GPS_TAG, VALUE_BYTES, textAt, viewOf;
-var init_places = __esm({
-  "src/encryption/places.ts"() {
-    "use strict";
-    init_errors();
-    READ_MAX = 256 * 1024 * 1024;
-    BOXES_MAX = 1e4;
-    GPS_TAG = 34853;
-    VALUE_BYTES = [0, 1, 1, 2, 4, 8, 1, 1, 2, 4, 8, 4, 8];
-    textAt = (bytes2, at, length) => String.fromCharCode(...bytes2.subarray(at, at + length));
-    viewOf = (bytes2) => new DataView(bytes2.buffer, bytes2.byteOffset, bytes2.length);
-  }
-});
-
-// src/encryption/files.ts
-var files_exports = {};
-__export(files_exports, {
-  addressOf: () => addressOf,
-  openFile: () => openFile,
-  sealFile: () => sealFile,
-  transform: () => transform
-});
-async function transform(way, secret, file) {
-  const key = await crypto.subtle.importKey("raw", secret, "AES-GCM", false, [way]);
-  const size = way === "encrypt" ? PIECE : PIECE + TAG;
-  const count = Math.max(1, Math.ceil(file.size / size));
-  const hashes = new Uint8Array(32 * count);
-  const parts = [];
-  for (let first = 0; first < count; first += BATCH) {
-    const bytes2 = new Uint8Array(await file.slice(first * size, (first + BATCH) * size).arrayBuffer());
-    const pieces = Array.from({ length: Math.min(BATCH, count - first) }, async (_, at) => {
-      const [index, input, iv] = [first + at, bytes2.subarray(at * size, (at + 1) * size), new Uint8Array(12)];
-      new DataView(iv.buffer).setBigUint64(3, BigInt(index));
-      iv[11] = Number(index === count - 1);
-      const output = await crypto.subtle[way]({ name: "AES-GCM", iv }, key, input);
-      hashes.set(new Uint8Array(await crypto.subtle.digest("SHA-256", way === "encrypt" ? output : input)), 32 * index);
-      return output;
-    });
-    parts.push(new Blob(await Promise.all(pieces)));
-  }
-  return [new Blob(parts), new Uint8Array(await crypto.subtle.digest("SHA-256", hashes))];
-}
-async function measure(file) {
-  const picture = await globalThis.createImageBitmap?.(file).catch(() => void 0);
-  if (picture === void 0) return {};
-  const { width, height } = picture;
-  try {
-    const scale = PREVIEW_PIXELS / Math.max(width, height);
-    if (scale >= 1) return { width, height };
-    const canvas = new OffscreenCanvas(Math.max(1, Math.round(width * scale)), Math.max(1, Math.round(height * scale)));
-    const pen = canvas.getContext("2d");
-    pen.fillStyle = "white";
-    pen.fillRect(0, 0, canvas.width, canvas.height);
-    pen.drawImage(picture, 0, 0, canvas.width, canvas.height);
-    return { width, height, preview: await canvas.convertToBlob({ type: "image/jpeg", quality: 0.8 }) };
-  } catch {
-    return { width, height };
-  } finally {
-    picture.close();
-  }
-}
-async function sealFile(original, name, claimedType) {
-  const type = claimedType.split(";")[0] || "application/octet-stream";
-  const plain = await withoutPlaces(original);
-  const key = randomBytes(32);
-  const [file, hash] = await transform("encrypt", key, plain);
-  const { width, height, preview } = await (type.startsWith("image/") ? measure(plain) : void 0) ?? {};
-  const unknown = { thumbhash: void 0, duration: void 0, waveform: void 0, thumbnail: void 0 };
-  const described = { ...unknown, name, type, size: plain.size, width, height };
-  const attachment = (id) => {
-    if (id.includes("#")) throw protocolError("it gave the file an invalid id");
-    return { ...described, object: withSecret(id, { key, hash, type }) };
-  };
-  return { file, preview, attachment };
-}
-async function openFile(sealed, object) {
-  const { key, hash, type } = splitSecret(object);
-  const opened2 = await transform("decrypt", key, sealed).catch(() => void 0);
-  if (opened2 === void 0 || !sameBytes(opened2[1], hash))
-    throw encryptionError("damaged", "this is not the file that was sent: ask for it again");
-  return new Blob([opened2[0]], { type: SAFE_TYPE.test(type) ? type : "application/octet-stream" });
-}
-function addressOf(object, read2) {
-  const known = addresses.get(object);
-  clearTimeout(known?.timer);
-  const url = known?.url ?? read2().then((file) => URL.createObjectURL(file));
-  const free = () => {
-    clearTimeout(timer);
-    addresses.delete(object);
-    url.then((address) => URL.revokeObjectURL(address)).catch(() => {
-    });
-  };
-  const timer = setTimeout(free, MEDIA_KEY_MS);
-  timer.unref?.();
-  addresses.set(object, { url, timer });
-  url.catch(free);
-  return url;
-}
-var PIECE, TAG, BATCH, PREVIEW_PIXELS, SAFE_TYPE, addresses;
-var init_files = __esm({
-  "src/encryption/files.ts"() {
-    "use strict";
-    init_errors();
-    init_file_secret();
-    init_ids();
-    init_limits();
-    init_places();
-    PIECE = 65536;
-    TAG = 16;
-    BATCH = 64;
-    PREVIEW_PIXELS = 640;
-    SAFE_TYPE = /^(image\/(jpeg|png|gif|webp|avif|heic)|(audio|video)\/[a-z0-9.-]+)$/;
-    addresses = /* @__PURE__ */ new Map();
-  }
-});
-
 // src/live/text.ts
 function afterBytes(text, bytes2) {
   let [at, left] = [0, bytes2];
@@ -12949,7 +13498,7 @@ function refuseEncrypted(group) {
 async function sendSignal(session, group, name, signal) {
   refuseEncrypted(group);
   if (byteLength(name) > SIGNAL_NAME_MAX) throw tooLarge("the name of a signal", SIGNAL_NAME_MAX);
-  const request = { case: "sendSignal", value: create(SendSignalSchema, { group, name, signal }) };
+  const request = { case: "sendSignal", value: create2(SendSignalSchema, { group, name, signal }) };
   if (signal.case === "count") session.sendUnanswered(request);
   else await session.request(request, "ok");
 }
@@ -13080,7 +13629,7 @@ function sendEntry(retry, value) {
   });
 }
 async function readEarlier(session, group, seq) {
-  const wanted = create(GetMessagesSchema, { group, seqs: [BigInt(seq)] });
+  const wanted = create2(GetMessagesSchema, { group, seqs: [BigInt(seq)] });
   const { entries, changes } = await session.request({ case: "getMessages", value: wanted }, "messages");
   const [first, latest = first] = [entries[0], changes[0]].map((sealed) => sealed && readEntry(sealed));
   if (first === void 0 || latest === void 0) return { text: "" };
@@ -13091,7 +13640,7 @@ async function readEarlier(session, group, seq) {
   const text = isPlaceholder ? "" : latest.text;
   if (!isOpen2) return { text, over: ending(state === 3 /* STOPPED */ ? "stopped" : "finished") };
   if (state === 4 /* INTERRUPTED */) return { text };
-  const value = create(GetStreamTextSchema, { group, seq: BigInt(seq) });
+  const value = create2(GetStreamTextSchema, { group, seq: BigInt(seq) });
   const shown2 = await session.request({ case: "getStreamText", value }, "streamText").catch(() => void 0);
   return { text: shown2?.text && shown2.text !== first.text ? shown2.text : text };
 }
@@ -13163,7 +13712,7 @@ var init_writer = __esm({
       constructor(start, placeholder) {
         [this.#start, this.#placeholder, this.group] = [start, placeholder, placeholder.group];
         const { text, kind, data, preview } = fromBinary(ContentSchema, placeholder.body);
-        this.content = create(ContentSchema, { text, kind, data, ...preview && { preview } });
+        this.content = create2(ContentSchema, { text, kind, data, ...preview && { preview } });
         const room = BODY_MAX - toBinary(ContentSchema, { ...this.content, text: "" }).length - TEXT_OVERHEAD;
         this.most = Math.max(2 * STREAM_CUT_RANGE, Math.min(STREAM_TEXT_MAX, room));
       }
@@ -13186,7 +13735,7 @@ var init_writer = __esm({
         const body = toBinary(ContentSchema, { ...this.content, text: isBlank2(text) ? this.content.text : text });
         const edit = { group: this.group, kind: 13 /* EDIT */, target: BigInt(this.seq), streaming: 2 /* FINISHED */, body };
         try {
-          await sendEntry(this.#start.last, create(SendSchema, edit));
+          await sendEntry(this.#start.last, create2(SendSchema, edit));
         } catch (thrown) {
           const { code } = asError(thrown);
           throw code === Code.Conflict || code === Code.TargetNotFound ? ending("stopped") : thrown;
@@ -13365,7 +13914,7 @@ var init_writer = __esm({
         const isCleared = this.#hasNews && this.#text === "";
         const whole = this.#fitting;
         const text = isCleared ? content.text : whole.slice(from.length);
-        const value = create(AppendPieceSchema, { group, seq: BigInt(seq), offset: from.bytes, text });
+        const value = create2(AppendPieceSchema, { group, seq: BigInt(seq), offset: from.bytes, text });
         const hadNews = this.#hasNews;
         this.#hasNews = false;
         this.#sent = { session, length: whole.length, bytes: this.#bytes - byteLength(this.#text.slice(whole.length)) };
@@ -13478,7 +14027,7 @@ var init_growing_texts = __esm({
         growing.end = growing.bytes;
         let pause3 = STREAM_ASK_MS;
         try {
-          const value = create(GetStreamTextSchema, { group: this.#group, seq: BigInt(seq) });
+          const value = create2(GetStreamTextSchema, { group: this.#group, seq: BigInt(seq) });
           const whole = await session.request({ case: "getStreamText", value }, "streamText");
           if (whole.text !== "") this.take(whole);
         } catch (thrown) {
@@ -13534,8 +14083,8 @@ async function verifyOlder(batch, pause3) {
 function withoutOverwrittenEdits(entries) {
   const latest = new Map(entries.map((entry) => [entry.header.target, entry]));
   return entries.filter((entry) => {
-    const later = latest.get(entry.header.target);
-    return later === entry || !isOverwritten(entry, later);
+    const later2 = latest.get(entry.header.target);
+    return later2 === entry || !isOverwritten(entry, later2);
   });
 }
 var batchOf, broken, STEP, older, chainOf, keptOf2, isShown, Timeline;
@@ -13755,7 +14304,7 @@ async function expireStore(store, db, erase, now = Date.now()) {
       await db.setValue(key, void 0);
     }
   }
-  runIn(store, next - now, () => void store.change((later, eraseLater) => expireStore(store, later, eraseLater)));
+  runIn(store, next - now, () => void store.change((later2, eraseLater) => expireStore(store, later2, eraseLater)));
 }
 async function deleteUntil(db, group, time) {
   for (; ; ) {
@@ -13830,7 +14379,7 @@ async function readInbox(sources) {
   const areEmpty = await Promise.all(wanted.map((one) => !hasItems(one) && sources.isEmpty(one.group)));
   const asked = wanted.filter((_, at) => !areEmpty[at]).map(({ group }) => group);
   for (const groups of inParts(asked, INBOX_GROUPS)) {
-    const value = create(GetInboxSchema, { groups: groups.map(groupIdBytes) });
+    const value = create2(GetInboxSchema, { groups: groups.map(groupIdBytes) });
     const answer = await sources.session.request({ case: "getInbox", value }, "inbox");
     unknown.push(...answer.unknown.map(groupIdText));
     const read2 = async (inbox) => {
@@ -13922,7 +14471,7 @@ var init_rules = __esm({
 // src/incoming/streamed.ts
 async function withEndedMessages(session, group, entries) {
   const read2 = async (edit) => {
-    const value = create(GetMessagesSchema, { group: groupIdBytes(group), seqs: [edit.header.target] });
+    const value = create2(GetMessagesSchema, { group: groupIdBytes(group), seqs: [edit.header.target] });
     const found = await session.request({ case: "getMessages", value }, "messages");
     const recalls = found.changes.map(readEntry).filter(({ kind }) => kind === "recall");
     const view = new View();
@@ -14105,7 +14654,7 @@ var init_message3 = __esm({
         let first = before;
         for (let scanned = 0; first > 1 && seqs2.length < limit && scanned < SCANNED_ENTRIES; ) {
           const size = scanned === 0 ? limit : LARGE_PAGE;
-          const value = create(HistorySchema, { group: this.#group, before: BigInt(first), limit: size, backward: true });
+          const value = create2(HistorySchema, { group: this.#group, before: BigInt(first), limit: size, backward: true });
           const page = await this.#persist((session) => session.request({ case: "history", value }, "log"));
           const entries = page.entries.map(readEntry);
           seqs2.unshift(...entries.filter((entry) => fillsPage(entry) && !entry.erased).map(({ seq }) => seq));
@@ -14509,7 +15058,7 @@ var init_reader = __esm({
        * saves this position, because both values move later.
        */
       async #guessStart(group) {
-        const value = create(GetGroupSchema, { group: groupIdBytes(group.id) });
+        const value = create2(GetGroupSchema, { group: groupIdBytes(group.id) });
         const { cursor, me, head } = await this.session.request({ case: "getGroup", value }, "group");
         const seq = Math.max(Number(cursor?.seq ?? 0), Number(me?.authority?.seq ?? 0));
         group.newest = Math.max(group.newest, Number(head?.seq ?? 0));
@@ -14539,7 +15088,7 @@ var init_reader = __esm({
         return { ...step, messages, group, from, ownIds };
       }
       #history(id, after, limit) {
-        const value = create(HistorySchema, { group: groupIdBytes(id), after: BigInt(after), limit });
+        const value = create2(HistorySchema, { group: groupIdBytes(id), after: BigInt(after), limit });
         return this.session.request({ case: "history", value }, "log");
       }
     };
@@ -15003,7 +15552,9 @@ async function carrierSockets(carriers, webSocket) {
 }
 
 // src/client_outbox.ts
+init_backoff();
 init_errors();
+init_limits();
 
 // src/outbox.ts
 init_backoff();
@@ -15016,6 +15567,7 @@ init_app_data();
 init_errors();
 init_limits();
 init_outbox_records();
+init_files();
 function outcome() {
   let resolve;
   let reject;
@@ -15076,9 +15628,12 @@ var OutboxItems = class {
     const items = [...this.waiting.values()];
     const isEarly = items.some(({ isOwn, record }) => !isOwn && record.order > (Date.now() + 1) * 1e3);
     for (const item of items) {
+      item.isLeftOver = !item.isOwn;
+      this.changing(item);
       if (item.isOwn && isEarly) void this.update(item, { order: this.nextOrder() });
       else if (item.isStored) this.tell({ record: item.record, isStored: true });
     }
+    for (const group of this.groups) this.kick(group);
   }
   /** Removes the committed items that the timeline of a group has now. */
   covered(group) {
@@ -15117,6 +15672,10 @@ var OutboxItems = class {
     for (const item of [...this.waiting.values()]) this.#unlist(item);
     await this.store?.written;
   }
+  changed(item) {
+    this.changing(item);
+    this.#hooks.changed(item);
+  }
   nextOrder() {
     this.#lastOrder = Math.max(this.#lastOrder + 1, Date.now() * 1e3);
     return this.#lastOrder;
@@ -15129,6 +15688,8 @@ var OutboxItems = class {
       isOwn,
       state: "sending",
       seq: void 0,
+      isHeldUp: false,
+      isKept: isOwn && record.files !== void 0 ? void 0 : true,
       ...outcome()
     };
     const content = record.kind === "message" && { ...record, data: dataFromWire(record.data ?? ""), error: void 0 };
@@ -15141,7 +15702,7 @@ var OutboxItems = class {
     this.#groups.set(group, items);
     this.waiting.set(id, item);
     this.#lastOrder = Math.max(this.#lastOrder, order);
-    item.wasOffline = !this.session?.alive;
+    item.isSlow = !this.session?.alive;
     this.#hooks.added(item);
     this.dropReplaced(item);
   }
@@ -15187,7 +15748,7 @@ var OutboxItems = class {
       this.#settleInOrder(item, result2);
     } else if (item.state !== "failed") this.fail(item, result2);
     const awaitsEntry = ["message", "edit", "recall"].includes(record.kind) && (item.seq ?? 0) > this.#hooks.tip(record.group);
-    if (awaitsEntry) this.#hooks.changed(item);
+    if (awaitsEntry) this.changed(item);
     else this.#unlist(item);
     this.kick(record.group);
   }
@@ -15270,13 +15831,18 @@ var OutboxItems = class {
     const asksAgain = record !== item.record && item.record.isAccepted && item.state === "sending";
     const hasMoved = order !== item.record.order;
     Object.assign(item, { record, clientMsgId, delayedBy: delayedBy && errorOf(delayedBy) });
+    if (record.kind === "message") {
+      const { text, mentions, mentionsAll, preview, files } = record;
+      const attachments = files ? record.attachments.filter(({ object }) => object !== NOT_UPLOADED.object) : record.attachments;
+      Object.assign(item, { text, mentions, mentionsAll, preview, files, attachments });
+    }
     if (hasMoved) this.#groups.get(group)?.sort((one, other) => inOrder(one.record, other.record));
     if (error === void 0) {
       if (item.state === "failed") Object.assign(item, outcome(), { became: void 0 });
       Object.assign(item, { state: isAccepted && !asksAgain ? "accepted" : "sending", error: void 0 });
     } else if (item.state !== "failed") this.fail(item, errorOf(error));
     this.#release(group);
-    this.#hooks.changed(item);
+    this.changed(item);
   }
   /** Removes a record from memory and from the store. If there is a `result`, tells it to the other tabs. */
   #forget(record, result2) {
@@ -15284,6 +15850,7 @@ var OutboxItems = class {
     this.#ended.add(endedKey(record));
     if (this.#ended.size > OUTBOX_MAX) this.#ended.delete(this.#ended.values().next().value);
     const deleted = this.store?.deleteUnsent(record.id);
+    if (record.files !== void 0 && this.store !== void 0) void deleteFiles(this.store, record.id);
     if (result2 === void 0) return;
     const note = { record, result: result2 instanceof FolkmootError ? errorFields(result2) : result2 };
     this.tell(note);
@@ -15294,9 +15861,165 @@ var OutboxItems = class {
     const left = this.of(group).filter((one) => one !== item);
     if (left.length > 0) this.#groups.set(group, left);
     else this.#groups.delete(group);
-    this.#hooks.changed(item);
+    this.changed(item);
   }
 };
+
+// src/outbox_preparation.ts
+init_errors();
+init_limits();
+init_outbox_records();
+init_files();
+var fileLost = (name) => new FolkmootError(LocalCode.FileLost, "file_lost", `the device has not kept the file ${name}: send it again`, false);
+var Preparation = class {
+  finisher;
+  #host;
+  #jobs = /* @__PURE__ */ new Map();
+  #isClosed = false;
+  constructor(host) {
+    this.#host = host;
+  }
+  /** Begins, continues or ends the work for an item, as its state demands. */
+  follow(item) {
+    const job = this.#jobs.get(item);
+    if (!this.#isWanted(item)) {
+      if (job !== void 0) this.#stop(item);
+    } else if (job === void 0) this.#claim(item);
+    else if (job.state === "idle" && item.state === "sending" && !this.#isClosed) void this.#run(item, job);
+  }
+  /** Ends the pauses of the uploads that have lost their connection. */
+  reconnected() {
+    for (const { uploads = [] } of this.#jobs.keys())
+      for (const upload of uploads) if (upload?.state === "waiting") upload.resume();
+  }
+  /** Leaves the items to other clients. Without a session, a cancelled upload stays at the server, so they can continue it. */
+  close() {
+    this.#isClosed = true;
+    for (const item of [...this.#jobs.keys()]) this.#stop(item);
+  }
+  #isWanted(item) {
+    return this.#host.waiting.get(item.record.id) === item && isUnprepared(item.record);
+  }
+  #stop(item) {
+    const job = this.#jobs.get(item);
+    this.#jobs.delete(item);
+    for (const upload of item.uploads ?? []) upload?.cancel();
+    for (const source of item.sources ?? []) source.then((upload) => upload.cancel()).catch(() => {
+    });
+    void Promise.all([item.kept, this.#host.store?.written]).then(() => job?.stop.abort());
+  }
+  #claim(item) {
+    const { store } = this.#host;
+    const { id, unfinished } = item.record;
+    if (item.sources !== void 0 && item.kept === void 0) item.kept = this.#keep(item, item.sources);
+    const locks2 = store?.channel === void 0 ? void 0 : globalThis.navigator?.locks;
+    const mayTakeOver = (locks2 !== void 0 || item.isLeftOver) && (unfinished === void 0 || this.finisher);
+    if (this.#isClosed) this.#stop(item);
+    if (this.#isClosed || !(item.isOwn || mayTakeOver)) return;
+    const job = { stop: new AbortController(), state: "waiting" };
+    const { signal } = job.stop;
+    this.#jobs.set(item, job);
+    const hold = async () => {
+      if (!item.isOwn) await this.#host.load(item);
+      job.state = "idle";
+      if (this.#jobs.get(item) === job) this.follow(item);
+      if (!signal.aborted) await new Promise((resolve) => signal.addEventListener("abort", resolve));
+    };
+    const held = locks2?.request(`${store?.channel} prepare ${id}`, { signal }, hold) ?? Promise.resolve().then(hold);
+    held.catch(() => signal.aborted ? void 0 : hold());
+  }
+  /** Stores the files of a new message, and after them the previews of its videos. */
+  async #keep(item, sources) {
+    const { store, waiting } = this.#host;
+    const all = [...waiting.values()].filter((one) => one.isKept !== false).flatMap(({ record }) => record.files ?? []);
+    const fits = all.reduce((sum, { size }) => sum + size, 0) <= KEPT_FILES_BYTES;
+    const files = Promise.all(sources).then(
+      (uploads) => {
+        item.uploads ??= uploads;
+        if (item.record.unfinished !== void 0 && !this.#isClosed)
+          void this.#host.update(item, { files: uploads.map(waitingFile) });
+        return [...uploads.map(({ file }) => file), ...uploads.map(({ options }) => options.preview)];
+      },
+      () => []
+    );
+    const isKept = await (store?.filesName !== void 0 && fits && keepFiles(store, item.record.id, files));
+    item.isKept = isKept && store?.problem === void 0;
+    if (!this.#isClosed) this.#host.changed(item);
+  }
+  async #run(item, job) {
+    const { id, group, unfinished, files } = item.record;
+    const { store } = this.#host;
+    if (unfinished !== void 0 && this.finisher === void 0) return;
+    job.state = "running";
+    const isCurrent = () => this.#jobs.get(item) === job;
+    try {
+      if (unfinished !== void 0) await this.#finish(item, unfinished, isCurrent);
+      if (files !== void 0 && isCurrent()) await this.#upload(item, isCurrent);
+      if (files !== void 0 && store !== void 0 && !isUnprepared(item.record) && store.problem === void 0)
+        void deleteFiles(store, id);
+    } catch (thrown) {
+      if (!isCurrent()) return;
+      const error = asError(thrown);
+      if (item.record.kind === "message") void this.#host.update(item, { error: errorFields(error) });
+      else this.#host.end(item, error);
+    }
+    job.state = "idle";
+    this.#host.kick(group);
+  }
+  async #finish(item, unfinished, isCurrent) {
+    const finished = await this.finisher(item.record.group, unfinished);
+    const { record } = item;
+    if (!isCurrent() || !("text" in record)) return;
+    const { text = record.text, ...rest } = finished;
+    const change = record.kind === "edit" ? { options: { ...record.options, ...rest } } : rest;
+    await this.#host.update(item, { ...change, text, unfinished: void 0 });
+  }
+  async #upload(item, isCurrent) {
+    const { group, files = [] } = item.record;
+    const known = item.uploads ?? await Promise.all(item.sources ?? []);
+    const stored = known.length > 0 ? [] : await this.#read(item);
+    if (!isCurrent()) return;
+    const uploads = files.map(({ name, type, about, begun }, at) => {
+      const before = known[at];
+      if (before !== void 0 && before.state !== "failed" && before.state !== "cancelled") return before;
+      const options = before?.options ?? { ...about, name, type, begun, preview: stored[files.length + at] };
+      return this.#host.upload(group, before?.file ?? stored[at], options);
+    });
+    item.uploads = uploads;
+    const noteAddresses = () => {
+      const isNoted = ({ address, name }, at) => item.record.files?.[at]?.begun === address && item.record.files?.[at]?.name === name;
+      if (isCurrent() && !uploads.every(isNoted)) void this.#host.update(item, { files: uploads.map(waitingFile) });
+    };
+    const stops = uploads.map((upload) => upload.on("change", noteAddresses));
+    void this.#host.update(item, { files: uploads.map(waitingFile) });
+    const uploaded = await Promise.all(uploads.map(({ done: done2 }) => done2)).finally(() => {
+      for (const stop of stops) stop();
+    });
+    if (!isCurrent() || item.record.kind !== "message") return;
+    const given = item.record.attachments.filter(({ object }) => object !== NOT_UPLOADED.object);
+    await this.#host.update(item, { attachments: [...given, ...uploaded], files: void 0 });
+  }
+  /** Throws `file_lost` unless the store has all files of the item. */
+  async #read({ record: { id, files = [] } }) {
+    const { store } = this.#host;
+    const stored = store === void 0 ? [] : await readFiles(store, id, 2 * files.length);
+    const lost = files.find((_, at) => stored[at] === void 0);
+    if (lost !== void 0) throw fileLost(lost.name);
+    return stored;
+  }
+};
+function markHeldUp(items) {
+  const blocked = /* @__PURE__ */ new Set();
+  for (const item of items) {
+    const { record } = item;
+    if (blocked.size === 0 && !item.isHeldUp && !isUnprepared(record)) continue;
+    const places = record.kind === "message" ? [record.thread ?? 0, ...record.alsoInGroup ? [0] : []] : [record.kind];
+    const mayWait = item.state === "sending" && record.clientMsgId === void 0 && !record.goesAhead;
+    item.isHeldUp = mayWait && places.some((place) => blocked.has(place));
+    if (item.isHeldUp || isUnprepared(record)) for (const place of places) blocked.add(place);
+  }
+  return blocked.size > 0;
+}
 
 // src/outbox.ts
 init_outbox_records();
@@ -15307,9 +16030,16 @@ function unlessOtherHistory(error) {
 var cancelId = (clientMsgId) => `${CHANGE}cancel ${clientMsgIdText(clientMsgId)}`;
 var isWatch = (record) => record.kind === "cancel" && record.seq === 0;
 var makesEntry = ({ kind }) => ["message", "edit", "recall", "cancel", "join", "leave"].includes(kind);
-var canShareRound = ({ record, state, clientMsgId }) => record.kind === "message" && state === "sending" && clientMsgId === void 0 && !record.text.startsWith("/");
+var isReady = ({ record, state, isHeldUp }) => state === "sending" && !isHeldUp && !isUnprepared(record);
+var canShareRound = (item) => {
+  const { record, clientMsgId } = item;
+  return record.kind === "message" && isReady(item) && clientMsgId === void 0 && !record.text.startsWith("/") && record.packet === void 0;
+};
 var Outbox = class extends OutboxItems {
   #hooks;
+  #preparation;
+  /** The groups with unprepared items. In the others, a change need not look at the whole queue. */
+  #preparing = /* @__PURE__ */ new Set();
   /** The groups with a request under way, other than a read mark. */
   #busy = /* @__PURE__ */ new Set();
   /** By group and kind. A kind that the server puts off holds up no other. */
@@ -15325,18 +16055,36 @@ var Outbox = class extends OutboxItems {
   constructor(store, hooks) {
     super(store, hooks);
     this.#hooks = hooks;
+    this.#preparation = new Preparation({
+      store,
+      waiting: this.waiting,
+      upload: hooks.upload,
+      update: (item, change) => this.update(item, change),
+      load: (item) => this.load(item),
+      end: (item, error) => this.end(item, error),
+      changed: (item) => this.changed(item),
+      kick: (group) => this.kick(group)
+    });
+  }
+  /** Sets the function that completes unfinished messages and edits, also those that wait already. */
+  finishWith(finisher) {
+    this.#preparation.finisher = finisher;
+    for (const item of this.waiting.values()) this.#preparation.follow(item);
   }
   /** The item fails at once if the outbox is closed, and with `queue_full` if too much waits in the group. */
-  add(group, action, { id, anchor, checkedIn, refusal } = {}) {
+  add(group, action, { id, anchor, checkedIn, refusal, sources } = {}) {
     id ??= (action.kind === "message" ? "" : `${CHANGE}${action.kind} `) + hex(randomBytes(8));
     const known = this.waiting.get(id);
     if (known !== void 0) return known;
     const item = this.itemOf({ ...action, id, group, anchor, order: this.nextOrder(), version: 0 }, true);
     item.checkedIn = checkedIn;
+    item.sources = sources;
     const { closed } = this;
     const why = closed ?? refusal ?? this.#refusalOf(item);
     if (why === void 0) this.#enter(item);
     else this.fail(item, why);
+    if (why?.code === LocalCode.Closed) for (const source of sources ?? []) source.then((upload) => upload.cancel()).catch(() => {
+    });
     if (closed !== void 0 && action.kind === "message" && this.#refusalOf(item) === void 0) {
       this.insert(item);
       if (closed.code === LocalCode.Closed) this.#hooks.changed(item);
@@ -15355,6 +16103,12 @@ var Outbox = class extends OutboxItems {
     }
     const clientMsgId = code >= 300 && code < 500 ? void 0 : item.clientMsgId;
     void this.update(item, { clientMsgId, error: void 0, isAccepted: false });
+    this.kick(item.record.group);
+  }
+  /** Lets a message pass those that hold it up. */
+  sendNow(item) {
+    if (!item.isHeldUp) return;
+    void this.update(item, { goesAhead: true });
     this.kick(item.record.group);
   }
   /** Removes a failed message. */
@@ -15414,7 +16168,8 @@ var Outbox = class extends OutboxItems {
     for (; ; ) {
       this.hurry(group, true);
       const isOpen2 = ({ state, record, isOwn }) => state === "sending" && !isWatch(record) && (isOwn || record.kind !== "mark");
-      if (!this.of(group).some(isOpen2)) return;
+      const isStuck = this.#isStuck(group);
+      if (!this.of(group).some((item) => isOpen2(item) && !(isStuck && item.isHeldUp))) return;
       await new Promise((resolve) => this.#flushes.push(resolve));
     }
   }
@@ -15422,6 +16177,7 @@ var Outbox = class extends OutboxItems {
   attach(session) {
     this.session = session;
     this.#endPauses();
+    this.#preparation.reconnected();
     for (const item of this.waiting.values()) {
       const { record } = item;
       item.isLeftToWriter = false;
@@ -15440,10 +16196,17 @@ var Outbox = class extends OutboxItems {
     else void this.load().then(begin);
   }
   close(why) {
+    this.#preparation.close();
     super.close(why);
     this.#endPauses();
     clearTimeout(this.#ask);
     this.#wakeFlushes();
+  }
+  changing(item) {
+    const { group } = item.record;
+    if (isUnprepared(item.record)) this.#preparing.add(group);
+    if (this.#preparing.has(group) && !markHeldUp(this.of(group))) this.#preparing.delete(group);
+    this.#preparation.follow(item);
   }
   heard({ record, result: result2 }) {
     if (record.kind !== "message" || record.clientMsgId === void 0) return;
@@ -15480,13 +16243,18 @@ var Outbox = class extends OutboxItems {
     const text = clientMsgIdText(clientMsgId);
     return this.of(group).find((item) => item.record.kind === "message" && item.clientMsgId && clientMsgIdText(item.clientMsgId) === text);
   }
-  /** The first item that can leave. A join or a leave overtakes nothing, and nothing overtakes it. */
+  /** Whether the held-up messages of a group wait for the user, because a file was refused. */
+  #isStuck(group) {
+    return this.#preparing.has(group) && this.of(group).some(({ state, record }) => state === "failed" && isUnprepared(record));
+  }
+  /** The first item that can leave. A join or a leave overtakes only what waits for the user, and nothing overtakes it. */
   #next(group) {
+    const isStuck = this.#isStuck(group);
     let isBehind = false;
     for (const item of this.of(group)) {
       const { kind } = item.record;
-      if (kind === "mark" || isWatch(item.record) || !this.waits(item)) continue;
-      const canLeave = item.state === "sending" && !this.#pauses.has(`${group} ${kind}`);
+      if (kind === "mark" || isWatch(item.record) || !this.waits(item) || isStuck && item.isHeldUp) continue;
+      const canLeave = isReady(item) && !this.#pauses.has(`${group} ${kind}`);
       if (kind === "join" || kind === "leave") return canLeave && !isBehind ? item : void 0;
       if (canLeave) return item;
       isBehind = true;
@@ -15498,9 +16266,9 @@ var Outbox = class extends OutboxItems {
     const { group } = first.record;
     if (!canShareRound(first) || isEncrypted(group) || !session.welcome.features.includes("follows")) return [];
     const items = this.of(group);
-    const later = items.slice(items.indexOf(first) + 1).filter((item) => item.record.kind !== "mark" && this.waits(item));
-    const end2 = later.findIndex((item, at) => at === most || !canShareRound(item));
-    return end2 < 0 ? later : later.slice(0, end2);
+    const later2 = items.slice(items.indexOf(first) + 1).filter((item) => item.record.kind !== "mark" && this.waits(item));
+    const end2 = later2.findIndex((item, at) => at === most || !canShareRound(item));
+    return end2 < 0 ? later2 : later2.slice(0, end2);
   }
   /** Each tab sends its own marks: only it can do so while its page closes. */
   #kickMark(group, isAtOnce) {
@@ -15637,8 +16405,28 @@ init_entry_pb();
 init_ids();
 
 // src/invites.ts
+init_first_session();
 init_ids();
 init_limits();
+
+// src/until_answered.ts
+init_backoff();
+init_errors();
+var UNKNOWN_OUTCOME = [LocalCode.Disconnected, Code.Deadline, Code.Unavailable];
+async function untilAnswered(attempt2) {
+  for (let failures = 0; ; failures++) {
+    try {
+      return await attempt2();
+    } catch (thrown) {
+      const { code, temporary, retryAfterMs } = asError(thrown);
+      const isUnknown = failures > 0 || UNKNOWN_OUTCOME.includes(code);
+      if (!isUnknown || !temporary) throw thrown;
+      await new Promise((resolve) => setTimeout(resolve, Math.max(retryAfterMs, fullJitter(failures))));
+    }
+  }
+}
+
+// src/invites.ts
 var SECRET_LEN = 16;
 function partsOf(text) {
   const [group = "", secret] = (text.trim().split(/[/#=]/).at(-1) ?? "").split(".");
@@ -15671,7 +16459,9 @@ var Invites = class {
   /** Makes a link with which users can join. It is safe at the end of a web address. */
   async link({ uses = 0, validFor = 0, approval = false, accounts = false, accountKind = "", accountUntil = 0 } = {}) {
     const secret = randomBytes(SECRET_LEN);
-    await this.#change({ secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts, accountKind, accountUntilMs: BigInt(Math.ceil(accountUntil)) });
+    const link2 = { secret, uses, validMs: BigInt(Math.ceil(validFor)), approval, accounts, accountKind, accountUntilMs: BigInt(Math.ceil(accountUntil)) };
+    await whenOpen(this.#session());
+    await untilAnswered(() => this.#change(link2));
     return this.#text(secret);
   }
   /**
@@ -15748,6 +16538,15 @@ async function transmit(session, record, follows2) {
   const ask2 = (request) => session.request(request, "ok");
   switch (record.kind) {
     case "message": {
+      if (record.packet !== void 0) {
+        const value2 = {
+          ...record.packet,
+          cents: BigInt(record.packet.cents),
+          group,
+          clientMsgId
+        };
+        return session.request({ case: "sendPacket", value: value2 }, "sent");
+      }
       const value = sendOf(group, { ...record, clientMsgId, data: dataFromWire(record.data ?? "") });
       if (follows2 !== void 0) value.follows = follows2;
       return session.request({ case: "send", value }, "sent");
@@ -15787,20 +16586,23 @@ async function transmit(session, record, follows2) {
     case "join": {
       const { nick, link: link2, reason = "" } = record;
       if (link2 !== void 0) return { seq: (await joinBy(session, link2, nick, reason)).asked ? ASKED : 0 };
-      return entry(3 /* JOIN */, { body: toBinary(JoinBodySchema, create(JoinBodySchema, { nick })) });
+      return entry(3 /* JOIN */, { body: toBinary(JoinBodySchema, create2(JoinBodySchema, { nick })) });
     }
     case "leave":
       return entry(4 /* LEAVE */);
   }
 }
 async function isInLog(session, group, { seq, chain }) {
-  const value = create(HistorySchema, { group: groupIdBytes(group), after: BigInt(seq), limit: 1 });
+  const value = create2(HistorySchema, { group: groupIdBytes(group), after: BigInt(seq), limit: 1 });
   const { head, covers, chainBefore, gone } = await session.request({ case: "history", value }, "log");
   if (head !== void 0 && head.seq <= seq) return hex(head.chain) === chain;
   return gone || Number(covers?.from) !== seq + 1 || chainBefore.length === 0 || hex(chainBefore) === chain;
 }
 
 // src/client_outbox.ts
+init_browser();
+init_files();
+init_indexed_db();
 function showMark(list, { record }) {
   if (record.kind === "mark") list?.read(record.group, { seq: record.seq, count: record.count ?? 0, atAll: 0 });
 }
@@ -15809,6 +16611,26 @@ function fillList(list, outbox) {
     list.outbox(group, outbox.messages(group));
     for (const item of outbox.of(group)) showMark(list, item);
   }
+}
+async function openOutbox(outbox, store) {
+  const readKeys = (...tables) => Promise.all(tables.map((table) => result(table.getAllKeys())));
+  const [files = [], old = []] = await store.withFiles(() => transact(store, readKeys)) ?? [];
+  const takeOver2 = async (id) => {
+    await (await Promise.resolve().then(() => (init_old_messages(), old_messages_exports))).takeOver(store, String(id));
+    await outbox.open();
+  };
+  if (old.length > 0) {
+    const held = await livingTabs();
+    const moves = old.map((id) => ({ id, moved: takeOver2(id).catch(() => {
+    }) }));
+    const free = moves.filter(({ id }) => !held.includes(`${store.filesName} ${id}`));
+    await atMost(TAB_ANSWER_MS, Promise.all(free.map(({ moved: moved2 }) => moved2)));
+  }
+  await outbox.open();
+  if (files.length === 0) return;
+  const needed = /* @__PURE__ */ new Set([...old, ...(await store.unsent()).flatMap(({ id, files: files2 }) => files2 ? fileOwner(id) : [])]);
+  for (const owner of new Set(files.map((key) => key[0])))
+    if (!needed.has(owner) && store.problem === void 0) void deleteFiles(store, owner);
 }
 function outboxOf(store, host) {
   const { groups, threadMarks, list } = host;
@@ -15864,66 +16686,7 @@ init_client_pb();
 init_group_lists();
 init_ids();
 init_link_preview();
-
-// src/media_http.ts
-init_errors();
-function mediaBase(url) {
-  const http = url.replace(/^ws/, "http");
-  return /\/v1\/ws$/.test(http) ? http.replace(/\/v1\/ws$/, "/v1/media") : `${new URL(http).origin}/v1/media`;
-}
-async function mediaRequest(access, path, request) {
-  for (let renew = false; ; renew = true) {
-    const base = access.base();
-    if (base === void 0) throw disconnected("not connected now");
-    const headers = { authorization: `Bearer ${await access.token(renew)}`, ...request.headers };
-    const response = await send(base + path, { ...request, headers });
-    if (response.status < 400 || response.status === 404 && request.mayMiss === true) return response;
-    if (response.status === 413 && request.mayBeTooLarge === true) return response;
-    if (response.status === 401 && !renew) continue;
-    throw errorOf2(response);
-  }
-}
-function send(url, request) {
-  return request.progress !== void 0 && "XMLHttpRequest" in globalThis ? sendWithProgress(url, request) : fetchAll(url, request);
-}
-async function fetchAll(url, { method, headers, body, signal, progress }) {
-  try {
-    const response = await fetch(url, { method, headers: headers ?? {}, body: body ?? null, signal: signal ?? null, cache: "no-store" });
-    const content = response.ok && method === "GET" ? { file: await response.blob(), text: "" } : { text: await response.text() };
-    if (response.ok && body instanceof Blob) progress?.(body.size);
-    return { status: response.status, header: (name) => response.headers.get(name), ...content };
-  } catch (error) {
-    throw disconnected(asError(error).message);
-  }
-}
-function sendWithProgress(url, { method, headers, body, signal, progress }) {
-  return new Promise((resolve, reject) => {
-    const request = new XMLHttpRequest();
-    const abort = () => request.abort();
-    request.open(method, url);
-    for (const [name, value] of Object.entries(headers ?? {})) request.setRequestHeader(name, value);
-    request.upload.onprogress = ({ loaded }) => progress?.(loaded);
-    request.onload = () => {
-      resolve({ status: request.status, header: (name) => request.getResponseHeader(name), text: request.responseText });
-    };
-    request.onerror = request.onabort = () => reject(disconnected("the connection broke"));
-    request.onloadend = () => signal?.removeEventListener("abort", abort);
-    signal?.addEventListener("abort", abort);
-    if (signal?.aborted === true) return reject(disconnected("aborted"));
-    request.send(body ?? null);
-  });
-}
-function errorOf2({ status, text }) {
-  try {
-    const error = JSON.parse(text);
-    if (typeof error.code === "number") {
-      const temporary = error.temporary || status === 409;
-      return new FolkmootError(error.code, error.name, error.message, temporary, error.retry_after_ms ?? 0);
-    }
-  } catch {
-  }
-  return new FolkmootError(LocalCode.Protocol, "http", `the server answered with status ${status}`, status >= 500);
-}
+init_media_http();
 
 // src/members.ts
 init_esm();
@@ -16095,13 +16858,13 @@ async function readMembers(session, group, roster) {
   }
 }
 async function readRole(session, group, role) {
-  const value = create(GetMembersSchema, { group, order: 1 /* ROLE */, role, limit: ADMINS_MAX });
+  const value = create2(GetMembersSchema, { group, order: 1 /* ROLE */, role, limit: ADMINS_MAX });
   return (await session.request({ case: "getMembers", value }, "members")).members;
 }
 async function findMembers(session, group, wanted) {
   const { users } = wanted;
   if (users?.length === 0) return { members: [], next: void 0, counts: /* @__PURE__ */ new Map() };
-  const value = create(GetMembersSchema, {
+  const value = create2(GetMembersSchema, {
     group,
     page: wanted.page ?? new Uint8Array(),
     limit: wanted.limit ?? 100,
@@ -16136,17 +16899,17 @@ var ClientRequests = class extends Emitter {
     super();
     this.#random = random;
   }
-  /** Creates a group, with this user as its owner, and opens it. */
+  /** Creates a group, with this user as its owner, and opens it. If the answer is lost, it asks again until it knows. */
   async createGroup(wanted) {
     const session = await whenOpen(this.need());
-    const value = create(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
-    const made = await session.request({ case: "createGroup", value }, "groupCreated");
+    const value = create2(CreateGroupSchema, { ...wanted, clientMsgId: newClientMsgId(session.stamp) });
+    const made = await untilAnswered(() => this.need().request({ case: "createGroup", value }, "groupCreated"));
     return this.group(groupIdText(made.group));
   }
   /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. Two users can have an `encrypted` chat beside their normal one. */
   async openDirect(user, { threadsApart = false, encrypted: encrypted2 = false } = {}) {
     const session = await whenOpen(this.need());
-    const value = create(OpenDirectSchema, {
+    const value = create2(OpenDirectSchema, {
       peer: userIdBytes(user),
       threadsApart,
       encrypted: encrypted2,
@@ -16366,7 +17129,7 @@ var EdgeFinder = class {
       this.#found(edges.edges);
       if (edges.measure && !measured && Date.now() < this.#roundTrips.taken + STAY_MS) {
         measured = true;
-        edges = await find(session, this.#roundTrips.values);
+        edges = await find2(session, this.#roundTrips.values);
         continue;
       }
       await session.pause(this.#random() * LOOK_SPREAD_MS);
@@ -16380,7 +17143,7 @@ var EdgeFinder = class {
       } else {
         await session.pause(STAY_MS, new Promise((resolve) => this.#look = resolve));
         measured = false;
-        edges = await find(session, []);
+        edges = await find2(session, []);
       }
     }
     return new Promise(() => {
@@ -16400,7 +17163,7 @@ var EdgeFinder = class {
       if (edge.node !== node) await measure2(edge.node, () => timeToOpen(Socket, this.#list.url(edge)));
     }
     if (session.alive) this.#roundTrips = { taken: Date.now(), values };
-    return find(session, values);
+    return find2(session, values);
   }
 };
 async function shortest(session, node, measure2) {
@@ -16409,9 +17172,9 @@ async function shortest(session, node, measure2) {
     if (!session.alive) throw await session.ended;
     ms = Math.min(ms, await measure2());
   }
-  return create(RoundTripSchema, { node, ms: Math.max(1, Math.round(ms)) });
+  return create2(RoundTripSchema, { node, ms: Math.max(1, Math.round(ms)) });
 }
-async function find(session, roundTrips) {
+async function find2(session, roundTrips) {
   return session.request({ case: "findEdges", value: { roundTrips } }, "edges").catch(() => void 0);
 }
 async function timeToOpen(Socket, url) {
@@ -16536,7 +17299,7 @@ var PresenceWatch = class {
   async #ask() {
     const [session, users] = [this.#session, this.#users];
     if (session === void 0) return;
-    const value = create(WatchPresenceSchema, { group: this.#group, users: users.map(userIdBytes) });
+    const value = create2(WatchPresenceSchema, { group: this.#group, users: users.map(userIdBytes) });
     for (let attempt2 = 0; this.#session === session && this.#users === users; attempt2++) {
       try {
         const answer = await session.request({ case: "watchPresence", value }, "presences");
@@ -16733,7 +17496,7 @@ var Contacts = class extends Emitter {
     }
     let [page, latest] = [new Uint8Array(), this.#since];
     for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const value = create(GetContactsSchema, { since: this.#since, page });
+      const value = create2(GetContactsSchema, { since: this.#since, page });
       const first = pages === 0 ? this.#first.take(this.#since) : void 0;
       const answer = first ?? await session.request({ case: "getContacts", value }, "contacts");
       if (answer.card !== void 0) {
@@ -17173,7 +17936,7 @@ var Conversations = class extends Emitter {
     }
   }
   #ask(session, wanted) {
-    if (session.welcome.visitor) return Promise.resolve(create(GroupsSchema));
+    if (session.welcome.visitor) return Promise.resolve(create2(GroupsSchema));
     return session.request({ case: "listGroups", value: { ...wanted, lastMessages: true, threads: true } }, "groups");
   }
   /**
@@ -17365,6 +18128,7 @@ init_app_data();
 
 // src/bots.ts
 init_esm();
+init_first_session();
 init_bots_pb();
 init_ids();
 var SECRET_LEN2 = 16;
@@ -17384,8 +18148,9 @@ var Bots = class {
    * knows the URL can post, and nobody can read it again. Only admins can do this.
    */
   async createWebhook(name) {
-    const value = create(CreateWebhookSchema, { group: this.#group, secret: randomBytes(SECRET_LEN2), name });
-    const { path } = await this.#session().request({ case: "createWebhook", value }, "newWebhook");
+    const value = create2(CreateWebhookSchema, { group: this.#group, secret: randomBytes(SECRET_LEN2), name });
+    await whenOpen(this.#session());
+    const { path } = await untilAnswered(() => this.#session().request({ case: "createWebhook", value }, "newWebhook"));
     return this.#url(path);
   }
   /** The webhooks that post into this group. Empty if this user is no admin. */
@@ -17395,7 +18160,7 @@ var Bots = class {
   }
   /** Revokes a webhook: nobody can post with its URL any longer. */
   async revokeWebhook(id) {
-    const value = create(RevokeWebhookSchema, { group: this.#group, hash: base32Decode(id, HASH_LEN) ?? new Uint8Array() });
+    const value = create2(RevokeWebhookSchema, { group: this.#group, hash: base32Decode(id, HASH_LEN) ?? new Uint8Array() });
     await this.#session().request({ case: "revokeWebhook", value }, "ok");
   }
   /** The commands of the bots that serve this group. */
@@ -17417,52 +18182,8 @@ init_limits();
 // src/cdn.ts
 init_errors();
 init_limits();
-
-// src/transfers.ts
-init_errors();
-init_limits();
-var Turns = class {
-  #running = 0;
-  /** The functions that start the waiting transfers, in the order of their arrival. */
-  #waiting = /* @__PURE__ */ new Set();
-  /** Resolves when the transfer may start; call `end` afterwards. Rejects if `signal` is aborted first. */
-  begin(signal) {
-    return new Promise((resolve, reject) => {
-      const start = () => {
-        signal?.removeEventListener("abort", abort);
-        this.#waiting.delete(start);
-        this.#running++;
-        resolve();
-      };
-      const abort = () => {
-        this.#waiting.delete(start);
-        reject(disconnected("aborted"));
-      };
-      if (signal?.aborted === true) return abort();
-      if (this.#running < TRANSFERS_AT_ONCE) return start();
-      this.#waiting.add(start);
-      signal?.addEventListener("abort", abort, { once: true });
-    });
-  }
-  end() {
-    this.#running--;
-    const [next] = this.#waiting;
-    next?.();
-  }
-};
-var turnsOfClients = /* @__PURE__ */ new WeakMap();
-async function transferRequest(access, path, request) {
-  const turns = turnsOfClients.get(access) ?? new Turns();
-  turnsOfClients.set(access, turns);
-  await turns.begin(request.signal);
-  try {
-    return await mediaRequest(access, path, request);
-  } finally {
-    turns.end();
-  }
-}
-
-// src/cdn.ts
+init_media_http();
+init_transfers();
 var OFFER_TYPE = "application/vnd.folkmoot.cdn+json";
 var ACCEPT = `${OFFER_TYPE}, */*`;
 async function offerIn(answer) {
@@ -17531,227 +18252,8 @@ var Downloads = class {
 // src/media.ts
 init_ids();
 init_limits();
-
-// src/upload.ts
-init_backoff();
-init_emitter();
-init_errors();
-init_ids();
-init_limits();
-var TUS = { "tus-resumable": "1.0.0" };
-function base64(text) {
-  return btoa(String.fromCharCode(...new TextEncoder().encode(text)));
-}
-var Upload = class _Upload extends Emitter {
-  name;
-  type;
-  /** In bytes. */
-  size;
-  /** Resolves with the attachment for `group.post`. Rejects if the upload fails or is cancelled. */
-  done;
-  #access;
-  #group;
-  /** What the server gets. */
-  #file;
-  #isEncrypted;
-  #sealed;
-  #options;
-  #resolve;
-  #reject;
-  #state = "sending";
-  #sent = 0;
-  #piece = UPLOAD_PIECE;
-  #error;
-  #path;
-  #preview;
-  #abort = new AbortController();
-  #running = false;
-  /** `group.media.upload` makes it. */
-  constructor(access, group, file, options) {
-    super();
-    this.#access = access;
-    this.#group = group;
-    this.#file = file;
-    this.#options = options;
-    this.name = options.name ?? ("name" in file && typeof file.name === "string" ? file.name : "file");
-    this.type = options.type ?? file.type;
-    this.size = file.size;
-    this.#isEncrypted = isEncrypted(group) && options.isGroupPicture !== true;
-    this.#path = this.#isEncrypted ? void 0 : options.begun;
-    this.done = new Promise((resolve, reject) => [this.#resolve, this.#reject] = [resolve, reject]);
-    this.done.catch(() => {
-    });
-    if (options.preview !== void 0) this.#preview = new _Upload(access, group, options.preview, { name: "preview" });
-    void this.#run();
-  }
-  get state() {
-    return this.#state;
-  }
-  /** Number of bytes that the server has or is receiving. */
-  get sent() {
-    return this.#sent;
-  }
-  /** Where the server keeps the upload. After a restart, pass it on as `begun`. */
-  get address() {
-    return this.#path;
-  }
-  /** Why the upload failed, or why it waits. */
-  get error() {
-    return this.#error;
-  }
-  /** Stops sending until `resume`. The server keeps what it has for a day. */
-  pause() {
-    if (this.#state !== "sending" && this.#state !== "waiting") return;
-    this.#set("paused");
-    this.#stop();
-  }
-  /** Continues after `pause`, and tries a failed upload again at once while it waits. */
-  resume() {
-    if (this.#state !== "paused" && this.#state !== "waiting") return;
-    this.#set("sending");
-    this.#stop();
-    void this.#run();
-  }
-  /** Ends the upload, and deletes what the server has. */
-  cancel() {
-    if (this.#state === "done" || this.#state === "failed" || this.#state === "cancelled") return;
-    this.#set("cancelled");
-    this.#stop();
-    this.#preview?.cancel();
-    if (this.#path !== void 0) this.#request(this.#path, { method: "DELETE" }).catch(() => {
-    });
-    this.#reject(closedError("the upload was cancelled"));
-  }
-  #stop() {
-    this.#abort.abort();
-    this.#abort = new AbortController();
-  }
-  #set(state) {
-    this.#state = state;
-    this.emit("change", this);
-  }
-  #progress(sent) {
-    this.#sent = Math.min(sent, this.size);
-    this.emit("change", this);
-  }
-  async #run() {
-    if (this.#running) return;
-    this.#running = true;
-    let failures = 0;
-    let counted2 = 0;
-    while (this.#state === "sending" || this.#state === "waiting") {
-      const { signal } = this.#abort;
-      const before = this.#sent;
-      try {
-        const attachment = await this.#attempt(signal);
-        if (signal.aborted) continue;
-        this.#error = void 0;
-        this.#set("done");
-        this.#resolve(attachment);
-      } catch (thrown) {
-        if (signal.aborted) continue;
-        const error = asError(thrown);
-        if (this.#sent > before) [failures, counted2] = [0, 0];
-        const isLost = error.code === LocalCode.Disconnected;
-        if (!isLost && (!error.temporary || error.retryAfterMs > UPLOAD_WAIT_MS || ++counted2 > UPLOAD_TRIES)) {
-          this.#error = error;
-          this.#set("failed");
-          this.#reject(error);
-          break;
-        }
-        this.#error = error;
-        this.#set("waiting");
-        await pause(Math.max(error.retryAfterMs, fullJitter(++failures, this.#access.random)), signal);
-        if (this.#state === "waiting") this.#set("sending");
-      }
-    }
-    this.#running = false;
-  }
-  /** Sends what the server does not have yet. Rejects when the connection breaks. */
-  async #attempt(signal) {
-    if (this.#isEncrypted && this.#sealed === void 0) await this.#encrypt();
-    const { size } = this.#file;
-    const path = this.#path ?? await this.#create(signal);
-    const state = await this.#request(path, { method: "HEAD", signal, mayMiss: true });
-    let offset = state.status === 404 ? size : Number(state.header("upload-offset"));
-    this.#progress(offset);
-    while (offset < size) {
-      const from = offset;
-      const length = Math.min(this.#piece, size - from);
-      const response = await this.#request(path, {
-        method: "PATCH",
-        signal,
-        body: this.#file.slice(from, from + length),
-        mayBeTooLarge: length > UPLOAD_PIECE_MIN,
-        headers: { "upload-offset": String(from), "content-type": "application/offset+octet-stream" },
-        progress: (sent) => this.#progress(from + sent)
-      });
-      if (response.status === 413) {
-        this.#piece = Math.ceil(length / 2);
-        return this.#attempt(signal);
-      }
-      offset = Number(response.header("upload-offset"));
-      this.#progress(offset);
-    }
-    const finished = await this.#request(path, { method: "POST", signal, mayMiss: true });
-    if (finished.status === 404) {
-      this.#path = void 0;
-      return this.#attempt(signal);
-    }
-    const stored = attachmentOfJson(finished.text);
-    return this.#described(this.#sealed?.attachment(stored.object) ?? stored);
-  }
-  async #encrypt() {
-    this.#sealed = await (await Promise.resolve().then(() => (init_files(), files_exports))).sealFile(this.#file, this.name, this.type);
-    this.#file = this.#sealed.file;
-    const { preview } = this.#sealed;
-    if (preview !== void 0 && this.#state !== "cancelled") this.#preview ??= new _Upload(this.#access, this.#group, preview, { name: "preview" });
-  }
-  async #create(signal) {
-    const metadata = this.#isEncrypted ? `filetype ${base64("application/octet-stream")}` : `filename ${base64(this.name)},filetype ${base64(this.type)}`;
-    const headers = { "upload-length": String(this.#file.size), "upload-metadata": metadata };
-    const created = await this.#request(`/${this.#group}`, { method: "POST", headers, signal });
-    const id = created.header("location")?.split("/").at(-1) ?? "";
-    this.#path = `/uploads/${id}`;
-    return this.#path;
-  }
-  #request(path, request) {
-    return transferRequest(this.#access, path, { ...request, headers: { ...TUS, ...request.headers } });
-  }
-  /** Adds what only the sender knows. */
-  async #described(attachment) {
-    const { width, height, duration, waveform } = this.#options;
-    const preview = await this.#preview?.done;
-    return {
-      ...attachment,
-      duration,
-      waveform: waveform?.slice(0, 64),
-      width: attachment.width ?? width,
-      height: attachment.height ?? height,
-      thumbhash: attachment.thumbhash ?? preview?.thumbhash,
-      thumbnail: attachment.thumbnail ?? preview?.thumbnail ?? preview?.object
-    };
-  }
-};
-function attachmentOfJson(text) {
-  const { thumbhash, ...rest } = JSON.parse(text);
-  const placeholder = thumbhash === void 0 ? void 0 : Uint8Array.from(atob(thumbhash), (c) => c.charCodeAt(0));
-  const unknown = { width: void 0, height: void 0, duration: void 0, waveform: void 0, thumbnail: void 0 };
-  return { ...unknown, ...rest, thumbhash: placeholder };
-}
-function pause(ms, signal) {
-  return new Promise((resolve) => {
-    const end2 = () => {
-      clearTimeout(timer);
-      signal.removeEventListener("abort", end2);
-      resolve();
-    };
-    const timer = setTimeout(end2, ms);
-    signal.addEventListener("abort", end2);
-  });
-}
-
-// src/media.ts
+init_media_http();
+init_upload();
 var MediaKeys = class {
   access;
   downloads;
@@ -17793,7 +18295,7 @@ var Media = class {
    * An encrypted file is first read as a whole.
    */
   async url(object) {
-    if (object.includes("#")) return (await Promise.resolve().then(() => (init_files(), files_exports))).addressOf(object, () => this.read(object));
+    if (object.includes("#")) return (await Promise.resolve().then(() => (init_files2(), files_exports))).addressOf(object, () => this.read(object));
     const { base, key } = await this.#keys.get();
     return `${base}/${this.#group}/${object}?key=${key}`;
   }
@@ -17809,7 +18311,7 @@ var Media = class {
   async read(object, signal) {
     const [id] = object.split("#");
     const file = await this.#keys.downloads.read(`/${this.#group}/${id}`, signal);
-    return id === object ? file : (await Promise.resolve().then(() => (init_files(), files_exports))).openFile(file, object);
+    return id === object ? file : (await Promise.resolve().then(() => (init_files2(), files_exports))).openFile(file, object);
   }
   /** @internal Copies files for a message in another group. */
   async copyTo(group, files) {
@@ -17838,9 +18340,9 @@ init_limits();
 init_packets();
 var OLDEST = 0n;
 function bytesOf(view) {
-  const newest = view.messages.slice(-RESPONSES_MAX).map((message) => ({ ...message, reactions: view.confirmedReactions(message) }));
+  const newest = view.messages.slice(-RESPONSES_MAX).map((message) => ({ ...message, reactions: view.confirmedReactions(message), poll: view.confirmedPoll(message) }));
   const answered = newest.filter(({ reactions, poll, packet, call, replies }) => reactions.length > 0 || poll !== void 0 || packet !== void 0 || call !== void 0 || replies > 0);
-  return toBinary(ResponsesSchema, create(ResponsesSchema, {
+  return toBinary(ResponsesSchema, create2(ResponsesSchema, {
     countedTo: BigInt(newest.at(-1)?.seq ?? 0),
     messages: answered.map(({ seq, reactions, poll, packet, call, replies, lastReply = 0, repliers }) => ({
       seq: BigInt(seq),
@@ -17885,6 +18387,7 @@ init_ids();
 init_limits();
 init_outbox_records();
 var anchorOf = ({ seq, chain }) => ({ seq, chain: hex(chain) });
+var later = (run, ms) => void setTimeout(run, ms).unref?.();
 var GroupOutbox = class {
   /** The session whose server has confirmed the timeline. */
   checkedIn;
@@ -17907,9 +18410,13 @@ var GroupOutbox = class {
   get mark() {
     return this.#outbox.markOf(this.#id);
   }
-  send(message, handoverId) {
+  send(message, handoverId, sources) {
     const id = handoverId === void 0 ? void 0 : HANDED_OVER + handoverId;
-    return this.#outbox.add(this.#id, message, { id, refusal: this.refusal });
+    return this.#outbox.add(this.#id, message, { id, refusal: this.refusal, sources });
+  }
+  /** Resolves with the seq of a message. If a server refuses it, it does not stay in the outbox. */
+  async resultOf(outgoing) {
+    return outgoing.done.finally(() => this.#outbox.isClosed || this.with("discard", outgoing));
   }
   /** Queues a change of an entry, such as an edit or a reaction. Throws a TypeError if `change.seq` is no valid seq. */
   add(change, evenIfClosed = false) {
@@ -17923,7 +18430,7 @@ var GroupOutbox = class {
     });
   }
   /**
-   * Retries, discards or cancels an outgoing message of this group. Returns false if the message is not from this
+   * Retries, hurries, discards or cancels an outgoing message of this group. Returns false if the message is not from this
    * group.
    */
   with(action, outgoing) {
@@ -17952,25 +18459,34 @@ var GroupOutbox = class {
     this.#showTexts(view);
     for (const item of this.#outbox.of(this.#id)) if (item.state === "sending") this.added(item, view);
   }
-  added({ record, done: done2 }, view) {
-    if (record.kind !== "reaction" || view === void 0) return;
-    const end2 = view.expectReaction(record.seq, record.emoji, record.on);
-    done2.then(() => setTimeout(end2, REACTION_ECHO_MS).unref?.(), end2);
+  added(item, view) {
+    const { record, done: done2 } = item;
+    if (view === void 0) return;
+    if (record.kind === "reaction" || record.kind === "vote") {
+      const end2 = record.kind === "vote" ? view.expectVote(record.seq, record.choices) : view.expectReaction(record.seq, record.emoji, record.on);
+      done2.then(() => later(end2, REACTION_ECHO_MS), end2);
+    } else if ((record.kind === "edit" || record.kind === "recall") && !item.isSlow) {
+      later(() => {
+        if (item.state !== "sending" || !this.#outbox.of(this.#id).includes(item)) return;
+        item.isSlow = true;
+        this.#showTexts(view);
+      }, SLOW_CHANGE_MS);
+    }
   }
-  changed({ record: { kind }, wasOffline }, view) {
+  changed({ record: { kind }, isSlow }, view) {
     if (kind === "message") {
       this.#messages = void 0;
       view?.showUnsent(this.messages);
-    } else if (wasOffline && view !== void 0 && (kind === "edit" || kind === "recall")) this.#showTexts(view);
+    } else if (isSlow && view !== void 0 && (kind === "edit" || kind === "recall")) this.#showTexts(view);
   }
   /**
-   * Shows in advance the edits and recalls that were made offline. Those made online are not shown: their entry arrives
+   * Shows in advance the edits and recalls that wait for a connection. The others are not shown: their entry arrives
    * in a moment, and programs expect the new text to come with it.
    */
   #showTexts(view) {
     const texts = /* @__PURE__ */ new Map();
-    for (const { record, wasOffline, state } of this.#outbox.of(this.#id)) {
-      if (!wasOffline || state === "failed") continue;
+    for (const { record, isSlow, state } of this.#outbox.of(this.#id)) {
+      if (!isSlow || state === "failed") continue;
       if (record.kind === "recall") texts.set(record.seq, null);
       if (record.kind === "edit" && texts.get(record.seq) !== null) texts.set(record.seq, record.text);
     }
@@ -18033,29 +18549,21 @@ var RequestQueue = class {
     this.#random = random;
   }
   async closePoll(seq) {
-    await this.#queue({ case: "endPoll", value: create(EndPollSchema, { group: this.#group, seq: BigInt(seq) }) }, "ok");
+    await this.#queue({ case: "endPoll", value: create2(EndPollSchema, { group: this.#group, seq: BigInt(seq) }) }, "ok");
   }
   /** Resolves when a server has accepted the change. */
   async set(change) {
-    await this.#queue({ case: "changeSettings", value: create(ChangeSettingsSchema, { group: this.#group, change }) }, "sent");
+    await this.#queue({ case: "changeSettings", value: create2(ChangeSettingsSchema, { group: this.#group, change }) }, "sent");
   }
   async setData(data) {
-    await this.#queue({ case: "setGroupData", value: create(SetGroupDataSchema, { group: this.#group, data }) }, "sent");
-  }
-  /** A repeated attempt has the same `clientMsgId`, so the user pays once. */
-  sendPacket({ cents, shares, equal = false, greeting = "", seconds = 0 }, clientMsgId) {
-    const value = create(SendPacketSchema, { group: this.#group, clientMsgId, greeting, cents: BigInt(cents), shares, equal, seconds });
-    return this.#queue({ case: "sendPacket", value }, "sent");
+    await this.#queue({ case: "setGroupData", value: create2(SetGroupDataSchema, { group: this.#group, data }) }, "sent");
   }
   take(seq) {
-    return this.#queue({ case: "takeShare", value: create(TakeShareSchema, { group: this.#group, seq: BigInt(seq) }) }, "taken");
+    return this.#queue({ case: "takeShare", value: create2(TakeShareSchema, { group: this.#group, seq: BigInt(seq) }) }, "taken");
   }
   /** Changes what the user keeps about the group. */
   keep(change) {
-    return this.#queue({ case: "updateOwn", value: create(UpdateOwnSchema, { ...change, group: this.#group }) }, "own");
-  }
-  async tell(user, text, clientMsgId) {
-    await this.#queue({ case: "tellMember", value: create(TellMemberSchema, { group: this.#group, clientMsgId, user, text }) }, "ok");
+    return this.#queue({ case: "updateOwn", value: create2(UpdateOwnSchema, { ...change, group: this.#group }) }, "own");
   }
   #queue(request, expect) {
     const end2 = Date.now() + QUEUED_REQUEST_MS;
@@ -18139,19 +18647,13 @@ var GroupRequests = class extends Emitter {
    * user id.
    */
   async tell(user, text) {
-    await this.requestQueue.tell(userIdBytes(user), text, newClientMsgId((await whenOpen(this.need())).stamp));
+    const clientMsgId = newClientMsgId((await whenOpen(this.need())).stamp);
+    const value = { group: this.#bytes, clientMsgId, user: userIdBytes(user), text };
+    await untilAnswered(() => this.need().request({ case: "tellMember", value }, "ok"));
   }
   /** Closes a poll for good. Only its author and admins can do this. */
   async closePoll(seq) {
     await this.requestQueue.closePoll(seq);
-  }
-  /**
-   * Sends a red packet with money from the account of this user. Resolves with the seq of its message. Rejects with
-   * `too_large` if the account contains less.
-   */
-  async sendPacket(packet) {
-    const { seq } = await this.requestQueue.sendPacket(packet, newClientMsgId((await whenOpen(this.need())).stamp));
-    return Number(seq);
   }
   /**
    * Takes a share out of the red packet of a message. Resolves with its cents, or with undefined if this user came too
@@ -18434,7 +18936,7 @@ var GroupRows = class {
     this.#hooks.membersChanged();
   }
   async cursors(users) {
-    const value = create(GetCursorsSchema, { group: this.#group, users: users.map(userIdBytes) });
+    const value = create2(GetCursorsSchema, { group: this.#group, users: users.map(userIdBytes) });
     const answer = await this.#hooks.session().request({ case: "getCursors", value }, "cursors");
     let moved2 = this.#roster.rows(answer.delivered).cursors;
     for (const { user, cursor } of answer.cursors) moved2 = this.#roster.cursor(userIdText(user), cursor) || moved2;
@@ -18471,7 +18973,7 @@ var Moderation = class {
   /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
   async edit(seq, text, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] } = {}) {
     const fallback = text === "" && keptFiles.length > 0;
-    const content = create(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...preview && { preview } });
+    const content = create2(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...preview && { preview } });
     const options = { mentions, removedMentions, removesMentionOfAll };
     return this.#outbox.add({ kind: "edit", seq, text, options, body: toBinary(ContentSchema, content) }).done;
   }
@@ -18485,17 +18987,17 @@ var Moderation = class {
   }
   /** Gives a member a role below the role of this user. An owner can pass on the ownership, and becomes an admin. */
   setRole(user, role) {
-    const body = toBinary(RoleBodySchema, create(RoleBodySchema, { role }));
+    const body = toBinary(RoleBodySchema, create2(RoleBodySchema, { role }));
     return this.#act(8 /* ROLE */, { user, body });
   }
   /** Stops a member from sending messages until this time. All members can read a `reason`: at most 300 characters. */
   mute(user, until, reason = "") {
-    const body = toBinary(MuteBodySchema, create(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }));
+    const body = toBinary(MuteBodySchema, create2(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }));
     return this.#act(9 /* MUTE */, { user, body });
   }
   /** Adds a user with this nick, even if the group is closed. */
   add(user, nick) {
-    const body = toBinary(JoinBodySchema, create(JoinBodySchema, { nick }));
+    const body = toBinary(JoinBodySchema, create2(JoinBodySchema, { nick }));
     return this.#act(3 /* JOIN */, { user, body });
   }
   /** Removes a member, who can join again if the group is open. */
@@ -18504,7 +19006,7 @@ var Moderation = class {
   }
   /** Removes a member, who cannot join again before `until`, or before `unban`. */
   ban(user, until, reason = "") {
-    const body = toBinary(BanBodySchema, create(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }));
+    const body = toBinary(BanBodySchema, create2(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }));
     return this.#act(10 /* BAN */, { user, body });
   }
   /** Ends a ban. The user can join again if the group is open; otherwise an admin can add them. */
@@ -18513,14 +19015,14 @@ var Moderation = class {
   }
   /** Lists the banned users, one page at a time. A page can be empty even if more pages follow. For admins. */
   async bans(page = new Uint8Array()) {
-    const value = create(GetMembersSchema, { group: this.#group, page, banned: true });
+    const value = create2(GetMembersSchema, { group: this.#group, page, banned: true });
     const { members, next } = await this.#session().request({ case: "getMembers", value }, "members");
     const bans = members.map(({ user, value: value2 }) => ({ user: userIdText(user), nick: value2?.self?.nick ?? "", until: Number(value2?.authority?.bannedUntilMs) || void 0 }));
     return { bans, next: next.length === 0 ? void 0 : next };
   }
   /** Sets the minimum time between two messages of one member, in milliseconds; 0 disables it. Admins are exempt. */
   setSlowMode(ms, reason = "") {
-    const body = toBinary(SlowBodySchema, create(SlowBodySchema, { intervalMs: BigInt(ms), reason }));
+    const body = toBinary(SlowBodySchema, create2(SlowBodySchema, { intervalMs: BigInt(ms), reason }));
     return this.#act(17 /* SLOW */, { body });
   }
   /** Closes the group. Nobody can open it again, but members can still read it and leave it. Only the owner can do this. */
@@ -18785,7 +19287,7 @@ var ResponseRequests = class {
         const [session, range, view] = [this.#session, this.#ranges[0], this.#view()];
         if (session === void 0 || range === void 0 || view === void 0) return;
         const asked = { ...range, since: view.moment };
-        const value = create(GetResponsesSchema, { group: this.#group, from: BigInt(range.from), to: BigInt(range.to) });
+        const value = create2(GetResponsesSchema, { group: this.#group, from: BigInt(range.from), to: BigInt(range.to) });
         try {
           const answer = await session.request({ case: "getResponses", value }, "responses");
           attempt2 = 0;
@@ -18869,7 +19371,7 @@ var Sync = class {
     const point = this.timeline.resume;
     const opening = withOpening ? this.#hooks.opening() : void 0;
     this.#askedToWatch = this.#hooks.wanted().watch === true;
-    return create(ResumeSchema, {
+    return create2(ResumeSchema, {
       watch: this.#askedToWatch,
       group: this.#group,
       seq: BigInt(point?.seq ?? 0),
@@ -19179,7 +19681,7 @@ var Sync = class {
     if (this.#session && entries.some(({ settings }) => (settings?.keepFor ?? settings?.keepMessages) !== void 0)) void this.attach(this.#session, void 0, false);
   }
   async #history(session, ask2) {
-    const value = create(HistorySchema, {
+    const value = create2(HistorySchema, {
       group: this.#group,
       after: BigInt(ask2.after ?? 0),
       before: BigInt(ask2.before ?? 0),
@@ -19380,7 +19882,7 @@ var Threads = class extends Emitter {
       this.#isStale = false;
       let pause3 = LIST_PAUSE_MS;
       try {
-        const value = create(GetInboxSchema, { groups: [groupIdBytes(this.#group)] });
+        const value = create2(GetInboxSchema, { groups: [groupIdBytes(this.#group)] });
         const forgetMarks = this.#marks.asking(this.#group);
         const inbox = await this.#session.request({ case: "getInbox", value }, "inbox");
         if (inbox.unknown.length > 0) [this.#isStale, pause3] = [true, LIST_RETRY_MS];
@@ -19401,7 +19903,7 @@ var Threads = class extends Emitter {
     this.#show();
   }
   #stateOf(root) {
-    return this.#states.get(root) ?? create(ThreadStateSchema, { root: BigInt(root) });
+    return this.#states.get(root) ?? create2(ThreadStateSchema, { root: BigInt(root) });
   }
   #show() {
     const roots = [...this.#states.keys(), ...this.#marks.newlyFollowed(this.#group)];
@@ -19702,7 +20204,8 @@ var Group = class extends GroupLive {
    * or too many messages wait, the result has the state `failed`.
    */
   send(text, options = {}) {
-    return this.outbox.send(newMessageOf(text, options), options.handoverId);
+    const [message, uploads] = withUploads(newMessageOf(text, options), options.files, this.media);
+    return this.outbox.send(message, options.handoverId, uploads);
   }
   /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
   commands() {
@@ -19714,11 +20217,18 @@ var Group = class extends GroupLive {
     return this.send(message.text ?? "", message);
   }
   /**
+   * Sends a red packet with money from the account of this user. It waits for a connection like a message, and is paid
+   * once. Resolves with the seq of its message. Rejects with `too_large` if the account contains less.
+   */
+  async sendPacket(packet) {
+    return this.outbox.resultOf(this.post({ packet }));
+  }
+  /**
    * Changes the text of any message of this user, and keeps its kind, data and files. It waits for a connection like a message.
    * Resolves with the seq of the edit, or with that of a later one with the same options, which replaces it while it waits.
    */
-  async editText(seq, text, options = {}) {
-    return this.outbox.add({ kind: "edit", seq, text, options }).done;
+  async editText(seq, text, { unfinished, ...options } = {}) {
+    return this.outbox.add({ kind: "edit", seq, text, options, unfinished }).done;
   }
   /**
    * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
@@ -19739,6 +20249,10 @@ var Group = class extends GroupLive {
   /** Sends a failed message again. */
   retry(outgoing) {
     this.outbox.with("retry", outgoing);
+  }
+  /** Lets a message that `isHeldUp` pass the earlier ones. */
+  sendNow(outgoing) {
+    this.outbox.with("sendNow", outgoing);
   }
   /** Removes a failed message. */
   discard(outgoing) {
@@ -20134,7 +20648,7 @@ function resumePoints(open, used) {
 function helloOf(options, followsEdges, active2, fields) {
   const { own, contacts, ...rest } = fields;
   const { encryption, client = "folkmoot-web/0.1.0", visit = false } = options;
-  return create(HelloSchema, {
+  return create2(HelloSchema, {
     ...rest,
     ...own && { own },
     ...contacts && { contacts },
@@ -20152,11 +20666,12 @@ function helloOf(options, followsEdges, active2, fields) {
     me: !visit
   });
 }
-var visitHello = (token, device) => create(HelloSchema, { token, device, versionMin: VERSION_MIN, versionMax: VERSION_MAX, visit: true });
+var visitHello = (token, device) => create2(HelloSchema, { token, device, versionMin: VERSION_MIN, versionMax: VERSION_MAX, visit: true });
 
 // src/client.ts
 init_ids();
 init_limits();
+init_media_http();
 init_moderator_notice();
 init_outbox_records();
 
@@ -20354,7 +20869,7 @@ var Own = class {
     for (const group of this.#values.toSave) {
       if (session === void 0 || session !== this.#session) return;
       const after = hlc(this.get(group).drafted);
-      const value = create(UpdateOwnSchema, { group: groupIdBytes(group), draft: this.#values.sending(group), after });
+      const value = create2(UpdateOwnSchema, { group: groupIdBytes(group), draft: this.#values.sending(group), after });
       try {
         this.take(await session.request({ case: "updateOwn", value }, "own"));
       } catch (thrown) {
@@ -20550,7 +21065,7 @@ var People = class {
 };
 
 // src/client.ts
-init_browser2();
+init_browser();
 
 // src/push.ts
 init_esm();
@@ -20601,13 +21116,13 @@ var Push = class {
   async remove(registration = this.#registration) {
     const subscription = await registration?.pushManager.getSubscription();
     await subscription?.unsubscribe();
-    await this.#session().request({ case: "setPush", value: create(SetPushSchema) }, "ok");
+    await this.#session().request({ case: "setPush", value: create2(SetPushSchema) }, "ok");
   }
   #offer() {
-    return this.#patiently(() => this.#session().request({ case: "getPush", value: create(GetPushSchema) }, "pushOffer"));
+    return this.#patiently(() => this.#session().request({ case: "getPush", value: create2(GetPushSchema) }, "pushOffer"));
   }
   async #set(target) {
-    const value = create(SetPushSchema, { target });
+    const value = create2(SetPushSchema, { target });
     await this.#patiently(() => this.#session().request({ case: "setPush", value }, "ok"));
   }
   /** A new cluster supports push notifications after some seconds. */
@@ -20667,7 +21182,7 @@ var Reports = class extends Emitter {
     const number = REPORT_REASONS.indexOf(reason) + 1;
     if (number === 0) throw invalid2(`the reason must be one of: ${REPORT_REASONS.join(", ")}`);
     checkLength(text);
-    const value = create(SendReportSchema, { ...targetToWire(target), reason: number, text });
+    const value = create2(SendReportSchema, { ...targetToWire(target), reason: number, text });
     await this.#session().request({ case: "sendReport", value }, "ok");
   }
   /** The latest decisions about this user and about their reports, oldest first. A change makes a new array. */
@@ -20870,7 +21385,7 @@ init_client_pb();
 init_ids();
 
 // src/lead.ts
-init_browser2();
+init_browser();
 var Lead = class {
   #name;
   #changed;
@@ -21094,7 +21609,7 @@ var Tabs = class _Tabs {
         case "hello": {
           this.#setAway(tab, request.value.away);
           const { stamp } = await session.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong");
-          const welcome = create(WelcomeSchema, { ...session.welcome, stamp, active: [] });
+          const welcome = create2(WelcomeSchema, { ...session.welcome, stamp, active: [] });
           for (const field of ["changed", "edges", "own", "contacts", "me", "keys"]) delete welcome[field];
           return this.#answer(tab, id, { case: "welcome", value: welcome });
         }
@@ -21118,12 +21633,12 @@ var Tabs = class _Tabs {
       this.#answer(tab, id, await session.forward(request));
     } catch (thrown) {
       const { code, name, message, temporary, retryAfterMs, reason } = asError(thrown);
-      const value = create(ErrorSchema, { code, name, message, temporary, retryAfterMs: BigInt(retryAfterMs), ...reason && { reason } });
+      const value = create2(ErrorSchema, { code, name, message, temporary, retryAfterMs: BigInt(retryAfterMs), ...reason && { reason } });
       this.#answer(tab, id, { case: "error", value });
     }
   }
   #answer(tab, id, body) {
-    const data = toBinary(ServerFrameSchema, create(ServerFrameSchema, { id, body }));
+    const data = toBinary(ServerFrameSchema, create2(ServerFrameSchema, { id, body }));
     this.#tell({ kind: "frame", tab, to: "tab", data });
   }
 };
@@ -21322,7 +21837,8 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
       serves: (group) => this.#gate !== void 0 || !isEncrypted(group),
       // If the group was open before, the server answered that there is no such group. Ask again.
       joined: (group) => this.#session && this.#groups.get(group)?.attach(this.#session),
-      emit: (name, event) => this.emit(name, event)
+      emit: (name, event) => this.emit(name, event),
+      upload: (group, file, about) => this.media(group).upload(file, about)
     });
     this.#media = new MediaKeys({
       base: () => this.#session === void 0 || this.#url === void 0 ? void 0 : mediaBase(this.#url),
@@ -21551,6 +22067,8 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     const id = groupIdText(partsOf(link2).group);
     return await this.#outbox.add(id, { kind: "join", nick, link: link2, reason }).done === ASKED ? void 0 : this.group(id);
   }
+  /** Sets the function that completes what was queued with `unfinished`, in this visit or an earlier one. */
+  finishWith = (finisher) => this.#outbox.finishWith(finisher);
   /** Reads files of a group that need not be open, such as its picture. */
   media(group) {
     return new Media(group, this.#media);
@@ -21803,7 +22321,6 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     await this.#owner.saved;
     if (this.#owner.isAwaited) this.store?.abandon();
     this.#kept.leaveStore();
-    this.store?.onForeign?.();
     await this.#outbox.abandon(error);
     await this.store?.close();
     for (const part of [this.#conversations, this.people.contacts, ...this.#groups.values()]) part?.forget();
@@ -21828,7 +22345,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
       });
       if (this.#state === "closed") return this.#tabs.close();
     }
-    await this.#outbox.open();
+    await openOutbox(this.#outbox, store);
   }
   #begin(session) {
     const { welcome } = session;
@@ -22813,10 +23330,14 @@ function openPush(key, sealed) {
   }
 }
 
+// src/essentials.ts
+init_upload();
+
 // src/store/browser.ts
 init_ids();
 init_limits();
-init_browser2();
+init_browser();
+init_indexed_db();
 
 // src/store/store.ts
 init_esm();
@@ -23064,7 +23585,7 @@ function erased(sealed) {
   if (sealed.bodyHash.length > 0) return sealed;
   if (isAnonymous(sealed)) return blanked(sealed);
   const hash = bodyHash(sealed.salt, sealed.body);
-  return create(SealedEntrySchema, { header: sealed.header, bodyHash: hash, chain: sealed.chain });
+  return create2(SealedEntrySchema, { header: sealed.header, bodyHash: hash, chain: sealed.chain });
 }
 var UNSENT = "unsent ";
 async function rememberHandover(db, id) {
@@ -23088,8 +23609,6 @@ async function deleteBeforeOldGap(db, group) {
 var Store = class {
   /** @internal Opens entries of an encrypted conversation. A client with encryption sets it. */
   openEntries;
-  /** @internal Called before the store closes, if the client's user turns out not to own it. The user of `withFiles` sets it. */
-  onForeign;
   #limits;
   #database;
   #rawKey;
@@ -23115,7 +23634,7 @@ var Store = class {
     return void 0;
   }
   /**
-   * @internal Names the IndexedDB database for messages that wait for an upload, if the store has one. It is a database of
+   * @internal Names the IndexedDB database for the files of unsent messages, if the store has one. It is a database of
    * its own, so that a large file delays no other write. The store deletes it with its unsent messages.
    */
   get filesName() {
@@ -23262,7 +23781,7 @@ var Store = class {
       const end2 = before ?? await db.lastSeq(group) + 1;
       const rows = await db.entries(group, end2 - limit, end2 - 1);
       const mayHaveOldGap = before === void 0 && rows.length > 0 && await db.value(GAPLESS + group) === void 0;
-      if (mayHaveOldGap) void this.#database.write({ run: (later) => deleteBeforeOldGap(later, group) });
+      if (mayHaveOldGap) void this.#database.write({ run: (later2) => deleteBeforeOldGap(later2, group) });
       const gap = rows.findLastIndex((row, at) => row.seq !== end2 - rows.length + at);
       return this.#openedEntries(group, rows.slice(gap + 1), before === void 0);
     }, []);
@@ -23639,12 +24158,12 @@ var BrowserStore = class extends Store {
     const [hasFiles, hasOthers] = await Promise.all([this.#clearFiles(keepsUnsent), this.#clearTables(keepsUnsent)]);
     return hasFiles || hasOthers;
   }
-  /** Resolves with whether messages that wait for an upload remain. */
+  /** Resolves with whether files of unsent messages remain, or messages that earlier versions kept beside them. */
   async #clearFiles(keepsUnsent) {
     const db = keepsUnsent ? await openExisting(this.filesName) : void 0;
-    const count = db?.transaction("messages").objectStore("messages").count();
+    const counts = db && ["files", "messages"].map((table) => result(db.transaction(table).objectStore(table).count()));
     db?.close();
-    if (count !== void 0 && await result(count) > 0) return true;
+    if ((await Promise.all(counts ?? [])).some((count) => count > 0)) return true;
     await deleteDatabase(this.filesName);
     return false;
   }
@@ -23688,21 +24207,8 @@ var FAULTS = {
   VersionError: "final",
   SecurityError: "final"
 };
-var result = (request) => new Promise((resolve, reject) => {
-  request.onsuccess = () => resolve(request.result);
-  request.onerror = () => reject(request.transaction?.error ?? request.error);
-});
-var done = (transaction) => new Promise((resolve, reject) => {
-  transaction.oncomplete = () => resolve();
-  transaction.onabort = () => reject(transaction.error ?? new DOMException("the transaction was aborted", "AbortError"));
-});
 var seqs = (group, from = 0, to = Infinity) => IDBKeyRange.bound([group, from], [group, to]);
 var filesNameOf = (name) => `${name} files`;
-function openExisting(name) {
-  const request = indexedDB.open(name);
-  request.onupgradeneeded = () => request.transaction?.abort();
-  return result(request).catch((error) => error.name === "AbortError" ? void 0 : Promise.reject(error));
-}
 var deleteDatabase = (name) => new Promise((resolve, reject) => {
   const request = indexedDB.deleteDatabase(name);
   request.onsuccess = request.onblocked = () => resolve();
@@ -24101,7 +24607,7 @@ init_errors();
 init_client_pb();
 init_ids();
 async function readBan(client, group) {
-  const value = create(GetBanSchema, { group: groupIdBytes(group) });
+  const value = create2(GetBanSchema, { group: groupIdBytes(group) });
   try {
     const { name, reason, untilMs } = await client.request({ case: "getBan", value }, "ban");
     return { name, reason, until: Number(untilMs) || void 0 };
@@ -24298,7 +24804,7 @@ var Link = class {
   /** Sends a message to the forwarder on the data channel. Returns false if the channel is not open. */
   say(what) {
     if (this.#isClosed || this.#channel.readyState !== "open") return false;
-    this.#channel.send(toBinary(ToForwarderSchema, create(ToForwarderSchema, { what })));
+    this.#channel.send(toBinary(ToForwarderSchema, create2(ToForwarderSchema, { what })));
     return true;
   }
   close() {
@@ -24412,7 +24918,7 @@ async function insist(work, random) {
 }
 async function answerRing(client, group, seq, accept, busy = false) {
   const seals = accept && isEncrypted(group);
-  const value = create(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept, seals, busy });
+  const value = create2(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept, seals, busy });
   try {
     if (seals) await insist(() => checkSealing(client, group));
     await insist(() => client.request({ case: "answerRing", value }, "ok"));
@@ -24635,7 +25141,7 @@ var Call = class _Call extends Emitter {
   }
   #renew() {
     this.#renewAt = Infinity;
-    const value = create(JoinCallSchema, { ...this.#name(), seat: this.seat, seals: this.isSealed });
+    const value = create2(JoinCallSchema, { ...this.#name(), seat: this.seat, seals: this.isSealed });
     this.#client.request({ case: "joinCall", value }, "callSeat").catch((error) => {
       if (asError(error).temporary) this.#renewAt = Math.min(this.#renewAt, Date.now() + RENEW_MS);
     });
@@ -24705,7 +25211,7 @@ var Call = class _Call extends Emitter {
   }
   async #join(offer) {
     this.#renewAt = Infinity;
-    const value = create(JoinCallSchema, { ...this.#name(), offer, seat: this.seat, seals: this.isSealed });
+    const value = create2(JoinCallSchema, { ...this.#name(), offer, seat: this.seat, seals: this.isSealed });
     const given = await this.#client.request({ case: "joinCall", value }, "callSeat");
     if (given.seat !== this.seat) this.#mutes = 0;
     this.seat = given.seat;
@@ -24759,7 +25265,7 @@ var Call = class _Call extends Emitter {
     if (this.seat !== 0n || this.#options.hasAccepted) this.#freeSeat();
   }
   #freeSeat() {
-    const value = create(LeaveCallSchema, { ...this.#name(), seat: this.seat });
+    const value = create2(LeaveCallSchema, { ...this.#name(), seat: this.seat });
     this.#client.request({ case: "leaveCall", value }, "ok").catch(() => {
     });
   }
@@ -25004,7 +25510,7 @@ var Directory = class {
     });
   }
   async #read(groups, { search: search2 = "", page = new Uint8Array(), limit = 0 }, convert) {
-    const value = create(GetDirectorySchema, { groups, search: search2, page, limit });
+    const value = create2(GetDirectorySchema, { groups, search: search2, page, limit });
     const { entries, next, total } = await this.#client.request({ case: "getDirectory", value }, "directory");
     return { entries: entries.map(convert), next: next.length === 0 ? void 0 : next, total };
   }
@@ -25135,7 +25641,7 @@ var HistoryWindow = class _HistoryWindow extends Emitter {
   /** Fetches the messages from `from` to `to`, followed by the latest change of each. */
   async #readEntries(from, to) {
     const seqs2 = Array.from({ length: to - from + 1 }, (_, at) => BigInt(from + at));
-    const value = create(GetMessagesSchema, { group: groupIdBytes(this.#group.id), seqs: seqs2 });
+    const value = create2(GetMessagesSchema, { group: groupIdBytes(this.#group.id), seqs: seqs2 });
     const answer = await this.#client.request({ case: "getMessages", value }, "messages");
     const entries = answer.entries.map((sealed) => readEntry(sealed)).filter(({ seq }) => seq >= from && seq <= to);
     const oldest = entries[0]?.seq ?? from;
@@ -25148,7 +25654,7 @@ var HistoryWindow = class _HistoryWindow extends Emitter {
   async #readResponses(from, to) {
     const asked = { from, to, since: this.#view.moment };
     const group = groupIdBytes(this.#group.id);
-    const value = create(GetResponsesSchema, { group, from: BigInt(from), to: BigInt(to) });
+    const value = create2(GetResponsesSchema, { group, from: BigInt(from), to: BigInt(to) });
     const answer = await this.#client.request({ case: "getResponses", value }, "responses");
     return () => this.#view.respond(answer, asked);
   }
@@ -25197,7 +25703,7 @@ init_threads_pb();
 init_ids();
 init_limits();
 async function readUnreadMentions(client, group) {
-  const value = create(GetInboxSchema, { groups: [groupIdBytes(group)] });
+  const value = create2(GetInboxSchema, { groups: [groupIdBytes(group)] });
   const { groups, unknown } = await client.request({ case: "getInbox", value }, "inbox");
   if (unknown.length > 0) throw FolkmootError.of(Code.Unavailable);
   return groups.flatMap(
@@ -25234,7 +25740,7 @@ function watchInbox(client, listener) {
 // src/notes/notebook.ts
 init_emitter();
 init_ids();
-init_browser2();
+init_browser();
 
 // src/notes/draft.ts
 init_errors();
@@ -25602,7 +26108,7 @@ var Note = class extends Emitter {
     return this.#reading ??= readAll().finally(() => this.#reading = void 0);
   }
   #ask({ versions }) {
-    const value = create(GetNoteSchema, { group: groupIdBytes(this.group), id: idNumber(this.id), versions, ...this.#draft.nextRead() });
+    const value = create2(GetNoteSchema, { group: groupIdBytes(this.group), id: idNumber(this.id), versions, ...this.#draft.nextRead() });
     return this.#host.client.request({ case: "getNote", value }, "notes");
   }
   async #readOnce() {
@@ -25654,7 +26160,7 @@ var Note = class extends Emitter {
     }
     if (write === void 0) return;
     await this.#keep();
-    const value = create(WriteNoteSchema, {
+    const value = create2(WriteNoteSchema, {
       group: groupIdBytes(this.group),
       id: idNumber(this.id),
       generation: BigInt(write.generation),
@@ -25879,12 +26385,13 @@ var Scheduled = class {
   }
   /**
    * Lets the home post a message at `time`, at most a year ahead, if this user may post then. No device has to be connected.
-   * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.
+   * A user can schedule 50 messages with 12 KiB in a group. If the answer is lost, it asks again. A call with the same `id` adds no second message.
    */
   async add(post, time, id = newDevice()) {
     const message = messageOf2(id, post, time);
     this.#client.openingOf(this.#id)?.outdate("nothingScheduled");
-    await this.#client.request({ case: "schedule", value: { group: this.#group, message } }, "ok");
+    const attempt2 = () => this.#client.request({ case: "schedule", value: { group: this.#group, message } }, "ok");
+    await (this.#client.state === "online" ? untilAnswered(attempt2) : attempt2());
     return id;
   }
   /** Gives a message another content and time; its id stays. Rejects like `move`. After an unclear failure, repeat the call. */
@@ -25960,7 +26467,7 @@ var SenderRecall = class {
   }
   async #read() {
     const group = groupIdBytes(this.#group);
-    const value = create(HistorySchema, { group, before: BigInt(this.#before), limit: LARGE_PAGE, backward: true });
+    const value = create2(HistorySchema, { group, before: BigInt(this.#before), limit: LARGE_PAGE, backward: true });
     const page = await this.#client.request({ case: "history", value }, "log");
     const entries = page.entries.map((sealed) => readEntry(sealed));
     for (const { kind, header } of entries) if (kind === "recall") this.#gone.add(Number(header.target));
@@ -26002,7 +26509,7 @@ var Stickers = class {
   }
   async list() {
     const { stickers } = await this.#client.request({ case: "getStickers", value: { group: this.#group } }, "stickers");
-    return stickers.map(({ name, emoji, by, object, type, size, width, height }) => ({ name, isEmoji: emoji, by: userIdText(by), file: attachmentOf(create(AttachmentSchema, { name, object, type, size, width, height })) }));
+    return stickers.map(({ name, emoji, by, object, type, size, width, height }) => ({ name, isEmoji: emoji, by: userIdText(by), file: attachmentOf(create2(AttachmentSchema, { name, object, type, size, width, height })) }));
   }
   /**
    * Adds a picture that this user has uploaded with `group.media`: at most 1 MiB, and 1,024 pixels on each side. A group can
@@ -26010,7 +26517,7 @@ var Stickers = class {
    */
   async add({ name, isEmoji: isEmoji2, file }) {
     const { object, type, size, width, height } = toWire(file);
-    const value = create(AddStickerSchema, { group: this.#group, sticker: { name, emoji: isEmoji2, object, type, size, width, height } });
+    const value = create2(AddStickerSchema, { group: this.#group, sticker: { name, emoji: isEmoji2, object, type, size, width, height } });
     await this.#client.request({ case: "addSticker", value }, "ok");
   }
   /** Members remove their own ones, and admins all. Messages with the sticker keep it. */

@@ -9,6 +9,7 @@ import type { OpenOptions } from "./group_types.js";
 import type { InboxPage } from "./inbox.js";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.js";
 import { Media } from "./media.js";
+import { type Finisher } from "./outbox_records.js";
 import { People } from "./people.js";
 import { Push } from "./push.js";
 import { Reports } from "./reports.js";
@@ -76,6 +77,8 @@ export declare class Folkmoot extends ClientRequests {
      * bytes, and resolves with undefined. Without a nick, this user has the same name as elsewhere. It waits like `joinGroup`.
      */
     joinBy(link: string, nick?: string, reason?: string): Promise<Group | undefined>;
+    /** Sets the function that completes what was queued with `unfinished`, in this visit or an earlier one. */
+    readonly finishWith: (finisher: Finisher) => void;
     /** Reads files of a group that need not be open, such as its picture. */
     media(group: string): Media;
     /** Leaves a group, after all that waits in it, and closes it. It waits for a connection like a message. */

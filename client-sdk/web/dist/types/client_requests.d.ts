@@ -23,7 +23,7 @@ export declare abstract class ClientRequests extends Emitter<ClientEvents> {
     abstract group(id: string): Group;
     abstract media(group: string): Media;
     abstract request<K extends ReplyCase>(request: RequestShape, expect: K): Promise<Reply<K>>;
-    /** Creates a group, with this user as its owner, and opens it. */
+    /** Creates a group, with this user as its owner, and opens it. If the answer is lost, it asks again until it knows. */
     createGroup(wanted: NewGroup): Promise<Group>;
     /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. Two users can have an `encrypted` chat beside their normal one. */
     openDirect(user: string, { threadsApart, encrypted }?: Pick<NewGroup, "threadsApart" | "encrypted">): Promise<Group>;

@@ -8,6 +8,7 @@ export declare const LocalCode: {
     readonly Protocol: 4;
     readonly Chain: 5;
     readonly Encryption: 6;
+    readonly FileLost: 7;
 };
 /** A case of an error code, which an application can show in its own words. */
 export interface ErrorReason {

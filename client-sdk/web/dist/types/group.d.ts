@@ -7,11 +7,12 @@ import type { GroupInfo } from "./gen/folkmoot/v1/client_pb.js";
 import { Media } from "./media.js";
 import { GroupLive, type LiveOptions } from "./group_live.js";
 import { type GroupSettings, type SettingsChange } from "./group_settings.js";
-import type { GroupHead, OwnChange, Post, TextEdit } from "./group_types.js";
+import type { GroupHead, OwnChange, QueuedPost, TextEdit } from "./group_types.js";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.js";
 import { Invites } from "./invites.js";
 import { Moderation } from "./moderation.js";
 import type { Outgoing } from "./outbox_records.js";
+import type { NewPacket } from "./packets.js";
 import { type Forwarded } from "./posts.js";
 import { type Cursor, type Member } from "./roster.js";
 import { type Notice } from "./own_values.js";
@@ -82,16 +83,21 @@ export declare class Group extends GroupLive {
      * the message that this one answers, and `thread` that of the first message of its thread. If the client has stopped,
      * or too many messages wait, the result has the state `failed`.
      */
-    send(text: string, options?: Omit<Post, "text">): Outgoing;
+    send(text: string, options?: Omit<QueuedPost, "text">): Outgoing;
     /** The commands of the bots that serve this group. Sending `/` and the name of one runs it: nobody sees that message. */
     commands(): Promise<readonly SlashCommand[]>;
     /** As `send`, but the text is optional. Throws a TypeError if no server would take the message. */
-    post(message: Post): Outgoing;
+    post(message: QueuedPost): Outgoing;
+    /**
+     * Sends a red packet with money from the account of this user. It waits for a connection like a message, and is paid
+     * once. Resolves with the seq of its message. Rejects with `too_large` if the account contains less.
+     */
+    sendPacket(packet: NewPacket): Promise<number>;
     /**
      * Changes the text of any message of this user, and keeps its kind, data and files. It waits for a connection like a message.
      * Resolves with the seq of the edit, or with that of a later one with the same options, which replaces it while it waits.
      */
-    editText(seq: number, text: string, options?: TextEdit): Promise<number>;
+    editText(seq: number, text: string, { unfinished, ...options }?: TextEdit & Pick<QueuedPost, "unfinished">): Promise<number>;
     /**
      * Forwards a message with its files to up to 5 groups, but only to one if it was forwarded 5 times before. The copy
      * does not name this group, and the author only if you add `author` with a name. A poll begins again there. An encrypted
@@ -105,6 +111,8 @@ export declare class Group extends GroupLive {
     flush(): Promise<void>;
     /** Sends a failed message again. */
     retry(outgoing: Outgoing): void;
+    /** Lets a message that `isHeldUp` pass the earlier ones. */
+    sendNow(outgoing: Outgoing): void;
     /** Removes a failed message. */
     discard(outgoing: Outgoing): void;
     /** Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has confirmed it. */

@@ -3,7 +3,7 @@ import type { Entry } from "./entry.js";
 import type { FolkmootError } from "./errors.js";
 import type { Outbox } from "./outbox.js";
 import type { Item } from "./outbox_items.js";
-import { type Anchor, type EntryChange, type NewMessage, type Outgoing } from "./outbox_records.js";
+import { type Anchor, type EntryChange, type NewMessage, type Outgoing, type Preparations } from "./outbox_records.js";
 import type { Session } from "./session.js";
 import type { Timeline } from "./timeline.js";
 import type { View } from "./view.js";
@@ -17,14 +17,16 @@ export declare class GroupOutbox {
     constructor(id: string, outbox: Outbox, timeline: Timeline);
     get messages(): readonly Outgoing[];
     get mark(): ReturnType<Outbox["markOf"]>;
-    send(message: NewMessage, handoverId: string | undefined): Outgoing;
+    send(message: NewMessage & Preparations, handoverId: string | undefined, sources?: Item["sources"]): Outgoing;
+    /** Resolves with the seq of a message. If a server refuses it, it does not stay in the outbox. */
+    resultOf(outgoing: Outgoing): Promise<number>;
     /** Queues a change of an entry, such as an edit or a reaction. Throws a TypeError if `change.seq` is no valid seq. */
-    add(change: EntryChange, evenIfClosed?: boolean): Item;
+    add(change: EntryChange & Preparations, evenIfClosed?: boolean): Item;
     /**
-     * Retries, discards or cancels an outgoing message of this group. Returns false if the message is not from this
+     * Retries, hurries, discards or cancels an outgoing message of this group. Returns false if the message is not from this
      * group.
      */
-    with<K extends "retry" | "discard" | "cancel">(action: K, outgoing: Outgoing): ReturnType<Outbox[K]> | false;
+    with<K extends "retry" | "sendNow" | "discard" | "cancel">(action: K, outgoing: Outgoing): ReturnType<Outbox[K]> | false;
     hurry(isAtOnce: boolean): void;
     flush(): Promise<void>;
     /** Whether a server has confirmed this entry of the timeline. */
@@ -33,6 +35,6 @@ export declare class GroupOutbox {
     saw(entries: readonly Entry[], me: string | undefined): void;
     /** Shows everything that is waiting in the outbox in a new view. */
     fill(view: View): void;
-    added({ record, done }: Item, view: View | undefined): void;
-    changed({ record: { kind }, wasOffline }: Item, view: View | undefined): void;
+    added(item: Item, view: View | undefined): void;
+    changed({ record: { kind }, isSlow }: Item, view: View | undefined): void;
 }

@@ -4,7 +4,6 @@ import type { GroupSettings } from "./group_settings.js";
 import type { GroupEvents, GroupOptions } from "./group_types.js";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.js";
 import { type ThreadPage, type ThreadQuery } from "./messages.js";
-import type { NewPacket } from "./packets.js";
 import type { Message } from "./view.js";
 /** A base class of `Group`, with the methods that only send requests. */
 export declare abstract class GroupRequests extends Emitter<GroupEvents> {
@@ -22,11 +21,6 @@ export declare abstract class GroupRequests extends Emitter<GroupEvents> {
     tell(user: string, text: string): Promise<void>;
     /** Closes a poll for good. Only its author and admins can do this. */
     closePoll(seq: number): Promise<void>;
-    /**
-     * Sends a red packet with money from the account of this user. Resolves with the seq of its message. Rejects with
-     * `too_large` if the account contains less.
-     */
-    sendPacket(packet: NewPacket): Promise<number>;
     /**
      * Takes a share out of the red packet of a message. Resolves with its cents, or with undefined if this user came too
      * late. A second call returns the same share.

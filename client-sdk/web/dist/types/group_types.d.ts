@@ -14,6 +14,9 @@ import type { Presence } from "./presence.js";
 import type { Cursor, Member } from "./roster.js";
 import type { Session } from "./session.js";
 import type { OwnSettings } from "./settings.js";
+import type { NewPacket } from "./packets.js";
+import type { FileData } from "./platform/platform.js";
+import type { Upload } from "./upload.js";
 import type { Store } from "./store/store.js";
 import type { ThreadMarks } from "./thread_marks.js";
 /** The newest known entry of a group's log. */
@@ -110,6 +113,23 @@ export interface Post {
     };
     /** If the message comes from a durable queue of yours: its unique id there. See `Store.hasTaken`. */
     readonly handoverId?: string;
+}
+/** A file that is already known, although its upload begins later, such as a video that you first read a picture from. */
+export interface LaterUpload {
+    readonly file: FileData;
+    readonly upload: Promise<Upload>;
+}
+/** A post with the parts that only the outbox can send. */
+export interface QueuedPost extends Post {
+    /**
+     * Files, or their running uploads. The message keeps its place until the server has them, and a `BrowserStore` keeps
+     * them across a reload. Cancelling the message cancels the uploads.
+     */
+    readonly files?: readonly (FileData | Upload | LaterUpload)[] | undefined;
+    /** Any JSON. The message keeps its place until the function of `client.finishWith` has completed it with this. */
+    readonly unfinished?: object | undefined;
+    /** Makes the message a red packet, which can have no other content. */
+    readonly packet?: NewPacket | undefined;
 }
 export type { TextEdit } from "./outbox_records.js";
 /** See `group.setOwn`. */

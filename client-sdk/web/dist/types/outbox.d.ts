@@ -1,6 +1,7 @@
 import { FolkmootError } from "./errors.js";
 import { type Item, type ItemsHooks, type Note, OutboxItems } from "./outbox_items.js";
-import { type Action, type Anchor, type Waiting } from "./outbox_records.js";
+import { type PreparationHost } from "./outbox_preparation.js";
+import { type Action, type Anchor, type Finisher, type Waiting } from "./outbox_records.js";
 import type { Session } from "./session.js";
 import type { Store } from "./store/store.js";
 export type { Outgoing } from "./outbox_records.js";
@@ -10,7 +11,7 @@ export interface Answer {
     readonly accepted?: boolean;
     readonly pauseMs?: number;
 }
-export interface OutboxHooks extends ItemsHooks {
+export interface OutboxHooks extends ItemsHooks, Pick<PreparationHost, "upload"> {
     /** Whether this tab sends for all. */
     leads(): boolean;
     /** Sends a record once. `follows`: the client message id before it in its round. Rejects with a FolkmootError. */
@@ -26,6 +27,8 @@ export interface Origin {
     readonly checkedIn?: Session | undefined;
     /** The group is closed. */
     readonly refusal?: FolkmootError | undefined;
+    /** The uploads of the `files` of a message. */
+    readonly sources?: Item["sources"];
 }
 /** A read mark of another history needs no request, so its call succeeds. */
 export declare const OTHER_HISTORY: FolkmootError;
@@ -34,10 +37,14 @@ export declare class Outbox extends OutboxItems {
     #private;
     /** `Folkmoot` makes it. */
     constructor(store: Store | undefined, hooks: OutboxHooks);
+    /** Sets the function that completes unfinished messages and edits, also those that wait already. */
+    finishWith(finisher: Finisher): void;
     /** The item fails at once if the outbox is closed, and with `queue_full` if too much waits in the group. */
-    add(group: string, action: Action, { id, anchor, checkedIn, refusal }?: Origin): Item;
+    add(group: string, action: Action, { id, anchor, checkedIn, refusal, sources }?: Origin): Item;
     /** Sends a failed message again. */
     retry(item: Item): void;
+    /** Lets a message pass those that hold it up. */
+    sendNow(item: Item): void;
     /** Removes a failed message. */
     discard(item: Item): void;
     /** Removes a message that waits or has failed, and recalls it if it shows up in the log. False: a server has confirmed it. */
@@ -63,6 +70,7 @@ export declare class Outbox extends OutboxItems {
     /** Uses a new session. */
     attach(session: Session): void;
     close(why: FolkmootError): void;
+    protected changing(item: Item): void;
     protected heard({ record, result }: Note): void;
     protected kick(group: string, most?: number): void;
 }

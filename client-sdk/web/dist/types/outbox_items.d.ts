@@ -2,6 +2,7 @@ import { FolkmootError } from "./errors.js";
 import { type ErrorFields, type Outgoing, type SendState, type Waiting } from "./outbox_records.js";
 import type { Session } from "./session.js";
 import type { Store } from "./store/store.js";
+import type { Upload } from "./upload.js";
 /** A record of the outbox with its state and result. The item of a message also serves as its `Outgoing`. */
 export interface Item {
     record: Waiting;
@@ -18,6 +19,16 @@ export interface Item {
     resolve(result: number | Promise<number>): void;
     reject(error: FolkmootError): void;
     isStored?: boolean;
+    /** Whether the store had the item when this client started. */
+    isLeftOver?: boolean;
+    /** These three as in `Outgoing`. */
+    isHeldUp: boolean;
+    isKept: boolean | undefined;
+    uploads?: readonly Upload[] | undefined;
+    /** The uploads with which a call of this client has made the item. */
+    sources?: readonly Promise<Upload>[] | undefined;
+    /** Resolves when `isKept` is known. */
+    kept?: Promise<void>;
     /** Whether this tab has a request for the item in flight. */
     isSending?: boolean;
     /** The session whose server is known to have the same history of the group as the record refers to. */
@@ -26,8 +37,8 @@ export interface Item {
     isLeftToWriter?: boolean;
     /** For a read mark: whether it skips the pause that the server has asked for. */
     isUrgent?: boolean;
-    /** Whether this tab was offline when it learned of the item. */
-    wasOffline?: boolean;
+    /** Whether this tab was offline when it learned of the item, or has waited for its answer for some time. */
+    isSlow?: boolean;
     /**
      * The final result of a tentative message, if that arrives before the response which says that the message was
      * accepted.
@@ -62,6 +73,8 @@ export declare abstract class OutboxItems {
     constructor(store: Store | undefined, hooks: ItemsHooks);
     /** Sends those items of a group that are ready to be sent. */
     protected abstract kick(group: string): void;
+    /** Called before the listeners learn that an item is new, has another state, or is gone. */
+    protected abstract changing(item: Item): void;
     /** Called after each note of another tab. */
     protected abstract heard(note: Note): void;
     of(group: string): readonly Item[];
@@ -83,6 +96,7 @@ export declare abstract class OutboxItems {
      * hides the rest.
      */
     abandon(why: FolkmootError): Promise<void>;
+    protected changed(item: Item): void;
     protected nextOrder(): number;
     protected itemOf(record: Waiting, isOwn: boolean): Item;
     protected insert(item: Item): void;

@@ -1,7 +1,9 @@
 /** The records of the outbox, in the form in which the store keeps them and tabs exchange them. */
-import type { Extras } from "./attachments.js";
+import type { Attachment, Extras } from "./attachments.js";
 import { FolkmootError } from "./errors.js";
 import type { LinkPreview } from "./link_preview.js";
+import type { NewPacket } from "./packets.js";
+import type { Upload, UploadOptions } from "./upload.js";
 /** The prefix of the id of a message that has a `handoverId`. */
 export declare const HANDED_OVER = "handed over ";
 /** The prefix of the id of every record that is not a message. */
@@ -10,6 +12,16 @@ export declare const CHANGE = "change ";
 export declare const ASKED = -1;
 /** `accepted`: stored in this region; the group's home is unreachable, so the message is not in the log yet. */
 export type SendState = "sending" | "accepted" | "committed" | "failed";
+/** A file of a message that waits for its uploads. */
+export interface WaitingFile {
+    readonly name: string;
+    readonly type: string;
+    /** In bytes. */
+    readonly size: number;
+    readonly about?: Pick<UploadOptions, "width" | "height" | "duration" | "waveform"> | undefined;
+    /** The address of its upload, once that has begun. */
+    readonly begun?: string | undefined;
+}
 /** An outgoing message. */
 export interface Outgoing extends Extras {
     /** Identifies the message in this client. */
@@ -22,6 +34,15 @@ export interface Outgoing extends Extras {
     readonly replyTo: number | undefined;
     /** Seq of the first message of the thread. */
     readonly thread: number | undefined;
+    readonly packet?: NewPacket | undefined;
+    /** The files of the post, until the server has all of them. They then move to `attachments`. */
+    readonly files?: readonly WaitingFile[] | undefined;
+    /** The uploads of `files`, if this client runs them and not another tab. */
+    readonly uploads?: readonly Upload[] | undefined;
+    /** Whether `files` survive the end of this client. Undefined while the store writes them. */
+    readonly isKept: boolean | undefined;
+    /** Whether it waits behind a message that is unfinished, or whose files are uploading or were refused. See `group.sendNow`. */
+    readonly isHeldUp: boolean;
     readonly state: SendState;
     /** Set at the first attempt to send. */
     readonly clientMsgId: Uint8Array | undefined;
@@ -47,7 +68,15 @@ export interface TextEdit {
     readonly removedMentions?: readonly string[] | undefined;
     readonly removesMentionOfAll?: boolean | undefined;
 }
-export interface NewMessage extends Omit<Extras, "data">, Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread"> {
+/**
+ * Completes a message or an edit that was queued with `unfinished`, in the group with this id. It may take as long as
+ * it needs. If it rejects, the message fails. What it leaves out stays as it was queued.
+ */
+export type Finisher = (group: string, unfinished: object) => Promise<TextEdit & {
+    readonly text?: string;
+    readonly mentionsAll?: boolean;
+}>;
+export interface NewMessage extends Omit<Extras, "data">, Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread" | "packet"> {
     readonly kind: "message";
     /** The message's `data` as JSON text, so that `decode` cannot mistake a part of it for encoded bytes. */
     readonly data?: string | undefined;
@@ -84,14 +113,19 @@ export type EntryChange = {
     readonly root: number;
     readonly follow?: boolean | undefined;
 });
-export type Action = NewMessage | EntryChange | {
+/** What must happen before a message or an edit can leave. */
+export interface Preparations extends Pick<Outgoing, "files"> {
+    /** The input of the application's `Finisher`. */
+    readonly unfinished?: object | undefined;
+}
+export type Action = Preparations & (NewMessage | EntryChange | {
     readonly kind: "join";
     readonly nick: string;
     readonly link?: string;
     readonly reason?: string;
 } | {
     readonly kind: "leave";
-};
+});
 /**
  * An entry that identifies the history which the user saw. After a restored backup, the same seqs can name other
  * entries.
@@ -117,11 +151,18 @@ export interface Progress {
     readonly clientMsgId?: Uint8Array | undefined;
     /** Whether a region has stored the message as tentative. */
     readonly isAccepted?: boolean;
+    /** Whether the user has let the message pass those that hold it up. */
+    readonly goesAhead?: boolean;
     readonly delayedBy?: ErrorFields | undefined;
     /** Why a server refused the message. */
     readonly error?: ErrorFields | undefined;
 }
 export type Waiting = Action & Progress;
+export declare const isUnprepared: ({ files, unfinished }: Preparations) => boolean;
+/** Stands for `files` among the attachments of a record. It cannot be encoded, so no tab sends the message without them. */
+export declare const NOT_UPLOADED: Attachment;
+export declare function withFiles(message: NewMessage & Preparations, files: readonly WaitingFile[]): NewMessage & Preparations;
+export declare function waitingFile({ name, type, size, address, options }: Upload): WaitingFile;
 export declare const errorFields: ({ code, name, message, temporary, reason }: ErrorFields) => ErrorFields;
 export declare const errorOf: ({ code, name, message, temporary, reason }: ErrorFields) => FolkmootError;
 export declare const encode: (value: object) => string;

@@ -36,6 +36,8 @@ export declare function pollOf({ question, options, several, anonymous, closesAt
 /** The same poll for another group, where it begins again. */
 export declare function pollAgain({ question, options, several, anonymous }: Poll): NewPoll;
 export declare function counted(poll: Poll, told: Pick<PollValue, "votes" | "voters" | "closed">, own: readonly number[]): Poll;
+/** The poll after these choices have replaced the vote of this user. */
+export declare function withVote(poll: Poll, choices: readonly number[]): Poll;
 export declare function samePoll(one: Poll | undefined, other: Poll | undefined): boolean;
 export declare function pollFromWire({ question, options, several, anonymous, closesAtMs }: WirePoll): NewPoll;
 export declare function pollToWire({ question, options, several, anonymous, closesAt }: NewPoll): WirePoll;

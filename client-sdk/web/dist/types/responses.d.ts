@@ -36,10 +36,13 @@ export declare class Responses {
     take({ messages, countedTo }: Answer, asked?: Asked): Set<number>;
     /** Returns the function that ends the expectation. It replaces an earlier one for the same emoji. */
     expect(seq: number, emoji: string, on: boolean): () => void;
+    /** The same for a vote. It replaces an earlier one in the same poll. */
+    expectVote(seq: number, choices: readonly number[]): () => void;
     reactions(seq: number): readonly Reaction[];
     confirmed(seq: number): readonly Reaction[];
     /** Returns the poll of a message with its current votes. */
     poll(seq: number, poll: Poll | undefined): Poll | undefined;
+    confirmedPoll(seq: number, poll: Poll | undefined): Poll | undefined;
     /** Returns the red packet of a message with what was taken. */
     packet(seq: number, packet: Packet | undefined): Packet | undefined;
     /** Returns the state of the call that a message has begun. */

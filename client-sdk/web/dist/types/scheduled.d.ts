@@ -36,7 +36,7 @@ export declare class Scheduled {
     }): Promise<readonly ScheduledMessage[]>;
     /**
      * Lets the home post a message at `time`, at most a year ahead, if this user may post then. No device has to be connected.
-     * A user can schedule 50 messages with 12 KiB in a group. After an unclear failure, repeat the call with the same random `id`.
+     * A user can schedule 50 messages with 12 KiB in a group. If the answer is lost, it asks again. A call with the same `id` adds no second message.
      */
     add(post: ScheduledPost, time: number, id?: bigint): Promise<bigint>;
     /** Gives a message another content and time; its id stays. Rejects like `move`. After an unclear failure, repeat the call. */

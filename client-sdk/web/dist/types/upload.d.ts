@@ -11,7 +11,7 @@ export interface UploadOptions {
     /** Media type. The server checks it against the content. Default: that of the file. */
     readonly type?: string;
     /** Picture to show until the video plays. For a picture, the server makes it. */
-    readonly preview?: FileData;
+    readonly preview?: FileData | undefined;
     /** Size of a video in pixels. */
     readonly width?: number;
     readonly height?: number;
@@ -20,7 +20,7 @@ export interface UploadOptions {
     /** Loudness of a sound over time, from 0 to 255. At most 64 values. */
     readonly waveform?: Uint8Array;
     /** The `address` of an upload of the same file that an earlier visit began: it continues there. An encrypted one begins again. */
-    readonly begun?: string;
+    readonly begun?: string | undefined;
     /** It is for `group.set({ picture })`. The server sees the picture of an encrypted group too. */
     readonly isGroupPicture?: boolean;
 }
@@ -36,6 +36,9 @@ export declare class Upload extends Emitter<UploadEvents> {
     readonly type: string;
     /** In bytes. */
     readonly size: number;
+    /** The file and the options that `group.media.upload` got. */
+    readonly file: FileData;
+    readonly options: UploadOptions;
     /** Resolves with the attachment for `group.post`. Rejects if the upload fails or is cancelled. */
     readonly done: Promise<Attachment>;
     /** `group.media.upload` makes it. */
@@ -45,6 +48,8 @@ export declare class Upload extends Emitter<UploadEvents> {
     get sent(): number;
     /** Where the server keeps the upload. After a restart, pass it on as `begun`. */
     get address(): string | undefined;
+    /** The result, once the state is `done`. */
+    get attachment(): Attachment | undefined;
     /** Why the upload failed, or why it waits. */
     get error(): FolkmootError | undefined;
     /** Stops sending until `resume`. The server keeps what it has for a day. */

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-MI3PN7GE.js";import"./part-LDTIY7UT.js";import"./part-MYKXNWNO.js";import"./part-JHJ32FNO.js";import"./part-JDYPSYYN.js";import"./part-KQSEPV6M.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-XH37DDNG.js";import"./part-B77GEMFM.js";import"./part-Q3I3OHH6.js";import"./part-WIQ67NZY.js";import"./part-XYR7FXMA.js";import"./part-JILND2ML.js";import"./part-PZ6STIPS.js";import"./part-4XGQJGOI.js";import"./part-HXL2IMFZ.js";import"./part-INIDPLL5.js";import"./part-JDYPSYYN.js";import"./part-KQSEPV6M.js";export{o as notebookOf};

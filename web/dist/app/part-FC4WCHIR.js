@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-DFNDP3BA.js";import"./part-VMXW6AUX.js";import"./part-XVHLYXOU.js";import"./part-JDYPSYYN.js";import"./part-KQSEPV6M.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-6XJHHBD6.js";import"./part-LDTIY7UT.js";import"./part-MYKXNWNO.js";import"./part-WDZG3FG3.js";import"./part-JHJ32FNO.js";import"./part-JDYPSYYN.js";import"./part-KQSEPV6M.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-VMXW6AUX.js";import"./part-XVHLYXOU.js";import"./part-JDYPSYYN.js";import"./part-KQSEPV6M.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-YL5KFNWL.js";import"./part-MFBIWZBW.js";import"./part-BRC4KXL2.js";import"./part-GOGWAEWK.js";import"./part-KCMVA6JW.js";import"./part-JHJ32FNO.js";import"./part-JDYPSYYN.js";import"./part-KQSEPV6M.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-D2AXW557.js";import"./part-JU5X5PTS.js";import"./part-4PT54J2Q.js";import"./part-35HPTXXE.js";import"./part-MS23YPNQ.js";import"./part-JHJ32FNO.js";import"./part-JDYPSYYN.js";import"./part-KQSEPV6M.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-JHJ32FNO.js";import"./part-JDYPSYYN.js";import{ce as o,de as r,fe as m,ge as p,ie as t}from"./part-KQSEPV6M.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p}from"./part-XFDPMDZ6.js";import"./part-JHJ32FNO.js";import"./part-JDYPSYYN.js";import"./part-KQSEPV6M.js";export{p as PacketCard,o as useEnded,m as useIsDirect,r as useStateOf};

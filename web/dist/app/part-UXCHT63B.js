@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-ZPIBXGHF.js";import"./part-LP4XC6QX.js";import"./part-3MSYEVN2.js";import"./part-4PT54J2Q.js";import"./part-35HPTXXE.js";import"./part-MS23YPNQ.js";import"./part-JHJ32FNO.js";import"./part-JDYPSYYN.js";import"./part-KQSEPV6M.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-LJ3EIDHV.js";import"./part-JHJ32FNO.js";import"./part-JDYPSYYN.js";import"./part-KQSEPV6M.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-ICX4JYXJ.js";import"./part-EUGYLR2M.js";import"./part-ZT64HAFF.js";import"./part-JDYPSYYN.js";import"./part-KQSEPV6M.js";export{o as NAMED_MOST,r as membersFor,m as search};
