@@ -1,5 +1,6 @@
 //! Authorisation in the admin API: the caller of a request, and changes of roles.
 
+mod ended_credentials;
 mod former_owners;
 mod old_token_devices;
 
@@ -200,11 +201,12 @@ pub fn is_cut_off(running: &Running, user: UserId) -> bool {
 
 /// Keeps the meta shard and people's home shards in agreement about who is disabled. Also runs the
 /// one-time searches after an upgrade, for former owners and for the devices of old client tokens.
-/// Runs until it is dropped.
+/// Records the credentials that stop working. Runs until it is dropped.
 pub async fn keep_marks(running: Arc<Running>) {
     tokio::join!(
         tell_meta_shard(&running),
         tell_homes(&running),
+        ended_credentials::record(&running),
         former_owners::note_departure(&running),
         old_token_devices::mark(&running)
     );
