@@ -6,21 +6,13 @@ use folkmoot_replication::meta::creators::Credential;
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
-/// Number of failed attempts at which an event becomes a finding, even if the hook accepts other
-/// events.
-const STUCK_ATTEMPTS: u32 = 6;
-
-/// Returns the detail for a finding if an event of this hook has failed [`STUCK_ATTEMPTS`] times.
+/// Returns the detail for a finding if an event of this hook waits because it was refused. A test or
+/// another event that the receiver accepts does not end that.
 fn stuck_reason(survey: &Survey, hook: u32) -> Option<&'static str> {
-    let consumers = survey
-        .statuses
-        .values()
-        .flat_map(|status| &status.consumers);
-    let mut stuck = consumers
-        .filter(|one| one.consumer == hook)
-        .flat_map(|one| &one.stuck);
-    let is_stuck = stuck.any(|one| one.attempts >= STUCK_ATTEMPTS);
-    is_stuck.then_some("it keeps refusing single events: see `folkmoot hook ls`")
+    let statuses = survey.statuses.values();
+    let mut consumers = statuses.flat_map(|status| &status.consumers);
+    let is_stuck = consumers.any(|one| one.consumer == hook && !one.stuck.is_empty());
+    is_stuck.then_some("events that it has refused still wait: see `folkmoot hook ls`")
 }
 
 fn waiting_events(survey: &Survey, hook: u32) -> String {
