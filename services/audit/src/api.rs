@@ -176,7 +176,7 @@ pub struct AuditAction {
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct AuditPage {
     pub entries: Vec<AuditAction>,
-    /// The names of the people in the entries, by their ids.
+    /// The names of the people and groups in the entries, by their ids.
     pub names: BTreeMap<String, String>,
     /// Where the next page begins. Empty: this is the last one.
     pub next: String,

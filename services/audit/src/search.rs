@@ -29,7 +29,8 @@ fn selects(filter: &AuditFilter, pseudonym: &str, entry: &Entry) -> bool {
     let is_part = |part: &str| part == filter.target || part == pseudonym;
     let is_target = filter.target.is_empty()
         || entry.target.split(' ').any(is_part)
-        || entry.target == filter.target
+        || (entry.target.strip_prefix(filter.target.as_str()))
+            .is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
         || entry.new.get(&filter.target).is_some();
     is(&filter.person, entry.person.as_deref())
         && is(&filter.key, entry.key.as_deref())

@@ -1,6 +1,7 @@
 //! Lists and exports the audit log.
 
-use std::collections::BTreeSet;
+mod names;
+
 use std::sync::Arc;
 
 use axum::extract::{Query, State};
@@ -12,7 +13,7 @@ use folkmoot_ports::LogRange;
 use folkmoot_wire::proto::LogSlice;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
-use super::roles::{find_person, names_of};
+use super::roles::find_person;
 use super::state::{Admin, Refusal};
 use crate::access::{Caller, Right};
 
@@ -37,15 +38,10 @@ pub(super) async fn list(
         *field = own;
     }
     let mut page = running.audit.search(&filter).await?;
-    let mut people = BTreeSet::new();
     for action in &mut page.entries {
         redact_webhook_path(&mut action.entry);
-        let person = action.entry.person.as_deref().unwrap_or_default();
-        for text in action.entry.target.split(' ').chain([person]) {
-            people.extend(text.parse::<UserId>());
-        }
     }
-    page.names = names_of(running, people).await;
+    page.names = names::of(running, &page.entries).await;
     Ok(Json(page))
 }
 

@@ -25,7 +25,7 @@ use super::state::{Admin, Refusal};
 use crate::access::{self, Caller, Role, role_of};
 
 /// Timeout for reading a person's name for a list.
-const NAME_WAIT: Duration = Duration::from_secs(1);
+pub(super) const NAME_WAIT: Duration = Duration::from_secs(1);
 /// Timeout for the search for other people with the same name, after a change of a role.
 const NAMESAKES_WAIT: Duration = Duration::from_secs(5);
 
@@ -43,10 +43,7 @@ pub(super) async fn name_of(running: &Running, user: UserId) -> Option<String> {
 }
 
 /// The known names of these people, by their ids.
-pub(super) async fn names_of(
-    running: &Running,
-    users: BTreeSet<UserId>,
-) -> BTreeMap<String, String> {
+async fn names_of(running: &Running, users: BTreeSet<UserId>) -> BTreeMap<String, String> {
     let mut reads = Vec::new();
     for user in users {
         reads.push(async move { Some((user.to_string(), name_of(running, user).await?)) });

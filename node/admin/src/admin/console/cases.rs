@@ -8,6 +8,7 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Extension, Path, Query, State};
 use folkmoot_actions::evidence;
+use folkmoot_audit::Notes;
 use folkmoot_moderation::cases::Moderator;
 use folkmoot_moderation::cases::decisions::{self, DecisionRequest};
 use folkmoot_moderation::cases::found::{self, Case};
@@ -167,11 +168,15 @@ pub(in crate::admin) async fn file(
 pub(in crate::admin) async fn decide(
     State(admin): State<Arc<Admin>>,
     Extension(caller): Extension<Caller>,
+    Extension(notes): Extension<Notes>,
     Path((group, seq)): Path<(String, String)>,
     Json(wanted): Json<NewDecision>,
 ) -> Result<Json<DecidedCase>, Refusal> {
     let (lookup, moderator) = (Lookup::new(&admin), as_moderator(&caller));
     let case = Case::find(&lookup, &moderator, &group, &seq).await?;
+    if let Some(author) = case.author() {
+        notes.target(format!("{group} {seq} {author}"));
+    }
     let NewDecision {
         decision,
         reason,
