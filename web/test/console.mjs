@@ -132,9 +132,9 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await bob.reads("fmk_", "dialog");
     await bob.browser.press("Escape");
     await bob.hasFocus("main .button");
-    await open(bob, "#/log?action=key.");
-    await bob.reads("Bob", ".table");
-    assert.equal(await bob.browser.value(`document.querySelectorAll(".table tbody tr").length`), 1);
+    await open(bob, "#/log?search=key.");
+    await bob.reads("Bob created the key backup with the role Owner", ".log");
+    assert.equal(await bob.browser.value(`document.querySelectorAll(".log > li").length`), 1);
     await bob.browser.call("Browser.setDownloadBehavior", { behavior: "deny" });
     await bob.press("Export");
     await bob.reads("The file has", ".notes");

@@ -21,6 +21,12 @@ export async function ask<T>(route: string, body?: object): Promise<T> {
 /** One function for each answer on the page: it fetches the answer again. */
 const readers = new Set<() => void>();
 
+/** Calls `read` after each change. Returns the function that ends this. */
+export function afterChanges(read: () => void): () => void {
+  readers.add(read);
+  return () => void readers.delete(read);
+}
+
 /** Sends a change, and then refreshes the page. A change that failed may have happened too. */
 export async function change<T>(route: string, body: object = {}): Promise<T> {
   try {

@@ -106,7 +106,7 @@ function Cases({ queue: { cases, open = cases.length, unreached } }: { queue: Ca
 export function ReportsPage() {
   useEffect(beginRound, []);
   const decided = (
-    <a className="button is-quiet" href={withQuery(addressOf("log"), { action: "case.decide" })}>
+    <a className="button is-quiet" href={withQuery(addressOf("log"), { search: "case.decide" })}>
       {words.decidedCases}
     </a>
   );

@@ -1,17 +1,18 @@
 /** The audit log, with its filters and its export. */
 import { saveFile } from "../../app/save_file.ts";
-import type { AuditExport, AuditPage, RegionList } from "../answers.ts";
-import { ask, useAnswer } from "../api.ts";
-import { ActionButton, Button, Field, Select, textOf } from "../parts/controls.tsx";
+import type { AuditExport, RegionList } from "../answers.ts";
+import { ask } from "../api.ts";
+import { Entries } from "../log/entries.tsx";
+import { ActionButton, Button, Field, textOf } from "../parts/controls.tsx";
 import { Page } from "../parts/page.tsx";
-import { Pages } from "../parts/search.tsx";
+import { Picker } from "../parts/picker.tsx";
 import { addressOf, withQuery } from "../route.ts";
 import { useMay } from "../session.ts";
-import { log as words } from "../texts/access.ts";
+import { log as words, roles } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
-import { Entries } from "./entries.tsx";
+import { logSearch } from "../texts/log.ts";
 
-const FILTERS = ["person", "action", "key", "from", "until"] as const;
+const FILTERS = ["search", "person", "key", "from", "until"] as const;
 type Filters = Record<(typeof FILTERS)[number], string>;
 /** The browser holds the whole export in its memory. */
 const EXPORT_LINES_MOST = 200_000;
@@ -36,17 +37,15 @@ async function exportLog(): Promise<string> {
 }
 
 function FilterForm({ filters }: { filters: Filters }) {
-  const seesAll = useMay()("read_whole_audit");
-  // The newest entries supply the people and actions to choose from.
-  const recent = useAnswer<AuditPage>("/audit?limit=100", false).value;
-  const actors = new Set([filters.person, ...(recent?.entries.map((entry) => entry.person ?? "") ?? [])].filter(Boolean));
-  const people = [...actors].map((id) => [id, recent?.names[id] || id] as const);
+  const may = useMay();
+  const seesAll = may("read_whole_audit");
   const apply = (form: FormData): void => void (location.hash = withQuery(addressOf("log"), filtersOf((name) => textOf(form, name))));
   return (
-    <form className="filters" aria-label={words.filters} onSubmit={(event) => { event.preventDefault(); apply(new FormData(event.currentTarget)); }}>
-      {seesAll && <Select label={words.person} name="person" options={[["", words.everybody], ...people]} defaultValue={filters.person} />}
-      <Field label={words.action} name="action" list="actions" defaultValue={filters.action} />
-      <datalist id="actions">{[...new Set(recent?.entries.map((entry) => entry.action))].sort().map((action) => <option key={action} value={action} />)}</datalist>
+    <form className="filters log-filters" aria-label={words.filters} onSubmit={(event) => { event.preventDefault(); apply(new FormData(event.currentTarget)); }}>
+      <Field label={logSearch.label} name="search" type="search" placeholder={logSearch.placeholder} maxLength={200} defaultValue={filters.search} />
+      {seesAll && (may("manage_people")
+        ? <Picker of="person" label={words.who} name="person" defaultIds={filters.person === "" ? [] : [filters.person]} />
+        : <Field label={words.who} placeholder={roles.who} name="person" defaultValue={filters.person} />)}
       <Field label={words.key} name="key" defaultValue={filters.key} />
       <Field label={words.from} name="from" type="date" defaultValue={filters.from} />
       <Field label={words.until} name="until" type="date" defaultValue={filters.until} />
@@ -58,7 +57,7 @@ function FilterForm({ filters }: { filters: Filters }) {
 export function LogPage({ query }: { query: URLSearchParams }) {
   const seesAll = useMay()("read_whole_audit");
   const filters = filtersOf((name) => query.get(name) ?? "");
-  const { from, until, ...named } = filters;
+  const { search, from, until, ...named } = filters;
   const actions = (
     <>
       {Object.values(filters).some(Boolean) && <a className="button is-quiet" href={addressOf("log")}>{words.clear}</a>}
@@ -69,9 +68,7 @@ export function LogPage({ query }: { query: URLSearchParams }) {
     <Page title={t.pages.log} help={seesAll ? words.help : words.ownHelp} actions={actions}>
       <FilterForm key={query.toString()} filters={filters} />
       <div className="card">
-        <Pages<AuditPage> route="/audit" query={{ ...named, since_ms: timeOn(from, "00:00"), until_ms: timeOn(until, "23:59:59.999") }} cursor="from">
-          {(page) => <Entries page={page} />}
-        </Pages>
+        <Entries key={query.toString()} filter={{ ...named, since_ms: timeOn(from, "00:00"), until_ms: timeOn(until, "23:59:59.999") }} search={search} count={50} />
       </div>
     </Page>
   );

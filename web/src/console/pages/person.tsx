@@ -1,7 +1,8 @@
 /** One person: whether they get notifications, their devices and groups, and what operators did. */
-import type { AuditPage, DisabledChange, MembershipList, NotificationReason, PasswordLink, PersonDetails } from "../answers.ts";
+import type { DisabledChange, MembershipList, NotificationReason, PasswordLink, PersonDetails } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { moment, number, UNKNOWN } from "../format.ts";
+import { Entries } from "../log/entries.tsx";
 import { Holds } from "../moderation/holds.tsx";
 import { DecidedCases } from "../moderation/queue.tsx";
 import { EraseButton, SweepButton, SweepStatus } from "../moderation/sweep.tsx";
@@ -20,7 +21,6 @@ import { erasure } from "../texts/erasure.ts";
 import { inOwnWords } from "../texts/findings.ts";
 import { groups as groupWords, people as words } from "../texts/people.ts";
 import { CALL_COLUMNS, testPush } from "./calls.tsx";
-import { Entries } from "./entries.tsx";
 import { ChangeRole } from "./roles.tsx";
 import { ChangeKind, KindTag } from "./team.tsx";
 
@@ -137,7 +137,7 @@ export function PersonPage({ id }: { id: string }) {
   const removal = <><SweepStatus user={person.id} /><Holds user={person.id} /></>;
   const history = (
     <Card title={may("read_whole_audit") ? words.history : words.ownHistory}>
-      <Pages<AuditPage> route="/audit" query={{ target: person.id, limit: 10 }} cursor="from">{(page) => <Entries page={page} hasTarget={false} />}</Pages>
+      <Entries key={person.id} filter={{ target: person.id }} count={10} />
     </Card>
   );
   if (person.erased) return <Page title={erasure.deletedAccount} above={[PEOPLE]} help={<code>{person.id}</code>}>{removal}{history}</Page>;

@@ -32,15 +32,13 @@ interface Paged { next: string | null; unreached?: Unreached }
 interface PagesProps<T> {
   route: string;
   query?: Readonly<Record<string, string | number | undefined>>;
-  /** The parameter that names a page. */
-  cursor?: string;
   isLive?: boolean;
   children: (page: T) => ReactNode;
 }
 
-function Turning<T extends Paged>({ route, query, cursor = "page", isLive = false, children }: PagesProps<T>) {
+function Turning<T extends Paged>({ route, query, isLive = false, children }: PagesProps<T>) {
   const [earlier, setEarlier] = useState<readonly string[]>([]);
-  const answer = useAnswer<T>(withQuery(route, { ...query, [cursor]: earlier.at(-1) }), isLive);
+  const answer = useAnswer<T>(withQuery(route, { ...query, page: earlier.at(-1) }), isLive);
   const next = answer.value?.next;
   return (
     <>
