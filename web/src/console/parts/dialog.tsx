@@ -8,7 +8,8 @@ import { Icon } from "./icon.tsx";
 import { showNote } from "./notes.tsx";
 import { Failure } from "./page.tsx";
 
-export function Dialog({ title, onClose, children }: { title: string; onClose: () => void; children: ReactNode }) {
+/** While `isBusy`, the dialog cannot be closed: its request goes on anyway, and its answer may have a secret that shows only once. */
+export function Dialog({ title, onClose, isBusy = false, children }: { title: string; onClose: () => void; isBusy?: boolean; children: ReactNode }) {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => {
     const opener = document.activeElement as HTMLElement | null;
@@ -18,11 +19,11 @@ export function Dialog({ title, onClose, children }: { title: string; onClose: (
     return () => (opener?.isConnected ? opener : document.querySelector("main"))?.focus({ preventScroll: true });
   }, []);
   return createPortal(
-    <dialog ref={dialog} className="dialog" aria-label={title} onClose={(event) => event.target === event.currentTarget && onClose()}>
+    <dialog ref={dialog} className="dialog" aria-label={title} closedby={isBusy ? "none" : undefined} onCancel={(event) => isBusy && event.preventDefault()} onClose={(event) => event.target === event.currentTarget && onClose()}>
       <div className="dialog-body">
         <div className="dialog-head">
           <h2>{title}</h2>
-          <button type="button" className="icon-button" onClick={onClose} aria-label={t.close} title={t.close}><Icon name="close" /></button>
+          <button type="button" className="icon-button" disabled={isBusy} onClick={onClose} aria-label={t.close} title={t.close}><Icon name="close" /></button>
         </div>
         {children}
       </div>
@@ -56,14 +57,14 @@ function FormDialog({ title, help, action, submit, children, isRisky, onClose }:
     showNote(outcome);
   };
   return (
-    <Dialog title={title} onClose={onClose}>
+    <Dialog title={title} onClose={onClose} isBusy={isBusy}>
       {result === undefined ? (
         <form className="stack" onSubmit={(event) => { event.preventDefault(); const form = new FormData(event.currentTarget); run(() => send(form)); }}>
           {help !== undefined && <p className="quiet">{help}</p>}
           {children}
           <Failure error={error} />
           <div className="dialog-buttons">
-            <Button onClick={onClose}>{t.cancel}</Button>
+            <Button disabled={isBusy} onClick={onClose}>{t.cancel}</Button>
             <Button type="submit" look={isRisky ? "danger" : "main"} isBusy={isBusy}>{action}</Button>
           </div>
         </form>
