@@ -95,7 +95,8 @@ test("a moderator works through reports and sets filters", { timeout: 600_000 },
     await user.sees(`document.querySelector(".evidence img").naturalWidth > 0`, "the photo");
     await user.reads("Good morning");
     await user.reads("He does this every day");
-    await user.lacks(".decisions [name=ban]"); // Bob owns the group.
+    await user.lacks(".decisions [name=ban]");
+    await user.reads("The author owns this group", ".not-offered");
     await inspect("case");
     await user.write("Rule ", "[name=reason]");
     await browser.press("1");

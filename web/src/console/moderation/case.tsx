@@ -11,6 +11,7 @@ import { t } from "../texts/common.ts";
 import { reports as words } from "../texts/reports.ts";
 import { Decisions } from "./decisions.tsx";
 import { Context, Evidence, Said } from "./evidence.tsx";
+import { MissingDecisions } from "./missing_decisions.tsx";
 import { LastDecision, Reasons, titleOf } from "./queue.tsx";
 import { leaveCase, outcomeBefore, routeOfCase } from "./round.ts";
 import { SweepStatus } from "./sweep.tsx";
@@ -140,6 +141,7 @@ export function CasePage({ id }: { id: string }) {
           )}
         </div>
       </div>
+      <MissingDecisions of={shown} />
       <Decisions of={{ ...shown, allowed }} terms={terms} onTerms={setTerms} />
     </Page>
   );

@@ -122,6 +122,21 @@ export const reports = {
     lift: text("Take back", "解除处罚"),
     unspecified: text("Decide", "处理"),
   },
+  notOffered: {
+    owner: text(
+      "The author owns this group, and an owner cannot be banned or muted. Give the group to somebody else on its page first, or disable the author.",
+      "作者是该群的群主，群主不能被封禁或禁言。请先在群组页面将群组转让给他人，或停用作者。",
+    ),
+    left: text("The author is no longer a member, and so cannot be muted.", "作者已不是群成员，因此无法禁言。"),
+    dissolved: text(
+      "The group is dissolved, so nobody can be banned or muted in it.",
+      "该群组已解散，无法在其中封禁或禁言。",
+    ),
+    protected: text(
+      "You cannot ban, mute or disable yourself. Only owners can do that to a person who has a role.",
+      "你不能封禁、禁言或停用自己。只有所有者可以对拥有角色的人执行这些操作。",
+    ),
+  },
   profile: text("name, picture and status", "名字、头像和状态"),
   uphold: text("Let it stand", "维持原决定"),
   decided: {
