@@ -78,7 +78,7 @@ function Members({ group }: { group: GroupDetails }) {
       <SearchBox label={words.searchMembers} search={search} onSearch={setSearch} />
       <Pages<GroupMemberList> route={path`/groups/${group.id}/members`} query={{ search }}>
         {({ members }) => (
-          <Table rows={members} keyOf={(member) => member.id} empty={people.nobody} isNarrow columns={[
+          <Table rows={members} keyOf={(member) => member.id} empty={people.nobody} columns={[
             { title: people.person, cell: (member) => <span className="row"><PersonLink person={member} />{member.disabled === true && <Tag tone="critical">{people.disabled}</Tag>}</span> },
             { title: t.role, cell: (member) => words.roles[member.role] },
             mayGive && { title: t.actions, kind: "buttons", cell: giveTo },
