@@ -1,7 +1,8 @@
-// An owner adopts what another owner has left behind. FOLKMOOT is the path of the program. If SCREENSHOTS is set,
-// screenshots are written to that folder.
+// An owner adopts what another owner has left behind, repairs a hook, and reads the log. FOLKMOOT is the path of the
+// program. If SCREENSHOTS is set, screenshots are written to that folder.
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
+import { text as bodyOf } from "node:stream/consumers";
 import test from "node:test";
 import { AppServer } from "./app_server.mjs";
 import { Browser } from "./browser.mjs";
@@ -12,7 +13,10 @@ const PASSWORD = "a long enough secret";
 const json = JSON.stringify;
 
 async function startReceiver(t) {
-  const receiver = createServer((_, response) => response.end("{}"));
+  const receiver = createServer(async (request, response) => {
+    const isRefused = request.url === "/events" && (await bodyOf(request)).includes("poison");
+    response.writeHead(isRefused ? 500 : 200).end("{}");
+  });
   await new Promise((resolve) => receiver.listen(0, "127.0.0.1", resolve));
   t.after(() => receiver.close().closeAllConnections());
   return `http://127.0.0.1:${receiver.address().port}`;
@@ -48,7 +52,8 @@ test("an owner adopts the keys, hooks and bots of a disabled owner", { timeout: 
     return answer.json();
   };
   const link = await node.prints(/#owner=(\S+)/);
-  const { invitation } = await post("v1/sign-in/owner", { link, name: "Ada", password: PASSWORD, team: "Engine room" });
+  const owner = { link, name: "Ada", password: PASSWORD, team: "Engine room" };
+  const { group, invitation } = await post("v1/sign-in/owner", owner);
   const { user: bobId } = await post("v1/sign-in/invitation", { link: invitation, name: "Bob", password: PASSWORD });
   const { user: cyId } = await post("v1/sign-in/invitation", { link: invitation, name: "Cy", password: PASSWORD });
   await node.post("/v1/roles", { user: bobId, role: "owner" });
@@ -113,5 +118,56 @@ test("an owner adopts the keys, hooks and bots of a disabled owner", { timeout: 
       await ada.press("Adopt", "dialog");
       await ada.sees(`${count(".paused")} === ${left} && ${count("dialog")} === 0`, `${left} paused ones`);
     }
+  });
+
+  await step("a hook shows as stuck also after a test, until its event is skipped", async () => {
+    await ada.reads("Ada", ".maker");
+    for (const text of ["poison", "harmless"]) await post(`v1/groups/${group}/messages`, { text }, key);
+    await ada.reads("Stuck events of hook 1", "main");
+    await ada.reads("Engine room", "main");
+    await ada.click("tr:has(.maker) .button");
+    await ada.reads("accepted the test", ".notes");
+    await ada.reads("Stuck", "tr:has(.maker)");
+    await look("stuck-hook");
+    await ada.press("Skip", "main");
+    await ada.press("Skip", "dialog");
+    await ada.reads("Working", "tr:has(.maker)");
+  });
+
+  await step("a key is limited to a group by its name, and its dialog stays until the secret shows", async () => {
+    await open(ada, "#/rules");
+    await ada.press("Create a key");
+    await ada.write("news", "dialog [name=name]");
+    await ada.click("dialog [value=post]");
+    await ada.write("engine", "dialog [role=combobox]");
+    await ada.click("dialog [role=option]");
+    await ada.browser.value(`void (window.realFetch = fetch, window.fetch = (url, request) =>
+      request.method === "POST" ? new Promise((resolve) => (window.goOn = resolve)).then(() => realFetch(url, request)) : realFetch(url, request))`);
+    await ada.click("dialog [type=submit]");
+    await ada.sees(`${count("dialog button:disabled")} === 2`, "that Cancel and Close are disabled");
+    for (const _ of [1, 2]) await ada.browser.press("Escape");
+    await ada.browser.value("void (window.fetch = realFetch, goOn())");
+    await ada.reads("fmk_", "dialog[open]");
+    await ada.press("Done", "dialog");
+  });
+
+  await step("the search of the log finds sentences behind many other entries", async () => {
+    await node.post(`/v1/people/${bobId}/disable`, { disabled: false });
+    for (let hours = 1; hours <= 60; hours++) await node.post("/v1/new-people", { hours });
+    const search = async (words, sentence) => {
+      await ada.write(words, "main [name=search]");
+      await ada.browser.press("Enter");
+      await ada.reads(sentence, ".log");
+      await ada.sees(`${count(".log > li")} === 1`, `one entry for “${words}”`);
+    };
+    await open(ada, "#/log");
+    await ada.sees(`${count(".log > li")} === 50`, "the newest entries");
+    await ada.press("Older entries");
+    await ada.reads("Bob gave Cy the role Moderator", ".log");
+    await search("ada disable", "Ada disabled Bob");
+    await search("Enable", "enabled Bob again");
+    await look("log");
+    await search("skip engine", "of Engine room for hook 1");
+    await search("key shop was paused", "The key shop was paused, because its creator Bob is disabled");
   });
 });

@@ -2,11 +2,12 @@
 import { useEffect, useState } from "react";
 import type { ModerationRules, SampleText, WordList, WordTest } from "../answers.ts";
 import { type Answer, ask, change, path } from "../api.ts";
-import { bytes, itemsOf, number } from "../format.ts";
+import { bytes, number } from "../format.ts";
 import { messageOf, statusOf } from "../http.ts";
 import { Field, Lines, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Card, Failure, Notice } from "../parts/page.tsx";
+import { Picker } from "../parts/picker.tsx";
 import { Table } from "../parts/table.tsx";
 import { keys } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
@@ -49,7 +50,7 @@ async function save(form: FormData): Promise<string> {
     words: lines("words"),
     parts: lines("parts"),
     exceptions: lines("exceptions"),
-    groups: itemsOf(textOf(form, "groups")),
+    groups: form.getAll("groups").map(String),
     message: textOf(form, "message"),
     // The node refuses to replace what somebody else has saved since the form opened.
     before: JSON.parse(before) as WordList,
@@ -97,7 +98,14 @@ function ListFields({ stored }: { stored: WordList }) {
             name="exceptions"
             defaultValue={list.exceptions.join("\n")}
           />
-          <Field label={keys.groups} help={keys.groupsHelp} name="groups" defaultValue={list.groups.join(", ")} />
+          <Picker
+            of="group"
+            label={keys.groups}
+            help={keys.groupsHelp}
+            name="groups"
+            defaultIds={list.groups}
+            multiple
+          />
           <Field label={words.message} name="message" maxLength={300} defaultValue={list.message} />
         </div>
       </details>

@@ -1,11 +1,9 @@
 /** The other systems that the cluster works with: providers, push services, the check, hooks, bots and keys. */
-import type { AddedHook, Connections, NewHook, RecentRequests } from "../answers.ts";
-import { change, path, useAnswer } from "../api.ts";
-import { duration, itemsOf, number, UNKNOWN } from "../format.ts";
+import type { Connections } from "../answers.ts";
+import { path, useAnswer } from "../api.ts";
+import { number, UNKNOWN } from "../format.ts";
 import { Paused, PausedScriptKeys, UnconfirmedSettings } from "../parts/adoption.tsx";
-import { ActionButton, Copyable, Field, textOf } from "../parts/controls.tsx";
-import { FormButton } from "../parts/dialog.tsx";
-import { MakerLink } from "../parts/names.tsx";
+import { ActionButton } from "../parts/controls.tsx";
 import { Card, Loaded, NotReached, Page, Tag, When } from "../parts/page.tsx";
 import { Table } from "../parts/table.tsx";
 import { addressOf } from "../route.ts";
@@ -13,53 +11,8 @@ import { useMay, useSession } from "../session.ts";
 import { connections as words } from "../texts/cluster.ts";
 import { t } from "../texts/common.ts";
 import { filters } from "../texts/filters.ts";
-import { CALL_COLUMNS, TestButton, testPush } from "./calls.tsx";
-
-function stateOf(calls: RecentRequests) {
-  if (calls.failing === true) return <Tag tone="critical">{words.failing}</Tag>;
-  return calls.last_success_ms === null ? <Tag>{words.unused}</Tag> : <Tag tone="good">{words.working}</Tag>;
-}
-
-function stateOfHook(hook: Connections["hooks"][number]) {
-  if (hook.state === "on") return stateOf(hook);
-  if (hook.state.startsWith("paused")) return <Paused name={hook.url} why={hook.state.replace(/^paused:? ?/, "")} request={{ hooks: [hook.hook] }} />;
-  return <><Tag tone="critical">{words.off}</Tag><small lang="en">{hook.state.replace(/^off: /, "")}</small></>;
-}
-
-async function addHook(form: FormData) {
-  const minutes = textOf(form, "unread_after");
-  const hook: NewHook = { url: textOf(form, "url"), kinds: itemsOf(textOf(form, "kinds")), unread_after_seconds: minutes === "" ? null : Number(minutes) * 60 };
-  const { secret } = await change<AddedHook>("/hooks", hook);
-  return secret === null ? words.hookAdded : <><p>{words.hookSecret} {t.shownOnce}</p><Copyable value={secret} /></>;
-}
-
-function Hooks({ hooks }: Pick<Connections, "hooks">) {
-  const mayOperate = useMay()("operate_cluster");
-  const add = mayOperate && (
-    <FormButton label={words.addHook} title={words.addHook} submit={addHook}>
-      <Field label={t.address} name="url" type="url" placeholder="https://" required />
-      <Field label={words.kinds} help={words.kindsHelp} name="kinds" />
-      <Field label={words.unreadAfter} help={words.unreadAfterHelp} name="unread_after" type="number" min={1} max={10_080} />
-    </FormButton>
-  );
-  const buttons = ({ hook, url }: Connections["hooks"][number]) => (
-    <>
-      <TestButton route={path`/hooks/${hook}/test`} />
-      <FormButton label={t.remove} look="risky" title={words.removeHook} help={words.removeHookHelp(url)} submit={() => change(path`/hooks/${hook}/remove`).then(() => words.hookRemoved)} />
-    </>
-  );
-  return (
-    <Card title={words.hooks} help={words.hooksHelp} actions={add}>
-      <Table rows={hooks} keyOf={(hook) => hook.hook} empty={words.noHooks} columns={[
-        { title: t.address, cell: (hook) => <>{hook.url}<small>{hook.kinds.join(", ")}</small><MakerLink maker={hook.made_by} />{hook.direct_chats && <Tag>{words.getsDirectChats}</Tag>}</> },
-        { title: t.state, cell: stateOfHook },
-        { title: words.waiting, cell: (hook) => <>{number(hook.waiting)}{hook.behind_seconds > 0 && <small>{duration(hook.behind_seconds * 1_000)}</small>}</> },
-        ...CALL_COLUMNS,
-        mayOperate && { title: t.actions, kind: "buttons", cell: buttons },
-      ]} />
-    </Card>
-  );
-}
+import { CALL_COLUMNS, stateOf, TestButton, testPush } from "./calls.tsx";
+import { Hooks } from "./hooks.tsx";
 
 function lastGroups({ last_groups: last }: Connections["providers"][number]) {
   if (last === null) return UNKNOWN;

@@ -4,12 +4,13 @@ import type { CreatedKey, KeyDetails, KeyList, KeyName, NewKey } from "../answer
 import { change, useAnswer } from "../api.ts";
 import type { Body } from "../http.ts";
 import { ROLES } from "../choices.ts";
-import { date, itemsOf } from "../format.ts";
+import { date } from "../format.ts";
 import { Paused } from "../parts/adoption.tsx";
 import { Choice, Copyable, Field, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
-import { MakerLink } from "../parts/names.tsx";
+import { Maker } from "../parts/maker.tsx";
 import { Card, Loaded, Tag } from "../parts/page.tsx";
+import { Picker } from "../parts/picker.tsx";
 import { Table } from "../parts/table.tsx";
 import { keys as words } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
@@ -19,7 +20,7 @@ const LIFETIME_DAYS = [30, 90, 365];
 async function create(form: FormData) {
   const [role, scopes] = [ROLES.find((name) => name === textOf(form, "role")), form.getAll("scopes").map(String)];
   if (role === undefined && scopes.length === 0) throw new Error(words.chooseScope);
-  const rights = role === undefined ? { scopes, groups: itemsOf(textOf(form, "groups")) } : { role };
+  const rights = role === undefined ? { scopes, groups: form.getAll("groups").map(String) } : { role };
   const { key } = await change<CreatedKey>("/keys", { name: textOf(form, "name"), seconds: Number(textOf(form, "days")) * 86_400 || undefined, ...rights } satisfies Body<NewKey>);
   return <><p>{t.shownOnce}</p><Copyable value={key} /></>;
 }
@@ -37,7 +38,7 @@ function KeyFields() {
             <legend>{words.may}</legend>
             {Object.entries(words.scopes).map(([scope, help]) => <Choice key={scope} type="checkbox" name="scopes" value={scope} label={scope} help={help} />)}
           </fieldset>
-          <Field label={words.groups} help={words.groupsHelp} name="groups" />
+          <Picker of="group" label={words.groups} help={words.groupsHelp} name="groups" multiple />
         </>
       )}
       <Select label={words.ends} name="days" options={[["", t.never], ...LIFETIME_DAYS.map((days) => [String(days), words.afterDays(days)] as const)]} />
@@ -58,7 +59,7 @@ export function Keys() {
           <Table rows={keys} keyOf={(key) => key.name} empty={words.none} columns={[
             { title: t.name, cell: (key) => <>{key.name} {key.paused !== null && !key.expired && <Paused name={key.name} why={key.paused} request={{ keys: [key.name] }} />}</> },
             { title: words.may, cell: ({ role, scopes, groups }) => (role === null ? <>{scopes.join(", ")}{groups.length > 0 && <small>{words.inGroups(groups.length)}</small>}</> : t.roles[role]) },
-            { title: words.created, cell: (key) => <>{date(key.created_ms)}<MakerLink maker={key.made_by} /></> },
+            { title: words.created, cell: (key) => <>{date(key.created_ms)}<Maker id={key.made_by} /></> },
             { title: words.ends, cell: (key) => (key.expired ? <Tag tone="warning">{words.expired}</Tag> : key.expires_ms === null ? t.never : date(key.expires_ms)) },
             { title: t.actions, kind: "buttons", cell: revokeButton },
           ]} />

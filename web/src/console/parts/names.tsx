@@ -3,7 +3,6 @@ import type { GroupName, PersonName } from "../answers.ts";
 import { addressOf } from "../route.ts";
 import { useMay } from "../session.ts";
 import { t } from "../texts/common.ts";
-import { people } from "../texts/people.ts";
 
 export const nameOf = ({ id, name }: PersonName | GroupName): string => name || id;
 
@@ -16,12 +15,6 @@ export function Avatar({ of, size = 28, isGroup = false }: { of: PersonName | Gr
 export function PersonLink({ person, hasAvatar = true }: { person: PersonName; hasAvatar?: boolean }) {
   const content = <>{hasAvatar && <Avatar of={person} />}<bdi>{nameOf(person)}</bdi></>;
   return useMay()("manage_people") ? <a className="named" href={addressOf("people", person.id)}>{content}</a> : <span className="named">{content}</span>;
-}
-
-/** The link to the person who has made a key or a hook. A script's key has no page. */
-export function MakerLink({ maker }: { maker: string | null }) {
-  if (maker === null) return null;
-  return <small>{maker.startsWith("key:") ? maker : <PersonLink person={{ id: maker, name: people.maker }} hasAvatar={false} />}</small>;
 }
 
 export function GroupLink({ group }: { group: GroupName }) {
