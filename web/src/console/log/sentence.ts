@@ -95,6 +95,8 @@ function placeholder(name: string, entry: AuditEntry, names: Names): Part[] {
     case "member_role":
       return shown(name, lookUp(groups.roles, String(values["role"])) ?? values["role"], names);
   }
+  // A request about a person that is refused early has no target yet.
+  if (name === "0" && entry.target === "") return shown(name, values["user"], names);
   if (/^\d$/.test(name)) return shown(name, target[Number(name)], names);
   const field = name.replace("old.", "");
   return shown(field, (field === name ? values : valuesOf(entry.old))[field], names);

@@ -118,6 +118,7 @@ export function CasePage({ id }: { id: string }) {
           <Said text={shown.answer.text} />
         </Notice>
       )}
+      <MissingDecisions of={shown} />
       <div className="columns">
         <div className="stack">
           <Evidence of={shown} />
@@ -141,7 +142,6 @@ export function CasePage({ id }: { id: string }) {
           )}
         </div>
       </div>
-      <MissingDecisions of={shown} />
       <Decisions of={{ ...shown, allowed }} terms={terms} onTerms={setTerms} />
     </Page>
   );
