@@ -3,7 +3,7 @@ import type { DisabledChange, MembershipList, NotificationReason, PasswordLink, 
 import { change, path, useAnswer } from "../api.ts";
 import { moment, number, UNKNOWN } from "../format.ts";
 import { Entries } from "../log/entries.tsx";
-import { Holds } from "../moderation/holds.tsx";
+import { Holds } from "../retention/holds.tsx";
 import { DecidedCases } from "../moderation/queue.tsx";
 import { EraseButton, SweepButton, SweepStatus } from "../moderation/sweep.tsx";
 import { useSettingNames } from "../parts/adoption.tsx";
