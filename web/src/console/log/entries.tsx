@@ -87,8 +87,11 @@ export function Entries({ filter, search = "", count }: { filter: Body<AuditFilt
   const { entries, names, next, oldestMs } = found;
   const status = () => {
     if (isBusy) return search === "" ? t.loading : logSearch.searching;
-    if (next === "") return entries.length === 0 && words.nothing;
-    return search !== "" && oldestMs !== undefined && logSearch.searchedTo(moment(oldestMs));
+    if (next === undefined) return false;
+    if (next === "")
+      return entries.length === 0 && (found.unreachable.length === 0 ? words.nothing : logSearch.nothingInReached);
+    if (search !== "" && oldestMs !== undefined) return logSearch.searchedTo(moment(oldestMs));
+    return entries.length === 0 && logSearch.nothingInNewest;
   };
   return (
     <>

@@ -34,5 +34,10 @@ export const logSearch = {
     (time: string) => `Searched back to ${time}.`,
     (time) => `已搜索至 ${time}。`,
   ),
+  nothingInReached: text("No entries in the regions that have answered.", "已响应的区域中没有记录。"),
+  nothingInNewest: text(
+    "None of the newest entries match. Older ones are not searched yet.",
+    "最新的记录中没有匹配项，更早的记录尚未搜索。",
+  ),
   older: text("Older entries", "更早的记录"),
 };
