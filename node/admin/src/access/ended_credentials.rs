@@ -2,6 +2,9 @@
 //!
 //! No request names them, and some causes have no request, such as a provider that takes a role
 //! away. The leader of the meta shard therefore compares each state with the one before.
+//!
+//! Nothing stores which changes are recorded. If the leader changes just after one, its entries can
+//! be missing or appear twice. The pause itself does not depend on them.
 
 use std::collections::BTreeSet;
 

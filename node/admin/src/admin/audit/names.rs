@@ -18,7 +18,7 @@ use crate::admin::roles::{NAME_WAIT, name_of};
 /// Number of the items of a list that get a name. A request can list hundreds of users.
 const LISTED_MAX: usize = 10;
 
-/// Returns the known names by id. Direct chats and erased people have none.
+/// Returns the known names by id. Direct chats, dissolved groups and erased people have none.
 pub(super) async fn of(running: &Running, actions: &[AuditAction]) -> BTreeMap<String, String> {
     let mut ids: BTreeSet<String> = BTreeSet::new();
     for action in actions {
