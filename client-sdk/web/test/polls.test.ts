@@ -56,6 +56,7 @@ test("a poll needs 2 to 12 options, and waits in the outbox like a text", async 
     assert.throws(() => group.post({ poll: { ...LUNCH, options: Array(count).fill("Soup") } }), TypeError);
   }
   assert.deepEqual(group.post({ poll: LUNCH }).poll, LUNCH);
-  await until(() => group.entries.at(-1)?.poll === undefined && group.entries.at(-1)?.text.startsWith("📊") === true, "the message");
+  await until(() => group.entries.at(-1)?.text.startsWith("📊") === true, "the message");
+  assert.equal(group.entries.at(-1)?.poll?.question, LUNCH.question);
   w.close();
 });
