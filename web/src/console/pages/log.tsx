@@ -8,7 +8,7 @@ import { Page } from "../parts/page.tsx";
 import { Picker } from "../parts/picker.tsx";
 import { addressOf, withQuery } from "../route.ts";
 import { useMay } from "../session.ts";
-import { log as words, roles } from "../texts/access.ts";
+import { log as words } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
 import { logSearch } from "../texts/log.ts";
 
@@ -45,7 +45,7 @@ function FilterForm({ filters }: { filters: Filters }) {
       <Field label={logSearch.label} name="search" type="search" placeholder={logSearch.placeholder} maxLength={200} defaultValue={filters.search} />
       {seesAll && (may("manage_people")
         ? <Picker of="person" label={words.who} name="person" defaultIds={filters.person === "" ? [] : [filters.person]} />
-        : <Field label={words.who} placeholder={roles.who} name="person" defaultValue={filters.person} />)}
+        : <Field label={words.who} placeholder={logSearch.personPlaceholder} name="person" defaultValue={filters.person} />)}
       <Field label={words.key} name="key" defaultValue={filters.key} />
       <Field label={words.from} name="from" type="date" defaultValue={filters.from} />
       <Field label={words.until} name="until" type="date" defaultValue={filters.until} />

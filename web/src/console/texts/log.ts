@@ -29,6 +29,7 @@ export const inSentences = {
 export const logSearch = {
   label: text("Search", "搜索"),
   placeholder: text("A name, “ban”, “retention”", "名字、“封禁”、“保留”"),
+  personPlaceholder: text("Sign-in name or id", "登录名或 ID"),
   searching: text("Searching…", "正在搜索…"),
   searchedTo: text(
     (time: string) => `Searched back to ${time}.`,
