@@ -745,6 +745,8 @@ pub const SHARDS_PER_REGION: u32 = 16;
 pub const SHARDS_PER_REGION_MAX: u32 = 1_024;
 /// Maximum number of voters of a shard. Beyond it the change is rejected.
 pub const VOTERS_MAX: usize = 7;
+/// Maximum length of the name of a jurisdiction, in bytes. A longer one is refused.
+pub const JURISDICTION_NAME_MAX: usize = 32;
 /// Maximum number of concurrent changes of voters in each region, because each copies a shard. A
 /// change counts in the shard's home and where it adds a voter. Further ones wait.
 pub const MOVES_AT_ONCE: usize = 4;

@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use folkmoot_replication::meta::creators::is_setting_paused;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::proto::{MetaOutcome, meta_command};
-use folkmoot_wire::{Code, Fault, GroupId, NodeId};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId};
 
 /// The nodes, shards and settings of the cluster.
 #[async_trait]
@@ -42,6 +42,11 @@ pub trait PlacementPort: Send + Sync + 'static {
 
     /// The shard that stores the group, as far as this node knows. `None`: it knows no such shard.
     fn home_of(&self, group: &GroupId) -> Option<Shard>;
+
+    /// Whether this node may keep on disk what has its home in `region`.
+    fn may_store(&self, region: RegionId) -> bool {
+        self.placement().may_store(self.node(), region)
+    }
 
     /// Changes the state of the meta shard. Without a cluster, this always fails.
     ///

@@ -13,6 +13,7 @@ mod creator_roles;
 pub mod creators;
 pub mod group_lists;
 mod hooks;
+mod jurisdictions;
 mod lost_users;
 mod owner_link;
 mod provider_roles;
@@ -47,6 +48,7 @@ pub use console_passkeys::console_passkeys;
 pub use creator_roles::{has_token_ended, role_of_creator};
 pub use creators::OWNER;
 pub use hooks::{check_hook_supported, is_held_for_hook};
+pub use jurisdictions::settle_again;
 pub use lost_users::{id_in_lost_directory, lose_in_restore, loss_of, new_user_id};
 pub use restored::{end_credentials_as_in, removed_creator};
 pub use retention::PAUSED;
@@ -95,6 +97,8 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
         Some(meta_command::Op::AddRegion(add)) => add_region(state, add.region),
         Some(meta_command::Op::UpdateNode(update)) => update_node(state, update.node),
         Some(meta_command::Op::SetGoal(set)) => set_goal(state, &set),
+        Some(meta_command::Op::SetJurisdiction(set)) => jurisdictions::set(state, &set),
+        Some(meta_command::Op::ConfirmSettled(settled)) => jurisdictions::confirm(state, &settled),
         Some(meta_command::Op::BeginCaChange(last)) => ca_change::begin(state, last),
         Some(meta_command::Op::TakeCaStep(taken)) => ca_change::take_step(state, taken),
         Some(meta_command::Op::AddApiKey(add)) => api_keys::add(state, add.key),

@@ -4,6 +4,7 @@
 pub mod outage;
 pub mod overload;
 pub mod plan;
+pub mod residency;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -132,6 +133,16 @@ impl From<&ShardRecord> for Shard {
             change: record.change,
             next,
         }
+    }
+}
+
+/// [`Placement::keeper`], for a state without an index.
+fn keeper(state: &MetaState, id: RegionId) -> Option<&RegionRecord> {
+    let with_id = |id: u32| state.regions.iter().find(|region| region.id == id);
+    let region = with_id(u32::from(id.0))?;
+    match region.heir {
+        0 => Some(region),
+        heir => with_id(heir),
     }
 }
 
@@ -292,12 +303,7 @@ impl Placement {
     /// removed, the region that took them over (its heir).
     #[must_use]
     pub fn keeper(&self, id: RegionId) -> Option<&RegionRecord> {
-        let with_id = |id: u32| self.state.regions.iter().find(|region| region.id == id);
-        let region = with_id(u32::from(id.0))?;
-        match region.heir {
-            0 => Some(region),
-            heir => with_id(heir),
-        }
+        keeper(&self.state, id)
     }
 
     /// The name of the region with this id, or of its heir.

@@ -1,5 +1,7 @@
 //! Checks that several commands share.
 
+use std::collections::BTreeSet;
+
 use folkmoot_chat::ApplyError;
 use folkmoot_wire::proto::{MetaState, ShardRecord};
 use folkmoot_wire::{Code, Fault, ShardId};
@@ -25,6 +27,12 @@ pub(super) fn current(
         return Err(Fault::new(Code::AlreadyExists, detail));
     }
     Ok(record)
+}
+
+/// All nodes that may be voters of a shard according to the agreed state.
+pub(super) fn may_vote(shard: &ShardRecord) -> BTreeSet<u32> {
+    let sets = [&shard.voters, &shard.next, &shard.tried];
+    sets.into_iter().flatten().copied().collect()
 }
 
 /// Whether all voters of the meta shard have the rules of apply version 15. Nodes record their

@@ -6,24 +6,16 @@ mod tests;
 
 use std::collections::BTreeSet;
 
-use folkmoot_wire::proto::{
-    DrainNode, MetaState, MoveShard, NodeRecord, RemoveNode, SettleShard, ShardRecord,
-};
+use folkmoot_wire::proto::{DrainNode, MetaState, MoveShard, NodeRecord, RemoveNode, SettleShard};
 use folkmoot_wire::{Code, Fault, limits};
 
-use super::checks::{current, invalid};
+use super::checks::{current, invalid, may_vote};
 use super::splits;
 use crate::placement::plan::takes_votes;
 
 fn node(state: &mut MetaState, id: u32) -> Result<&mut NodeRecord, Fault> {
     let node = state.nodes.iter_mut().find(|node| node.id == id);
     node.ok_or_else(|| invalid(format!("node {id} does not exist")))
-}
-
-/// All nodes that may be voters of a shard according to the agreed state.
-pub(super) fn may_vote(shard: &ShardRecord) -> BTreeSet<u32> {
-    let sets = [&shard.voters, &shard.next, &shard.tried];
-    sets.into_iter().flatten().copied().collect()
 }
 
 /// Starts a change of voters, or replaces one that cannot finish.

@@ -1,0 +1,99 @@
+//! Puts regions into jurisdictions, and records which nodes abroad may still store their data.
+//!
+//! The data of a region comes under a jurisdiction at most once, and never leaves it. A node's
+//! confirmation therefore cannot be outdated.
+
+use std::collections::BTreeSet;
+
+use folkmoot_wire::proto::{ConfirmSettled, MetaState, SetJurisdiction};
+use folkmoot_wire::{Code, Fault, RegionId, limits, version};
+
+use super::checks::{check_supported, invalid, may_vote};
+use crate::placement::residency::{of_data, permits};
+
+/// Gives the regions their jurisdiction. A repetition changes nothing.
+pub(super) fn set(state: &mut MetaState, set: &SetJurisdiction) -> Result<u32, Fault> {
+    check_supported(state, version::APPLY_18)?;
+    check_name(&set.jurisdiction)?;
+    if set.regions.is_empty() {
+        return Err(invalid("the command does not name a region"));
+    }
+    for name in &set.regions {
+        let Some(region) = state.regions.iter().find(|region| region.name == *name) else {
+            let detail = format!("region {name} does not exist");
+            return Err(Fault::new(Code::UnknownRegion, detail));
+        };
+        if region.heir != 0 {
+            let detail = format!("region {name} was removed");
+            return Err(Fault::new(Code::UnknownRegion, detail));
+        }
+        if !region.jurisdiction.is_empty() && region.jurisdiction != set.jurisdiction {
+            return Err(invalid(format!(
+                "region {name} belongs to jurisdiction {}, and the jurisdiction of a region never changes",
+                region.jurisdiction
+            )));
+        }
+    }
+    let before = confined(state);
+    for region in &mut state.regions {
+        if set.regions.contains(&region.name) {
+            region.jurisdiction.clone_from(&set.jurisdiction);
+        }
+    }
+    start_settling(state, &before);
+    Ok(0)
+}
+
+fn check_name(name: &str) -> Result<(), Fault> {
+    let most = limits::JURISDICTION_NAME_MAX;
+    let is_allowed = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
+    match (1..=most).contains(&name.len()) && name.bytes().all(is_allowed) {
+        true => Ok(()),
+        false => Err(invalid(format!(
+            "the name of a jurisdiction must have 1 to {most} lowercase letters, digits or hyphens"
+        ))),
+    }
+}
+
+/// The ids of the regions whose data is under a jurisdiction.
+pub(super) fn confined(state: &MetaState) -> BTreeSet<u32> {
+    let ids = state.regions.iter().map(|region| region.id);
+    ids.filter(|id| of_data(state, RegionId(*id as u16)).is_some())
+        .collect()
+}
+
+/// Expects a confirmation from every node abroad, for the regions that are not among those that
+/// were confined `before`.
+pub(super) fn start_settling(state: &mut MetaState, before: &BTreeSet<u32>) {
+    for at in 0..state.regions.len() {
+        let id = state.regions[at].id;
+        if before.contains(&id) {
+            continue;
+        }
+        let members = state.nodes.iter().filter(|node| !node.left);
+        let abroad = members.filter(|node| !permits(state, &node.region, RegionId(id as u16)));
+        let abroad = abroad.map(|node| node.id).collect();
+        state.regions[at].unsettled = abroad;
+    }
+}
+
+/// Expects a new confirmation from every node abroad, because a restore has put all data on one
+/// node.
+pub fn settle_again(state: &mut MetaState) {
+    start_settling(state, &BTreeSet::new());
+}
+
+/// Records that a node stores nothing of a region. A repetition changes nothing.
+pub(super) fn confirm(state: &mut MetaState, settled: &ConfirmSettled) -> Result<u32, Fault> {
+    check_supported(state, version::APPLY_18)?;
+    let (node, id) = (settled.node, settled.region);
+    let mut shards = state.shards.iter().filter(|shard| shard.region == id);
+    if let Some(shard) = shards.find(|shard| may_vote(shard).contains(&node)) {
+        let detail = format!("node {node} still has a replica of shard {}", shard.id);
+        return Err(Fault::new(Code::Busy, detail));
+    }
+    let region = state.regions.iter_mut().find(|region| region.id == id);
+    let region = region.ok_or(Code::UnknownRegion)?;
+    region.unsettled.retain(|other| *other != node);
+    Ok(node)
+}
