@@ -17,7 +17,7 @@ use folkmoot_backup::kit::Kit;
 use folkmoot_backup::location::Location;
 use folkmoot_backup::named_files::NamedFiles;
 use folkmoot_backup::repository::Reader;
-use folkmoot_backup::restore::{Plan, Wanted, restore_store};
+use folkmoot_backup::restore::{Machine, Plan, Wanted, restore_store};
 use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_node_admin::admin::size;
 use folkmoot_node_core::config::expand_home;
@@ -45,6 +45,7 @@ struct Deep<'a> {
     cluster: Option<&'a AdminClient>,
     accepts_loss: bool,
     prunes: bool,
+    machine: Machine<'a>,
 }
 
 /// The result of a check that has passed.
@@ -94,6 +95,12 @@ pub(super) struct Flags {
     /// refers to any longer, such as those of removed nodes
     #[arg(long, requires = "deep")]
     prune: bool,
+    /// The region in which this machine stands; needed if the cluster has a jurisdiction
+    #[arg(long, value_name = "NAME", requires = "deep")]
+    region: Option<String>,
+    /// Restore into TMPDIR even if this machine is outside the jurisdiction of some data
+    #[arg(long, requires = "deep")]
+    accept_abroad: bool,
 }
 
 pub(super) fn recovery_key(file: Option<&str>) -> anyhow::Result<Option<RecoveryKey>> {
@@ -130,6 +137,10 @@ pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
         cluster: url.is_empty().then_some(api),
         accepts_loss: flags.accept_loss,
         prunes: flags.prune,
+        machine: Machine {
+            region: flags.region.as_deref(),
+            accepts_abroad: flags.accept_abroad,
+        },
     });
     let result = match recovery_key(flags.key.as_deref())? {
         None => api.submit::<Passed>("/v1/backup/check", &()).await?,
@@ -234,6 +245,7 @@ async fn restore_and_verify(
         let_nodes_save(with_archive, plan.at_ms).await;
         plan = Plan::make(reader, wanted).await?;
     }
+    deep.machine.check(&plan.meta)?;
     let mut show = |done: u64| {
         progress(&format!(
             "restored {} of {}",

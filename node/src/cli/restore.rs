@@ -13,7 +13,7 @@ use folkmoot_backup::ended_access::EndedAccess;
 use folkmoot_backup::kit::Kit;
 use folkmoot_backup::named_files::NamedFiles;
 use folkmoot_backup::repository::{Damaged, Reader};
-use folkmoot_backup::restore::{Plan, Wanted};
+use folkmoot_backup::restore::{Machine, Plan, Wanted};
 use folkmoot_backup::restored_folder::{self, CONFIGURATION, PlaceForFiles, Restore};
 use folkmoot_node_admin::admin::size;
 use folkmoot_node_core::boot::{for_restore, shared_config};
@@ -78,6 +78,10 @@ pub(super) struct Flags {
     /// replace the original even if it still runs. With --from: give up the other nodes
     #[arg(long)]
     accept_loss: bool,
+    /// Restore even if this machine is outside the jurisdiction of some data. With a
+    /// jurisdiction, --region says where the machine is
+    #[arg(long, conflicts_with_all = ["go_live", "from", "archive"])]
+    accept_abroad: bool,
     /// End with exit code 1 if an uploaded file is damaged or missing. All else is restored
     /// anyway
     #[arg(long, conflicts_with = "go_live")]
@@ -152,7 +156,10 @@ pub(super) async fn run(args: &ArgMatches, mut signals: Option<StopSignals>) -> 
         match &flags.files_of {
             Some(nodes) => restore_files(flags, &folder, nodes.clone()).await,
             None if flags.archive => restore_archive(flags, &folder).await,
-            None => restore(flags, &folder).await,
+            None => {
+                let region = given.is_set("region").then(|| given.text("region"));
+                restore(flags, &folder, region).await
+            }
         }
     };
     let stopped = async {
@@ -235,6 +242,19 @@ async fn restore_files(flags: &Flags, folder: &Folder, owners: Vec<u32>) -> anyh
         "the original cluster may still use this place for files: repeat the command after `folkmoot restore --go-live`, or run it on a node of the original"
     );
     let (config, reader) = open_for_node(flags, folder).await?;
+    let wanted = Wanted {
+        accepts_loss: true,
+        ..Wanted::default()
+    };
+    // A backup that cannot restore any time still gives its files.
+    if let Ok(plan) = Plan::make(&reader, wanted).await {
+        let identity = folder.identity()?;
+        let machine = Machine {
+            region: Some(&identity.region),
+            accepts_abroad: flags.accept_abroad,
+        };
+        machine.check(&plan.meta)?;
+    }
     let place = for_restore::place_for_files(&config, folder).await?;
     let at_ms = flags.at.unwrap_or(u64::MAX);
     let files = place
@@ -262,8 +282,9 @@ async fn restore_files(flags: &Flags, folder: &Folder, owners: Vec<u32>) -> anyh
     Ok(config)
 }
 
-/// Returns the configuration of the restored node.
-async fn restore(flags: &Flags, folder: &Folder) -> anyhow::Result<Config> {
+/// Returns the configuration of the restored node. `region` is the region that the operator has
+/// configured for this machine.
+async fn restore(flags: &Flags, folder: &Folder, region: Option<&str>) -> anyhow::Result<Config> {
     let is_copy = flags.beside;
     if is_copy {
         check_flags_of_copy(&flags.layers.flags)?;
@@ -278,6 +299,13 @@ async fn restore(flags: &Flags, folder: &Folder) -> anyhow::Result<Config> {
     };
     let plan = Plan::make(&reader, wanted).await?;
     let kit = Kit::read(&reader).await?;
+    let machine = Machine {
+        region,
+        // A node abroad must not take a region at home, where it would keep the data for ever.
+        accepts_abroad: flags.accept_abroad && (is_copy || region.is_some()),
+    };
+    machine.check(&plan.meta)?;
+    let replaced = machine.replaced_node(&plan.meta, kit.node()?)?;
     let (at, total) = (format_rfc3339(plan.at_ms), size(plan.bytes()));
     note!("Restoring the cluster as it was at {at}: {total} of messages, then the uploaded files");
     for (shard, until_ms) in &plan.short_shards {
@@ -308,6 +336,7 @@ async fn restore(flags: &Flags, folder: &Folder) -> anyhow::Result<Config> {
         reader: &reader,
         plan: &plan,
         kit: &kit,
+        replaced,
         folder,
         place: &place,
         is_copy,
@@ -480,12 +509,12 @@ fn unfinished(error: anyhow::Error) -> anyhow::Error {
     anyhow!("{error:#}. The restore is unfinished and must be run again")
 }
 
-/// Checks the configuration flags for `--beside`. A copy accepts only its folder, its ports on
-/// loopback and the bucket of the archive.
+/// Checks the configuration flags for `--beside`. A copy accepts only its folder, its region, its
+/// ports on loopback and the bucket of the archive.
 fn check_flags_of_copy(flags: &[(&str, String)]) -> anyhow::Result<()> {
     for (name, value) in flags {
         match *name {
-            "data" => {}
+            "data" | "region" => {}
             name if name.starts_with("s3_") => {}
             "listen" if is_loopback(value) => {}
             "listen" => note!("A copy listens only on loopback, so --listen {value} has no effect"),

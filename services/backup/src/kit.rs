@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use anyhow::Context;
+use folkmoot_data_folder::Identity;
+use folkmoot_wire::NodeId;
 use serde::{Deserialize, Serialize};
 
 use crate::keys::RecoveryKey;
@@ -25,6 +27,15 @@ pub struct Kit {
 }
 
 impl Kit {
+    /// The node that has written the kit.
+    ///
+    /// # Errors
+    /// When its identity is unreadable.
+    pub fn node(&self) -> anyhow::Result<NodeId> {
+        let identity: Identity = serde_json::from_str(&self.identity)?;
+        Ok(NodeId(identity.node))
+    }
+
     /// Whether the repository has a kit.
     ///
     /// # Errors

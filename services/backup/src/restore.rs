@@ -1,6 +1,7 @@
 //! Builds the store of one node that has all shards as they were at a time.
 
 mod causes;
+mod machine;
 mod one_node;
 mod plan;
 mod replay;
@@ -21,6 +22,7 @@ use folkmoot_wire::{NodeId, ShardId};
 use crate::named_files::NamedFiles;
 use crate::repository::Reader;
 
+pub use machine::Machine;
 pub use plan::{Plan, Wanted};
 pub use survivor::Survivor;
 

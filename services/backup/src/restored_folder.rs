@@ -225,6 +225,8 @@ pub struct Restore<'a> {
     pub reader: &'a Reader,
     pub plan: &'a Plan,
     pub kit: &'a Kit,
+    /// The node whose place the restored node takes.
+    pub replaced: NodeId,
     pub folder: &'a Folder,
     pub place: &'a PlaceForFiles,
     /// Whether to restore a copy, which gets no key of the CA, and a gossip key that no other node
@@ -243,8 +245,7 @@ impl Restore<'_> {
     ) -> anyhow::Result<(RestoredFiles, EndedAccess, MetaState)> {
         let (reader, plan, folder) = (self.reader, self.plan, self.folder);
         let now_ms = self.began_ms;
-        let former: Identity = serde_json::from_str(&self.kit.identity)?;
-        let (store, replaced) = (folder.store(), NodeId(former.node));
+        let (store, replaced) = (folder.store(), self.replaced);
         let mut restored = restore_store(reader, plan, &store, replaced, now_ms, progress).await?;
         // A copy only serves exports. `assign` stores the changed meta state.
         let ended = match self.is_copy {

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use folkmoot_chat::applied;
 use folkmoot_consensus::export::begin_alone;
 use folkmoot_ports::restored::{FIRST_NEW_NODE, PAUSED, RESTORED_AT};
-use folkmoot_replication::meta::shared_config;
+use folkmoot_replication::meta::{settle_again, shared_config};
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_storage::{Batch, Direction, Store, Table, keys, value};
 use folkmoot_wire::proto::{MetaState, NodeRecord, Setting};
@@ -71,6 +71,7 @@ pub(super) fn hand_to_founder(
             region.heir = 0;
         }
     }
+    settle_again(&mut meta);
     // Drop the tokens, because one may have been used after the time that is restored.
     meta.tokens.clear();
     meta.challenges.clear();
