@@ -10,6 +10,7 @@ mod ca;
 mod chat;
 mod check;
 mod completions;
+mod data_copies;
 mod disk;
 mod doctor;
 mod dry_run;
@@ -209,6 +210,7 @@ fn sections() -> Vec<Section> {
             with_subcommands::<users::Action>("user"),
             with_subcommands::<groups::Action>("group"),
             with_flags::<log::Flags>("log"),
+            with_flags::<data_copies::Flags>("where"),
             with_subcommands::<team::Action>("team"),
             with_subcommands::<team::KindAction>("kind"),
             with_subcommands::<import::Action>("import"),
@@ -360,6 +362,7 @@ async fn run(matches: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Resu
         Some(("audit", args)) => audit::run(&api, parse(args)?).await,
         Some(("console", _)) => login::console(&api).await,
         Some(("log", args)) => log::run(&api, parse(args)?).await,
+        Some(("where", args)) => data_copies::run(&api, parse(args)?).await,
         Some(("chat", args)) => chat::run(&api, parse(args)?).await,
         Some(("demo", args)) => folkmoot_demo::run(args, api.json, pages::DEMO).await,
         _ => bail!("unknown command"),

@@ -274,6 +274,13 @@ impl folkmoot_erasure::Services for Node {
             None => Ok(()),
         }
     }
+
+    async fn delete_files_abroad(&self) -> Result<(), Fault> {
+        match &self.media {
+            Some((media, _)) => media.delete_files_abroad().await,
+            None => Ok(()),
+        }
+    }
 }
 
 async fn accept(

@@ -17,6 +17,7 @@ pub mod people;
 pub mod plans;
 pub mod providers;
 pub mod push_templates;
+pub mod residency;
 pub mod retention;
 pub mod rights;
 pub mod roles;

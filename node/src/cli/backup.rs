@@ -50,6 +50,9 @@ pub(super) struct Flags {
     /// Use the recovery key in this file instead of a new one
     #[arg(long, value_name = "FILE")]
     key: Option<String>,
+    /// State that the place lies in this jurisdiction; needed if the cluster has one
+    #[arg(long, value_name = "NAME")]
+    jurisdiction: Option<String>,
     #[command(subcommand)]
     command: Option<Action>,
 }
@@ -155,6 +158,7 @@ async fn begin(api: &AdminClient, flags: &Flags) -> anyhow::Result<()> {
         public_key: key.map(|key| key.public().text()),
         // Only a node can tell whether this is another URL for the cluster's backup.
         if_known: new.is_some().then_some(if_known),
+        jurisdiction: flags.jurisdiction.clone(),
     };
     // Write the key file first, so that no backup begins whose key nobody has.
     if let Some(file) = file {

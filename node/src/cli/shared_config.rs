@@ -1,7 +1,5 @@
 //! `config set`, `config unset` and `config ls`.
 
-use std::collections::BTreeMap;
-
 use anyhow::{Context, bail};
 use clap::Subcommand;
 use folkmoot_node_core::config::{expand_home, shared};
@@ -42,6 +40,9 @@ pub(super) enum Action {
         accept_loss: bool,
         #[arg(long, help = NO_TRIAL_HELP)]
         no_trial: bool,
+        /// State that a new `s3_bucket` lies in this jurisdiction; needed if the cluster has one
+        #[arg(long, value_name = "NAME")]
+        jurisdiction: Option<String>,
         /// Pairs of key and value. Set keys that depend on each other in one command. For a secret,
         /// KEY_file PATH reads the value from a file
         #[arg(required = true, num_args = 2.., value_names = ["KEY", "VALUE"])]
@@ -78,15 +79,21 @@ fn key_and_value(pair: &[String]) -> anyhow::Result<(String, Value)> {
 }
 
 pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {
-    let (values, accept_loss, no_trial): (BTreeMap<String, Value>, _, _) = match action {
+    let change = match action {
         Action::Ls => return print(api, &api.read(PATH, &[]).await?),
         Action::Set {
             accept_loss,
             no_trial,
+            jurisdiction,
             words,
         } => {
             let values = words.chunks(2).map(key_and_value);
-            (values.collect::<Result<_, _>>()?, accept_loss, no_trial)
+            SharedConfigChange {
+                accept_loss,
+                values: values.collect::<Result<_, _>>()?,
+                no_trial,
+                jurisdiction,
+            }
         }
         Action::Unset {
             no_trial,
@@ -94,13 +101,13 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
             words,
         } => {
             let removal = |name: &String| (name.replace('-', "_"), Value::Null);
-            (words.iter().map(removal).collect(), accept_loss, no_trial)
+            SharedConfigChange {
+                accept_loss,
+                values: words.iter().map(removal).collect(),
+                no_trial,
+                jurisdiction: None,
+            }
         }
-    };
-    let change = SharedConfigChange {
-        accept_loss,
-        values,
-        no_trial,
     };
     let reply = api.submit::<SharedConfig>(PATH, &change).await?;
     if change.values.contains_key("s3_bucket") {

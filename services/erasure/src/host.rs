@@ -21,4 +21,8 @@ pub trait Services: Send + Sync {
 
     /// Deletes the files that these people have uploaded.
     async fn delete_uploads_of(&self, users: &BTreeSet<UserId>) -> Result<(), Fault>;
+
+    /// Deletes the uploaded files that a jurisdiction forbids here. Fails while one is left, such
+    /// as a file that its home does not have yet.
+    async fn delete_files_abroad(&self) -> Result<(), Fault>;
 }

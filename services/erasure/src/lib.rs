@@ -1,10 +1,13 @@
 //! Completes the erasure of a person after its sweep, which deletes their data from the store.
 //! Records the erasure in the backup, so that a restore repeats it, purges the files of every node,
 //! and writes a certificate to the audit log.
+//!
+//! The same purge removes data that a jurisdiction forbids on this node: see [`Settling`].
 
 mod host;
 mod local;
 mod repeated;
+mod settling;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -30,6 +33,7 @@ pub use host::{Host, Services};
 pub use local::Purged;
 use local::{LocalPurges, Question, reason};
 pub use repeated::RepeatedRemovals;
+pub use settling::Settling;
 
 /// The topic of the request that asks a node whether it has purged its files since a sweep.
 const PURGED: &str = "erasure_purged";
@@ -71,6 +75,7 @@ pub struct Erasures {
     audit: Arc<AuditLog>,
     backups: Arc<Backups>,
     local: LocalPurges,
+    pub settling: Settling,
     /// The people whom this node has noted in the backup.
     noted: Mutex<BTreeSet<UserId>>,
 }
@@ -84,6 +89,7 @@ impl Erasures {
             audit: Arc::clone(audit),
             backups: Arc::clone(backups),
             local: LocalPurges::new(Arc::clone(node)),
+            settling: Settling::new(Arc::clone(node)),
             noted: Mutex::default(),
         });
         let weak = Arc::downgrade(&erasures);
@@ -95,9 +101,10 @@ impl Erasures {
         erasures
     }
 
-    /// Purges the files of this node when an erasure needs it. Runs until it is dropped.
+    /// Purges the files of this node when an erasure or a jurisdiction needs it. Runs until it is
+    /// dropped.
     pub async fn run(self: Arc<Self>) {
-        self.local.run().await;
+        tokio::join!(self.local.run(), self.settling.run());
     }
 
     /// Schedules a purge of this node's files for these sweeps. Each is given as the person and the

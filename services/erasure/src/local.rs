@@ -57,7 +57,7 @@ pub(super) fn reason(fault: Fault) -> String {
     }
 }
 
-fn store_fault(error: &StoreError) -> Fault {
+pub(super) fn store_fault(error: &StoreError) -> Fault {
     Fault::new(Code::Internal, error.to_string())
 }
 

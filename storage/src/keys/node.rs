@@ -226,6 +226,12 @@ pub fn tentative(group: &GroupId, id: &MessageId) -> Bytes {
     Bytes::from([TENTATIVE, group.as_bytes(), &id.to_array()].concat())
 }
 
+/// The keys of the tentative messages of a group.
+#[must_use]
+pub fn tentatives_of(group: &GroupId) -> (Bytes, Bytes) {
+    super::prefix_range(&[TENTATIVE, group.as_bytes()].concat())
+}
+
 /// The keys of all tentative messages.
 #[must_use]
 pub fn tentatives() -> (Bytes, Bytes) {

@@ -67,6 +67,7 @@ mod recalls;
 mod regions;
 mod released;
 mod replay;
+mod residency;
 mod retention;
 mod rings;
 mod roaming;

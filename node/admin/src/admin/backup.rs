@@ -26,6 +26,7 @@ use folkmoot_wire::{Code, Fault};
 use futures_util::future::join_all;
 
 use super::contract::OptionalJson;
+use super::outside_storage::check_new_place;
 use super::state::{Admin, Refusal};
 use crate::access::Caller;
 
@@ -93,6 +94,8 @@ pub(super) async fn set(
         ..Location::default()
     };
     check_not_paused(cluster)?;
+    let (placement, stated) = (cluster.view.placement(), request.jurisdiction.as_deref());
+    check_new_place("the backup", &placement.jurisdictions(), stated)?;
     if location.url.len() + location.key_id.len() + location.secret.len() > LOCATION_MAX {
         let detail = format!("the URL and the access key can have {LOCATION_MAX} bytes together");
         return Err(Fault::new(Code::TooLarge, detail).into());

@@ -19,6 +19,7 @@ use folkmoot_wire::{Code, Fault, UserId};
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
+use super::outside_storage::check_new_place;
 use super::state::{Admin, Refusal};
 use crate::access::{self, Caller};
 
@@ -76,10 +77,17 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<SharedConfig> 
     })
 }
 
+/// The keys that say where the bucket is.
+const PLACE_OF_BUCKET: [&str; 2] = ["s3_bucket", "s3_endpoint"];
+
 fn moves_bucket(changes: &SharedConfigChange) -> bool {
-    ["s3_bucket", "s3_endpoint"]
-        .iter()
-        .any(|key| changes.values.contains_key(*key))
+    (PLACE_OF_BUCKET.iter()).any(|key| changes.values.contains_key(*key))
+}
+
+/// Like [`moves_bucket`], but not for the removal of a key.
+fn names_bucket(changes: &SharedConfigChange) -> bool {
+    let mut values = (PLACE_OF_BUCKET.iter()).filter_map(|key| changes.values.get(*key));
+    values.any(|value| !value.is_null())
 }
 
 /// Tests the S3 bucket with the changed settings. Refuses a bucket name that can never work, and a
@@ -119,6 +127,10 @@ pub(super) async fn set(
     Json(changes): Json<SharedConfigChange>,
 ) -> Result<Json<SharedConfig>, Refusal> {
     let view = &admin.running.node.cluster.view;
+    if names_bucket(&changes) {
+        let (placement, stated) = (view.placement(), changes.jurisdiction.as_deref());
+        check_new_place("the bucket", &placement.jurisdictions(), stated)?;
+    }
     let failure = check_bucket(&admin, &changes).await?;
     let mut retries = 0..RETRIES.0;
     check_issuer(&admin, &changes).await?;

@@ -14,7 +14,7 @@ use serde_json::json;
 
 use super::console_host::ConsoleHost;
 use super::login::Login;
-use super::node_files;
+use super::{node_copies, node_files};
 
 /// The state that the handlers share.
 pub struct Admin {
@@ -37,6 +37,7 @@ impl Admin {
     /// When the data folder is not writable.
     pub fn of(config: &Config, running: &Arc<Running>) -> anyhow::Result<Arc<Self>> {
         crate::doctor::answer_probes(&running.node.cluster);
+        node_copies::serve(running);
         node_files::serve(running);
         Ok(Arc::new(Self {
             running: Opaque::new(Arc::clone(running)),

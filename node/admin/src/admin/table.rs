@@ -130,6 +130,7 @@ fn of_groups() -> Vec<Route> {
         Route::ask("/imports/people", Right::ManageAccess, "Shows who the people of a pack would be", packs::try_people),
         Route::change("/imports", Right::ManageAccess, "group.import", "Imports a pack", packs::import),
         Route::read("/groups/{group}/home", Right::SeeGroups, "Shows the home of a group, and whether a move is under way", homes::show),
+        Route::read("/groups/{group}/copies", Right::OperateCluster, "Asks all nodes for their copies of a group, and says which rest outside its jurisdiction", super::data_copies::of_group),
         Route::change("/groups/{group}/home", Right::OperateCluster, "group.move", "Starts to move a group to another region", previews::rehome),
     ]
 }
@@ -155,6 +156,7 @@ fn of_people() -> Vec<Route> {
         Route::read("/people", Right::ManagePeople, "Finds people by a part of a name, e-mail address, `sub` or id", people::search),
         Route::read("/people/{user}", Right::ManagePeople, "Shows a person, their devices, and what keeps notifications from them", people::show),
         Route::read("/people/{user}/erasure", Right::ManagePeople, "Shows how far the erasure of a person is, and its certificate", super::erasure_status::show),
+        Route::read("/people/{user}/copies", Right::OperateCluster, "Asks all nodes for their copies of a person's account and own data, and says which rest outside their jurisdiction", super::data_copies::of_person),
         Route::read("/people/{user}/groups", Right::ManagePeople, "Lists the groups of a person", people::groups),
         Route::change("/people/{user}/sign-out", Right::ManagePeople, "person.sign_out", "Ends all sessions of a person", person_access::sign_out),
         Route::change("/people/{user}/disable", Right::ManagePeople, "person.disable", "Disables a person, or enables them again. Disabling pauses the keys, hooks and bots that the person has created, unless the caller sets `adopt`", person_access::disable),

@@ -20,6 +20,9 @@ pub struct NewBackup {
     /// meant only for a new destination.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub if_known: Option<IfBackupKnown>,
+    /// States in which jurisdiction the destination lies. Required if the cluster has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub jurisdiction: Option<String>,
 }
 
 /// What to do if the destination already has this cluster's backup, even under another URL.

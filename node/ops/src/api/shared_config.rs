@@ -42,4 +42,7 @@ pub struct SharedConfigChange {
     /// Stores `s3_*` keys even if their bucket does not work.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub no_trial: bool,
+    /// States in which jurisdiction a new bucket lies. Required if the cluster has one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub jurisdiction: Option<String>,
 }

@@ -1,0 +1,113 @@
+//! The routes behind `folkmoot where`. Each node reports what it really has of a group, and the
+//! node that asks compares that with the group's jurisdiction.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::{Path, State};
+use folkmoot_node_core::boot::Running;
+use folkmoot_ops::api::residency::{CopyContent, CopyMedium, DataCopies, DataCopy};
+use folkmoot_ports::ReadPort;
+use folkmoot_replication::placement::Placement;
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, UserId, limits};
+use futures_util::future::join_all;
+use tokio::time::timeout;
+
+use super::groups::parse;
+use super::node_copies::{self, NodeCopies};
+use super::nodes::named;
+use super::outside_storage::{self, OutsideStorage};
+use super::roles::find_person;
+use super::state::{Admin, Refusal};
+
+pub(super) async fn of_group(
+    State(admin): State<Arc<Admin>>,
+    Path(group): Path<String>,
+) -> Result<Json<DataCopies>, Refusal> {
+    Ok(Json(list(&admin.running, parse(&group)?).await?))
+}
+
+pub(super) async fn of_person(
+    State(admin): State<Arc<Admin>>,
+    Path(person): Path<String>,
+) -> Result<Json<DataCopies>, Refusal> {
+    let user = match person.parse::<UserId>() {
+        Ok(user) => user,
+        Err(_) => find_person(&admin.running, &person).await?,
+    };
+    Ok(Json(list(&admin.running, user.self_group()).await?))
+}
+
+async fn list(running: &Running, group: GroupId) -> Result<DataCopies, Fault> {
+    let cluster = &running.node.cluster;
+    // This teaches the node about a move. If the home is unreachable, its nodes show as silent.
+    let head = timeout(limits::RPC_DEADLINE, cluster.cluster_port.home_head(group)).await;
+    let exists = !matches!(head, Ok(Ok(None)));
+    let home = cluster.view.home_of(&group).filter(|_| exists);
+    let unknown = || Fault::new(Code::NotFound, "there is no such group or person");
+    let (home, placement) = (home.ok_or_else(unknown)?.region, cluster.view.placement());
+    let mut calls = Vec::new();
+    for (id, _) in placement.nodes() {
+        calls.push(node_copies::ask(running, id, group));
+    }
+    let answers = join_all(calls).await;
+    let (mut copies, mut silent_nodes) = (Vec::new(), Vec::new());
+    for ((id, record), answer) in placement.nodes().zip(answers) {
+        match answer {
+            Ok(answer) => copies.extend(judge(&placement, home, id, answer)),
+            Err(_) => silent_nodes.push(named(id, record)),
+        }
+    }
+    let jurisdiction = placement.jurisdiction(home).map(str::to_owned);
+    // They lie in the cluster's jurisdiction, as the operator has stated. Only a node's own
+    // `s3_bucket` can exist beside several, and is then abroad for some.
+    let rests_abroad = jurisdiction.is_some() && placement.jurisdictions().len() > 1;
+    for OutsideStorage { medium, name } in outside_storage::all(running) {
+        let (content, detail) = match medium {
+            CopyMedium::Backup => (CopyContent::Everything, "encrypted"),
+            _ => (CopyContent::Files, "and archived messages, if any"),
+        };
+        copies.push(DataCopy {
+            place: name,
+            region: None,
+            content,
+            medium,
+            rests_abroad,
+            detail: detail.to_owned(),
+        });
+    }
+    Ok(DataCopies {
+        group: group.to_string(),
+        region: placement.region_name(home).unwrap_or_default().to_owned(),
+        jurisdiction,
+        copies,
+        silent_nodes,
+    })
+}
+
+/// Marks the copies on `node` that may not rest there. Until a node has settled, its files can
+/// have deleted data, which no read shows.
+fn judge(placement: &Placement, home: RegionId, node: NodeId, found: NodeCopies) -> Vec<DataCopy> {
+    let Some(name) = placement.node(node).map(|record| named(node, record)) else {
+        return Vec::new();
+    };
+    let mut copies = found.copies;
+    if placement.unsettled_nodes(home).any(|other| other == node) {
+        copies.push((CopyContent::Remains, CopyMedium::Disk, found.settling));
+    }
+    let is_abroad = !placement.may_store(node, home);
+    let copies = copies
+        .into_iter()
+        .map(|(content, medium, detail)| DataCopy {
+            place: name.name.clone(),
+            region: Some(name.region.clone()),
+            content,
+            medium,
+            rests_abroad: is_abroad && medium != CopyMedium::Memory,
+            detail,
+        });
+    copies.collect()
+}
+
+#[cfg(test)]
+mod tests;

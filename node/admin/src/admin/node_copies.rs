@@ -1,0 +1,83 @@
+//! Asks a node what it has of a group, on disk and in memory, and answers that question.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_cluster::questions;
+use folkmoot_cluster::read::local_reads::storage;
+use folkmoot_node_core::boot::Running;
+use folkmoot_ops::api::residency::{CopyContent, CopyMedium};
+use folkmoot_storage::{Direction, Table, keys, log};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId};
+use serde::{Deserialize, Serialize};
+
+use crate::words::counted;
+
+/// The topic that asks a node for its [`NodeCopies`] of a group.
+const TOPIC: &str = "data_copies";
+/// How long a node may take for its answer, because it may have to list its files.
+const WAIT: Duration = Duration::from_secs(20);
+
+/// What one node has of a group.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct NodeCopies {
+    /// Each with its detail.
+    pub(super) copies: Vec<(CopyContent, CopyMedium, String)>,
+    /// What the node does or waits for, if it has a region to settle.
+    pub(super) settling: String,
+}
+
+/// Registers the handler that answers other nodes.
+pub(super) fn serve(running: &Arc<Running>) {
+    let weak = Arc::downgrade(running);
+    questions::serve(&running.node.cluster, TOPIC, move |group: String| {
+        let running = weak.upgrade();
+        async move {
+            let running = running.ok_or(Code::Unavailable)?;
+            let group: GroupId = group.parse().map_err(|_| Code::Invalid)?;
+            copies_here(&running, group).await
+        }
+    });
+}
+
+/// Asks a node what it has of a group.
+pub(super) async fn ask(
+    running: &Running,
+    node: NodeId,
+    group: GroupId,
+) -> Result<NodeCopies, Fault> {
+    let question = group.to_string();
+    questions::ask(&running.node.cluster, node, TOPIC, &question, WAIT).await
+}
+
+async fn copies_here(running: &Running, group: GroupId) -> Result<NodeCopies, Fault> {
+    let (node, mut copies) = (&running.node, Vec::new());
+    let (store, memory) = (&*node.cluster.store, &node.cluster.memory);
+    for (place, head) in log::copies_of(store, &group).map_err(storage)? {
+        let medium = match memory.keeps(place.region) {
+            true => CopyMedium::Memory,
+            false => CopyMedium::Disk,
+        };
+        let detail = format!("up to entry {}", head.seq);
+        copies.push((CopyContent::Replica, medium, detail));
+    }
+    let (from, to) = keys::node::tentatives_of(&group);
+    let tentative = store.scan(Table::Node, &from, &to, 1, Direction::Forward);
+    if !tentative.map_err(storage)?.is_empty() {
+        let content = CopyContent::TentativeMessages;
+        copies.push((content, CopyMedium::Disk, String::new()));
+    }
+    if let Some((media, _)) = &node.media
+        && let count @ 1.. = media.count_files_of(group).await?
+    {
+        copies.push((CopyContent::Files, CopyMedium::Disk, counted(count, "file")));
+    }
+    if let Some(search) = &node.search
+        && search.has_documents_of(group).await?
+    {
+        copies.push((CopyContent::SearchIndex, CopyMedium::Disk, String::new()));
+    }
+    let settling = running.erasures.settling.detail();
+    Ok(NodeCopies { copies, settling })
+}

@@ -1,0 +1,144 @@
+//! Removes the data of a region from this node once a jurisdiction forbids it here, and confirms
+//! that in the meta shard. The meta shard keeps the list of work, so a node that was down or is
+//! restarted simply begins again.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use folkmoot_storage::{Table, keys};
+use folkmoot_wire::proto::{ConfirmSettled, meta_command::Op};
+use folkmoot_wire::{Code, Fault, RegionId};
+use parking_lot::Mutex;
+use tokio::time::sleep;
+
+use crate::host::Host;
+use crate::local::{reason, store_fault};
+
+/// The first pause after a failed step. It doubles up to `RETRY_MAX`.
+const RETRY: Duration = Duration::from_millis(500);
+const RETRY_MAX: Duration = Duration::from_mins(1);
+/// Interval between checks whether the store has given a region up.
+const CHECK_EVERY: Duration = Duration::from_millis(500);
+
+/// The tables whose keys begin with a region, without those that a full purge rewrites as a whole.
+const TABLES: [Table; 7] = [
+    Table::Log,
+    Table::Heads,
+    Table::Dedup,
+    Table::Inbox,
+    Table::Mentions,
+    Table::Related,
+    Table::Gone,
+];
+
+/// This node's part in the settling of regions.
+pub struct Settling {
+    node: Arc<Host>,
+    detail: Mutex<String>,
+}
+
+impl Settling {
+    pub(crate) fn new(node: Arc<Host>) -> Self {
+        let detail = Mutex::default();
+        Self { node, detail }
+    }
+
+    /// What this node does or waits for while it has a region to settle, as a text for operators.
+    #[must_use]
+    pub fn detail(&self) -> String {
+        self.detail.lock().clone()
+    }
+
+    /// Settles each region that needs it. Runs until it is dropped.
+    pub(crate) async fn run(&self) {
+        let (view, me) = (&self.node.cluster.view, self.node.cluster.me());
+        let mut changes = view.watch();
+        loop {
+            let regions: Vec<RegionId> = view.placement().regions_to_settle(me).collect();
+            if regions.is_empty() {
+                match changes.changed().await {
+                    Ok(()) => continue,
+                    Err(_) => return,
+                }
+            }
+            // This node's own region may join the jurisdiction, and the data then stays.
+            let is_abroad = |region: &RegionId| !view.placement().may_store(me, *region);
+            let permitted =
+                async { while regions.iter().all(is_abroad) && changes.changed().await.is_ok() {} };
+            tokio::select! {
+                () = self.settle(&regions) => {}
+                () = permitted => {}
+            }
+        }
+    }
+
+    /// The reconciler and the services delete by themselves. This waits for them, and then removes
+    /// what deletions leave in files. One purge serves all regions.
+    async fn settle(&self, regions: &[RegionId]) {
+        let (cluster, services) = (&self.node.cluster, &self.node.services);
+        self.begin("its replicas move to nodes at home");
+        while !regions.iter().all(|region| cluster.memory.keeps(*region)) {
+            sleep(CHECK_EVERY).await;
+        }
+        self.insist("it hands its files over", || services.delete_files_abroad())
+            .await;
+        self.insist("it rewrites its store", || self.rewrite(regions))
+            .await;
+        // This also waits until the homes have all tentative messages of this node.
+        self.insist("it purges its store", || cluster.purges.purge_store())
+            .await;
+        self.insist("it purges its search index", || services.purge_search())
+            .await;
+        for region in regions {
+            self.insist("it confirms", || self.confirm(*region)).await;
+        }
+        tracing::info!(?regions, "this node has removed what may not rest here");
+    }
+
+    fn begin(&self, step: &str) {
+        tracing::info!(step, "removing data that belongs to another jurisdiction");
+        step.clone_into(&mut self.detail.lock());
+    }
+
+    /// Repeats a step until it succeeds.
+    async fn insist<F: Future<Output = Result<(), Fault>>>(
+        &self,
+        what: &str,
+        step: impl Fn() -> F,
+    ) {
+        self.begin(what);
+        let mut pause = RETRY;
+        while let Err(fault) = step().await {
+            let why = reason(fault);
+            if std::mem::replace(&mut *self.detail.lock(), why.clone()) != why {
+                tracing::warn!(why, "a jurisdiction waits for this node: trying again");
+            }
+            sleep(pause).await;
+            pause = RETRY_MAX.min(pause * 2);
+        }
+    }
+
+    /// Rewrites the files that have keys of these regions.
+    async fn rewrite(&self, regions: &[RegionId]) -> Result<(), Fault> {
+        let store = Arc::clone(&self.node.cluster.store);
+        let range = |region: &RegionId| keys::prefix_range(&region.0.to_be_bytes());
+        let ranges: Vec<_> = regions.iter().map(range).collect();
+        let rewrite =
+            move || (TABLES.into_iter()).try_for_each(|table| store.rewrite(table, &ranges));
+        let rewritten = tokio::task::spawn_blocking(rewrite).await;
+        let rewritten = rewritten.map_err(|_| Code::Unavailable)?;
+        rewritten.map_err(|error| store_fault(&error))
+    }
+
+    /// Also waits until this node's placement has the confirmation, or it would purge again.
+    async fn confirm(&self, region: RegionId) -> Result<(), Fault> {
+        let cluster = &self.node.cluster;
+        let settled = ConfirmSettled {
+            node: cluster.me().0,
+            region: region.0.into(),
+        };
+        let outcome = cluster.change_meta(Op::ConfirmSettled(settled)).await?;
+        cluster.view.wait_for_version(outcome.version).await;
+        Ok(())
+    }
+}

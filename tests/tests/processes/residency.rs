@@ -1,0 +1,252 @@
+//! What has its home in Europe rests on no disk abroad, whoever uses it where.
+
+mod markers;
+mod members;
+
+use std::path::Path;
+use std::process::Output;
+
+use serde_json::Value;
+
+use super::backups::Backup;
+use super::node::{Cluster, Node, Running, json, until};
+use super::people::runtime;
+use markers::Markers;
+use members::Lounge;
+
+/// The founder is in America, so the user directory is abroad, and so is the writer of the kit.
+const REGIONS: [&str; 5] = ["us", "eu", "eu", "eu", "ap"];
+const US: usize = 0;
+const EU: usize = 1;
+const AP: usize = 4;
+const SET: [&str; 6] = ["region", "set", "eu", "--jurisdiction", "europe", "--yes"];
+
+/// The node in Asia wants to store and index everything.
+fn start(more: &[String]) -> Cluster {
+    Cluster::start_at(&REGIONS, |at| {
+        let mut flags = vec!["--shards=1".to_owned(), "--purge-every=4".to_owned()];
+        flags.extend((at == AP).then(|| "--follow=full".to_owned()));
+        flags.extend_from_slice(more);
+        (Running::anywhere(), flags)
+    })
+}
+
+fn continents(cluster: &Cluster) -> [&Node; 3] {
+    [EU, US, AP].map(|at| &cluster.nodes[at])
+}
+
+fn folders_at_home(cluster: &Cluster) -> Vec<&Path> {
+    let nodes = cluster.nodes[EU..AP].iter();
+    nodes.map(|node| node.data.as_path()).collect()
+}
+
+fn abroad(cluster: &mut Cluster) -> Vec<&mut Node> {
+    let [us, .., ap] = &mut cluster.nodes[..] else {
+        panic!("five nodes");
+    };
+    vec![us, ap]
+}
+
+/// Waits until the row of Europe in `region ls` fits. Prints each new row, for a failure.
+fn europe_when(node: &Node, what: &str, fits: impl Fn(&Value) -> bool) {
+    let mut last = Value::Null;
+    until(what, || {
+        let answer = node.at.get("/v1/regions")?;
+        let mut regions = answer["regions"].as_array()?.iter();
+        let row = regions.find(|row| row["region"] == "eu")?;
+        if *row != last {
+            eprintln!("{row}");
+            last = row.clone();
+        }
+        fits(row).then_some(())
+    });
+}
+
+fn set_jurisdiction(node: &Node) {
+    let mut last = Vec::new();
+    // A new cluster needs a moment to learn the versions of its nodes.
+    until("the jurisdiction", || {
+        let set = node.ask(&SET);
+        if set.stderr != last {
+            eprintln!("{}", String::from_utf8_lossy(&set.stderr));
+            last = set.stderr;
+        }
+        set.status.success().then_some(())
+    });
+}
+
+fn wait_until_settled(cluster: &Cluster) {
+    for node in continents(cluster) {
+        europe_when(node, "the end of the settling", |row| {
+            let unsettled = row["unsettled_nodes"].as_array();
+            row["jurisdiction"] == "europe" && unsettled.is_some_and(Vec::is_empty)
+        });
+    }
+}
+
+fn assert_refused(output: &Output, reason: &str) {
+    let said = String::from_utf8_lossy(&output.stderr);
+    assert!(
+        !output.status.success() && said.contains(reason),
+        "expected {reason:?}: {output:?}"
+    );
+}
+
+/// The copies in the answer of `where`, such as "eu: replica on disk".
+fn copies(answer: &Value) -> Vec<String> {
+    let copies = answer["copies"].as_array().expect("copies").iter();
+    let line = |copy: &Value| {
+        let [region, content, medium] =
+            ["region", "content", "medium"].map(|field| copy[field].as_str().unwrap_or("-"));
+        format!("{region}: {content} on {medium}")
+    };
+    copies.map(line).collect()
+}
+
+fn check_where(node: &Node, lounge: &Lounge) {
+    let answer = node.json(&["where", &lounge.id.to_string()]);
+    assert_eq!(answer["jurisdiction"], "europe", "{answer:#}");
+    let lines = copies(&answer);
+    let count = |line: &str| lines.iter().filter(|other| *other == line).count();
+    assert_eq!(count("eu: replica on disk"), 3, "{answer:#}");
+    assert!(count("eu: files on disk") >= 2, "{answer:#}");
+    assert!(count("eu: search_index on disk") >= 1, "{answer:#}");
+    let mut others = lines.clone();
+    others.retain(|line| !line.starts_with("eu: "));
+    let expected = [
+        "us: replica on memory",
+        "ap: replica on memory",
+        "-: everything on backup",
+    ];
+    assert_eq!(others, expected, "{answer:#}");
+
+    let answer = node.json(&["where", &lounge.traveller.to_string()]);
+    assert_eq!(answer["group"], lounge.traveller.self_group().to_string());
+    let has_replica = copies(&answer).contains(&"eu: replica on disk".to_owned());
+    assert!(has_replica, "{answer:#}");
+    assert_refused(&node.ask(&["where", "nobody"]), "no such person");
+}
+
+/// Begins a backup, for which the operator must say where it lies.
+fn begin_backup(node: &Node) -> Backup {
+    let folder = tempfile::tempdir().expect("a folder");
+    let url = folder.path().join("backup").display().to_string();
+    assert_refused(&node.ask(&["backup", &url]), "--jurisdiction europe");
+    let key = folder.path().join("recovery.txt");
+    let new_key = format!("--new-key={}", key.display());
+    node.json(&["backup", &url, &new_key, "--jurisdiction=europe"]);
+    Backup { url, key, folder }
+}
+
+/// The backup is encrypted, so only a restore shows that it has the markers.
+fn check_restore(backup: &Backup, markers: &Markers) {
+    assert_refused(&backup.restore("new", &[]), "say with --region");
+    let abroad = backup.restore("new", &["--region=us"]);
+    assert_refused(&abroad, "--accept-abroad");
+    assert!(!backup.data("new").exists());
+    json(&backup.restore("new", &["--region=eu"]));
+    let is_message = |name: &str| name.ends_with("Message") || name.ends_with("attachment bytes");
+    markers.assert_found(&[&backup.data("new")], is_message);
+}
+
+#[test]
+fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
+    let (mut cluster, runtime, markers) = (start(&[]), runtime(), Markers::default());
+    let eu = &cluster.nodes[EU];
+    until("the goal", || {
+        let set = eu.ask(&["region", "goal", "eu", "region"]);
+        set.status.success().then_some(())
+    });
+    let before = Lounge::fill(continents(&cluster), &markers, "before", false);
+    let before = runtime.block_on(before);
+    europe_when(eu, "voters abroad", |row| row["survives"] == "region");
+    runtime.block_on(before.read_everywhere());
+    // As voters, both nodes abroad have everything.
+    for at in [US, AP] {
+        markers.assert_found(&[&cluster.nodes[at].data], |_| true);
+    }
+
+    set_jurisdiction(eu);
+    // A node that is down keeps the region settling, and nobody can say what it has.
+    cluster.nodes[AP].kill();
+    let (eu, group) = (&cluster.nodes[EU], before.id.to_string());
+    europe_when(eu, "the unsettled node", |row| {
+        let unsettled = row["unsettled_nodes"].as_array();
+        unsettled.is_some_and(|nodes| nodes.contains(&Value::from(AP + 1)))
+    });
+    assert_refused(&eu.ask(&["where", &group]), "did not answer");
+    cluster.nodes[AP].again();
+    wait_until_settled(&cluster);
+    markers.assert_none_in_files(&mut abroad(&mut cluster));
+
+    let backup = begin_backup(&cluster.nodes[EU]);
+    let after = Lounge::fill(continents(&cluster), &markers, "after", true);
+    let after = runtime.block_on(after);
+    for lounge in [&before, &after] {
+        runtime.block_on(lounge.read_everywhere());
+    }
+    markers.assert_found(&folders_at_home(&cluster), |_| true);
+    check_where(&cluster.nodes[US], &after);
+    cluster.nodes[EU].json(&["where", &group]);
+    cluster.nodes[EU].json(&["backup", "now"]);
+    markers.assert_none_after_stop(&mut abroad(&mut cluster));
+    drop(cluster);
+    check_restore(&backup, &markers);
+}
+
+mod full_size {
+    use std::time::Duration;
+
+    use super::members::IN_FILE;
+    use super::*;
+    use crate::s3::S3;
+
+    /// Longer than a node needs to accept a message for an unreachable home.
+    const OUTAGE: Duration = Duration::from_secs(20);
+
+    #[test]
+    fn with_a_bucket_nothing_rests_abroad_until_a_restore_is_accepted_there() {
+        let (runtime, markers) = (runtime(), Markers::default());
+        let folder = tempfile::tempdir().expect("a folder");
+        let s3 = runtime.block_on(S3::start(folder.path()));
+        let mut cluster = start(&s3.flags(&s3.at));
+        let eu = &cluster.nodes[EU];
+        let backup = Backup::begin(eu);
+        europe_when(eu, "three voters", |row| row["survives"] == "node");
+        set_jurisdiction(eu);
+        let second = ["region", "set", "us", "--jurisdiction", "usa", "--yes"];
+        assert_refused(&eu.ask(&second), "only one jurisdiction");
+        wait_until_settled(&cluster);
+
+        let lounge = Lounge::fill(continents(&cluster), &markers, "first", true);
+        let lounge = runtime.block_on(lounge);
+        runtime.block_on(lounge.read_everywhere());
+        // The bucket has the files, and the records with their names.
+        let is_on_nodes = |name: &str| !name.ends_with(IN_FILE) && !name.ends_with("file name");
+        markers.assert_found(&folders_at_home(&cluster), is_on_nodes);
+        let group = lounge.id.to_string();
+        let answer = eu.json(&["where", &group]);
+        let has_bucket = copies(&answer).contains(&"-: files on bucket".to_owned());
+        assert!(has_bucket, "{answer:#}");
+        eu.json(&["backup", "now"]);
+
+        for node in &mut cluster.nodes[EU..AP] {
+            node.kill();
+        }
+        let text = markers.mark("a message while Europe is cut off".to_owned());
+        runtime.block_on(async {
+            let group = lounge.american().group(lounge.id);
+            let sent = tokio::time::timeout(OUTAGE, group.send(text)).await;
+            assert!(!matches!(sent, Ok(Ok(_))), "{sent:?}");
+        });
+        markers.assert_none_after_stop(&mut abroad(&mut cluster));
+        drop(cluster);
+
+        json(&backup.restore("abroad", &["--region=us", "--accept-abroad"]));
+        let node = backup.start("abroad", Running::anywhere(), &[]);
+        europe_when(&node, "a new settling", |row| {
+            row["unsettled_nodes"] == serde_json::json!([1])
+        });
+        assert_refused(&node.ask(&["where", &group]), "abroad");
+    }
+}
