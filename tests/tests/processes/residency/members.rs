@@ -130,8 +130,7 @@ impl Member<'_> {
                 retry(what, async || group.add_emoji(text, &file).await).await;
             }
             ContentType::GroupProfile => {
-                let announcement = self.mark("announcement");
-                let settings = || Settings::new().topic(text).announcement(&announcement);
+                let settings = || Settings::new().topic(text);
                 retry(what, async || group.set(settings()).await).await;
             }
         }
@@ -226,6 +225,10 @@ impl Lounge {
                 files.extend(member.create(&group, *kind).await);
             }
         }
+        // Only one member writes it, because a second text would be stored as a difference.
+        let announcement = ann.mark("announcement");
+        let announce = async || own.set(Settings::new().announcement(&announcement)).await;
+        retry("the announcement", announce).await;
         // In a jurisdiction, a European's group is European, wherever it is created.
         let region = if is_promised { "" } else { "eu" };
         ann.use_account(&own, traveller, region).await;

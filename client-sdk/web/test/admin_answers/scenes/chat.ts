@@ -56,6 +56,11 @@ async function groups({ stage, api, ann, bob, lounge }: Chat): Promise<void> {
     until: (all) => all.groups.length === 2,
   });
   await api.get("/indexes", { until: ({ indexes }) => indexes[0].messages === 1 });
+  await api.get(`${path}/copies`, { volatile: ["detail"] });
+  await api.get(`/people/${idOf(ann)}/copies`, {
+    part: (all) => ({ ...all, copies: all.copies.slice(0, 1) }),
+    volatile: ["detail"],
+  });
   await api.post("/indexes/rebuild", {}, { volatile: ["state", "messages", "shards"] });
 
   await api.post(`${path}/owner`, { user: idOf(bob) });
