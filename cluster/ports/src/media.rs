@@ -149,9 +149,14 @@ pub trait MediaService: Debug + Send + Sync + 'static {
 pub fn deadline(request: &MediaRequest) -> Duration {
     use media_request::What;
     match request.what {
-        Some(What::Describe(_) | What::Name(_) | What::Unname(_) | What::Started(_)) | None => {
-            limits::MEDIA_DEADLINE
-        }
+        Some(
+            What::Describe(_)
+            | What::Name(_)
+            | What::Unname(_)
+            | What::Started(_)
+            | What::BeginUpload(_),
+        )
+        | None => limits::MEDIA_DEADLINE,
         Some(What::Arrival(_)) => limits::RPC_DEADLINE,
         Some(What::Compare(ref compare)) if !compare.verify => limits::MEDIA_DEADLINE,
         Some(

@@ -48,6 +48,18 @@ pub trait PlacementPort: Send + Sync + 'static {
         self.placement().may_store(self.node(), region)
     }
 
+    /// The region of the group's home, as far as this node knows. Any read of the group updates
+    /// that knowledge.
+    fn home_region(&self, group: &GroupId) -> RegionId {
+        self.home_of(group)
+            .map_or(group.region(), |home| home.region)
+    }
+
+    /// [`PlacementPort::may_store`] for the [home](PlacementPort::home_region) of a group.
+    fn may_store_group(&self, group: &GroupId) -> bool {
+        self.may_store(self.home_region(group))
+    }
+
     /// Changes the state of the meta shard. Without a cluster, this always fails.
     ///
     /// # Errors

@@ -120,6 +120,14 @@ impl Cdn {
 }
 
 impl Media {
+    /// The CDN for a group's files. A group with a jurisdiction has none, because a CDN stores files
+    /// all over the world.
+    pub(crate) fn cdn_for(&self, group: GroupId) -> Option<&Cdn> {
+        let (cdn, port) = (self.cdn.as_ref()?, &self.cluster_port);
+        let (placement, home) = (port.placement(), port.home_region(&group));
+        placement.jurisdiction(home).is_none().then_some(cdn)
+    }
+
     /// The offer of a file with the content type `kind`, from the byte `from` on. `None`: the node
     /// has to send the bytes itself. The caller checks who may read the file.
     pub(crate) async fn offer(
@@ -130,7 +138,7 @@ impl Media {
         size: u64,
         from: u64,
     ) -> Option<Value> {
-        let cdn = self.cdn.as_ref()?;
+        let cdn = self.cdn_for(group)?;
         let is_paused = self.cluster_port.is_address_paused(CDN_KEY);
         if is_paused || !is_worth_caching(group, size) || !from.is_multiple_of(PART) {
             return None;

@@ -141,7 +141,7 @@ impl Media {
             self.look_for_lost(files).await;
             for file in files {
                 if (self.inventory.get(file)).is_some_and(|entry| entry.is_lost()) {
-                    self.inventory.remove(file);
+                    self.give_up(file).await;
                 }
             }
         }

@@ -36,4 +36,10 @@ impl DailyQuota {
             Fault::new(Code::TooManyRequests, detail).retry_after(wait.as_millis() as u64)
         })
     }
+
+    /// Undoes [`DailyQuota::take`] for a file that was refused, so that retries during an outage do
+    /// not use up the quota.
+    pub(crate) fn give_back(&self, user: UserId, size: u64) {
+        self.used.lock().give_back(&user, size.max(LEAST));
+    }
 }

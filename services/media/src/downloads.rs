@@ -225,6 +225,8 @@ pub(crate) async fn download_for_cdn(
     let cdn = media.cdn.as_ref().ok_or_else(missing)?;
     let (group, file, seconds) = cdn.check(uri.path(), media.cluster_port.wall_ms())?;
     let record = media.record_in(group, &file).await?;
+    // The URL may be older than the group's jurisdiction.
+    media.cdn_for(group).ok_or_else(missing)?;
     let about = record.attachment.clone().unwrap_or_default();
     let mut response = send(&media, file, &about, false, method, &request).await?;
     // CloudFront ignores `must-revalidate` while the nodes fail.

@@ -16,7 +16,7 @@ use crate::content::kind;
 use crate::content::metadata::{self, Cleaned};
 use crate::content::picture::{self, Picture, Preview};
 use crate::objects::{disk, failed};
-use crate::uploads::{Open, has_room};
+use crate::uploads::{self, Open, has_room};
 
 /// Maximum length of a suffix that counts as a file name's extension, in bytes.
 const EXTENSION_MAX: usize = 32;
@@ -48,14 +48,13 @@ impl Media {
     /// Stores a file that an application sends in a single request. Such an upload cannot be
     /// resumed, so it is deleted if it fails.
     pub(crate) async fn store_whole(
-        &self,
+        self: &Arc<Self>,
         group: GroupId,
         new: NewFile,
     ) -> Result<StoredObject, Fault> {
         self.check_size(new.size)?;
         // No region has the number 0, so no user has this id.
         let application = UserId::new(RegionId(0), Slot(0), [0; 11]);
-        let file = self.new_id();
         let record = StoredUpload {
             group: group.to_bytes(),
             user: application.to_bytes(),
@@ -64,22 +63,19 @@ impl Media {
             name: clean_name(&new.name),
             r#type: new.media_type,
         };
-        self.records.check_writable()?;
-        self.check_bucket_not_paused()?;
-        self.check_mounted(group)?;
-        self.uploads.create(&file, &record)?;
-        let store = async {
-            let open = self.uploads.take(&file, application).await?;
-            open.append(0, new.bytes).await?;
-            self.finish(file, open).await
+        let (file, _) = self.begin_upload(group, record).await?;
+        let stored = match self.append_at_owner(file, application, 0, new.bytes).await {
+            Ok(_) => Box::pin(self.finish_at_owner(file, application)).await,
+            Err(fault) => Err(fault),
         };
-        let stored = store.await;
-        if stored.is_err()
-            && let Ok(open) = self.uploads.take(&file, application).await
-        {
-            open.delete().await?;
+        if stored.is_err() {
+            // If this fails too, the upload expires.
+            let _ = self.end_at_owner(file, application).await;
         }
-        stored
+        stored.map_err(|fault| match fault.code {
+            Code::TargetNotFound => Fault::new(Code::Unavailable, "the upload was interrupted"),
+            _ => fault,
+        })
     }
 
     /// Finishes an upload. Idempotent: a second call returns the same record.
@@ -122,6 +118,12 @@ impl Media {
 
     /// Stores the file and its preview, and waits for their second replicas.
     async fn finish(&self, file: ObjectId, open: Open) -> Result<StoredObject, Fault> {
+        let group = GroupId::from_slice(&open.record.group).map_err(|_| Code::Internal)?;
+        let Ok(_permit) = self.permit(group) else {
+            // The upload is older than the jurisdiction. The next one gets an owner there.
+            open.delete().await?;
+            return Err(uploads::missing());
+        };
         let record = self.store_upload(file, &open).await?;
         let preview = async {
             let preview = record

@@ -55,6 +55,11 @@ pub(crate) struct Entry {
 }
 
 impl Entry {
+    /// The file's group, also before the first comparison.
+    pub(crate) fn known_group(&self) -> Option<GroupId> {
+        self.group.or(self.origin.map(|(group, _)| group))
+    }
+
     pub(crate) fn is_broken(&self) -> bool {
         matches!(self.condition, Condition::Broken | Condition::Lost(_))
     }

@@ -7,6 +7,9 @@
 //! The *owner* of a file is the node that received the upload; the file's id names it. The owner
 //! holds the upload until it is finished. With a bucket it also updates the record, unless it is
 //! down or has left.
+//!
+//! A node is *abroad* for a group whose home is in a jurisdiction to which the node does not belong.
+//! It serves that group's files from memory, and stores nothing of them.
 
 pub mod address_secrets;
 mod answer;
@@ -32,14 +35,17 @@ mod moved_nodes;
 mod naming_entries;
 mod objects;
 mod parts;
+mod permits;
 mod placement;
 mod repair;
 mod replicas;
 mod routes;
 mod search;
 mod service;
+mod settling;
 #[cfg(test)]
 mod tests;
+mod upload_owner;
 mod uploads;
 mod user_pictures;
 mod withdrawal;
@@ -73,6 +79,7 @@ use log_check::LogAnswers;
 use lookup::Locations;
 use objects::Records;
 use parts::Parts;
+use permits::Permits;
 use uploads::Uploads;
 use user_pictures::UserPictures;
 
@@ -139,6 +146,7 @@ pub struct Media {
     receiving: Semaphore,
     uploads: Uploads,
     parts: Parts,
+    permits: Permits,
     user_pictures: UserPictures,
     cdn: Option<Cdn>,
     quota: DailyQuota,
@@ -209,7 +217,9 @@ impl Media {
         let records_in = |objects: Objects| {
             let listed = (!objects.is_shared()).then(|| Arc::clone(&inventory));
             let objects = objects.behind(Arc::clone(&fence));
-            Records::new(objects, options.withdrawals.clone()).with_inventory(listed)
+            Records::new(objects, options.withdrawals.clone())
+                .with_inventory(listed)
+                .with_cluster(Arc::clone(&cluster_port))
         };
         let before_bucket = (options.objects.is_shared())
             .then(|| Objects::in_folder(&options.folder).map(records_in))
@@ -220,6 +230,7 @@ impl Media {
             me: Weak::clone(me),
             uploads,
             parts,
+            permits: Permits::default(),
             user_pictures: UserPictures::new(),
             cdn: options.cdn,
             records,
@@ -322,8 +333,12 @@ impl Media {
     }
 
     fn new_id(&self) -> ObjectId {
+        self.new_id_for(self.cluster_port.node())
+    }
+
+    fn new_id_for(&self, owner: NodeId) -> ObjectId {
         let mut unique = [0; 16];
         self.cluster_port.random(&mut unique);
-        ObjectId::new(self.cluster_port.node(), unique)
+        ObjectId::new(owner, unique)
     }
 }

@@ -71,6 +71,30 @@ impl Media {
         self.ask(self.owner(file), Some(file), what).await
     }
 
+    /// Has a node in the group's jurisdiction create a file, and tries the next one after a temporary
+    /// failure. The request is about `file`, or else about a new id whose owner is that node. Returns
+    /// that id and the answer.
+    pub(crate) async fn ask_in_jurisdiction(
+        &self,
+        group: GroupId,
+        file: Option<ObjectId>,
+        what: media_request::What,
+    ) -> Result<(ObjectId, media_reply::What), Fault> {
+        let detail = "no node in the jurisdiction of this conversation can be reached now";
+        let mut last = Fault::new(Code::Unavailable, detail);
+        for node in self.possible_owners(group) {
+            if !self.cluster_port.is_alive(node) {
+                continue;
+            }
+            let file = file.unwrap_or_else(|| self.new_id_for(node));
+            match self.ask(node, Some(&file), what.clone()).await {
+                Err(fault) if fault.code.temporary() => last = fault,
+                reply => return Ok((file, reply?)),
+            }
+        }
+        Err(last)
+    }
+
     /// Returns the record of a file, which may be out of date. Passing `group` reduces the number
     /// of nodes to ask.
     pub(crate) async fn record(
@@ -168,7 +192,8 @@ impl Media {
         }
     }
 
-    /// Reads a part of a file from an intact replica. Caches it unless this node's folder has it.
+    /// Reads a part of a file from an intact replica. Caches it, unless this node's folder has it
+    /// or this node is abroad.
     pub(crate) async fn part(&self, file: ObjectId, number: u64) -> Result<Bytes, Fault> {
         let is_shared = self.records.objects.is_shared();
         if !is_shared && let Ok(bytes) = self.records.part(&file, number).await {
@@ -177,7 +202,9 @@ impl Media {
         let fetch = || async {
             let record = self.record(&file, None).await?;
             let source = self.locations.get(&file).await.map(|found| found.node);
-            self.fetch_part(&file, &record, number, source).await
+            let bytes = self.fetch_part(&file, &record, number, source).await?;
+            let permit = group_of(&record).and_then(|group| self.permit(group).ok());
+            Ok::<_, Fault>((bytes, permit))
         };
         self.parts.get((file, number), fetch).await
     }

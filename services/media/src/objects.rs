@@ -6,9 +6,10 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_object_store::{ObjectError, Objects};
+use folkmoot_ports::ClusterPort;
 use folkmoot_ports::media::{DELETION_NOTES, RECORD, object_name};
 use folkmoot_wire::proto::StoredObject;
-use folkmoot_wire::{Code, Fault, ObjectId};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId};
 use futures_util::stream::StreamExt;
 use moka::future::Cache;
 use prost::Message;
@@ -76,6 +77,8 @@ pub(crate) struct Records {
     withdrawals: Objects,
     /// Lists the files of a folder; `None` for a bucket.
     inventory: Option<Arc<Inventory>>,
+    /// Says which records `withdrawals` may have. `None`: all.
+    cluster_port: Option<Arc<dyn ClusterPort>>,
     /// Held while a record changes.
     changing: Mutex<()>,
     /// The folders in which this node has written or deleted objects.
@@ -92,6 +95,7 @@ impl Records {
                 .build(),
             withdrawals,
             inventory: None,
+            cluster_port: None,
             changing: Mutex::default(),
             changed_folders: std::sync::Mutex::default(),
         }
@@ -99,6 +103,13 @@ impl Records {
 
     pub(crate) fn with_inventory(self, inventory: Option<Arc<Inventory>>) -> Self {
         Self { inventory, ..self }
+    }
+
+    pub(crate) fn with_cluster(self, cluster_port: Arc<dyn ClusterPort>) -> Self {
+        Self {
+            cluster_port: Some(cluster_port),
+            ..self
+        }
     }
 
     /// Fails if the fence of `objects` forbids writes. Call this before work that leads to a write.
@@ -205,7 +216,7 @@ impl Records {
     }
 
     /// Reads the file's encoded record from `withdrawals`; `None` if it has none there. Empty bytes
-    /// mean that the file is withdrawn, but the disk had no room for the record.
+    /// mean that the file is withdrawn, but the disk had no room for the record, or is abroad.
     async fn withdrawal(&self, file: &ObjectId) -> Result<Option<Bytes>, Fault> {
         match self.withdrawals.get(&file.to_string()).await {
             Err(ObjectError::NotFound) => Ok(None),
@@ -371,7 +382,11 @@ impl Records {
 
     /// Saves the record of a withdrawn file in `withdrawals` instead of `objects`.
     async fn keep_withdrawal(&self, file: &ObjectId, record: StoredObject) -> Result<(), Fault> {
-        let bytes = record.encode_to_vec();
+        // The record has the file's name, so a node abroad saves only that the file is withdrawn.
+        let bytes = match (&self.cluster_port, GroupId::from_slice(&record.group)) {
+            (Some(port), Ok(group)) if !port.may_store_group(&group) => Vec::new(),
+            _ => record.encode_to_vec(),
+        };
         self.remember(*file, Arc::new(record)).await;
         let name = file.to_string();
         let mut kept = self.withdrawals.put(&name, bytes).await;
@@ -380,6 +395,32 @@ impl Records {
             kept = self.withdrawals.put(&name, "").await;
         }
         kept.map_err(|error| failed(&error))
+    }
+
+    /// Lists the files that have a record in `withdrawals`, each with its group.
+    pub(crate) async fn list_withdrawals(&self) -> Result<Vec<(ObjectId, GroupId)>, Fault> {
+        let (mut withdrawals, mut found) = (self.withdrawals.list(""), Vec::new());
+        while let Some(listed) = withdrawals.next().await {
+            let listed = listed.map_err(|error| failed(&error))?;
+            if let Some(file) = Self::file_of(&listed.name)
+                && let Some(bytes) = self.withdrawal(&file).await?
+                && let Ok(record) = StoredObject::decode(bytes)
+                && let Ok(group) = GroupId::from_slice(&record.group)
+            {
+                found.push((file, group));
+            }
+        }
+        Ok(found)
+    }
+
+    /// Empties the file's record in `withdrawals`, if it has one. The file stays withdrawn.
+    pub(crate) async fn blank_withdrawal(&self, file: &ObjectId) -> Result<(), Fault> {
+        let _turn = self.changing.lock().await;
+        if self.withdrawal(file).await?.is_none() {
+            return Ok(());
+        }
+        let blanked = self.withdrawals.put(&file.to_string(), "").await;
+        blanked.map_err(|error| failed(&error))
     }
 
     /// Moves the records in `withdrawals` into `objects`, for files that no entry names. For the

@@ -1,21 +1,24 @@
 //! Keeps parts of files from other nodes or from S3 on the disk of this node, up to a limit.
 
+use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
-use folkmoot_wire::{Fault, ObjectId};
+use folkmoot_wire::{Fault, GroupId, ObjectId};
 use moka::future::Cache;
 
+use crate::permits::Permit;
 use crate::uploads::has_room;
 
 /// A file, and the number of one of its parts.
 type Part = (ObjectId, u64);
 
-/// A part on disk. Its file is deleted when the cache drops the part and nobody reads it.
-struct Kept(PathBuf);
+/// A part on disk, and its group. Its file is deleted when the cache drops the part and nobody reads
+/// it.
+struct Kept(PathBuf, GroupId);
 
 impl Drop for Kept {
     fn drop(&mut self) {
@@ -34,7 +37,7 @@ pub(crate) struct Parts {
 #[derive(Clone)]
 enum NotKept {
     Fetch(Fault),
-    /// The part was fetched, but the disk is full or has failed. Holds the part's bytes.
+    /// The part was fetched, but the disk is full, has failed or is abroad. Holds the part's bytes.
     Disk(Bytes),
 }
 
@@ -72,17 +75,26 @@ impl Parts {
         Ok(())
     }
 
-    /// Returns a part of a file from the cache, or else from `fetch`. Concurrent readers share one
-    /// fetch.
+    /// The files of a group that have parts in the cache.
+    pub(crate) fn files_of(&self, group: GroupId) -> BTreeSet<ObjectId> {
+        let of_group = self.kept.iter().filter(|(_, (kept, _))| kept.1 == group);
+        of_group.map(|(part, _)| part.0).collect()
+    }
+
+    /// Returns a part of a file from the cache, or else from `fetch`, and caches it if it comes with
+    /// a permit. Concurrent readers share one fetch.
     pub(crate) async fn get<F>(&self, part: Part, fetch: impl Fn() -> F) -> Result<Bytes, Fault>
     where
-        F: Future<Output = Result<Bytes, Fault>> + Send,
+        F: Future<Output = Result<(Bytes, Option<Permit>), Fault>> + Send,
     {
         let keep = async {
-            let bytes = fetch().await.map_err(NotKept::Fetch)?;
+            let (bytes, permit) = fetch().await.map_err(NotKept::Fetch)?;
+            let Some(permit) = permit else {
+                return Err(NotKept::Disk(bytes));
+            };
             let number = self.next.fetch_add(1, Ordering::Relaxed);
             let path = self.folder.join(number.to_string());
-            let kept = Arc::new(Kept(path));
+            let kept = Arc::new(Kept(path, *permit));
             let written = match has_room(&self.folder, bytes.len() as u64) {
                 Ok(true) => tokio::fs::write(&kept.0, &bytes).await.is_ok(),
                 _ => false,
@@ -95,7 +107,7 @@ impl Parts {
         match self.kept.try_get_with(part, keep).await {
             Ok((kept, _)) => match tokio::fs::read(&kept.0).await {
                 Ok(bytes) => Ok(bytes.into()),
-                Err(_) => fetch().await,
+                Err(_) => fetch().await.map(|(bytes, _)| bytes),
             },
             Err(reason) => match &*reason {
                 NotKept::Fetch(fault) => Err(fault.clone()),

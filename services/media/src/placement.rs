@@ -16,21 +16,57 @@ impl Media {
         home.map(|home| home.voters).unwrap_or_default()
     }
 
+    /// Removes from `nodes` those that are abroad for the group. They can still be voters just after
+    /// a jurisdiction was set.
+    pub(crate) fn without_abroad(&self, group: GroupId, mut nodes: Vec<NodeId>) -> Vec<NodeId> {
+        if !nodes.is_empty() {
+            let port = &self.cluster_port;
+            let (placement, home) = (port.placement(), port.home_region(&group));
+            nodes.retain(|node| placement.may_store(*node, home));
+        }
+        nodes
+    }
+
     /// The live nodes that can keep the second replica of a file until its `storage_nodes` have it,
     /// nearest first. Empty if the file belongs on this node alone.
-    pub(crate) fn stand_ins(&self, file: &ObjectId, storage_nodes: &[NodeId]) -> Vec<NodeId> {
-        if storage_nodes
-            .iter()
-            .all(|node| *node == self.cluster_port.node())
-        {
-            return Vec::new();
+    pub(crate) fn stand_ins(
+        &self,
+        file: &ObjectId,
+        group: GroupId,
+        storage_nodes: &[NodeId],
+    ) -> Vec<NodeId> {
+        let me = self.cluster_port.node();
+        match storage_nodes.iter().all(|node| *node == me) {
+            true => Vec::new(),
+            false => self.spare_nodes(file, group, storage_nodes),
         }
+    }
+
+    /// Some live nodes, apart from `storage_nodes`, that may store the group's files, nearest first.
+    fn spare_nodes(
+        &self,
+        file: &ObjectId,
+        group: GroupId,
+        storage_nodes: &[NodeId],
+    ) -> Vec<NodeId> {
         let placement = self.cluster_port.placement();
         let nodes = placement.nodes_with_votes().filter(|(id, node)| {
             !node.draining && !storage_nodes.contains(id) && self.cluster_port.is_alive(*id)
         });
-        let mut nodes = self.nearest_first(file, nodes.map(|(id, _)| id).collect());
+        let nodes = self.without_abroad(group, nodes.map(|(id, _)| id).collect());
+        let mut nodes = self.nearest_first(file, nodes);
         nodes.truncate(STAND_INS_MAX);
+        nodes
+    }
+
+    /// The other nodes that can take a new file of the group, in the order in which to try them: its
+    /// voters, and then spare nodes.
+    pub(crate) fn possible_owners(&self, group: GroupId) -> Vec<NodeId> {
+        // Any random id spreads the load.
+        let (random, voters) = (self.new_id(), self.storage_nodes(group));
+        let spare = self.spare_nodes(&random, group, &voters);
+        let mut nodes = self.nearest_first(&random, self.without_abroad(group, voters));
+        nodes.extend(spare);
         nodes
     }
 

@@ -18,7 +18,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 use crate::Media;
 use crate::inventory::{Condition, Entry, origin_of};
 use crate::lookup::group_of;
-use crate::objects::{Replica, failed, is_unneeded};
+use crate::objects::{Replica, failed, is_unneeded, missing};
 use crate::replicas::COMPARED_MAX;
 
 /// Interval between checks for files that need a repair.
@@ -47,7 +47,7 @@ const LOST_RETRY_FACTOR: u32 = 30;
 /// How long a lost file is reported, in milliseconds.
 const LOST_FOR_MS: u64 = 30 * 24 * 3_600_000;
 /// Minimum age of a file before a surplus replica is deleted, in milliseconds. Until then, the
-/// message that names it is probably about to arrive.
+/// message that names it is probably about to arrive. A replica abroad does not wait.
 const SURPLUS_AGE_MS: u64 = 60_000;
 
 /// What one round of repairs has already asked or found unreachable, so that each failure costs
@@ -263,14 +263,17 @@ impl Media {
     }
 
     /// The live nodes that should get the file: the storage nodes that lack it, and then stand-ins if
-    /// this node has the only replica.
+    /// this node has the only replica. None of them is abroad.
     fn receivers(&self, file: &ObjectId, entry: &Entry, storage_nodes: &[NodeId]) -> Vec<NodeId> {
         let port = &self.cluster_port;
         let lacks = |node: &NodeId| *node != port.node() && !entry.holders.contains(node);
         let mut nodes: Vec<NodeId> = storage_nodes.iter().copied().filter(lacks).collect();
         nodes.retain(|node| port.is_alive(*node));
-        if entry.holders.is_empty() {
-            nodes.extend(self.stand_ins(file, storage_nodes));
+        if let Some(group) = entry.group {
+            nodes = self.without_abroad(group, nodes);
+            if entry.holders.is_empty() {
+                nodes.extend(self.stand_ins(file, group, storage_nodes));
+            }
         }
         nodes
     }
@@ -437,7 +440,8 @@ impl Media {
         receivers.retain(|node| !round.failed_nodes.lock().contains(node));
         if self.is_surplus(entry, &storage_nodes) {
             let made_ms = self.records.read(&file).await?.made_ms;
-            if self.cluster_port.wall_ms().abs_diff(made_ms) >= SURPLUS_AGE_MS {
+            let age_ms = self.cluster_port.wall_ms().abs_diff(made_ms);
+            if age_ms >= SURPLUS_AGE_MS || self.is_abroad(group) {
                 self.delete_surplus(file, &storage_nodes).await?;
                 self.left_groups.lock().insert(group, Instant::now());
             }
@@ -472,7 +476,8 @@ impl Media {
         Ok(())
     }
 
-    /// Replaces this node's missing or damaged replica, or finds that the file is lost.
+    /// Replaces this node's missing or damaged replica, or finds that the file is lost. A node
+    /// abroad deletes it instead, if another node has an intact one.
     async fn recover(&self, file: ObjectId, entry: &Entry) -> Result<(), Fault> {
         let is_in_bucket = self.before_bucket.is_some()
             && !matches!(self.records.replica(&file).await?, Replica::Missing);
@@ -482,8 +487,12 @@ impl Media {
         }
         let recovered = match self.locate(&file, entry.group).await {
             Ok(found) if is_unneeded(&found.record) => {
-                self.inventory.remove(&file);
+                self.give_up(&file).await;
                 return Ok(());
+            }
+            Ok(found) if group_of(&found.record).is_some_and(|group| self.is_abroad(group)) => {
+                self.delete_surplus(file, &[found.node]).await?;
+                self.inventory.get(&file).map_or(Ok(()), |_| Err(missing()))
             }
             Ok(found) => self.receive_replica(file, found.node).await,
             Err(fault) => Err(fault),
@@ -491,7 +500,7 @@ impl Media {
         let now_ms = self.cluster_port.wall_ms();
         match (&recovered, entry.condition) {
             (Err(_), Condition::Lost(since_ms)) if now_ms > since_ms + LOST_FOR_MS => {
-                self.inventory.remove(&file);
+                self.give_up(&file).await;
             }
             (Err(fault), Condition::Broken) if fault.code == Code::NotFound => {
                 // Any node that does not answer may have it.

@@ -41,8 +41,9 @@ impl Media {
             return;
         }
         let storage_nodes = self.storage_nodes(group);
-        let stand_ins = self.stand_ins(&file, &storage_nodes);
-        let mut voters = self.nearest_first(&file, storage_nodes).into_iter();
+        let stand_ins = self.stand_ins(&file, group, &storage_nodes);
+        let voters = self.without_abroad(group, storage_nodes);
+        let mut voters = self.nearest_first(&file, voters).into_iter();
         for node in voters.by_ref().chain(stand_ins) {
             if self.send_replica(node, file).await.is_ok() {
                 break;
@@ -106,7 +107,9 @@ impl Media {
             if is_unneeded(&record) {
                 return Err(missing());
             }
-            self.check_mounted(group_of(&record).ok_or_else(missing)?)?;
+            let group = group_of(&record).ok_or_else(missing)?;
+            let _permit = self.permit(group)?;
+            self.check_mounted(group)?;
             let (scratch, checksums) = self.fetch_file(&file, &record, Some(source), &file).await?;
             let stored = self
                 .records

@@ -12,24 +12,18 @@ use axum::routing::{get, post};
 use axum::{Json, Router};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use bytes::BytesMut;
-use folkmoot_wire::proto::{
-    ContinueUpload, EndUpload, FinishUpload, MemberValue, ReadUpload, Role, StoredObject,
-    StoredUpload, UploadState, media_reply, media_request,
-};
+use folkmoot_wire::proto::{MemberValue, Role, StoredObject, StoredUpload, UploadState};
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, limits};
-use futures_util::stream::StreamExt;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use tokio::time::{Instant, timeout};
+use tokio::time::Instant;
 
 use crate::Media;
 use crate::answer::{Refusal, refuse, with_json_error};
 use crate::downloads::{download, download_for_cdn};
 use crate::finish::{clean_name, is_encrypted};
-use crate::lookup::Reply;
 use crate::objects::missing;
-use crate::uploads::{self, SILENCE};
+use crate::uploads;
 
 /// Maximum number of files that one request can copy: those of a message, with their previews.
 const COPIES_MAX: usize = 2 * limits::ATTACHMENTS_MAX;
@@ -191,11 +185,6 @@ async fn create(
     check_poster(&member)?;
     let size = number(&headers, "upload-length")?;
     media.check_size(size)?;
-    media.records.check_writable()?;
-    media.check_bucket_not_paused()?;
-    media.check_mounted(group)?;
-    media.quota.take(user, size, Instant::now())?;
-    let file = media.new_id();
     let mut record = StoredUpload {
         group: group.to_bytes(),
         user: user.to_bytes(),
@@ -207,9 +196,10 @@ async fn create(
     if is_encrypted(&record) {
         (record.name, record.r#type) = (clean_name(""), String::new());
     }
-    media.uploads.create(&file, &record)?;
+    media.quota.take(user, size, Instant::now())?;
+    let begun = media.begin_upload(group, record).await;
+    let (file, state) = begun.inspect_err(|_| media.quota.give_back(user, size))?;
     let location = format!("/v1/media/uploads/{file}");
-    let state = media.uploads.take(&file, user).await?.state().await?;
     let mut response = progress(StatusCode::CREATED, &state);
     if let Ok(location) = HeaderValue::from_str(&location) {
         response.headers_mut().insert(header::LOCATION, location);
@@ -261,23 +251,8 @@ async fn state(
     Extension(user): Extension<UserId>,
     Path(file): Path<String>,
 ) -> Answer {
-    let file = upload_id(&file)?;
-    let state = match media.is_owner(&file) {
-        true => media.uploads.take(&file, user).await?.state().await?,
-        false => {
-            let user = user.to_bytes();
-            let what = media_request::What::ReadUpload(ReadUpload { user });
-            upload_of(media.ask_about_upload(&file, what).await?)?
-        }
-    };
+    let state = media.state_at_owner(upload_id(&file)?, user).await?;
     Ok(progress(StatusCode::OK, &state))
-}
-
-fn upload_of(reply: media_reply::What) -> Result<UploadState, Fault> {
-    match reply {
-        media_reply::What::Upload(state) => Ok(state),
-        _ => Err(Code::Internal.into()),
-    }
 }
 
 /// Whether the request has the content type of tus, or none: clients that do not use tus may omit
@@ -304,66 +279,11 @@ async fn append(
     let offset = number(&headers, "upload-offset")?;
     // Run it in its own task, so that the data that has arrived is written even if the client
     // disconnects.
-    let work = async move {
-        match media.is_owner(&file) {
-            true => {
-                let open = media.uploads.take(&file, user).await?;
-                open.append(offset, body.into_data_stream()).await
-            }
-            false => media.pass_on(file, user, offset, body).await,
-        }
-    };
+    let data = body.into_data_stream();
+    let work = async move { media.append_at_owner(file, user, offset, data).await };
     let state = tokio::spawn(work).await;
     let state = state.unwrap_or_else(|_| Err(Code::Internal.into()))?;
     Ok(progress(StatusCode::NO_CONTENT, &state))
-}
-
-impl Media {
-    /// Forwards a request to the node where an upload began. If that node is down, reports the
-    /// upload as missing, so that the client starts again here.
-    pub(crate) async fn ask_about_upload(
-        &self,
-        file: &ObjectId,
-        what: media_request::What,
-    ) -> Reply {
-        let (owner, port) = (self.owner(file), &self.cluster_port);
-        if !port.is_alive(owner) || port.placement().has_left(owner) {
-            return Err(uploads::missing());
-        }
-        self.ask_owner(file, what).await
-    }
-
-    /// Forwards the data of an upload to the node where it began.
-    async fn pass_on(
-        &self,
-        file: ObjectId,
-        user: UserId,
-        mut offset: u64,
-        body: Body,
-    ) -> Result<UploadState, Fault> {
-        let mut data = body.into_data_stream();
-        let mut part = BytesMut::new();
-        loop {
-            let next = timeout(SILENCE, data.next()).await.ok().flatten();
-            let is_last = !matches!(next, Some(Ok(_)));
-            if let Some(Ok(bytes)) = next {
-                part.extend_from_slice(&bytes);
-            }
-            if part.len() < limits::MEDIA_PART && !is_last {
-                continue;
-            }
-            let what = media_request::What::ContinueUpload(ContinueUpload {
-                user: user.to_bytes(),
-                offset,
-                bytes: part.split().freeze(),
-            });
-            let state = upload_of(self.ask_about_upload(&file, what).await?)?;
-            if is_last {
-                return Ok(state);
-            }
-            offset = state.offset;
-        }
-    }
 }
 
 /// Handles DELETE on an upload: cancels it, and deletes its data.
@@ -372,15 +292,7 @@ async fn end(
     Extension(user): Extension<UserId>,
     Path(file): Path<String>,
 ) -> Answer {
-    let file = upload_id(&file)?;
-    match media.is_owner(&file) {
-        true => media.uploads.take(&file, user).await?.delete().await?,
-        false => {
-            let user = user.to_bytes();
-            let what = media_request::What::EndUpload(EndUpload { user });
-            media.ask_about_upload(&file, what).await?;
-        }
-    }
+    media.end_at_owner(upload_id(&file)?, user).await?;
     Ok(StatusCode::NO_CONTENT.into_response())
 }
 
@@ -390,24 +302,7 @@ async fn finish(
     Path(file): Path<String>,
 ) -> Result<Json<Value>, Refusal> {
     let file = upload_id(&file)?;
-    let record = match media.is_owner(&file) {
-        true => media.finish_upload(file, user).await?,
-        false => {
-            let what = media_request::What::FinishUpload(FinishUpload {
-                user: user.to_bytes(),
-            });
-            match media.ask_about_upload(&file, what).await {
-                Ok(media_reply::What::Object(record)) => record,
-                // The upload's node may have died after it made the second replica, so the file may
-                // be finished.
-                Err(fault) if fault.code == Code::TargetNotFound => {
-                    media.finished_upload(file, user, fault).await?
-                }
-                Err(fault) => return Err(fault.into()),
-                Ok(_) => return Err(Fault::from(Code::Internal).into()),
-            }
-        }
-    };
+    let record = media.finish_at_owner(file, user).await?;
     Ok(Json(describe(file, record)))
 }
 
@@ -466,7 +361,9 @@ async fn copy(
         }
         let size = record.attachment.as_ref().map_or(0, |file| file.size);
         media.quota.take(user, size, Instant::now())?;
-        copies.push(media.copy(file, &record, to, user).await?.to_string());
+        let copy = media.copy(file, &record, to, user).await;
+        let copy = copy.inspect_err(|_| media.quota.give_back(user, size))?;
+        copies.push(copy.to_string());
     }
     Ok(Json(copies))
 }

@@ -18,7 +18,7 @@ use futures_util::stream;
 
 use crate::Media;
 use crate::checksums::{PART, size_of};
-use crate::lookup::{Reply, group_of};
+use crate::lookup::{Reply, group_of, unexpected};
 use crate::objects::{failed, missing};
 use crate::replicas::COMPARED_MAX;
 use crate::search::REMOVED_PICTURE;
@@ -306,8 +306,17 @@ impl Media {
             group: group.to_bytes(),
             user: user.to_bytes(),
             head: self.head_of(group).await?,
+            original_group: original.group.clone(),
         };
-        let copy = Box::pin(self.copy_here(file, original, wanted)).await?;
+        let copy = if self.is_abroad(group) {
+            let what = media_request::What::Copy(wanted);
+            match self.ask_in_jurisdiction(group, Some(file), what).await? {
+                (_, media_reply::What::Object(copy)) => copy,
+                (_, other) => return unexpected(other),
+            }
+        } else {
+            Box::pin(self.copy_here(file, original, wanted)).await?
+        };
         let copy = copy.attachment.unwrap_or_default();
         ObjectId::from_slice(&copy.object).map_err(|e| invalid(e.to_string()))
     }
@@ -319,6 +328,7 @@ impl Media {
         wanted: CopyObject,
     ) -> Result<StoredObject, Fault> {
         let group = GroupId::from_slice(&wanted.group).map_err(|e| invalid(e.to_string()))?;
+        let _permit = self.permit(group)?;
         self.check_mounted(group)?;
         let id = self.new_id();
         let checksums = self.copy_bytes(&file, original, &id).await?;
@@ -486,7 +496,8 @@ impl Media {
                 Ok(media_reply::What::Done(Done {}))
             }
             media_request::What::Copy(wanted) => {
-                let original = self.record(&file, None).await?;
+                let group = GroupId::from_slice(&wanted.original_group).ok();
+                let original = self.record(&file, group).await?;
                 let copy = Box::pin(self.copy_here(file, &original, wanted)).await?;
                 Ok(media_reply::What::Object(copy))
             }
@@ -497,6 +508,10 @@ impl Media {
             media_request::What::Compare(_)
             | media_request::What::Started(_)
             | media_request::What::Arrival(_) => Err(invalid("this request is not about one file")),
+            media_request::What::BeginUpload(upload) => {
+                let state = self.begin_here(file, &upload).await?;
+                Ok(media_reply::What::Upload(state))
+            }
             media_request::What::ReadUpload(wanted) => {
                 let open = self.uploads.take(&file, user(&wanted.user)?).await?;
                 Ok(media_reply::What::Upload(open.state().await?))

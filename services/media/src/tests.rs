@@ -6,6 +6,7 @@ mod many_files;
 mod node;
 mod paused;
 mod replicas;
+mod residency;
 mod user_pictures;
 mod watchers;
 

@@ -11,7 +11,7 @@ use std::time::{Duration, SystemTime};
 use bytes::Bytes;
 use folkmoot_object_store::ObjectError;
 use folkmoot_wire::proto::{StoredUpload, UploadState};
-use folkmoot_wire::{Code, Fault, ObjectId, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId, limits};
 use futures_util::stream::{Stream, StreamExt};
 use parking_lot::Mutex;
 use prost::Message;
@@ -33,6 +33,7 @@ const RECORD: &str = "about";
 
 pub(crate) struct Uploads {
     folder: PathBuf,
+    opened: SystemTime,
     turns: Mutex<HashMap<ObjectId, Turn>>,
     /// Bytes of disk space that uploads must leave free for the node's database.
     pub(crate) reserve: AtomicU64,
@@ -69,6 +70,22 @@ pub(crate) fn missing() -> Fault {
     Fault::new(Code::TargetNotFound, "there is no such upload: begin again")
 }
 
+/// The group and the user of an upload.
+pub(crate) fn origin(upload: &StoredUpload) -> Option<(GroupId, UserId)> {
+    let group = GroupId::from_slice(&upload.group).ok();
+    group.zip(UserId::from_slice(&upload.user).ok())
+}
+
+/// The origin of the upload to which this file of the folder belongs. `None` if it belongs to none.
+fn origin_at(path: &Path) -> io::Result<Option<(GroupId, UserId)>> {
+    let record = match std::fs::read(path.with_extension(RECORD)) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+        record => record?,
+    };
+    let upload = StoredUpload::decode(&record[..]).ok();
+    Ok(upload.as_ref().and_then(origin))
+}
+
 fn io_fault(error: io::Error) -> Fault {
     match error.kind() {
         io::ErrorKind::NotFound => missing(),
@@ -89,6 +106,7 @@ impl Uploads {
         std::fs::create_dir_all(&folder)?;
         Ok(Self {
             folder,
+            opened: SystemTime::now(),
             turns: Mutex::default(),
             reserve: AtomicU64::new(0),
         })
@@ -158,6 +176,31 @@ impl Uploads {
             stop: turn.stop,
             _turn: guard,
         })
+    }
+
+    /// Lists the unfinished uploads, each with its group and user.
+    pub(crate) fn list(&self) -> io::Result<Vec<(ObjectId, (GroupId, UserId))>> {
+        let mut uploads = Vec::new();
+        for entry in std::fs::read_dir(&self.folder)? {
+            let entry = entry?;
+            let name = entry.file_name().to_string_lossy().into_owned();
+            if let Some((file, RECORD)) = name.split_once('.') {
+                uploads.extend(file.parse::<ObjectId>().ok().zip(origin_at(&entry.path())?));
+            }
+        }
+        Ok(uploads)
+    }
+
+    /// Deletes the temporary files of earlier processes, whose groups are unknown.
+    pub(crate) fn delete_leftovers(&self) -> io::Result<()> {
+        for entry in std::fs::read_dir(&self.folder)? {
+            let path = entry?.path();
+            let changed = path.metadata().and_then(|file| file.modified());
+            if changed.is_ok_and(|changed| changed < self.opened) && origin_at(&path)?.is_none() {
+                std::fs::remove_file(path)?;
+            }
+        }
+        Ok(())
     }
 
     /// Deletes uploads that nobody has continued since `before_ms`.

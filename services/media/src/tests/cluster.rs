@@ -60,6 +60,10 @@ pub(super) struct State {
     /// The nodes that call each other, by number. Those from 10 on are in the second region.
     pub(super) nodes: BTreeMap<u32, Weak<Media>>,
     pub(super) voters: Vec<u32>,
+    /// Whether the first region, the home of the group, has a jurisdiction.
+    pub(super) has_jurisdiction: bool,
+    /// Whether the nodes take the second region for the home, until they ask the home for its head.
+    pub(super) has_missed_move: bool,
     pub(super) down: BTreeSet<u32>,
     /// This node goes down when it has sent so many further parts of files.
     pub(super) dies_after: Option<(u32, usize)>,
@@ -151,6 +155,10 @@ impl PlacementPort for Cluster {
             }),
         };
         let state = self.0.lock();
+        let mut home = region(1);
+        if state.has_jurisdiction {
+            home.jurisdiction = "eu".to_owned();
+        }
         let paused = state.is_paused.then(|| Setting {
             key: folkmoot_ports::restored::PAUSED.to_owned(),
             value: "1".to_owned(),
@@ -162,7 +170,7 @@ impl PlacementPort for Cluster {
             },
             nodes: state.nodes.keys().map(node).collect(),
             next_node: state.nodes.keys().last().map_or(0, |last| last + 1),
-            regions: vec![region(1), region(2)],
+            regions: vec![home, region(2)],
             settings: state.setting.clone().into_iter().chain(paused).collect(),
             setting_creators: state.paused_keys.iter().map(of_former_owner).collect(),
             ..MetaState::default()
@@ -178,9 +186,10 @@ impl PlacementPort for Cluster {
     }
 
     fn home_of(&self, _: &GroupId) -> Option<Shard> {
+        let state = self.0.lock();
         Some(Shard::from(&ShardRecord {
-            region: 1,
-            voters: self.0.lock().voters.clone(),
+            region: 1 + u32::from(state.has_missed_move),
+            voters: state.voters.clone(),
             ..ShardRecord::default()
         }))
     }
@@ -252,11 +261,12 @@ impl ReadPort for Cluster {
     }
 
     async fn home_head(&self, group: GroupId) -> Result<Option<Head>, Fault> {
-        let state = self.0.lock();
-        match state.silent.contains(&group) {
-            true => Err(Code::Unavailable.into()),
-            false => Ok(Some(head_of(&state.log))),
+        let mut state = self.0.lock();
+        if state.silent.contains(&group) {
+            return Err(Code::Unavailable.into());
         }
+        state.has_missed_move = false;
+        Ok(Some(head_of(&state.log)))
     }
 
     async fn row(&self, group: GroupId, key: RowKey) -> Result<Option<Row>, Fault> {

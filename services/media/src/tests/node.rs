@@ -96,7 +96,7 @@ impl Node {
             withdrawals: Objects::in_folder(&folder.path().join("withdrawn")).unwrap(),
             largest: 100_000_000,
             daily: 1_000,
-            cache: 1_000,
+            cache: 10_000_000,
             grace: Duration::from_millis(grace_ms),
             cdn: None,
         };

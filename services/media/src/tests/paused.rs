@@ -23,7 +23,7 @@ impl CdnSecrets for OneSecret {
 }
 
 #[tokio::test]
-async fn no_reader_is_sent_to_a_paused_cdn() {
+async fn no_reader_is_sent_to_a_cdn_that_is_paused_or_from_a_jurisdiction() {
     let [node] = cluster(&[1]);
     let bytes = vec![7; CDN_FILE_MIN as usize];
     let file = upload(&node, &bytes).await;
@@ -46,4 +46,6 @@ async fn no_reader_is_sent_to_a_paused_cdn() {
         let offer = media.offer(group(), file, "", CDN_FILE_MIN, 0).await;
         assert_eq!(offer.is_some(), is_offered);
     }
+    node.state().has_jurisdiction = true;
+    assert_eq!(media.offer(group(), file, "", CDN_FILE_MIN, 0).await, None);
 }

@@ -24,7 +24,7 @@ pub(super) fn cluster<const N: usize>(voters: &[u32]) -> [Node; N] {
 }
 
 /// Three parts that differ.
-fn content() -> Vec<u8> {
+pub(super) fn content() -> Vec<u8> {
     (0..=250).cycle().take(2 * limits::MEDIA_PART + 5).collect()
 }
 
@@ -40,7 +40,7 @@ pub(super) async fn upload(node: &Node, bytes: &[u8]) -> ObjectId {
 }
 
 /// Uploads and posts a file, and lets all nodes finish their work. Returns the file and its seq.
-async fn send(node: &Node, all: &[&Node]) -> (ObjectId, u64) {
+pub(super) async fn send(node: &Node, all: &[&Node]) -> (ObjectId, u64) {
     let file = upload(node, &content()).await;
     node.wait_for_news().await;
     let seq = node.post_unnoticed(file);
@@ -52,7 +52,7 @@ async fn send(node: &Node, all: &[&Node]) -> (ObjectId, u64) {
 }
 
 /// As after a start of each node.
-async fn repair(nodes: &[&Node]) {
+pub(super) async fn repair(nodes: &[&Node]) {
     for node in nodes {
         node.media.scan().await.unwrap();
         node.media.repair().await;
@@ -60,7 +60,7 @@ async fn repair(nodes: &[&Node]) {
     }
 }
 
-async fn download(node: &Node, file: ObjectId) -> Result<Vec<u8>, Code> {
+pub(super) async fn download(node: &Node, file: ObjectId) -> Result<Vec<u8>, Code> {
     node.media.locations.invalidate_all();
     node.media.parts.clear().await.unwrap();
     let found = node.media.download(group(), file).await;
@@ -73,11 +73,11 @@ async fn download(node: &Node, file: ObjectId) -> Result<Vec<u8>, Code> {
 }
 
 /// Which of these nodes have exactly the bytes of [`content`] on their disks.
-fn stored<const N: usize>(nodes: [&Node; N], file: ObjectId) -> [bool; N] {
+pub(super) fn stored<const N: usize>(nodes: [&Node; N], file: ObjectId) -> [bool; N] {
     nodes.map(|node| std::fs::read(node.path(file)).is_ok_and(|bytes| bytes == content()))
 }
 
-fn damage(node: &Node, file: ObjectId) {
+pub(super) fn damage(node: &Node, file: ObjectId) {
     let mut bytes = content();
     bytes[limits::MEDIA_PART + 7] ^= 1;
     std::fs::write(node.path(file), bytes).unwrap();
