@@ -3,7 +3,7 @@
 use std::pin::pin;
 
 use folkmoot_chat::refuse_plain;
-use folkmoot_ports::WritePort;
+use folkmoot_ports::{PlacementPort, WritePort};
 use folkmoot_wire::proto::{Outcome, command, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
@@ -112,7 +112,7 @@ impl NodePort {
         let mut last = None;
         if self.store_and_forward.may_propose(shard.id, &group).await {
             let tried = pin!(self.propose_committed(group, proposal));
-            let within = if acceptable > 0 {
+            let within = if acceptable > 0 && placement.may_store(self.node(), shard.region) {
                 limits::ACCEPT_AFTER
             } else {
                 limits::PROPOSE_DEADLINE * 2

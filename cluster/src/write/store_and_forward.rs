@@ -8,6 +8,8 @@
 //! The other nodes give their messages to the relay repeatedly, until they learn the outcome.
 //! This leads to a single order without waiting for a certain node. Repeated messages do no
 //! harm, because the home identifies each one by its `(user, device, client_msg_id)`.
+//!
+//! A node accepts no messages for a group that it may not store. The sender's SDK keeps them instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
@@ -139,6 +141,13 @@ impl StoreAndForward {
         self.began.elapsed()
     }
 
+    /// Whether this node may write messages of the group to its disk.
+    pub(crate) fn may_store(&self, group: &GroupId) -> bool {
+        let view = &self.parts.read_router.view;
+        let home = view.place_of(group).region;
+        view.placement().may_store(self.me(), home)
+    }
+
     /// Whether a new message may go directly to the home. It may not while the home is unreachable,
     /// or while earlier tentative messages of the group are pending on this node. In the second
     /// case, this first waits a while for their outcome: if further messages became tentative at
@@ -217,6 +226,11 @@ impl StoreAndForward {
         appends: Vec<Append>,
         wall_ms: u64,
     ) -> Result<Vec<Outcome>, Fault> {
+        if !self.may_store(&group) {
+            let detail =
+                "the home is unreachable, and messages cannot wait outside its jurisdiction";
+            return Err(Fault::new(Code::Unavailable, detail).retry_after(limits::BUSY_RETRY_MS));
+        }
         self.parts.read_router.leases.check(shard.id)?;
         let mut messages = Vec::with_capacity(appends.len());
         for append in appends {
@@ -265,7 +279,9 @@ impl StoreAndForward {
                 if let Told::Renamed { from } = told {
                     batch.delete(Table::Node, keys::node::tentative(&group, &from));
                 }
-                if told != Told::Known {
+                // A relay abroad still hands over what was accepted before the jurisdiction was set.
+                // The node that gave it the message has it on disk.
+                if told != Told::Known && self.may_store(&group) {
                     batch.put(
                         Table::Node,
                         keys::node::tentative(&group, &id),

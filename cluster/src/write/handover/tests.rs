@@ -1,9 +1,12 @@
-//! Tentative messages and read cursors after a shard was lost with its region.
+//! Tentative messages and read cursors after a shard was lost with its region, and abroad.
 
 use folkmoot_ports::Progress;
+use folkmoot_storage::{Direction, Table, keys};
 use folkmoot_wire::proto::node_reply::Reply;
 use folkmoot_wire::proto::node_request::Request;
-use folkmoot_wire::proto::{Append, GroupHead, Head, Kind, Moved, Outcomes, Rejected, ShardRecord};
+use folkmoot_wire::proto::{
+    Append, GroupHead, Head, Kind, Moved, Outcomes, RegionRecord, Rejected, ShardRecord,
+};
 use folkmoot_wire::{RegionId, Slot, UserId};
 
 use super::*;
@@ -55,7 +58,18 @@ fn reply(shards: [Shard; 3], request: Request) -> Reply {
 
 /// A relay in a cluster whose shards 1 to 3 each have all slots of the region with their number.
 fn relay(shards: [Shard; 3]) -> StoreAndForward {
+    relay_with(shards, None)
+}
+
+/// As [`relay`], with this jurisdiction for region 1. The relay is in another region.
+fn relay_with(shards: [Shard; 3], jurisdiction: Option<&str>) -> StoreAndForward {
     let mut state = state();
+    state.regions.extend(jurisdiction.map(|name| RegionRecord {
+        id: 1,
+        name: "far away".to_owned(),
+        jurisdiction: name.to_owned(),
+        ..RegionRecord::default()
+    }));
     let first = state.shards[0].clone();
     let shard = |id| ShardRecord {
         id,
@@ -78,10 +92,8 @@ fn relay(shards: [Shard; 3]) -> StoreAndForward {
     StoreAndForward::open(parts).unwrap()
 }
 
-/// Runs three rounds for one message of a group that was created in shard 1. Returns how many
-/// messages were committed, were refused, and still wait.
-async fn hand_over(shards: [Shard; 3]) -> [u64; 3] {
-    let relay = relay(shards);
+/// A message of a group that was created in shard 1.
+fn message() -> Tentative {
     let append = Append {
         kind: Kind::Message as i32,
         sender: UserId::new(RegionId(1), Slot(1), [1; 11]).to_bytes(),
@@ -89,8 +101,24 @@ async fn hand_over(shards: [Shard; 3]) -> [u64; 3] {
         client_msg_id: vec![1; 16].into(),
         ..Append::default()
     };
-    let message = Tentative::new(GroupId::new(RegionId(1), Slot(5), [2; 11]), append).unwrap();
-    assert!(relay.known.lock().take(message, true, relay.now()).is_ok());
+    Tentative::new(GroupId::new(RegionId(1), Slot(5), [2; 11]), append).unwrap()
+}
+
+/// As [`three_rounds`], for a relay that has one message.
+async fn hand_over(shards: [Shard; 3]) -> [u64; 3] {
+    let relay = relay(shards);
+    assert!(
+        relay
+            .known
+            .lock()
+            .take(message(), true, relay.now())
+            .is_ok()
+    );
+    three_rounds(&relay).await
+}
+
+/// Runs three rounds. Returns how many messages were committed, were refused, and still wait.
+async fn three_rounds(relay: &StoreAndForward) -> [u64; 3] {
     for _ in 0..3 {
         for (batch, groups) in relay.batches() {
             relay.hand_over(batch.home, groups).await;
@@ -145,5 +173,43 @@ async fn a_cursor_is_dropped_only_once_every_shard_denies_having_its_group() {
             assert_eq!(cursors.waiting.lock().len(), expected);
         }
         assert!(parts.read_router.view.is_home(&group, ShardId(home)));
+    }
+}
+
+fn on_disk(relay: &StoreAndForward) -> usize {
+    let ((from, to), store) = (keys::node::tentatives(), &relay.parts.store);
+    let found = store.scan(Table::Node, &from, &to, 10, Direction::Forward);
+    found.unwrap().len()
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_node_abroad_accepts_no_message() {
+    let relay = relay_with([Unavailable, Empty, Empty], Some("eu"));
+    let message = message();
+    let (group, appends) = (message.group, vec![message.append]);
+    let home = relay.parts.read_router.view.home_of(&group).unwrap();
+    let fault = relay
+        .accept(&home, group, appends, 0)
+        .await
+        .remove(0)
+        .unwrap_err();
+    assert_eq!(fault.code, Code::Unavailable);
+    assert!(fault.detail.contains("jurisdiction"), "{fault}");
+    assert_eq!((relay.waiting(), on_disk(&relay)), (0, 0));
+    assert!(relay.may_propose(home.id, &group).await);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_relay_abroad_hands_over_an_earlier_message_without_storing_it() {
+    for (jurisdiction, stored) in [(None, 1), (Some("eu"), 0)] {
+        let relay = relay_with([Home, Empty, Empty], jurisdiction);
+        let news = TentativeNews {
+            held: vec![command_of(&message())],
+            keep: true,
+            settled: Vec::new(),
+        };
+        relay.receive(news).await.unwrap();
+        assert_eq!(on_disk(&relay), stored);
+        assert_eq!(three_rounds(&relay).await, COMMITTED);
     }
 }
