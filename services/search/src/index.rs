@@ -240,7 +240,7 @@ impl Index {
         Ok(groups)
     }
 
-    fn progress(&self, group: GroupId) -> tantivy::Result<Option<Progress>> {
+    pub(crate) fn progress(&self, group: GroupId) -> tantivy::Result<Option<Progress>> {
         let searcher = self.reader.searcher();
         let Some(address) = self.progress_address(&searcher, group)? else {
             return Ok(None);

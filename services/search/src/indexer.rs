@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_storage::Store;
-use folkmoot_wire::limits;
+use folkmoot_wire::{GroupId, limits};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -148,6 +148,12 @@ impl Indexer {
             return Some(coverage);
         }
         self.commit().await
+    }
+
+    /// Whether the index has documents of the group. `None` if it cannot be read.
+    pub(crate) async fn has_documents_of(&self, group: GroupId) -> Option<bool> {
+        let coverage = self.committed_coverage().await?;
+        Some(coverage.index.progress(group).ok()?.is_some())
     }
 
     /// Ends the thread after its current pass. Call it before the store closes.

@@ -54,6 +54,7 @@ pub struct SearchOptions {
 pub struct NodeSearch {
     /// Finds messages for the clients and applications of this node.
     pub service: Arc<dyn SearchService>,
+    nodes: Arc<ClusterNodes>,
     indexer: Option<Arc<Indexer>>,
     _local: Option<Arc<LocalSearch>>,
     _assignment: AbortOnDropHandle<()>,
@@ -90,22 +91,38 @@ impl NodeSearch {
         });
         let assignment = tokio::spawn(Arc::clone(&nodes).assign_shards(indexer.clone()));
         Ok(Self {
-            service: Arc::new(ClusterSearch::new(cluster_port, nodes)),
+            service: Arc::new(ClusterSearch::new(cluster_port, nodes.clone())),
+            nodes,
             indexer,
             _local: local,
             _assignment: AbortOnDropHandle::new(assignment),
         })
     }
 
-    /// Removes the words of deleted messages from the files of the index now.
+    /// Removes from the files of the index the words of deleted messages, and of the shards that this
+    /// node no longer indexes.
     pub async fn purge(&self) -> Result<(), Fault> {
-        if let Some(indexer) = &self.indexer
-            && !indexer.purge().await
-        {
+        let Some(indexer) = &self.indexer else {
+            return Ok(());
+        };
+        self.nodes.assign(indexer);
+        if !indexer.purge().await {
             let detail = "the search index is behind or busy, or its disk is too full";
             return Err(Fault::new(Code::Unavailable, detail));
         }
         Ok(())
+    }
+
+    /// Whether the index of this node has documents of the group.
+    ///
+    /// # Errors
+    /// When the index cannot be read.
+    pub async fn has_documents_of(&self, group: GroupId) -> Result<bool, Fault> {
+        let Some(indexer) = &self.indexer else {
+            return Ok(false);
+        };
+        let unreadable = || Fault::new(Code::Unavailable, "the search index cannot be read now");
+        indexer.has_documents_of(group).await.ok_or_else(unreadable)
     }
 
     /// Commits the index, so that the next start has nothing to catch up on, and stops indexing.
@@ -172,7 +189,7 @@ impl ClusterNodes {
         loop {
             self.read_gossip();
             if let Some(indexer) = &indexer {
-                indexer.set_areas(self.areas(), view.short_of_disk().contains(&me));
+                self.assign(indexer);
             }
             let _ = tokio::time::timeout_at(view.next_beat(EVERY), changed.changed()).await;
         }
@@ -192,6 +209,11 @@ impl ClusterNodes {
                 };
             }
         }
+    }
+
+    fn assign(&self, indexer: &Indexer) {
+        let (view, me) = (&self.cluster.view, self.cluster.me());
+        indexer.set_areas(self.areas(), view.short_of_disk().contains(&me));
     }
 
     fn areas(&self) -> Vec<Area> {

@@ -32,7 +32,8 @@ pub trait Nodes: Send + Sync + 'static {
 }
 
 /// The nodes that index a shard: two of its voters, if possible in different regions, and the nodes
-/// that follow all groups. Every node arrives at the same choice.
+/// that follow all groups. Only nodes that may store the shard count. Every node arrives at the same
+/// choice.
 #[must_use]
 pub fn indexing_nodes(
     placement: &Placement,
@@ -43,8 +44,9 @@ pub fn indexing_nodes(
     let parent_of = |shard: &&Shard| placement.shard(shard.parent?);
     let origin = std::iter::successors(Some(shard), parent_of).last();
     let origin = origin.map_or(shard.id, |origin| origin.id);
+    let may_index = |node: NodeId| !is_off(node) && placement.may_store(node, shard.region);
     let mut voters = shard.voters.clone();
-    voters.retain(|node| !is_off(*node));
+    voters.retain(|node| may_index(*node));
     voters.sort_by_key(|node| Reverse(rank(origin.0, *node)));
     let mut chosen = Vec::new();
     if let Some((first, others)) = voters.split_first() {
@@ -54,7 +56,7 @@ pub fn indexing_nodes(
         chosen.extend(others.iter().find(is_elsewhere).or(others.first()));
     }
     for (node, record) in placement.nodes() {
-        if record.follows_all && !is_off(node) && !chosen.contains(&node) {
+        if record.follows_all && may_index(node) && !chosen.contains(&node) {
             chosen.push(node);
         }
     }

@@ -428,6 +428,23 @@ async fn a_requested_purge_says_whether_words_are_left() {
     assert!(!has_word());
 }
 
+#[tokio::test]
+async fn a_requested_purge_removes_the_words_of_a_shard_that_is_no_longer_indexed() {
+    let node = Node::new();
+    node.say(group(1), &["public"]);
+    node.say(group(60), &["secret"]);
+    let indexer = node.start_without_timers();
+    assert_eq!(indexer.has_documents_of(group(60)).await, Some(true));
+    for (areas, slot, word) in [(vec![area(0, 49)], 60, "secret"), (vec![], 1, "public")] {
+        assert!(node.may_have(word));
+        indexer.set_areas(areas, false);
+        let purged = async { while !indexer.purge().await {} };
+        tokio::time::timeout(PATIENCE, purged).await.unwrap();
+        assert!(!node.may_have(word));
+        assert_eq!(indexer.has_documents_of(group(slot)).await, Some(false));
+    }
+}
+
 /// Waits until the group has changes that the index has not committed.
 fn until_uncommitted(indexer: &Indexer, group: GroupId) {
     until("uncommitted changes", || {

@@ -2,7 +2,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use folkmoot_wire::ShardId;
-use folkmoot_wire::proto::{MetaState, NodeRecord, ShardRecord};
+use folkmoot_wire::proto::{MetaState, NodeRecord, RegionRecord, ShardRecord};
 
 use super::*;
 
@@ -54,4 +54,22 @@ fn the_two_voters_are_in_different_regions() {
     for shard in placement.shards() {
         assert!(indexing_nodes(&placement, shard, |_| false).contains(&NodeId(3)));
     }
+}
+
+#[test]
+fn no_node_abroad_indexes_a_shard() {
+    let mut state = MetaState::clone(placement(["eu", "eu", "us", "us"]).state());
+    state.regions.push(RegionRecord {
+        id: 1,
+        name: "eu".to_owned(),
+        jurisdiction: "eu".to_owned(),
+        ..RegionRecord::default()
+    });
+    state.shards[0].region = 1;
+    let placement = Placement::new(Arc::new(state));
+    let of = |id| indexing_nodes(&placement, placement.shard(ShardId(id)).unwrap(), |_| false);
+    let mut chosen = of(1);
+    chosen.sort();
+    assert_eq!(chosen, [NodeId(1), NodeId(2)]);
+    assert!(of(2).ends_with(&[NodeId(4)]) && of(2).contains(&NodeId(3)));
 }
