@@ -1,6 +1,7 @@
 //! Files abuse reports. All reports about one message, group or person form a *case*. Each region
 //! keeps its cases in a *record*, a group without members. A node files in the record of its own
-//! region, so that a region that is cut off can still accept reports.
+//! region, so that a region that is cut off can still accept reports. A node that may not store the
+//! reported group files in the record of that group's home region.
 
 pub mod awaited_files;
 mod items;
@@ -21,7 +22,7 @@ use prost::Message;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout, timeout_at};
 
-use crate::evidence::{self, is_message, one_message, original_files, own_region, seq_of};
+use crate::evidence::{self, is_message, one_message, original_files, seq_of};
 use crate::profile::content_of;
 
 pub use folkmoot_chat::OPEN_PLACES;
@@ -60,6 +61,18 @@ pub fn records(port: &dyn ClusterPort) -> Vec<GroupId> {
     records
         .filter(|record| port.home_of(record).is_some())
         .collect()
+}
+
+/// The record in which this node files a report with content of these groups. If this node may not
+/// store several of them, the first one decides.
+///
+/// # Errors
+/// `unavailable` while this node does not know its region.
+pub fn record_for(port: &dyn ClusterPort, groups: &[GroupId]) -> Result<GroupId, Fault> {
+    let mut homes = groups.iter().map(|group| port.home_region(group));
+    let region = homes.find(|home| !port.may_store(*home));
+    let region = region.or_else(|| port.placement().region_id(&port.region()));
+    Ok(GroupId::reports(region.ok_or(Code::Unavailable)?))
 }
 
 async fn row_of_record(
@@ -145,21 +158,22 @@ pub async fn file(
     new: NewReport,
     copying: &Mutex<()>,
 ) -> Result<u64, Fault> {
-    let record = GroupId::reports(own_region(port)?);
+    let group = new.group;
     let mut filing = Filing {
         port,
-        record,
         op: FileReport::default(),
         evidence: Evidence::default(),
         new,
     };
     filing.read_subject().await?;
+    // Choose only now, because the read may have found that the group has another home.
+    let record = record_for(port, &[group])?;
     let mut turn = None;
-    if filing.lacks_evidence().await? {
+    if filing.lacks_evidence(record).await? {
         // After this timeout, copy without the lock: a second copy is better than a report that
         // waits behind slow ones.
         let waited = timeout_at(Instant::now() + EVIDENCE_WAIT, copying.lock()).await;
-        if filing.lacks_evidence().await? {
+        if filing.lacks_evidence(record).await? {
             turn = waited.ok();
             filing.complete_evidence().await;
         }
@@ -171,7 +185,7 @@ pub async fn file(
     // From here on, the record notes that the files are awaited, so copying them in the media store
     // may take its time.
     if let (Some(media), Some(outcome::Result::Committed(_))) = (media, &outcome.result) {
-        let NewReport { group, seq, .. } = filing.new;
+        let seq = filing.new.seq;
         let files = original_files(&filing.evidence);
         let copies = awaited_files::copy(port, media, record, (group, seq), files);
         let _ = timeout(EVIDENCE_WAIT, copies).await;
@@ -182,7 +196,6 @@ pub async fn file(
 /// A report that is being filed: the request, and the command and the evidence built from it.
 struct Filing<'a> {
     port: &'a dyn ClusterPort,
-    record: GroupId,
     new: NewReport,
     op: FileReport,
     evidence: Evidence,
@@ -309,12 +322,12 @@ impl Filing<'_> {
 
     /// Whether the case still needs evidence. Fails if the report would open a case while the queue
     /// of open cases is full, so that nothing is copied in vain.
-    async fn lacks_evidence(&self) -> Result<bool, Fault> {
-        let case = read(self.port, self.record, self.new.group, self.new.seq).await?;
+    async fn lacks_evidence(&self, record: GroupId) -> Result<bool, Fault> {
+        let case = read(self.port, record, self.new.group, self.new.seq).await?;
         let case = case.unwrap_or_default();
         let lacks = needs_evidence(&case, &self.op, self.port.wall_ms());
         if lacks && !case.open {
-            check_room(count_open(self.port, self.record).await?, &self.new.report)?;
+            check_room(count_open(self.port, record).await?, &self.new.report)?;
         }
         Ok(lacks)
     }

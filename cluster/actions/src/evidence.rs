@@ -10,19 +10,10 @@ use folkmoot_wire::proto::{
     Attachment, Content, Evidence, GetMessages, Head, KeepEvidence, Kind, Outcome, SealedEntry,
     command, outcome,
 };
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, limits, text};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits, text};
 use prost::Message;
 
 use crate::all_messages;
-
-/// The region of this node.
-///
-/// # Errors
-/// `unavailable` while the node does not know it.
-pub fn own_region(port: &dyn ClusterPort) -> Result<RegionId, Fault> {
-    let region = port.placement().region_id(&port.region());
-    region.ok_or_else(|| Code::Unavailable.into())
-}
 
 /// Decodes the evidence (the copy of a message) in an entry of a record. `None`: the entry has no
 /// evidence.

@@ -7,7 +7,7 @@ use std::sync::{Arc, OnceLock};
 
 use arc_swap::ArcSwapOption;
 use async_trait::async_trait;
-use folkmoot_actions::evidence::own_region;
+use folkmoot_actions::cases;
 use folkmoot_outgoing::{Networks, reqwest};
 use folkmoot_ports::call_log::LastCalls;
 use folkmoot_ports::moderation::{ModerationService, Screened, may_call_check};
@@ -323,6 +323,7 @@ impl Moderation {
         &self,
         verdict: Verdict,
         author: UserId,
+        group: Option<GroupId>,
         texts: impl FnOnce() -> String,
     ) -> Result<(), Fault> {
         match verdict {
@@ -331,7 +332,10 @@ impl Moderation {
                 let port = &*self.cluster_port;
                 let report = reports::of_reasons(&reasons, self.meta_version());
                 let op = reports::about_person(report, author, &texts());
-                let stored = port.propose(GroupId::reports(own_region(port)?), op).await;
+                // The report quotes a text of the group, and its case copies the author's profile.
+                let own = author.self_group();
+                let record = cases::record_for(port, &[group.unwrap_or(own), own])?;
+                let stored = port.propose(record, op).await;
                 stored.map(drop).map_err(|_| busy())
             }
             Verdict::Wait => Err(busy()),
@@ -451,8 +455,13 @@ impl ModerationService for Moderation {
         let verdict = self.review(group, sub, &[Some(message)]).await.pop();
         let author = UserId::from_slice(&message.sender).map_err(|_| Code::Internal)?;
         let written = || texts::of(message).join(" ");
-        self.admit(verdict.unwrap_or(Verdict::Wait), author, written)
-            .await
+        self.admit(
+            verdict.unwrap_or(Verdict::Wait),
+            author,
+            Some(group),
+            written,
+        )
+        .await
     }
 
     async fn admit_texts(
@@ -465,7 +474,7 @@ impl ModerationService for Moderation {
             return Ok(());
         };
         let verdict = self.by_words(&rules, group, texts);
-        self.admit(verdict, author, || texts.join(" ")).await
+        self.admit(verdict, author, group, || texts.join(" ")).await
     }
 
     fn screen_unfinished(&self, group: GroupId, text: &str) -> Result<Screened, Fault> {

@@ -2,7 +2,6 @@
 
 use bytes::Bytes;
 use folkmoot_actions::cases::{self, NewReport};
-use folkmoot_actions::evidence::own_region;
 use folkmoot_wire::limits::keys::PROOF_MAX;
 use folkmoot_wire::limits::reports::{QUOTE_MAX, REPORT_TEXT_MAX, REPORTS_PER_DAY};
 use folkmoot_wire::proto::{
@@ -121,7 +120,7 @@ async fn check_kept(
     report: &CaseReport,
 ) -> Result<(), Fault> {
     let port = &*session.core.cluster_port;
-    let record = GroupId::reports(own_region(port)?);
+    let record = cases::record_for(port, &[group])?;
     let case = cases::read(port, record, group, seq).await?;
     let mut own = case.unwrap_or_default().reports;
     own.retain(|kept| kept.reporter == report.reporter);

@@ -1,14 +1,17 @@
 //! Reports, their evidence, and the notices of the moderators.
 
+use std::sync::Arc;
+
 use bytes::Bytes;
 use folkmoot_actions::{all_messages, cases, evidence};
 use folkmoot_ports::WritePort;
+use folkmoot_replication::placement::Placement;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     AnswerNotice, CaseDecision, CaseId, CaseVerdict, Content, DecideCase, Evidence, GetOwn, Kind,
-    NoteValue, OpenDirect, PrivateNotice, ReportReason, SealedEntry, SendReport, SetSticker,
-    Sticker, command,
+    MetaState, NodeRecord, NoteValue, OpenDirect, PrivateNotice, RegionRecord, ReportReason,
+    SealedEntry, SendReport, SetSticker, Sticker, command,
 };
 use folkmoot_wire::{Code, GroupId, RegionId, Slot, UserId, limits};
 use prost::Message;
@@ -64,6 +67,46 @@ async fn copies(world: &World, record: GroupId) -> Vec<Evidence> {
 
 fn texts(entries: &[SealedEntry]) -> Vec<String> {
     entries.iter().map(said).collect()
+}
+
+/// Moves the node into a second region, and sets the jurisdictions of both regions.
+fn move_node(world: &World, of_home: &str, of_node: &str) {
+    let mut state = MetaState::clone(world.placement.lock().state());
+    let region = |id, name: &str, jurisdiction: &str| RegionRecord {
+        id,
+        name: name.to_owned(),
+        jurisdiction: jurisdiction.to_owned(),
+        ..RegionRecord::default()
+    };
+    state.regions = vec![region(1, "home", of_home), region(2, "here", of_node)];
+    state.nodes = vec![NodeRecord {
+        id: 1,
+        region: "here".to_owned(),
+        ..NodeRecord::default()
+    }];
+    *world.placement.lock() = Arc::new(Placement::new(Arc::new(state)));
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_node_abroad_files_a_report_in_the_home_region() {
+    let (world, _ann, mut bob, group, seq) = chatting().await;
+    let nearby = GroupId::new(RegionId(2), Slot(1), [1; 11]);
+    for (of_home, of_node, region) in [("", "", 2), ("", "us", 2), ("eu", "eu", 2), ("eu", "us", 1)]
+    {
+        move_node(&world, of_home, of_node);
+        let chosen = cases::record_for(&*world, &[nearby, group]);
+        assert_eq!(chosen, Ok(GroupId::reports(RegionId(region))));
+    }
+    report(&mut bob, spam(group, seq)).await.unwrap();
+    assert_eq!(
+        texts(&copies(&world, record()).await[0].versions),
+        ["hello"]
+    );
+    let second = SendReport {
+        text: "another reason".into(),
+        ..spam(group, seq)
+    };
+    assert_eq!(report(&mut bob, second).await, Err(Code::AlreadyExists));
 }
 
 #[tokio::test(start_paused = true)]
