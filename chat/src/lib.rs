@@ -49,7 +49,9 @@ pub use rules::posting::{may_post, may_set, needs_home};
 pub use rules::signals::may_signal;
 pub use rules::slow::must_wait;
 pub use rules::tombstones::{Collectable, tombstones};
-pub use shard::directory::{GROUP_KEY_REALM, PUSH_TOKEN_REALM, check_token_age, directory_place};
+pub use shard::directory::{
+    GROUP_KEY_REALM, PUSH_TOKEN_REALM, check_token_age, directory_place, hash_name,
+};
 pub use state::dues::{Due, REPORTS_MS, SWEEPS_MS, dues};
 pub use state::home_records::{
     HomeRecord, away, away_groups, home_record, home_records, moved_groups,

@@ -17,7 +17,7 @@ fn resolve(home: &mut Home, realm: &str, subject: &str, candidate: UserId) -> (U
         realm: realm.into(),
         subject: subject.into(),
         candidate: candidate.to_bytes(),
-        token_ms: None,
+        ..ResolveUser::default()
     });
     match home.quiet(None, op).result {
         Some(outcome::Result::Resolved(r)) => {
@@ -63,7 +63,7 @@ fn invalid_subjects_are_refused() {
             realm: realm.into(),
             subject: subject.into(),
             candidate: user(1).to_bytes(),
-            token_ms: None,
+            ..ResolveUser::default()
         });
         assert_eq!(got(&home.quiet(None, op)), Got::No(code));
     }

@@ -115,7 +115,7 @@ fn any_command() -> impl Strategy<Value = Command> {
             realm: "app".into(),
             subject: format!("s{n}"),
             candidate: user.to_bytes(),
-            token_ms: None,
+            ..ResolveUser::default()
         })),
         (0..9u64).prop_map(|up_to| command::Op::OutboxAck(OutboxAck { up_to })),
         Just(command::Op::SetApplyVersion(SetApplyVersion {

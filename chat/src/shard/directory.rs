@@ -6,6 +6,7 @@
 
 use bytes::Bytes;
 use folkmoot_storage::{Table, keys, value};
+use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
     ClaimGroupKey, ClaimPushToken, CreateSelf, ForgetSubjects, ResolveUser, Resolved, StoredUser,
@@ -14,7 +15,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::watching::check_group_key;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, version};
 
-use crate::answer::{Answer, answer, invalid, refuse};
+use crate::answer::{Answer, TOO_NEW, answer, invalid, refuse};
 use crate::state::State;
 
 /// Maximum length of the realm and of the subject, in bytes.
@@ -53,17 +54,63 @@ pub fn check_token_age(found: &StoredUser, token_ms: Option<u64>) -> Result<(), 
     Ok(())
 }
 
-/// Answers with the id of a user. A new user gets the proposed one, and a self group.
-pub(crate) fn resolve_user(state: &mut State, resolve: ResolveUser) -> Answer {
+fn place_of_subject(resolve: &ResolveUser) -> Result<(u16, [u8; 16]), Fault> {
     if resolve.subject.is_empty() {
-        return refuse(Code::Invalid, "the subject is empty");
+        return Err(Fault::new(Code::Invalid, "the subject is empty"));
     }
     if resolve.realm.len() > NAME_MAX || resolve.subject.len() > NAME_MAX {
         let detail = format!("the realm and the subject can each have at most {NAME_MAX} bytes");
-        return refuse(Code::TooLarge, detail);
+        return Err(Fault::new(Code::TooLarge, detail));
     }
+    Ok(directory_place(&resolve.realm, &resolve.subject))
+}
+
+fn place_of_group_key(claim: &ClaimGroupKey) -> Result<(u16, [u8; 16]), Fault> {
+    check_group_key(&claim.key)?;
+    Ok(directory_place(GROUP_KEY_REALM, &claim.key))
+}
+
+/// Replaces the subject or the group key in a command for the directory with its hash, so that the
+/// name reaches no journal and no backup of the directory's region. Needs apply version 18.
+///
+/// # Errors
+/// The refusal that the directory would give to the name.
+pub fn hash_name(op: &mut Op) -> Result<(), Fault> {
+    match op {
+        Op::ResolveUser(resolve) => {
+            let (slot, hash) = place_of_subject(resolve)?;
+            resolve.hashed_name = keys::users::key(slot, &hash);
+            resolve.realm.clear();
+            resolve.subject.clear();
+        }
+        Op::ClaimGroupKey(claim) => {
+            let (slot, hash) = place_of_group_key(claim)?;
+            claim.hashed_name = keys::users::key(slot, &hash);
+            claim.key.clear();
+        }
+        _ => {}
+    }
+    Ok(())
+}
+
+/// Reads what [`hash_name`] has made. Before version 18 it is refused, and the proposer tries again:
+/// the shard's leader raises the version soon after the cluster's.
+fn hashed_place(state: &State, hashed_name: &[u8]) -> Result<(u16, [u8; 16]), Fault> {
+    if !state.supports(version::APPLY_18) {
+        return Err(Fault::new(Code::Unavailable, TOO_NEW));
+    }
+    let place = keys::users::parse(hashed_name).ok();
+    let place = place.filter(|(slot, _)| u32::from(*slot) < limits::DIRECTORY_SLOTS);
+    place.ok_or_else(|| Fault::new(Code::Invalid, "the hashed name is no key of the directory"))
+}
+
+/// Answers with the id of a user. A new user gets the proposed one, and a self group.
+pub(crate) fn resolve_user(state: &mut State, resolve: ResolveUser) -> Answer {
+    let (slot, hash) = match resolve.hashed_name.is_empty() {
+        true => place_of_subject(&resolve)?,
+        false => hashed_place(state, &resolve.hashed_name)?,
+    };
     let candidate = UserId::from_slice(&resolve.candidate).map_err(invalid)?;
-    let (slot, hash) = directory_place(&resolve.realm, &resolve.subject);
     let key = keys::users::key(slot, &hash);
     if let Some(bytes) = state.view.get(Table::Users, &key)? {
         let held: StoredUser = value::decode_value(bytes)?;
@@ -113,11 +160,13 @@ pub(crate) fn claim_push_token(state: &mut State, claim: ClaimPushToken) -> Answ
 /// Claims a key for a group, and answers with the group that the key now maps to. The first claim
 /// wins, until a claim replaces its group.
 pub(crate) fn claim_group_key(state: &mut State, claim: ClaimGroupKey) -> Answer {
-    check_group_key(&claim.key)?;
+    let (slot, hash) = match claim.hashed_name.is_empty() {
+        true => place_of_group_key(&claim)?,
+        false => hashed_place(state, &claim.hashed_name)?,
+    };
     let group = GroupId::from_slice(&claim.group)
         .map_err(invalid)?
         .to_bytes();
-    let (slot, hash) = directory_place(GROUP_KEY_REALM, &claim.key);
     let key = keys::users::key(slot, &hash);
     let mut record: StoredUser = match state.view.get(Table::Users, &key)? {
         Some(bytes) => value::decode_value(bytes)?,

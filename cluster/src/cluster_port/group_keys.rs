@@ -6,7 +6,7 @@ use folkmoot_chat::GROUP_KEY_REALM;
 use folkmoot_ports::ReadPort;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{
-    ClaimGroupKey, Command, LookUpUser, Resolved, command, node_reply, node_request, outcome,
+    ClaimGroupKey, LookUpUser, Resolved, command, node_reply, node_request, outcome,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
@@ -76,7 +76,7 @@ impl NodePort {
 
     pub(super) async fn propose_group_key(&self, claim: ClaimGroupKey) -> Result<Resolved, Fault> {
         let shard = self.shard_of_key(&claim.key)?;
-        let command = Command::for_shard(command::Op::ClaimGroupKey(claim));
+        let command = self.directory_command(command::Op::ClaimGroupKey(claim))?;
         let answer = self.router.propose(&shard, vec![command]).await?.pop();
         match answer.map(judged).transpose()?.and_then(|it| it.result) {
             Some(outcome::Result::Resolved(resolved)) => Ok(resolved),

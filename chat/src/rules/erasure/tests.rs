@@ -590,6 +590,7 @@ fn the_directory_forgets_all_subjects_of_one_user_page_by_page() {
             subject: n.to_string(),
             candidate: user(1 + (n % 2) as u8).to_bytes(),
             token_ms: Some(ms),
+            ..ResolveUser::default()
         }))
     };
     let all: Vec<Command> = (0..SUBJECTS + 100).map(|n| resolve(n, 7)).collect();

@@ -1,10 +1,12 @@
-//! The application's keys of groups.
+//! The application's keys of groups, and hashed names.
 
 use folkmoot_wire::limits::live::GROUP_KEY_MAX;
-use folkmoot_wire::proto::{ClaimGroupKey, Outcome, command, outcome};
+use folkmoot_wire::proto::{ClaimGroupKey, Command, Outcome, ResolveUser, command, outcome};
 use folkmoot_wire::{Code, version};
+use prost::Message;
 
-use crate::testing::{Got, Home, got, group};
+use super::hash_name;
+use crate::testing::{Got, Home, got, group, user};
 
 fn claim(home: &mut Home, key: &str, number: u8, is_ready: bool) -> Outcome {
     let claim = ClaimGroupKey {
@@ -67,8 +69,8 @@ fn a_claim_takes_a_key_over_only_from_the_group_that_it_replaces() {
         let claim = ClaimGroupKey {
             key: "a".to_owned(),
             group: group(new).to_bytes(),
-            is_ready: false,
             replaces: group(old).to_bytes(),
+            ..ClaimGroupKey::default()
         };
         match home.quiet(None, command::Op::ClaimGroupKey(claim)).result {
             Some(outcome::Result::Resolved(found)) => (found.user, found.is_ready),
@@ -82,4 +84,64 @@ fn a_claim_takes_a_key_over_only_from_the_group_that_it_replaces() {
     // A competing claim, and a late copy of the winning one.
     assert_eq!(replace(&mut home, 1, 3), (group(2).to_bytes(), true));
     assert_eq!(replace(&mut home, 1, 2), (group(2).to_bytes(), true));
+}
+
+/// The two commands that name something, each with the id `number` for it.
+fn naming(name: &str, number: u8) -> [command::Op; 2] {
+    let resolve = ResolveUser {
+        realm: "secret issuer".to_owned(),
+        subject: name.to_owned(),
+        candidate: user(number).to_bytes(),
+        ..ResolveUser::default()
+    };
+    let claim = ClaimGroupKey {
+        key: name.to_owned(),
+        group: group(number).to_bytes(),
+        ..ClaimGroupKey::default()
+    };
+    [
+        command::Op::ResolveUser(resolve),
+        command::Op::ClaimGroupKey(claim),
+    ]
+}
+
+#[test]
+fn a_hashed_name_is_the_same_entry_as_the_plain_one() {
+    let ids = [user(1).to_bytes(), group(1).to_bytes()];
+    let commands = naming("secret", 1).into_iter().zip(naming("secret", 2));
+    for ((mut hashed, plain), id) in commands.zip(ids) {
+        hash_name(&mut hashed).unwrap();
+        let encoded = Command::for_shard(hashed.clone()).encode_to_vec();
+        assert!(!String::from_utf8_lossy(&encoded).contains("secret"));
+        let mut home = Home::at(version::APPLY_17);
+        let early = home.quiet(None, hashed.clone());
+        assert_eq!(got(&early), Got::No(Code::Unavailable));
+        home.raise(version::APPLY_18);
+        for (op, minted) in [(hashed, true), (plain, false)] {
+            let Some(outcome::Result::Resolved(found)) = home.quiet(None, op).result else {
+                panic!("the name is not resolved");
+            };
+            assert_eq!((&found.user, found.minted), (&id, minted));
+        }
+    }
+}
+
+#[test]
+fn an_invalid_name_or_hash_is_refused() {
+    for (length, code) in [(0, Code::Invalid), (1_000, Code::TooLarge)] {
+        for mut op in naming(&"x".repeat(length), 1) {
+            assert_eq!(hash_name(&mut op).unwrap_err().code, code);
+        }
+    }
+    let mut home = Home::at(version::APPLY_18);
+    // The first is too short, and the second has a slot that does not exist.
+    for hashed_name in [vec![0; 17], vec![0xff; 18]] {
+        let claim = ClaimGroupKey {
+            hashed_name: hashed_name.into(),
+            group: group(1).to_bytes(),
+            ..ClaimGroupKey::default()
+        };
+        let answer = home.quiet(None, command::Op::ClaimGroupKey(claim));
+        assert_eq!(got(&answer), Got::No(Code::Invalid));
+    }
 }

@@ -225,7 +225,7 @@ impl World {
             realm: "many".into(),
             subject: slot.to_string(),
             candidate: user.to_bytes(),
-            token_ms: None,
+            ..ResolveUser::default()
         });
         let set = command::Op::SetPerson(SetPerson {
             by_token: false,

@@ -153,7 +153,7 @@ impl DirectoryPort for World {
                 realm: realm.to_owned(),
                 subject: subject.to_owned(),
                 candidate: candidate.to_bytes(),
-                token_ms: None,
+                ..ResolveUser::default()
             })),
         };
         match self.apply(vec![resolve]).pop().unwrap().result {
