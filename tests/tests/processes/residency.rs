@@ -111,8 +111,9 @@ fn check_where(node: &Node, lounge: &Lounge) {
     assert_eq!(count("eu: replica on disk"), 3, "{answer:#}");
     assert!(count("eu: files on disk") >= 2, "{answer:#}");
     assert!(count("eu: search_index on disk") >= 1, "{answer:#}");
+    assert!(count("eu: reports on disk") >= 2, "{answer:#}");
     let mut others = lines.clone();
-    others.retain(|line| !line.starts_with("eu: "));
+    others.retain(|line| !line.starts_with("eu: ") && !line.ends_with("reports on memory"));
     let expected = [
         "us: replica on memory",
         "ap: replica on memory",

@@ -8,7 +8,8 @@ use folkmoot_cluster::read::local_reads::storage;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::residency::{CopyContent, CopyMedium};
 use folkmoot_storage::{Direction, Table, keys, log};
-use folkmoot_wire::{Code, Fault, GroupId, NodeId};
+use folkmoot_wire::row::RowKind;
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId};
 use serde::{Deserialize, Serialize};
 
 use crate::words::counted;
@@ -54,13 +55,24 @@ pub(super) async fn ask(
 async fn copies_here(running: &Running, group: GroupId) -> Result<NodeCopies, Fault> {
     let (node, mut copies) = (&running.node, Vec::new());
     let (store, memory) = (&*node.cluster.store, &node.cluster.memory);
+    let medium = |region: RegionId| match memory.keeps(region) {
+        true => CopyMedium::Memory,
+        false => CopyMedium::Disk,
+    };
     for (place, head) in log::copies_of(store, &group).map_err(storage)? {
-        let medium = match memory.keeps(place.region) {
-            true => CopyMedium::Memory,
-            false => CopyMedium::Disk,
-        };
         let detail = format!("up to entry {}", head.seq);
-        copies.push((CopyContent::Replica, medium, detail));
+        copies.push((CopyContent::Replica, medium(place.region), detail));
+    }
+    // A case from before the jurisdiction lies in the region in which the report arrived.
+    let cases = [&[RowKind::Case as u8][..], &group.as_bytes()[..]].concat();
+    let placement = node.cluster.view.placement();
+    for region in &placement.state().regions {
+        let record = GroupId::reports(RegionId(region.id as u16));
+        let found = log::read_rows(store, &record, &cases, &[], 1).map_err(storage)?;
+        if !found.is_empty() {
+            let detail = format!("filed in region {}", region.name);
+            copies.push((CopyContent::Reports, medium(record.region()), detail));
+        }
     }
     let (from, to) = keys::node::tentatives_of(&group);
     let tentative = store.scan(Table::Node, &from, &to, 1, Direction::Forward);

@@ -46,6 +46,8 @@ pub enum CopyContent {
     /// Uploaded files. In a bucket, also archived messages.
     Files,
     SearchIndex,
+    /// Moderators' cases, with their copies of what was reported.
+    Reports,
     /// What may be left on a node abroad until it confirms that it has settled.
     Remains,
     Everything,
