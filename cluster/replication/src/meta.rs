@@ -295,6 +295,7 @@ fn region_for(
     shards: u32,
     (goal, voters): (SurvivalGoal, u32),
 ) -> Result<(), Fault> {
+    jurisdictions::check_return(state, name)?;
     if let Some(region) = state.regions.iter_mut().find(|region| region.name == name) {
         // A removed region gets its shards back with its first new node.
         region.heir = 0;

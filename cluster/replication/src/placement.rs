@@ -326,6 +326,23 @@ impl Placement {
         Err(Fault::new(Code::UnknownRegion, detail))
     }
 
+    /// The home of new users for whom an application has chosen the region `name`. A removed region
+    /// stands for its heir, because tokens may still name it.
+    ///
+    /// # Errors
+    /// `unknown_region`, or `unavailable` while the region has no shards.
+    pub fn home_for_users(&self, name: &str) -> Result<RegionId, Fault> {
+        let Some(home) = self.region_id(name).and_then(|id| self.keeper(id)) else {
+            let detail = format!("there is no region {name:.64}");
+            return Err(Fault::new(Code::UnknownRegion, detail));
+        };
+        if !home.made {
+            let detail = format!("region {name} is still waiting for its first nodes");
+            return Err(Fault::new(Code::Unavailable, detail));
+        }
+        Ok(RegionId(home.id as u16))
+    }
+
     /// The regions that operators see. A removed region is listed until its last node has left.
     pub fn regions(&self) -> impl Iterator<Item = &RegionRecord> {
         let regions = self.state.regions.iter();

@@ -63,6 +63,7 @@ impl AutoRehome {
             from = keys::successor(&shard.place(*last).key());
             for (group, head) in page {
                 let better = self.better_home(placement, shard, &group, &head)?;
+                let better = better.filter(|to| !placement.crosses_border(shard.region, *to));
                 let region = better.and_then(|region| placement.region_name(region));
                 if let Some(region) = region {
                     self.move_group(&group, region).await;

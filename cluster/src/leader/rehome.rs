@@ -202,6 +202,10 @@ impl Rehomer {
                 tracing::warn!(shard = own.0, %group, to = rehoming.to().0, "the move takes too long: cancelling it");
                 rehoming.give_up();
             }
+            if !rehoming.is_given_up() && self.crosses_border(shard, &group, rehoming.to()) {
+                tracing::warn!(shard = own.0, %group, to = rehoming.to().0, "the move would cross the border of a jurisdiction: cancelling it");
+                rehoming.give_up();
+            }
             match rehoming.next(&keyspace, &home)? {
                 Next::Again => tokio::task::yield_now().await,
                 Next::Wait => {
@@ -231,6 +235,13 @@ impl Rehomer {
             }
         }
         Ok(None)
+    }
+
+    /// Whether a move crosses a border. A jurisdiction may have been set after the move began.
+    fn crosses_border(&self, from: &Shard, group: &GroupId, to: ShardId) -> bool {
+        let placement = self.view.placement();
+        let to = placement.shard_since(to, group);
+        to.is_some_and(|to| placement.crosses_border(from.region, to.region))
     }
 
     /// Counts and logs a move that has completed or was cancelled.

@@ -35,9 +35,9 @@ impl RehomeRequests {
     /// Moves a group to another region. Returns once the move has started.
     ///
     /// # Errors
-    /// `invalid` for a user's own group, `unknown_region`, `already_exists` when the
-    /// region is the group's home already, `not_found` when the group does not exist,
-    /// `unavailable` when the region or a voter cannot take part.
+    /// `invalid` for a user's own group or a move across the border of a jurisdiction,
+    /// `unknown_region`, `already_exists` when the region is the group's home already, `not_found`
+    /// when the group does not exist, `unavailable` when the region or a voter cannot take part.
     pub async fn start(&self, group: GroupId, region: &str) -> Result<Begun, Fault> {
         let placement = self.shared.view.placement();
         let (from, to) = self.check(group, region).await?;
@@ -78,6 +78,18 @@ impl RehomeRequests {
         if from.region == to.region {
             let detail = format!("the group is at home in {region} already");
             return Err(Fault::new(Code::AlreadyExists, detail));
+        }
+        if placement.crosses_border(from.region, to.region) {
+            let place = |shard: &Shard| match placement.jurisdiction(shard.region) {
+                Some(name) => format!("jurisdiction {name}"),
+                None => "no jurisdiction".to_owned(),
+            };
+            let detail = format!(
+                "a group cannot leave or enter a jurisdiction: its home has {}, and region {region} has {}",
+                place(&from),
+                place(to)
+            );
+            return Err(Fault::new(Code::Invalid, detail));
         }
         if let Some(shard) = [&from, to].into_iter().find(|shard| shard.splitting) {
             let detail = format!("shard {} is being split: ask again in a moment", shard.id);

@@ -133,6 +133,7 @@ impl World {
             shards: machine.shards(),
             voters: machine.voters(),
             goal: machine.goal().into(),
+            apply_version: folkmoot_wire::version::APPLY,
             ..JoinRequest::default()
         };
         async move { ask(&host, &Numeric, &through, token.ca, &request).await }

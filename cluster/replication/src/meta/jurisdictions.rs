@@ -3,13 +3,16 @@
 //! The data of a region comes under a jurisdiction at most once, and never leaves it. A node's
 //! confirmation therefore cannot be outdated.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::BTreeSet;
 
 use folkmoot_wire::proto::{ConfirmSettled, MetaState, SetJurisdiction};
 use folkmoot_wire::{Code, Fault, RegionId, limits, version};
 
 use super::checks::{check_supported, invalid, may_vote};
-use crate::placement::residency::{of_data, permits};
+use crate::placement::residency::{of_data, of_nodes_in, permits};
 
 /// Gives the regions their jurisdiction. A repetition changes nothing.
 pub(super) fn set(state: &mut MetaState, set: &SetJurisdiction) -> Result<u32, Fault> {
@@ -96,4 +99,50 @@ pub(super) fn confirm(state: &mut MetaState, settled: &ConfirmSettled) -> Result
     let region = region.ok_or(Code::UnknownRegion)?;
     region.unsettled.retain(|other| *other != node);
     Ok(node)
+}
+
+/// Refuses nodes abroad as new voters of a shard. Those that vote on it already may stay, until
+/// nodes at home replace them.
+pub(super) fn check_voters(
+    state: &MetaState,
+    shard: u32,
+    next: &BTreeSet<u32>,
+) -> Result<(), Fault> {
+    let Some(shard) = state.shards.iter().find(|record| record.id == shard) else {
+        return Ok(());
+    };
+    let nodes = state.nodes.iter();
+    let mut new = nodes.filter(|node| next.contains(&node.id) && !shard.voters.contains(&node.id));
+    match new.find(|node| !permits(state, &node.region, RegionId(shard.region as u16))) {
+        Some(node) => Err(invalid(format!(
+            "node {} is outside the jurisdiction of shard {}",
+            node.id, shard.id
+        ))),
+        None => Ok(()),
+    }
+}
+
+/// Refuses an heir that would take the data of a removed region out of its jurisdiction.
+pub(super) fn check_heir(state: &MetaState, removed: u32, heir: &str) -> Result<(), Fault> {
+    let removed = RegionId(removed as u16);
+    match of_data(state, removed).filter(|_| !permits(state, heir, removed)) {
+        Some(name) => Err(invalid(format!(
+            "the shards must stay in jurisdiction {name}, and region {heir} is outside it: name one of its regions with --to. \
+             If none is left, start a node in a new region, and run `folkmoot region set REGION --jurisdiction {name}`"
+        ))),
+        None => Ok(()),
+    }
+}
+
+/// Refuses to give a removed region its shards back if they have come under a jurisdiction
+/// meanwhile.
+pub(super) fn check_return(state: &MetaState, name: &str) -> Result<(), Fault> {
+    let region = state.regions.iter().find(|region| region.name == name);
+    let current = region.and_then(|region| of_data(state, RegionId(region.id as u16)));
+    match current.filter(|current| of_nodes_in(state, name) != Some(*current)) {
+        Some(current) => Err(invalid(format!(
+            "region {name} cannot return, because its shards now belong to jurisdiction {current}: start nodes in a region with another name"
+        ))),
+        None => Ok(()),
+    }
 }

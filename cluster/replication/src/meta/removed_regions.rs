@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{MetaState, RemoveRegion, ShardRecord};
 use folkmoot_wire::{Code, Fault, limits, version};
 
 use super::checks::{check_supported, invalid};
-use super::lost_users;
+use super::{jurisdictions, lost_users};
 use crate::placement::plan::takes_votes;
 
 /// The state remembers this many lost shards, and then forgets the oldest.
@@ -29,17 +29,20 @@ pub(super) fn remove(state: &mut MetaState, now: u64, remove: &RemoveRegion) -> 
             "the shards need a node with votes in a region that stays",
         ));
     };
+    jurisdictions::check_heir(state, id, &heir.name)?;
     let heir = heir.id;
     let regions = state.regions.iter();
     let kept = regions.filter(|region| region.id == id || region.heir == id);
     let kept: Vec<u32> = kept.map(|region| region.id).collect();
     check_loss(state, &kept, &remove.give_up)?;
 
+    let confined = jurisdictions::confined(state);
     for region in &mut state.regions {
         if kept.contains(&region.id) {
             region.heir = heir;
         }
     }
+    jurisdictions::start_settling(state, &confined);
     for node in &mut state.nodes {
         node.draining |= node.region == remove.region && !node.left;
     }

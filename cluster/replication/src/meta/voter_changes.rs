@@ -10,7 +10,7 @@ use folkmoot_wire::proto::{DrainNode, MetaState, MoveShard, NodeRecord, RemoveNo
 use folkmoot_wire::{Code, Fault, limits};
 
 use super::checks::{current, invalid, may_vote};
-use super::splits;
+use super::{jurisdictions, splits};
 use crate::placement::plan::takes_votes;
 
 fn node(state: &mut MetaState, id: u32) -> Result<&mut NodeRecord, Fault> {
@@ -33,6 +33,7 @@ pub(super) fn start(state: &mut MetaState, to: MoveShard) -> Result<u32, Fault> 
             return Err(invalid(format!("node {id} only serves clients")));
         }
     }
+    jurisdictions::check_voters(state, to.shard, &next)?;
     if splits::is_under_way(state, to.shard) {
         let detail = format!("shard {} is being split", to.shard);
         return Err(Fault::new(Code::Busy, detail));
@@ -60,18 +61,22 @@ pub(super) fn settle(state: &mut MetaState, settled: &SettleShard) -> Result<u32
 
 /// Starts or stops draining a node, which moves all its replicas to other nodes.
 pub(super) fn drain(state: &mut MetaState, drain: &DrainNode) -> Result<u32, Fault> {
-    let node = node(state, drain.node)?;
-    if node.left {
+    let changed = NodeRecord {
+        draining: drain.draining,
+        ..node(state, drain.node)?.clone()
+    };
+    if changed.left {
         return Err(invalid(format!("node {} has left", drain.node)));
     }
-    node.draining = drain.draining;
-    if takes_votes(node) {
+    if takes_votes(&changed) {
         // If the node's region was removed, this undoes the removal.
-        let name = node.region.clone();
-        if let Some(region) = state.regions.iter_mut().find(|region| region.name == name) {
+        let name = &changed.region;
+        jurisdictions::check_return(state, name)?;
+        if let Some(region) = state.regions.iter_mut().find(|region| region.name == *name) {
             region.heir = 0;
         }
     }
+    *node(state, drain.node)? = changed;
     Ok(drain.node)
 }
 

@@ -17,8 +17,8 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use folkmoot_wire::proto::NodeRecord;
-use folkmoot_wire::{NodeId, ShardId};
+use folkmoot_wire::proto::{NodeRecord, RegionRecord};
+use folkmoot_wire::{NodeId, RegionId, ShardId};
 
 use super::{Placement, Shard};
 use choose_voters::Loads;
@@ -26,7 +26,9 @@ use goals::{Strength, VoterRegions};
 use moves::Moves;
 
 pub use goals::initial_voters;
-pub use survival::{Survives, fatal_site, lost_without, survives, survives_with_goal};
+pub use survival::{
+    Survives, fatal_site, lost_without, survives, survives_with_goal, voters_with_goal,
+};
 pub use temporary_nodes::to_remove;
 
 /// The health of a node, as this node sees it.
@@ -117,8 +119,11 @@ impl View<'_> {
 
     /// The nodes that may become voters of further shards, by region. They must be reachable now.
     fn candidates(&self) -> BTreeMap<&str, BTreeSet<NodeId>> {
-        let is_behind = |node| self.behind.contains(&node);
-        self.nodes_that(|node| self.serves(node) && self.is_up(node) && !is_behind(node))
+        self.nodes_that(|node| self.is_candidate(node))
+    }
+
+    fn is_candidate(&self, node: NodeId) -> bool {
+        self.serves(node) && self.is_up(node) && !self.behind.contains(&node)
     }
 }
 
@@ -129,13 +134,26 @@ pub fn takes_votes(node: &NodeRecord) -> bool {
 }
 
 /// Counts the nodes that are available for the survival goal of a region. Dead nodes count, because
-/// a failure must not change the goal. Draining nodes and those with `no_votes` do not.
-fn strength(placement: &Placement, region: &str) -> Strength {
-    let nodes = placement.nodes().filter(|(_, node)| takes_votes(node));
+/// a failure must not change the goal. Draining nodes, those with `no_votes` and those abroad do not.
+fn strength(placement: &Placement, region: &RegionRecord) -> Strength {
+    strength_among(placement, region, |_| true)
+}
+
+/// Like [`strength`], but counts only the nodes for which `counts` is true.
+fn strength_among(
+    placement: &Placement,
+    region: &RegionRecord,
+    counts: impl Fn(NodeId) -> bool,
+) -> Strength {
+    let home = RegionId(region.id as u16);
+    let nodes = placement
+        .nodes()
+        .filter(|(id, node)| takes_votes(node) && counts(*id) && placement.may_store(*id, home));
     let of: Vec<&str> = nodes.map(|(_, node)| node.region.as_str()).collect();
     let regions: BTreeSet<&str> = of.iter().copied().collect();
     Strength {
-        home: of.iter().filter(|of| **of == region).count(),
+        is_confined: placement.jurisdiction(home).is_some(),
+        home: of.iter().filter(|of| **of == region.name).count(),
         nodes: of.len(),
         regions: regions.len(),
     }
@@ -205,7 +223,7 @@ fn next_of(
         let pending = !shard.next.is_empty() && shard.next != shard.voters;
         return (pending && view.has_quorum(&voters)).then_some(voters);
     };
-    let mut next = choose_voters::fill(view, candidates, loads, &shape, &voters);
+    let mut next = choose_voters::fill(view, candidates, loads, &shape, shard.region, &voters);
     let before = match shard.next.is_empty() {
         true => voters.clone(),
         false => shard.next.iter().copied().collect(),
@@ -229,7 +247,7 @@ fn shape<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
     }
     let record = view.placement.keeper(shard.region)?;
     let here = record.name.as_str();
-    match goals::voter_regions(record, strength(view.placement, here)) {
+    match goals::voter_regions(record, strength(view.placement, record)) {
         VoterRegions::Home(voters) => Some(vec![(here, voters)]),
         VoterRegions::Regions | VoterRegions::Cluster => goals::over_regions(view, shard, here),
     }

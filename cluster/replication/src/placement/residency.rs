@@ -21,7 +21,7 @@ pub(crate) fn of_data(state: &MetaState, region: RegionId) -> Option<&str> {
 }
 
 /// The jurisdiction of the nodes in the region with this name.
-fn of_nodes_in<'a>(state: &'a MetaState, name: &str) -> Option<&'a str> {
+pub(crate) fn of_nodes_in<'a>(state: &'a MetaState, name: &str) -> Option<&'a str> {
     of_record(state.regions.iter().find(|region| region.name == name)?)
 }
 
@@ -57,6 +57,12 @@ impl Placement {
     #[must_use]
     pub fn jurisdictions(&self) -> BTreeSet<&str> {
         self.state.regions.iter().filter_map(of_record).collect()
+    }
+
+    /// Whether a group would leave or enter a jurisdiction by moving between two regions.
+    #[must_use]
+    pub fn crosses_border(&self, from: RegionId, to: RegionId) -> bool {
+        self.jurisdiction(from) != self.jurisdiction(to)
     }
 
     /// The regions, including removed ones, whose data `node` may not store.

@@ -113,6 +113,7 @@ fn request(
         shards: config.number("shards")?,
         voters: survive.1,
         goal: survive.0.into(),
+        apply_version: folkmoot_wire::version::APPLY,
     })
 }
 

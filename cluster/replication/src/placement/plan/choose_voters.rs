@@ -4,7 +4,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use folkmoot_wire::NodeId;
+use folkmoot_wire::{NodeId, RegionId};
 
 use super::{Placement, Shape, Shard, View};
 
@@ -52,11 +52,14 @@ impl Loads {
 /// nodes with the lowest load fill the gaps. If there are too few nodes, even voters that should
 /// leave stay: an additional dead voter is better than a smaller quorum. The total is always odd,
 /// because one more voter would tolerate no more failures.
+///
+/// A voter abroad therefore stays while the node that is to replace it is down.
 pub(super) fn fill(
     view: &View<'_>,
     candidates: &BTreeMap<&str, BTreeSet<NodeId>>,
     loads: &Loads,
     shape: &Shape<'_>,
+    home: RegionId,
     voters: &BTreeSet<NodeId>,
 ) -> BTreeSet<NodeId> {
     let nobody = BTreeSet::new();
@@ -87,7 +90,10 @@ pub(super) fn fill(
     // dead.
     let chosen: BTreeSet<NodeId> = ranked.iter().copied().collect();
     let mut rest: Vec<NodeId> = voters.difference(&chosen).copied().collect();
-    rest.sort_by_key(|node| (!view.serves(*node), !view.is_up(*node), *node));
+    rest.sort_by_key(|&node| {
+        let is_abroad = !view.placement.may_store(node, home);
+        (!view.serves(node), !view.is_up(node), is_abroad, node)
+    });
     ranked.extend(rest);
     // If the number is even, drop one voter, preferably a new one.
     let size = wanted.min(ranked.len());

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::RegionRecord;
 
-use super::goals::{Strength, VoterRegions, voter_regions};
-use super::{Placement, Shard, View, strength};
+use super::goals::{VoterRegions, voter_regions};
+use super::{Health, Placement, Shard, View, shape, strength, strength_among};
 
 /// The largest loss after which a shard still works without intervention.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -67,12 +67,30 @@ pub fn fatal_site<'a>(placement: &'a Placement, shard: &Shard) -> Option<&'a str
 /// The loss that the shards of a region survive once their voters match the goal in `region`.
 #[must_use]
 pub fn survives_with_goal(placement: &Placement, region: &RegionRecord) -> Survives {
-    let strength = strength(placement, &region.name);
+    let strength = strength(placement, region);
     match voter_regions(region, strength) {
         VoterRegions::Regions => Survives::Region,
         VoterRegions::Cluster => Survives::Node,
         VoterRegions::Home(voters) if voters.min(strength.home) >= 3 => Survives::Node,
         VoterRegions::Home(_) => Survives::Nothing,
+    }
+}
+
+/// The number of voters that a shard has once they match the goal of its region, and all nodes are
+/// up.
+#[must_use]
+pub fn voters_with_goal(placement: &Placement, shard: &Shard) -> usize {
+    let view = View {
+        placement,
+        health: &|_| Health::Up(0),
+        leaders: &BTreeMap::new(),
+        replace_after_ms: u64::MAX,
+        lead_after_ms: 0,
+        behind: &BTreeSet::new(),
+    };
+    match shape(&view, shard) {
+        Some(shape) => shape.iter().map(|(_, count)| count).sum(),
+        None => shard.voters.len(),
     }
 }
 
@@ -107,20 +125,14 @@ pub fn lost_without(view: &View<'_>, node: NodeId) -> Vec<String> {
 /// nothing.
 fn lost_in(view: &View<'_>, region: &RegionRecord, node: NodeId) -> Option<String> {
     let name = &region.name;
-    let mut candidates = view.candidates();
-    for nodes in candidates.values_mut() {
-        nodes.remove(&node);
-    }
-    candidates.retain(|_, nodes| !nodes.is_empty());
-    let home = candidates.get(name.as_str()).map_or(0, BTreeSet::len);
-    let regions = candidates.len();
-    let nodes = candidates.values().map(BTreeSet::len).sum();
-    let left = Strength {
-        home,
-        nodes,
-        regions,
+    let stays = |other| other != node && view.is_candidate(other);
+    let left = strength_among(view.placement, region, stays);
+    let (home, nodes, regions) = (left.home, left.nodes, left.regions);
+    let whole = match left.is_confined {
+        true => "jurisdiction",
+        false => "cluster",
     };
-    let before = voter_regions(region, strength(view.placement, name));
+    let before = voter_regions(region, strength(view.placement, region));
     let after = voter_regions(region, left);
     if before == VoterRegions::Regions && (home == 0 || after != VoterRegions::Regions) {
         return Some(format!(
@@ -141,7 +153,7 @@ fn lost_in(view: &View<'_>, region: &RegionRecord, node: NodeId) -> Option<Strin
         )),
         (VoterRegions::Cluster, VoterRegions::Home(_)) => Some(format!(
             "region {name}: each shard needs 3 voters to survive the loss of a node, \
-             but only {nodes} live nodes would be left in the cluster"
+             but only {nodes} live nodes would be left in the {whole}"
         )),
         _ => None,
     }

@@ -4,6 +4,7 @@
 mod default_goal;
 mod elastic_nodes;
 mod goals;
+mod jurisdictions;
 mod preview;
 mod sites;
 

@@ -50,7 +50,7 @@ fn leadership_returns_home_after_a_while() {
     assert_eq!(world.plan(), [home]);
 }
 
-fn lost(world: &World, node: u32) -> String {
+pub(super) fn lost(world: &World, node: u32) -> String {
     let placement = Placement::new(Arc::new(world.state.clone()));
     let view = View {
         placement: &placement,
