@@ -27,7 +27,7 @@ use crate::receipt::{Receipt, Sent};
 pub struct NewGroup {
     /// The name of the group.
     pub name: String,
-    /// The home region. Empty: the region of the edge.
+    /// The home region. Empty: the user's region if it has a jurisdiction, otherwise the edge's.
     pub region: String,
     /// The nick of the creator in the group.
     pub nick: String,

@@ -79,7 +79,7 @@ export interface NewGroup {
   threadsApart?: boolean;
   /** Only the devices of its members can read it, for ever. It has at most 200 members. See `client.encryption`. */
   encrypted?: boolean;
-  /** Home region of the group. Default: the region of the connected node. */
+  /** Home region of the group. Default: the user's region if it has a jurisdiction, otherwise the connected node's. */
   region?: string;
 }
 

@@ -33,6 +33,16 @@ impl GroupsWanted {
     }
 }
 
+/// What decides about the creation of a user whom the directory lacks.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct UserCreation<'a> {
+    /// When the client's token was issued, in milliseconds since 1970. A token from before an
+    /// erasure cannot create a user.
+    pub token_ms: Option<u64>,
+    /// The name of the user's region. `None`: the region of this node.
+    pub region: Option<&'a str>,
+}
+
 /// Looks up and lists the users and groups of the whole cluster.
 #[async_trait]
 pub trait DirectoryPort: Send + Sync + 'static {
@@ -52,14 +62,19 @@ pub trait DirectoryPort: Send + Sync + 'static {
     /// As [`crate::WritePort::propose`].
     async fn resolve_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault>;
 
-    /// Like [`DirectoryPort::resolve_user`], for a token that was issued at `_ms`, in milliseconds
-    /// since 1970. The default suits a port that erases nobody.
+    /// Like [`DirectoryPort::resolve_user`], with conditions for a new user. The default suits a
+    /// port that has one region and erases nobody.
     ///
     /// # Errors
-    /// The errors of [`crate::WritePort::propose`]. Returns `token_expired`, instead of creating a
-    /// new user, if the token may belong to an erased user.
-    async fn resolve_token(&self, realm: &str, sub: &str, _ms: u64) -> Result<UserId, Fault> {
-        self.resolve_user(realm, sub).await
+    /// The errors of [`crate::WritePort::propose`]. Instead of creating a new user, returns
+    /// `token_expired` if the token may belong to an erased user, or `unknown_region`.
+    async fn resolve_user_with(
+        &self,
+        realm: &str,
+        subject: &str,
+        _: UserCreation<'_>,
+    ) -> Result<UserId, Fault> {
+        self.resolve_user(realm, subject).await
     }
 
     /// Links `(realm, subject)` to an existing user, unless it is already linked to a user. Returns

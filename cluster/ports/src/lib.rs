@@ -32,7 +32,7 @@ pub mod streamed;
 mod write_port;
 
 pub use clock_port::ClockPort;
-pub use directory_port::{DirectoryPort, GroupsWanted};
+pub use directory_port::{DirectoryPort, GroupsWanted, UserCreation};
 pub use edge_port::{EdgePort, FaceChange, Sessions};
 pub use folkmoot_storage::{ReadersOf, Sorted};
 pub use follow_port::FollowPort;

@@ -67,7 +67,10 @@ impl NodePort {
                 limit,
                 ..ScanGroups::default()
             };
-            let found = self.scan_shard(shard, scan).await?;
+            let mut found = self.scan_shard(shard, scan).await?;
+            for group in &mut found.groups {
+                group.region = shard.region.0.into();
+            }
             groups.extend(found.groups);
             next = found.next;
         }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use folkmoot_actions::erasure;
 use folkmoot_actions::people::ACCOUNT_REALM;
 use folkmoot_chat::{check_token_age, directory_place};
-use folkmoot_ports::DirectoryPort;
+use folkmoot_ports::{DirectoryPort, UserCreation};
 use folkmoot_replication::meta::{id_in_lost_directory, new_user_id};
 use folkmoot_wire::proto::{
     Command, LookUpUser, ResolveUser, command, node_reply, node_request, outcome,
@@ -24,13 +24,12 @@ const LOOK_UP_WAIT: Duration = Duration::from_secs(1);
 const PROOF_LEN: usize = 16;
 
 impl NodePort {
-    /// The user of `(realm, subject)`, who is created if there is none. `token_ms` is the time at
-    /// which the client's token was issued: a token from before an erasure cannot create a user.
+    /// The user of `(realm, subject)`, who is created if there is none.
     pub(super) async fn find_or_create_user(
         &self,
         realm: &str,
         subject: &str,
-        token_ms: Option<u64>,
+        UserCreation { token_ms, region }: UserCreation<'_>,
     ) -> Result<UserId, Fault> {
         // Every session starts here and will need HLC timestamps, so wait until they are available.
         self.stamps.begun().await;
@@ -38,8 +37,15 @@ impl NodePort {
             Ok(Ok(Some(user))) => user,
             // A proposal would be refused too, but would write the subject into the journal.
             Ok(Err(fault)) if fault.code == Code::TokenExpired => return Err(fault),
-            _ => {
-                self.propose_user(realm, subject, self.new_id(realm, subject)?, token_ms)
+            found => {
+                // A wrong region only counts for a user who is certainly new.
+                let is_new = matches!(found, Ok(Ok(None)));
+                let refusal = |fault| match is_new {
+                    true => fault,
+                    false => Fault::from(Code::Unavailable),
+                };
+                let candidate = self.new_id(realm, subject, region).map_err(refusal)?;
+                self.propose_user(realm, subject, candidate, token_ms)
                     .await?
             }
         };
@@ -119,13 +125,16 @@ impl NodePort {
         Ok(UserId::from_slice(&found.user).ok())
     }
 
-    /// Generates an id for a new user. The user's home is this node's region, unless a restore may
-    /// have lost their entry in the directory.
-    fn new_id(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
+    /// Generates an id for a new user. The user's home is the `chosen` region or else this node's,
+    /// unless a restore may have lost their entry in the directory.
+    fn new_id(&self, realm: &str, subject: &str, chosen: Option<&str>) -> Result<UserId, Fault> {
         let placement = self.view.placement();
-        let home = placement
-            .region_id(&self.region)
-            .ok_or(Code::UnknownRegion)?;
+        let home = match chosen {
+            Some(name) => placement.home_for_users(name)?,
+            None => placement
+                .region_id(&self.region)
+                .ok_or(Code::UnknownRegion)?,
+        };
         let mut random = [0; 13];
         self.random.fill(&mut random);
         let [high, low, unique @ ..] = random;
@@ -136,6 +145,12 @@ impl NodePort {
             .directory_shard(realm, subject)
             .filter(|_| realm != ACCOUNT_REALM)
             .and_then(|shard| id_in_lost_directory(placement.state(), shard.id, slot, unique));
+        // Users never move, so nobody is created elsewhere than promised.
+        let is_promised = chosen.is_some() || placement.jurisdiction(home).is_some();
+        if is_promised && lost.is_some_and(|user| user.region() != home) {
+            let detail = "a restore has lost a part of the user directory: this user can be created after `folkmoot region admit`";
+            return Err(Fault::new(Code::Unavailable, detail));
+        }
         Ok(lost.unwrap_or_else(|| new_user_id(placement.state(), home, slot, unique)))
     }
 

@@ -146,6 +146,7 @@ impl LocalReads {
             group,
             value,
             person,
+            ..ScannedGroup::default()
         }))
     }
 

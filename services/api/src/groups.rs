@@ -89,6 +89,10 @@ pub(crate) struct Group {
     picture: Option<String>,
     /// Only the devices of the members can read and write messages.
     encrypted: bool,
+    /// The region that orders and stores the messages.
+    region: String,
+    /// The jurisdiction of `region`. `null`: it has none.
+    jurisdiction: Option<String>,
     name: String,
     topic: String,
     announcement: String,
@@ -620,11 +624,14 @@ impl Api {
         let profile = self.profile(group).await?;
         let owner_sub = self.sub_of(&value.owner).await;
         let rules = value.rules.unwrap_or_default();
+        let home = self.home_in(self.region_of(&group));
         Ok(Json(Group {
             id: group.to_string(),
             key: key_text(&value),
             picture: picture_text(&value),
             encrypted: group.is_encrypted(),
+            region: home.region,
+            jurisdiction: home.jurisdiction,
             topic: profile.topic,
             announcement: profile.announcement,
             pins: profile.pins,

@@ -19,6 +19,7 @@ mod files;
 mod group_keys;
 mod group_pictures;
 mod groups;
+mod homes;
 mod incoming;
 mod lists;
 mod members;

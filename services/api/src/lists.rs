@@ -9,7 +9,7 @@ use folkmoot_actions::conversations::Audience;
 use folkmoot_ports::GroupsWanted;
 use folkmoot_wire::proto::{GroupValue, Row, ScannedGroups, row};
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{GroupId, UserId, limits, text};
+use folkmoot_wire::{GroupId, RegionId, UserId, limits, text};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
@@ -61,6 +61,10 @@ pub(crate) struct ListedGroup {
     direct: bool,
     /// Only the devices of the members can read and write messages.
     encrypted: bool,
+    /// The region that orders and stores the messages.
+    region: String,
+    /// The jurisdiction of `region`, if it has one.
+    jurisdiction: Option<String>,
     /// The user who owns the group.
     owner: Option<String>,
     /// The `sub` of `owner`.
@@ -114,7 +118,8 @@ async fn list_users(
     let found = api.scan(query, true).await?;
     let users = found.groups.into_iter().filter_map(|found| {
         let user = GroupId::from_slice(&found.group).ok()?.self_user()?;
-        Some(User::new(user, found.person.unwrap_or_default()))
+        let home = api.home_in(user.region());
+        Some(User::new(user, found.person.unwrap_or_default(), home))
     });
     Ok(Json(UserList {
         users: users.collect(),
@@ -136,9 +141,10 @@ async fn list_groups(
     Params(query): Params<SearchQuery>,
 ) -> Result<Json<GroupList>, Failure> {
     let found = api.scan(query, false).await?;
-    let groups = found.groups.into_iter();
-    let groups =
-        groups.filter_map(|found| Some((GroupId::from_slice(&found.group).ok()?, found.value?)));
+    let groups = found.groups.into_iter().filter_map(|found| {
+        let group = GroupId::from_slice(&found.group).ok()?;
+        Some((group, RegionId(found.region as u16), found.value?))
+    });
     let groups = groups.collect();
     Ok(api.group_list(groups, &found.next).await)
 }
@@ -170,7 +176,9 @@ async fn list_groups_of_user(
         .map(|group| api.stored_value(*group))
         .collect();
     let values: Vec<_> = stream::iter(reads).buffered(AT_ONCE).try_collect().await?;
-    let groups = groups.into_iter().zip(values).collect();
+    let groups = groups.into_iter().zip(values);
+    let groups = groups.map(|(group, value)| (group, api.region_of(&group), value));
+    let groups = groups.collect();
     Ok(api.group_list(groups, &next).await)
 }
 
@@ -214,28 +222,33 @@ impl Api {
 
     async fn group_list(
         &self,
-        mut groups: Vec<(GroupId, GroupValue)>,
+        mut groups: Vec<(GroupId, RegionId, GroupValue)>,
         next: &[u8],
     ) -> Json<GroupList> {
-        groups.retain(|(_, value)| !value.deleted);
+        groups.retain(|(_, _, value)| !value.deleted);
         let owners = groups
             .iter()
-            .map(|(_, value)| value.owner.clone())
+            .map(|(_, _, value)| value.owner.clone())
             .collect();
         let subs = self.subs(owners).await;
-        let groups = groups.into_iter().map(|(group, value)| ListedGroup {
-            id: group.to_string(),
-            key: key_text(&value),
-            picture: picture_text(&value),
-            name: value.name,
-            direct: group.is_direct(),
-            encrypted: group.is_encrypted(),
-            owner: user_text(&value.owner),
-            owner_sub: subs.of(&value.owner),
-            member_count: value.member_count,
-            open: value.open,
-            dissolved: value.dissolved,
-            data: app_data::parse(&value.data),
+        let groups = groups.into_iter().map(|(group, region, value)| {
+            let home = self.home_in(region);
+            ListedGroup {
+                id: group.to_string(),
+                key: key_text(&value),
+                picture: picture_text(&value),
+                name: value.name,
+                direct: group.is_direct(),
+                encrypted: group.is_encrypted(),
+                region: home.region,
+                jurisdiction: home.jurisdiction,
+                owner: user_text(&value.owner),
+                owner_sub: subs.of(&value.owner),
+                member_count: value.member_count,
+                open: value.open,
+                dissolved: value.dissolved,
+                data: app_data::parse(&value.data),
+            }
         });
         Json(GroupList {
             groups: groups.collect(),

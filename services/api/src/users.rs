@@ -8,6 +8,7 @@ use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use folkmoot_actions::access::{Change, is_in_effect};
 use folkmoot_actions::{commands, kinds};
+use folkmoot_ports::UserCreation;
 use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson, command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, ObjectId, UserId, limits, text};
@@ -19,6 +20,7 @@ use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
 use crate::arguments::{Body, DataChange, Place, check_number};
+use crate::homes::Home;
 use crate::{Api, Application, Failure};
 
 /// The pauses between checks whether a new user's self group exists.
@@ -47,6 +49,11 @@ pub(crate) struct User {
     name: String,
     /// The user cannot connect.
     disabled: bool,
+    /// The region that stores the user's profile and private data.
+    region: String,
+    /// The jurisdiction of `region`. Missing: it has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    jurisdiction: Option<String>,
     /// The id of the user in your application. Missing for a user who was created by an older
     /// version, until the user connects or you create them again.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -75,12 +82,14 @@ pub(crate) struct User {
 }
 
 impl User {
-    pub(crate) fn new(user: UserId, person: PersonValue) -> Self {
+    pub(crate) fn new(user: UserId, person: PersonValue, home: Home) -> Self {
         let picture = ObjectId::from_slice(&person.picture).ok();
         Self {
             id: user.to_string(),
             name: person.name,
             disabled: person.disabled,
+            region: home.region,
+            jurisdiction: home.jurisdiction,
             sub: (!person.sub.is_empty()).then_some(person.sub),
             folkmoot_user: None,
             picture: picture.map(|picture| picture.to_string()),
@@ -99,6 +108,9 @@ pub(crate) struct NewUser {
     /// The id of the user in your application: the `sub` of its tokens. 1 to 512 bytes.
     #[schema(min_length = 1)]
     sub: String,
+    /// The region that stores a new user. Missing: that of this node. Users never move, so the
+    /// request fails with `already_exists` if the user lives in another region.
+    region: Option<String>,
     /// The name that others see. At most 64 characters. Empty: the name stays as it is.
     #[schema(max_length = 64)]
     name: Option<String>,
@@ -272,7 +284,7 @@ impl Api {
             let kind = change.kind.as_deref().unwrap_or_default();
             kinds::check(port.placement().state(), kind)?;
         }
-        let user = port.resolve_user(realm, &sub).await?;
+        let user = self.resolve_in(realm, &sub, new.region.as_deref()).await?;
         self.wait_for(user).await?;
         let mut person = self.person(user).await?;
         if person.erased_ms > 0 {
@@ -292,8 +304,33 @@ impl Api {
         }
         Ok(User {
             folkmoot_user: port.user_claim(realm, &sub, user),
-            ..User::new(user, person)
+            ..User::new(user, person, self.home_in(user.region()))
         })
+    }
+
+    /// Finds or creates the user with this `sub`, and checks that they live in the chosen `region`.
+    async fn resolve_in(
+        &self,
+        realm: &str,
+        sub: &str,
+        region: Option<&str>,
+    ) -> Result<UserId, Failure> {
+        let port = &*self.cluster_port;
+        let chosen = region.map(|name| port.placement().home_for_users(name));
+        let chosen = chosen.transpose()?;
+        let creation = UserCreation {
+            token_ms: None,
+            region,
+        };
+        let user = port.resolve_user_with(realm, sub, creation).await?;
+        let lives_in = self.home_in(user.region()).region;
+        if chosen.is_some_and(|chosen| self.home_in(chosen).region != lives_in) {
+            let message = format!(
+                "this user lives in region {lives_in}, and users never move: nothing was changed"
+            );
+            return Err(Failure::new(Code::AlreadyExists, message));
+        }
+        Ok(user)
     }
 
     /// Stores `access`, and the other fields of `change` that differ from `held`, the user's row.
@@ -338,7 +375,8 @@ impl Api {
     }
 
     async fn describe(&self, user: UserId) -> Result<Json<User>, Failure> {
-        Ok(Json(User::new(user, self.person(user).await?)))
+        let person = self.person(user).await?;
+        Ok(Json(User::new(user, person, self.home_in(user.region()))))
     }
 
     /// Builds the command that changes the user's kind or the time at which their access ends.

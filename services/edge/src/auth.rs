@@ -151,6 +151,8 @@ pub struct Identity {
     /// The claim `folkmoot_user`, which saves the node a lookup in the user directory. It has not
     /// been validated.
     pub user_claim: Option<String>,
+    /// The claim `folkmoot_region`: the region in which the user is created, if they are new.
+    pub region: Option<String>,
     /// The session of the account. Set only for the token of an account.
     pub session: Option<SessionClaim>,
     /// The groups that a visitor may watch. Set only for the token of a visitor, whose `subject` is
@@ -337,6 +339,12 @@ impl Auth {
         if visitor.is_none() && !(1..=SUBJECT_MAX).contains(&subject.len()) {
             return malformed(format!("sub: must be text of 1 to {SUBJECT_MAX} bytes"));
         }
+        // Ignoring a claim of the wrong type could create the user outside their jurisdiction.
+        let region = match &claims["folkmoot_region"] {
+            Value::Null => None,
+            Value::String(name) => Some(name.clone()),
+            _ => return malformed("folkmoot_region: must be the name of a region"),
+        };
         Ok(Identity {
             realm: self.issuer.clone(),
             subject,
@@ -348,6 +356,7 @@ impl Auth {
                 .flatten()
                 .map(|issued| issued.saturating_add(999)),
             user_claim: claims["folkmoot_user"].as_str().map(str::to_owned),
+            region,
             session: None,
             visitor,
             creator: claims[creators::CLAIM].as_str().unwrap_or("").to_owned(),

@@ -5,6 +5,7 @@
 use folkmoot_actions::access::{Credential, is_lost, judge, return_after_loss};
 use folkmoot_actions::kinds;
 use folkmoot_actions::provider_people::holder;
+use folkmoot_ports::UserCreation;
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{CredentialsValue, PersonValue, ProviderIdentity, SetKind, command};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, providers};
@@ -126,7 +127,11 @@ impl SignIn {
     async fn new_user(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
         let (port, directory) = (&*self.cluster_port, providers::directory_realm(realm));
         // A token from the time 0 is older than any erasure.
-        match port.resolve_token(&directory, subject, 0).await {
+        let creation = UserCreation {
+            token_ms: Some(0),
+            region: None,
+        };
+        match port.resolve_user_with(&directory, subject, creation).await {
             Err(fault) if fault.code == Code::TokenExpired => {}
             resolved => return self.when_ready(resolved?).await,
         }

@@ -17,8 +17,8 @@ use crate::lines::lines;
 
 lines! { shared;
     on client: Client, needs Turn {
-        /// Creates a group that this user owns. Every user can join an open one. Its home is the
-        /// region of the node, or `region`.
+        /// Creates a group that this user owns. Every user can join an open one. Its home is
+        /// `region`; by default the user's if that has a jurisdiction, otherwise the node's.
         create_group(
             name: String, #[swift = "isOpen"] open: bool = false, history_from_join: bool = false,
             region: String = "",

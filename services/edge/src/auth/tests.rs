@@ -151,6 +151,23 @@ fn ed25519_has_two_names() {
 }
 
 #[test]
+fn a_region_of_the_wrong_type_is_refused_and_not_ignored() {
+    let token = |region: Value| {
+        let claims = json!({
+            "iss": "app", "aud": "folkmoot", "sub": "ann", "exp": NOW / 1000 + 60,
+            "folkmoot_region": region,
+        });
+        signed(&secret(), &json!({ "alg": "HS256" }), &claims)
+    };
+    let region = |claim| auth().check(&token(claim), NOW).unwrap().region;
+    assert_eq!(region(json!("eu")).as_deref(), Some("eu"));
+    assert_eq!(region(Value::Null), None);
+    for claim in [json!(1), json!(["eu"])] {
+        assert_eq!(refused(&token(claim)), Code::TokenMalformed);
+    }
+}
+
+#[test]
 fn users_can_have_numbers() {
     let token = |sub: Value| {
         let claims = json!({ "iss": "app", "aud": "folkmoot", "sub": sub, "exp": NOW / 1000 + 60 });

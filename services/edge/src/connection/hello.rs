@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_actions::{erasure, team};
+use folkmoot_ports::UserCreation;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ClientFrame, Groups, Welcome, server_frame};
 use folkmoot_wire::version::{self, Range};
@@ -176,8 +177,19 @@ async fn ask_directory(core: &Core, identity: &Identity) -> Result<UserId, Fault
     let undated_ms = port
         .wall_ms()
         .saturating_sub(limits::erasure::UNDATED_TOKEN_MS);
-    let issued_ms = identity.issued_ms.unwrap_or(undated_ms);
-    port.resolve_token(realm, subject, issued_ms).await
+    let creation = UserCreation {
+        token_ms: Some(identity.issued_ms.unwrap_or(undated_ms)),
+        region: identity.region.as_deref(),
+    };
+    let resolved = port.resolve_user_with(realm, subject, creation).await;
+    resolved.map_err(|fault| match fault.code {
+        // Clients know what to do about a wrong token.
+        Code::UnknownRegion if identity.region.is_some() => {
+            let detail = format!("folkmoot_region: {}", fault.detail);
+            Fault::new(Code::TokenMalformed, detail)
+        }
+        _ => fault,
+    })
 }
 
 impl Session {

@@ -102,12 +102,15 @@ fn charge(session: &Session, is_newcomer: bool) -> Result<(), Fault> {
     Ok(())
 }
 
-/// Returns the id of the region with this name, or of this node's region if the name is empty.
+/// Returns the id of the region with this name. Without a name, that is the user's own region if it
+/// has a jurisdiction, so that a traveller's group stays at home, and otherwise this node's.
 pub(super) fn home(session: &Session, region: &str) -> Result<RegionId, Fault> {
     let cluster_port = &session.core.cluster_port;
     let placement = cluster_port.placement();
     placement.check_not_removed(region)?;
+    let own = session.user.region();
     let name = match region {
+        "" if placement.jurisdiction(own).is_some() => return Ok(own),
         "" => cluster_port.region(),
         name => name.to_owned(),
     };
