@@ -22,6 +22,7 @@ mod holders;
 mod holds;
 mod homes;
 mod hooks;
+mod jurisdictions;
 mod keys;
 mod login;
 mod node_files;

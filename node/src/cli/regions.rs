@@ -1,4 +1,4 @@
-//! `region ls`, `region goal`, `region remove` and `region admit`.
+//! `region ls`, `region goal`, `region set`, `region remove` and `region admit`.
 
 use clap::{Args, Subcommand};
 
@@ -7,8 +7,8 @@ use super::table::{Column, text};
 use super::{dry_run, leave, views};
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::nodes::{
-    GoalAnswer, GoalRequest, ListedRegion, RegionAdmission, RegionList, RegionRemoval,
-    RegionRemovalRequest,
+    GoalAnswer, GoalRequest, Jurisdiction, JurisdictionRequest, ListedRegion, RegionAdmission,
+    RegionList, RegionRemoval, RegionRemovalRequest,
 };
 use folkmoot_ops::api::plans::PlannedChange;
 
@@ -21,6 +21,8 @@ const REGIONS: &[Column<ListedRegion>] = &[
     ("survival goal", |row| text(&row.survival_goal)),
     ("survives", |row| text(&row.survives)),
     ("shards created", |row| text(&row.made)),
+    ("jurisdiction", |row| text(&row.jurisdiction)),
+    ("settling on nodes", |row| text(&row.unsettled_nodes)),
 ];
 
 /// The regions of the cluster
@@ -64,6 +66,14 @@ pub(super) enum Action {
         voters of one shard after the other; `region ls` shows what the shards survive now."
     )]
     Goal(GoalFlags),
+    /// Put regions into a jurisdiction, so that only its nodes store their data
+    #[command(
+        long_about = "Put regions into a jurisdiction, so that only its nodes store the groups \
+        and users whose home is there. You cannot undo this. Without --yes, the command only says \
+        what it would do. Voters then move home, and the nodes abroad delete their copies; \
+        `region ls` shows the nodes that have not finished."
+    )]
+    Set(JurisdictionRequest),
 }
 
 #[derive(Args)]
@@ -125,6 +135,7 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
             views::list(api, "/v1/regions", "regions", rows, REGIONS).await
         }
         Action::Goal(flags) => set_goal(api, flags).await,
+        Action::Set(request) => set_jurisdiction(api, request).await,
         Action::Remove { region, request } => remove(api, &region, request).await,
         Action::Admit { region } => admit(api, &region).await,
     }
@@ -158,4 +169,21 @@ async fn set_goal(api: &AdminClient, flags: GoalFlags) -> anyhow::Result<()> {
         "region {region} has the survival goal {goal}; once their voters have moved, its shards survive: {}",
         survived.as_deref().unwrap_or("not known here yet")
     )
+}
+
+async fn set_jurisdiction(api: &AdminClient, request: JurisdictionRequest) -> anyhow::Result<()> {
+    let reply = api
+        .submit::<Jurisdiction>("/v1/jurisdictions", &request)
+        .await?;
+    if api.json {
+        return json_lines(&reply.json);
+    }
+    let set = reply.body;
+    let (name, regions) = (text(&set.jurisdiction), text(&set.regions));
+    match set.unsettled_nodes.is_empty() {
+        true => out!("jurisdiction {name} has settled; its regions: {regions}"),
+        false => out!(
+            "jurisdiction {name} is settling; its regions: {regions}. `folkmoot region ls` shows the nodes abroad that may still store its data"
+        ),
+    }
 }

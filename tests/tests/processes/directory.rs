@@ -14,10 +14,15 @@ pub const SECRET: &str = "a secret of the application, long enough";
 
 /// Signs a token as the server of an application does.
 pub fn token(sub: &str, claim: &Value) -> String {
+    signed(json!({ "sub": sub, "folkmoot_user": claim }))
+}
+
+/// Signs a token with these claims, the issuer `shop` and the audience `chat`.
+pub fn signed(mut claims: Value) -> String {
     let part = |value: Value| URL_SAFE_NO_PAD.encode(value.to_string());
-    let claims = json!({
-        "sub": sub, "iss": "shop", "aud": "chat", "exp": u32::MAX, "folkmoot_user": claim,
-    });
+    claims["iss"] = "shop".into();
+    claims["aud"] = "chat".into();
+    claims["exp"] = u32::MAX.into();
     let signed = format!("{}.{}", part(json!({ "alg": "HS256" })), part(claims));
     let key = hmac::Key::new(hmac::HMAC_SHA256, SECRET.as_bytes());
     let signature = hmac::sign(&key, signed.as_bytes());

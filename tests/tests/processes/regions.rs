@@ -1,5 +1,6 @@
 //! Follows the manual where it sets up regions, removes one, and changes all addresses.
 
+mod jurisdictions;
 mod three_regions;
 
 use std::fs;

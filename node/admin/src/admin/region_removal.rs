@@ -65,6 +65,16 @@ pub(super) async fn remove(
             counted(nodes.len(), "node")
         )];
         lines.extend(weakened(&placement, &after));
+        if let (None, Some(jurisdiction), Some(heir)) = (
+            placement.jurisdiction(id),
+            after.jurisdiction(id),
+            after.keeper(id),
+        ) {
+            lines.push(format!(
+                "Its shards then belong to jurisdiction {jurisdiction} for ever, and survive: `{}`.",
+                survives_with_goal(&after, heir).name()
+            ));
+        }
         lines.extend(lost.iter().map(|loss| format!("It gives up {loss}.")));
         lines.extend(ca_warnings);
         lines.push(match lost.is_empty() {
@@ -159,7 +169,7 @@ async fn losses(
 
 /// Applies `op` to a copy of the meta state. Returns the resulting placement, or the error with
 /// which the meta shard would refuse it.
-fn simulate_command(placement: &Placement, op: Op) -> Result<Placement, Fault> {
+pub(super) fn simulate_command(placement: &Placement, op: Op) -> Result<Placement, Fault> {
     let mut state = MetaState::clone(placement.state());
     let (index, op) = (state.version + 1, Some(op));
     let outcome = meta::apply(&mut state, index, MetaCommand { now_ms: 0, op });
@@ -182,7 +192,7 @@ fn check_ca_key(cluster: &Cluster, placement: &Placement, leaving: &[NodeId]) ->
 
 /// Describes the regions whose shards survive fewer failures with the placement `after` than with
 /// `before`.
-fn weakened(before: &Placement, after: &Placement) -> Vec<String> {
+pub(super) fn weakened(before: &Placement, after: &Placement) -> Vec<String> {
     let mut lines = Vec::new();
     for region in after.regions().filter(|region| region.heir == 0) {
         let (was, will) = (

@@ -16,7 +16,7 @@ use folkmoot_replication::placement::outage::Outage;
 use folkmoot_replication::placement::plan::{Survives, fatal_site, survives, survives_with_goal};
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_wire::proto::{RegionRecord, SetGoal, meta_command::Op};
-use folkmoot_wire::{Code, Fault, ShardId};
+use folkmoot_wire::{Code, Fault, RegionId, ShardId};
 
 use super::node_files;
 use super::nodes::run;
@@ -24,7 +24,7 @@ use super::state::{Admin, Refusal};
 use crate::words::counted;
 
 /// The shards of a region, including those that it has taken over from removed regions.
-fn shards_of<'a>(
+pub(super) fn shards_of<'a>(
     placement: &'a Placement,
     region: &RegionRecord,
 ) -> impl Iterator<Item = &'a Shard> {
@@ -34,6 +34,14 @@ fn shards_of<'a>(
         keeper.is_some_and(|keeper| keeper.id == id)
     };
     placement.shards().filter(is_kept)
+}
+
+/// The nodes abroad that may still store data of a region, or of those that it has taken over.
+pub(super) fn unsettled_nodes(placement: &Placement, region: &RegionRecord) -> BTreeSet<u32> {
+    let regions = placement.state().regions.iter();
+    let kept = regions.filter(|kept| kept.id == region.id || kept.heir == region.id);
+    let nodes = kept.flat_map(|kept| placement.unsettled_nodes(RegionId(kept.id as u16)));
+    nodes.map(|node| node.0).collect()
 }
 
 /// Returns the largest additional failure that all shards of a region survive, or `None` if it has
@@ -190,6 +198,10 @@ fn view(
             .min(of_files(files, region))
             .into(),
         made: region.made,
+        jurisdiction: placement
+            .jurisdiction(RegionId(region.id as u16))
+            .map(str::to_owned),
+        unsettled_nodes: Vec::from_iter(unsettled_nodes(placement, region)),
     }
 }
 

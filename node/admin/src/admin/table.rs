@@ -50,6 +50,7 @@ fn cluster() -> Vec<Route> {
         Route::change("/regions/{region}/remove", Right::OperateCluster, "region.remove", "Gives the shards of a region to the region `to`, and drains its nodes, which you then remove. It needs `yes`, or `accept_loss` if data would be lost", super::region_removal::remove),
         Route::change("/regions/{region}/admit", Right::ManageAccess, "region.admit", "Lets in all users whose home was given up with a region, also those who were disabled before", super::region_removal::admit),
         Route::change("/regions/{region}/goal", Right::OperateCluster, "region.goal", "Sets the survival goal of a region. `survival_goal` is `node`, `region` or `topology`; `voters` is optional. `will_survive` in the answer says what the shards will survive. `keep_survival` refuses a goal with which that is less than at present", previews::set_goal),
+        Route::change("/jurisdictions", Right::OperateCluster, "region.jurisdiction", "Puts regions into a jurisdiction for ever, so that only its nodes store their data. It needs `yes`, or `accept_fewer_voters` if a shard would lose voters", super::jurisdictions::set),
         Route::read("/shards", Right::SeeCluster, "Lists the shards", shards::list).open_on_machine(),
         Route::read("/shards/{shard}", Right::SeeCluster, "Shows the nodes that have a shard", holders::show).open_on_machine(),
         Route::change("/shards/{shard}/split", Right::OperateCluster, "shard.split", "Splits a shard. `at` is the first slot of the new shard, by default the middle", previews::split),

@@ -156,6 +156,13 @@ pub struct ListedRegion {
     pub survives: Survives,
     /// Whether the region's shards have been created.
     pub made: bool,
+    /// Only nodes of this jurisdiction store the region's data. Null: every node may.
+    #[schema(required)]
+    pub jurisdiction: Option<String>,
+    /// The nodes abroad that may still store data of the region. It is settling while there are any.
+    #[serde(default)]
+    #[schema(required)]
+    pub unsettled_nodes: Vec<u32>,
 }
 
 /// Whether the shards of a region work.
@@ -232,6 +239,44 @@ pub struct RegionWithGoal {
     #[serde(flatten)]
     pub region: ListedRegion,
     pub will_survive: Survives,
+}
+
+/// Puts regions into a jurisdiction. Without `yes` or `accept_fewer_voters`, the request is refused,
+/// and the error describes what it would do.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema, clap::Args)]
+#[serde(deny_unknown_fields)]
+#[group(skip)]
+pub struct JurisdictionRequest {
+    /// The regions. Name all that are to share the jurisdiction, so that they count for each
+    /// other's voters.
+    #[arg(required = true, value_name = "REGION")]
+    #[arg(help = "Names of the regions; name all that are to share the jurisdiction")]
+    pub regions: Vec<String>,
+    /// The name of the jurisdiction: up to 32 lowercase letters, digits and hyphens.
+    #[arg(long, value_name = "NAME")]
+    #[arg(help = "Name of the jurisdiction, such as `eu`")]
+    pub jurisdiction: String,
+    /// Sets the jurisdiction if every shard keeps its number of voters.
+    #[serde(default)]
+    #[arg(
+        long,
+        help = "Set the jurisdiction if every shard keeps its number of voters"
+    )]
+    pub yes: bool,
+    /// Sets the jurisdiction even if shards then have fewer voters.
+    #[serde(default)]
+    #[arg(long, help = "Set it even if shards then have fewer voters")]
+    pub accept_fewer_voters: bool,
+}
+
+/// A jurisdiction that has been set.
+#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+pub struct Jurisdiction {
+    pub jurisdiction: String,
+    /// All its regions, including earlier ones.
+    pub regions: Vec<String>,
+    /// The nodes abroad that may still store its data.
+    pub unsettled_nodes: Vec<u32>,
 }
 
 /// Removes a region. Without `yes` or `accept_loss`, the request is refused, and the error

@@ -283,6 +283,10 @@ export const SENTENCES: Readonly<Record<string, Sentence>> = {
     "set|set the survival goal of the region {0} to {survival_goal}",
     "为区域 {0} 设置了容灾目标 {survival_goal}",
   ],
+  "region.jurisdiction": [
+    "assigned|assign {regions} to the jurisdiction {jurisdiction}",
+    "为区域 {regions} 设置了司法辖区 {jurisdiction}",
+  ],
   "region.remove": [
     "removed|remove the region {0}[, giving its shards to {to}]",
     "移除了区域 {0}[，其分片移交给 {to}]",

@@ -49,8 +49,9 @@ export async function cluster(stage: Stage): Promise<void> {
   await confirm("drain", { node: "2" });
   await confirm("remove", { node: "2" });
   await api.post("/shards/1/split", { at: 1_000 });
+  await api.post("/jurisdictions", { regions: ["eu"], jurisdiction: "eu", yes: true });
   await recordAudit(
     api,
-    "node.invite group.move region.goal node.drain node.remove shard.split ca.rotate region.remove",
+    "node.invite group.move region.goal node.drain node.remove shard.split ca.rotate region.remove region.jurisdiction",
   );
 }

@@ -255,13 +255,21 @@ async fn plan_removal(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Pl
 async fn plan_goal(admin: &Admin, survey: &Survey, set: SetGoal) -> Result<Plan, Fault> {
     let (name, goal) = (set.region.clone(), set.goal());
     let (mut plan, after) = settle(admin, survey, Op::SetGoal(set)).await?;
+    let placement = &survey.placement;
+    let whole = match placement
+        .region_id(&name)
+        .and_then(|id| placement.jurisdiction(id))
+    {
+        Some(_) => "its jurisdiction",
+        None => "the cluster",
+    };
     let survived = after.and_then(|after| {
         let mut regions = after.state().regions.iter();
         let region = regions.find(|region| region.name == name)?;
         Some(survives_with_goal(&after, region))
     });
     if goal == SurvivalGoal::Region && survived.is_some_and(|now| now < Survives::Region) {
-        let warning = format!("{name} reaches this goal only when the cluster has three regions.");
+        let warning = format!("{name} reaches this goal only when {whole} has three regions.");
         plan.warnings.push(warning);
     }
     Ok(plan)

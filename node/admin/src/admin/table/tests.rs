@@ -43,7 +43,7 @@ const DUTIES: &[(Right, &str)] = &[
     (
         Right::OperateCluster,
         "backup.check backup.checked bot.test ca.copied ca.rotate check.test node.drain node.remove \
-         region.goal region.remove restore.go_live search.rebuild shard.split",
+         region.goal region.jurisdiction region.remove restore.go_live search.rebuild shard.split",
     ),
     (
         Right::Moderate,
