@@ -23,6 +23,7 @@ mod holders;
 mod holds;
 mod homes;
 mod hooks;
+mod jurisdictions;
 mod keys;
 mod login;
 mod node_copies;
