@@ -16,6 +16,7 @@ use folkmoot_wire::proto::{RegionRecord, SetJurisdiction, meta_command::Op};
 use folkmoot_wire::{Code, Fault, RegionId, version};
 
 use super::nodes::run;
+use super::outside_storage::{self, OutsideStorage, check_new_jurisdiction};
 use super::region_removal::{simulate_command, weakened};
 use super::regions::{shards_of, unsettled_nodes};
 use super::state::{Admin, Refusal};
@@ -31,7 +32,7 @@ pub(super) async fn set(
     Json(request): Json<JurisdictionRequest>,
 ) -> Result<Json<Jurisdiction>, Refusal> {
     let before = admin.running.node.cluster.view.placement();
-    let after = check(&before, &request)?;
+    let after = check(&before, &outside_storage::all(&admin.running), &request)?;
     run(&admin, command(&request)).await?;
     let regions = regions_in(&after, &request.jurisdiction);
     Ok(Json(Jurisdiction {
@@ -49,13 +50,19 @@ fn command(request: &JurisdictionRequest) -> Op {
 }
 
 /// Returns the placement after the request, or a refusal that describes the consequences which the
-/// operator has not accepted.
-fn check(before: &Placement, request: &JurisdictionRequest) -> Result<Placement, Fault> {
+/// operator has not accepted. `places` are the cluster's bucket and backup.
+fn check(
+    before: &Placement,
+    places: &[OutsideStorage],
+    request: &JurisdictionRequest,
+) -> Result<Placement, Fault> {
     if !meta::supports(before.state(), version::APPLY_18) {
         let why = "some nodes run an older version, which knows no jurisdictions: finish the upgrade first";
         return Err(Fault::new(Code::Unavailable, why));
     }
     let after = simulate_command(before, command(request))?;
+    let statements =
+        check_new_jurisdiction(places, &before.jurisdictions(), &request.jurisdiction)?;
     let mut entering = regions_in(&after, &request.jurisdiction);
     entering.retain(|region| before.jurisdiction(RegionId(region.id as u16)).is_none());
     let losses = entering
@@ -78,6 +85,7 @@ fn check(before: &Placement, request: &JurisdictionRequest) -> Result<Placement,
             counted(abroad, "node")
         ));
     }
+    lines.extend(statements);
     lines.extend(weakened(before, &after));
     let advice = match losses.is_empty() {
         true => "Every shard keeps its number of voters. Add --yes to go on",

@@ -54,11 +54,11 @@ fn a_jurisdiction_needs_a_confirmation_once() {
         yes: false,
         ..confirmed(&["de"])
     };
-    let refusal = check(&before, &unconfirmed).unwrap_err().detail;
+    let refusal = check(&before, &[], &unconfirmed).unwrap_err().detail;
     assert!(refusal.contains("2 nodes abroad"), "{refusal}");
     assert!(refusal.ends_with("Add --yes to go on"), "{refusal}");
-    let after = check(&before, &confirmed(&["de"])).unwrap();
-    assert!(check(&after, &unconfirmed).is_ok());
+    let after = check(&before, &[], &confirmed(&["de"])).unwrap();
+    assert!(check(&after, &[], &unconfirmed).is_ok());
 }
 
 #[test]
@@ -84,19 +84,19 @@ fn fewer_voters_need_their_own_flag_and_the_refusal_names_the_missing_nodes() {
         ),
     ] {
         let (before, mut request) = (cluster(nodes), confirmed(regions));
-        let refusal = check(&before, &request).unwrap_err().detail;
+        let refusal = check(&before, &[], &request).unwrap_err().detail;
         assert!(
             refusal.contains(loss) && refusal.contains(needed),
             "{refusal}"
         );
         request.accept_fewer_voters = true;
-        assert!(check(&before, &request).is_ok());
+        assert!(check(&before, &[], &request).is_ok());
     }
 }
 
 #[test]
 fn regions_that_enter_together_count_for_each_other() {
     let before = cluster([2, 1, 1]);
-    assert!(check(&before, &confirmed(&["de"])).is_err());
-    assert!(check(&before, &confirmed(&["de", "fr"])).is_ok());
+    assert!(check(&before, &[], &confirmed(&["de"])).is_err());
+    assert!(check(&before, &[], &confirmed(&["de", "fr"])).is_ok());
 }
