@@ -24,6 +24,7 @@ pub mod log;
 #[cfg(any(test, feature = "testing"))]
 #[path = "../tests/support/mem/mod.rs"]
 mod mem;
+mod memory_regions;
 mod page_cache;
 mod place;
 mod rocks;
@@ -52,6 +53,7 @@ pub use keyspace::Keyspace;
 pub use layer::Layer;
 #[cfg(any(test, feature = "testing"))]
 pub use mem::{Crash, MemStore};
+pub use memory_regions::MemoryRegions;
 pub use place::Place;
 pub use rocks::{FORMAT_VERSION, RocksOptions, RocksStore};
 pub use store::{Direction, Pair, Read, Store, scan_pages};

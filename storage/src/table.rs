@@ -65,6 +65,16 @@ impl Table {
         )
     }
 
+    /// Whether the keys begin with a group, and so with the region of its home.
+    #[must_use]
+    pub const fn is_by_group(self) -> bool {
+        match self {
+            Self::Log | Self::Heads | Self::Rows | Self::Dedup | Self::Inbox => true,
+            Self::Index | Self::Mentions | Self::Related | Self::Gone => true,
+            Self::Raft | Self::Shards | Self::Outbox | Self::Users | Self::Node => false,
+        }
+    }
+
     /// The stored name.
     #[must_use]
     pub const fn name(self) -> &'static str {

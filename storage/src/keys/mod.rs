@@ -41,6 +41,7 @@ pub mod users;
 mod reader;
 
 use bytes::Bytes;
+use folkmoot_wire::RegionId;
 
 /// Greater than every key of every table: the end of an unbounded scan.
 pub const TABLE_END: &[u8] = &[0xff; 32];
@@ -66,6 +67,13 @@ pub fn prefix_range(prefix: &[u8]) -> (Bytes, Bytes) {
         None => Bytes::from_static(TABLE_END),
     };
     (Bytes::copy_from_slice(prefix), end)
+}
+
+/// The keys of all groups whose home is `region`, as `[from, to)`, in the tables whose keys begin
+/// with a group.
+#[must_use]
+pub fn region_range(region: RegionId) -> (Bytes, Bytes) {
+    prefix_range(&region.0.to_be_bytes())
 }
 
 /// The smallest key greater than `key`: the start of the next page.

@@ -108,6 +108,15 @@ pub fn indexes() -> [(Bytes, Bytes); 3] {
     [ACCOUNT, GROUP, NAMED].map(super::prefix_range)
 }
 
+/// The key prefix of the group in a key of [`indexes`]. `None` for other keys.
+#[must_use]
+pub fn place_in_index(key: &[u8]) -> Option<&[u8]> {
+    match key.strip_prefix(NAMED).or(key.strip_prefix(ACCOUNT)) {
+        Some(with_checksum) => with_checksum.get(2..),
+        None => key.strip_prefix(GROUP),
+    }
+}
+
 /// The keys of all records of [`lease`].
 #[must_use]
 pub fn leases() -> (Bytes, Bytes) {
@@ -256,6 +265,12 @@ pub fn cut(from: &[u8]) -> Bytes {
 #[must_use]
 pub fn all_cut() -> (Bytes, Bytes) {
     super::prefix_range(CUT)
+}
+
+/// The key of table Log in a key of [`erased`] or [`cut`]. `None` for other keys.
+#[must_use]
+pub fn entry_in_note(key: &[u8]) -> Option<&[u8]> {
+    key.strip_prefix(ERASED).or(key.strip_prefix(CUT))
 }
 
 /// The key of the index of the last command in a shard's Raft log that may still contain erased
