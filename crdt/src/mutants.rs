@@ -120,6 +120,7 @@ mod on {
         LostFileKept = "a backup keeps a file that its node has lost";
         EventsKept = "a position of a consumer waits for the events before it";
         SplitApplied = "a split is applied before its slots belong to another shard";
+        MemoryAbroad = "a node abroad keeps its copies in memory";
         ThreadMarked = "a mark moves the position in a followed thread";
         OneAnswer = "a refusal for words yields to the earlier answer of its message";
         SweepsDeparted = "a sweep enters the groups that its person has left";

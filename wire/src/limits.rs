@@ -1,6 +1,7 @@
 //! All limits of the system, in bytes, milliseconds and counts. The comment of each limit
 //! says what happens beyond it. Names and short texts are limited in [characters](crate::text).
 
+pub mod abroad;
 pub mod calls;
 pub mod conversations;
 pub mod erasure;

@@ -64,8 +64,10 @@ pub fn upstream(
             .filter(|(id, _)| !shard.replicas.contains(id))
             .filter(|(id, _)| *id == me || alive(*id))
     };
+    // Abroad, no node follows every group.
+    let may_store = placement.may_store(me, shard.region);
     // Nodes without votes come last, because they may come and go.
-    let rank = |node: &NodeRecord| (node.follows_all, !node.no_votes);
+    let rank = |node: &NodeRecord| (node.follows_all && may_store, !node.no_votes);
     let best = candidates().map(|(_, node)| rank(node)).max();
     let able = candidates().filter(|(_, node)| Some(rank(node)) == best);
     match rendezvous(region, shard.id, able.map(|(id, _)| id)) {

@@ -10,6 +10,7 @@
 
 mod copy;
 mod derived;
+mod evict;
 mod fetch;
 mod gone;
 mod log;
@@ -85,6 +86,10 @@ pub enum Event {
     Want { groups: Vec<GroupId> },
     /// Stop following these groups in full.
     Unwant { groups: Vec<GroupId> },
+    /// Free memory, because the store keeps this shard there: delete the replicas that were already
+    /// unwanted at the previous such event, and shorten the wanted ones. They keep
+    /// [`Config::catch_up`] entries, or only a few if the memory is full.
+    Evict { is_full: bool },
     /// Time has passed.
     Tick,
     /// Continue with unfinished work: see [`Output::more`].
@@ -181,6 +186,8 @@ pub struct Follower {
     fetches: Fetches,
     /// The groups that [`Event::Want`] has asked to follow in full.
     wanted: BTreeSet<GroupId>,
+    /// The groups that had a replica but were not wanted at the last [`Event::Evict`].
+    idle: BTreeSet<GroupId>,
     /// Heads of groups that are not followed in full. When such a group becomes wanted, fetching
     /// can begin without waiting for the upstream's head.
     known: RecentHeads,
@@ -228,6 +235,7 @@ impl Follower {
             moved,
             fetches: Fetches::default(),
             wanted: BTreeSet::new(),
+            idle: BTreeSet::new(),
             known: RecentHeads::default(),
             source,
             is_opening: false,
@@ -317,6 +325,7 @@ impl Follower {
                     self.unwant(group, &mut out)?;
                 }
             }
+            Event::Evict { is_full } => self.evict(is_full, &mut out)?,
             Event::Tick => self.fetches.retry(),
             Event::Continue => {}
         }

@@ -3,6 +3,7 @@
 mod archived;
 mod compact_push;
 mod converge;
+mod evict;
 mod feed;
 mod follower;
 mod hostile;

@@ -1,6 +1,7 @@
 //! Keeps the summaries of groups up to date with all writes to the store.
 
 use std::collections::BTreeMap;
+use std::ops::Bound::{Included, Unbounded};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use folkmoot_storage::{Change, Keyspace, Place, Read, Store, Table, WriteHook, keys};
@@ -135,9 +136,13 @@ impl RowSums {
     }
 
     fn changed_range(&self, from: &[u8], to: &[u8]) {
+        // A batch may delete thousands of groups, so a range of one group must not visit the others.
+        let place = Place::split(from).ok().map(|(place, _)| place);
+        let only = place.filter(|place| to <= &keys::prefix_range(&place.key()).1[..]);
+        let places = only.map_or((Unbounded, Unbounded), |it| (Included(it), Included(it)));
         let kept: Vec<_> = lock(&self.groups)
             .kept
-            .iter()
+            .range(places)
             .map(|(place, kept)| (*place, Arc::clone(&kept.sums)))
             .collect();
         for (place, sums) in kept {

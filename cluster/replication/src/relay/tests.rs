@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use folkmoot_wire::proto::{MetaState, NodeRecord, ShardRecord};
+use folkmoot_wire::proto::{MetaState, NodeRecord, RegionRecord, ShardRecord};
 use folkmoot_wire::{NodeId, ShardId};
 use proptest::prelude::*;
 
@@ -109,6 +109,22 @@ fn nodes_that_follow_all_groups_are_preferred_as_relays() {
             assert!(others.all(|me| of(me) == Upstream::Relay(NodeId(relay))));
         }
     }
+}
+
+/// Otherwise one node would keep the open groups of its whole region in memory.
+#[test]
+fn abroad_a_node_that_follows_all_groups_is_not_preferred() {
+    let mut state = MetaState::clone(nodes(&[0, 1, 1]).state());
+    state.nodes[1].follows_all = true;
+    state.regions.push(RegionRecord {
+        id: 1,
+        name: REGIONS[0].into(),
+        jurisdiction: "eu".into(),
+        ..RegionRecord::default()
+    });
+    let placement = Placement::new(Arc::new(state));
+    let of = |id| upstream(NodeId(2), &shard(id, &[1]), &placement, &all, None, false);
+    assert!((1..64).any(|id| of(id) == Upstream::Relay(NodeId(3))));
 }
 
 #[test]

@@ -62,7 +62,7 @@ impl Follower {
 
 impl Copies {
     /// Deletes all local data of a group.
-    fn drop_group(&mut self, group: GroupId, out: &mut Output) {
+    pub(super) fn drop_group(&mut self, group: GroupId, out: &mut Output) {
         for table in keys::slots::TABLES {
             let (from, to) = keys::prefix_range(group.as_bytes());
             out.batch.delete_range(table, from, to);

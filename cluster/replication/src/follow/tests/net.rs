@@ -14,7 +14,7 @@ use crate::follow::feed::{self, Feed};
 use crate::follow::follower::{Config, Entries, Event, Fetch, Follower, Output, Reconciled};
 use crate::follow::stored_heads::StoredHeads;
 use crate::reconcile::RowSums;
-use folkmoot_chat::testing::{CLUSTER, DIGEST_KEY, Home, SHARD};
+use folkmoot_chat::testing::{CLUSTER, DIGEST_KEY, Home, SHARD, head};
 
 use super::serve::serve;
 
@@ -128,6 +128,7 @@ impl Tail {
     }
 
     fn step(&mut self, event: Event) -> (Vec<feed::Send>, bool) {
+        let is_eviction = matches!(event, Event::Evict { .. });
         let Output {
             source,
             batch,
@@ -142,6 +143,11 @@ impl Tail {
         self.reconciled.extend(reconciled);
         self.gone += gone;
         self.writes.write(batch).expect("writes");
+        if is_eviction {
+            let store = &*self.store;
+            self.published
+                .retain(|group, _| head(store, *group).seq > 0);
+        }
         for group in &diverged {
             self.published.remove(group);
         }

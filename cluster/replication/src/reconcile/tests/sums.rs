@@ -129,3 +129,35 @@ fn a_migrated_group_has_its_own_summary() {
         assert_eq!(counts, (0, u64::from(n) + 1));
     }
 }
+
+#[test]
+fn the_deletion_of_groups_outdates_exactly_their_summaries() {
+    let (store, sums) = RowSums::over(Arc::new(MemStore::new()), DIGEST_KEY);
+    let (row, mut batch) = (cursor(1, 1), Batch::new());
+    let key = RowKey::from_slice(&row.key).expect("a key");
+    for n in 1..=3 {
+        let key = keys::rows::key(&group(n), &key);
+        batch.put(Table::Rows, key, value::encode_value(&row));
+    }
+    store.write(batch).expect("writes");
+    // The rows of each group, and how many its summary has read so far.
+    let counts = || {
+        [1, 2, 3].map(|n| {
+            sums.with(&Place::of_origin(group(n)), |sums| {
+                while !sums.refresh(usize::MAX).expect("reads") {}
+                (sums.total().count, sums.reads())
+            })
+        })
+    };
+    let delete = |first, last| {
+        let [from, to] = [first, last].map(|n| keys::rows::group_range(&group(n)));
+        let mut batch = Batch::new();
+        batch.delete_range(Table::Rows, from.0, to.1);
+        store.write(batch).expect("writes");
+    };
+    assert_eq!(counts(), [(1, 1); 3]);
+    delete(2, 2);
+    assert_eq!(counts(), [(1, 1), (0, 1), (1, 1)]);
+    delete(1, 3);
+    assert_eq!(counts(), [(0, 1); 3]);
+}
