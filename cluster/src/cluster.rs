@@ -16,7 +16,7 @@ use folkmoot_gossip::{Gossip, Member};
 use folkmoot_ports::events::Consumers;
 use folkmoot_ports::ledger::Ledger;
 use folkmoot_ports::{ClusterPort, EdgePort};
-use folkmoot_storage::Store;
+use folkmoot_storage::{MemoryRegions, Store};
 use folkmoot_wire::proto::{ExpiryCheck, MetaCommand, NodeStatus};
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, watch};
@@ -76,6 +76,8 @@ pub struct Cluster {
     pub absent: Arc<AbsentUsers>,
     pub signals: Arc<SignalRouter>,
     pub store: Arc<dyn Store>,
+    /// The layer of `store` with the regions that this node may not keep on disk.
+    pub memory: Arc<MemoryRegions>,
     pub journal: Arc<dyn Store>,
     pub gossip: Option<Arc<Gossip>>,
     pub placement_driver: Opaque<Arc<PlacementDriver>>,

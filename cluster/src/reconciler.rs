@@ -1,10 +1,12 @@
 //! Starts and stops the replicas and followers of this node, so that they match the
 //! placement.
 
+mod abroad;
 mod lost_shards;
 mod meta_replica;
 mod replicas;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,7 +21,7 @@ use folkmoot_replication::follow::follower::{Config as FollowerConfig, Follower}
 use folkmoot_replication::placement::Shard;
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_wire::proto::{RaftMessage, node_reply, node_request};
-use folkmoot_wire::{Code, NodeId, ShardId};
+use folkmoot_wire::{Code, NodeId, RegionId, ShardId};
 use tokio::sync::{Mutex, mpsc};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -40,6 +42,8 @@ use crate::replica::leader_watch::LeaderWatch;
 use crate::resubscriber::Resubscriber;
 use crate::shared::Shared;
 
+use abroad::CopiesAbroad;
+
 /// Starts and stops replicas and followers.
 pub struct Reconciler {
     pub(crate) shared: Arc<Shared>,
@@ -48,6 +52,8 @@ pub struct Reconciler {
     /// Maximum number of missing entries of a group that a follower fetches, unless `follow_all` is
     /// set. If it lacks more, it restarts with the newest entries.
     pub(crate) catch_up: u64,
+    /// The regions that this node may not store.
+    pub(crate) abroad: parking_lot::Mutex<BTreeMap<RegionId, CopiesAbroad>>,
     pub(crate) cuts: Arc<CutProgress>,
     pub(crate) blocking: Arc<dyn Blocking>,
     pub(crate) raft: RaftOptions,
@@ -124,6 +130,7 @@ impl Reconciler {
         let placement = self.shared.view.placement();
         self.reconcile_meta(&placement).await?;
         self.drop_lost_shards(&placement).await?;
+        self.reconcile_abroad(&placement).await?;
         self.retime(&placement).await?;
         for shard in placement.shards() {
             self.follow_less(shard).await?;
@@ -148,6 +155,8 @@ impl Reconciler {
                 _ => {}
             }
         }
+        // The last replica of a region may have gone just now.
+        self.reconcile_abroad(&placement).await?;
         for lost in &placement.state().given_up {
             let wanted = self.shared.followers.wanted(ShardId(lost.id));
             self.resubscriber.follow(wanted);
@@ -211,6 +220,7 @@ impl Reconciler {
     }
 
     async fn start_follower(&self, shard: &Shard) -> Result<(), StartError> {
+        let (all_groups, memory) = (self.follows_all_of(shard.region), &self.shared.memory);
         let follower = Follower::open(
             FollowerConfig {
                 shard: shard.id,
@@ -218,7 +228,7 @@ impl Reconciler {
                 slots: shard.slots,
                 cluster: self.shared.cluster,
                 digest_key: digest_key(&self.shared.cluster),
-                all_groups: self.follow_all,
+                all_groups,
                 catch_up: self.catch_up,
             },
             Arc::clone(&self.shared.store) as Arc<dyn folkmoot_storage::Read>,
@@ -236,9 +246,10 @@ impl Reconciler {
         let handle = follower::start(FollowParts {
             shard: shard.clone(),
             follower,
-            all_groups: self.follow_all,
+            all_groups,
             feed,
             store: Arc::clone(&self.shared.store),
+            memory: memory.keeps(shard.region).then(|| Arc::clone(memory)),
             peers: Arc::clone(&self.shared.peers),
             local_replicas: Arc::clone(&self.shared.local_replicas),
             links: Arc::clone(&self.links),

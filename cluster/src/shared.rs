@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use folkmoot_consensus::RaftShard;
-use folkmoot_storage::{Place, Store};
+use folkmoot_storage::{MemoryRegions, Place, Store};
 use folkmoot_wire::proto::{FetchLog, FetchMessages, LogSlice, Messages};
 use folkmoot_wire::proto::{MetaCommand, MetaOutcome, meta_command};
 use folkmoot_wire::{Fault, NodeId, ShardId};
@@ -45,6 +45,7 @@ pub(crate) struct Shared {
     pub(crate) purges: Arc<Purges>,
     pub(crate) stamps: Arc<Stamps>,
     pub(crate) store: Arc<dyn Store>,
+    pub(crate) memory: Arc<MemoryRegions>,
     pub(crate) random: Arc<dyn Random>,
 }
 
@@ -132,6 +133,7 @@ impl Shared {
             followers: Arc::clone(&followers),
             reads: Arc::clone(&reads),
             leases: Arc::clone(&leases),
+            memory: Arc::clone(&parts.memory),
             history_fetches: HistoryFetches::default(),
         });
         Ok(Arc::new(Self {
@@ -155,6 +157,7 @@ impl Shared {
             purges: Arc::new(Purges::new(parts.purge_every)),
             stamps,
             store: Arc::clone(&parts.store),
+            memory: Arc::clone(&parts.memory),
             random: Arc::clone(&parts.random),
         }))
     }

@@ -97,6 +97,7 @@ impl Cluster {
             peers: Arc::clone(&shared.peers),
             reads: Arc::clone(&shared.reads),
             store: Arc::clone(&shared.store),
+            memory: Arc::clone(&shared.memory),
             journal,
             cluster_port,
             ledger,
@@ -207,6 +208,7 @@ fn open_reconciler(
         shared: Arc::clone(shared),
         follow_all: parts.follow_all,
         catch_up: parts.catch_up,
+        abroad: Mutex::default(),
         cuts: Arc::new(CutProgress::new(parts.purge_every)),
         blocking: Arc::clone(&parts.blocking),
         raft: RaftOptions {

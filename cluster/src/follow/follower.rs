@@ -14,7 +14,7 @@ use folkmoot_chat::ApplyError;
 use folkmoot_replication::follow::follower::{Entries, Event, Fetch, Follower, Output};
 use folkmoot_replication::placement::Shard;
 use folkmoot_replication::relay::{Upstream, upstream};
-use folkmoot_storage::Store;
+use folkmoot_storage::{MemoryRegions, Store};
 use folkmoot_wire::proto::{
     FetchLog, FollowUpdate, Propose, ReconcileRows, SlotRange, node_reply, node_request,
 };
@@ -55,6 +55,8 @@ pub struct FollowParts {
     pub feed: FeedHandle,
     /// The store of this node.
     pub store: Arc<dyn Store>,
+    /// The layer of `store` that has the groups of this shard, if they are in memory.
+    pub memory: Option<Arc<MemoryRegions>>,
     /// Calls other nodes.
     pub peers: Arc<RpcClient>,
     /// The replicas of this node.
@@ -96,6 +98,7 @@ pub fn start(parts: FollowParts) -> FollowHandle {
     let fatal = parts.fatal.clone();
     let task = FollowTask {
         parts,
+        requests: handle.clone(),
         has,
         status,
         answers,
@@ -105,6 +108,7 @@ pub fn start(parts: FollowParts) -> FollowHandle {
         own: BTreeSet::new(),
         relayed: BTreeSet::new(),
         more: false,
+        evicted: Instant::now(),
     };
     tasks.spawn(async move {
         let run = task.run(wished, answered);
@@ -121,6 +125,8 @@ pub fn start(parts: FollowParts) -> FollowHandle {
 
 struct FollowTask {
     parts: FollowParts,
+    /// Knows which groups this node wants now.
+    requests: FollowHandle,
     /// The followed slots that the upstream still has.
     has: Arc<SlotOwnership>,
     status: watch::Sender<FollowStatus>,
@@ -137,6 +143,8 @@ struct FollowTask {
     relayed: BTreeSet<GroupId>,
     /// Whether the core has more work to do.
     more: bool,
+    /// When the follower last freed memory.
+    evicted: Instant,
 }
 
 /// Why a subscription ended.
@@ -304,6 +312,10 @@ impl FollowTask {
                         return Ok(End::Moved);
                     }
                     self.handle(Event::Tick).await?;
+                    let update = self.evict().await?;
+                    if !send_update(&upstream, update) {
+                        return Ok(End::Broken);
+                    }
                 }
                 Ok(()) = changed.changed() => {
                     let now = self.unannounced();
@@ -315,6 +327,30 @@ impl FollowTask {
                 () = yield_now(), if self.more => self.handle(Event::Continue).await?,
             }
         }
+    }
+
+    /// Frees memory, if the shard is kept there and it is time to. Returns the update for the
+    /// upstream, which may be empty. Only a follower with an upstream does this: during an outage,
+    /// it could not fetch a deleted replica again.
+    async fn evict(&mut self) -> Result<FollowUpdate, ApplyError> {
+        let mut update = FollowUpdate::default();
+        let Some(is_full) = self.parts.memory.as_ref().map(|memory| memory.is_full()) else {
+            return Ok(update);
+        };
+        if !is_full && self.evicted.elapsed() < limits::abroad::EVICT_EVERY {
+            return Ok(update);
+        }
+        self.evicted = Instant::now();
+        // A full queue drops `FollowChange::Unwant`, and such a group would keep its memory.
+        let mut closed: Vec<GroupId> = self.own.iter().copied().collect();
+        closed.retain(|group| !self.requests.wants(group));
+        closed.truncate(limits::NAMES_IN_FRAME);
+        for group in closed {
+            let unwanted = self.wish(FollowChange::Unwant(group)).await?;
+            update.remove.extend(unwanted.remove);
+        }
+        self.handle(Event::Evict { is_full }).await?;
+        Ok(update)
     }
 
     /// Narrows `has` to the slots that the upstream reports, because it sends no changes for slots

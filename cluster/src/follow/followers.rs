@@ -179,7 +179,7 @@ impl FollowHandle {
     }
 
     /// No longer follows a group in full. The request is dropped when the queue is full:
-    /// following one group too many does no harm.
+    /// following one group too many does no harm on disk, and a follower in memory catches up on it.
     pub fn unwant(&self, group: GroupId) {
         if !self.all_groups {
             self.wanted.lock().remove(&group);

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use folkmoot_replication::placement::Shard;
-use folkmoot_storage::Place;
+use folkmoot_storage::{MemoryRegions, Place};
 use folkmoot_wire::proto::{FetchHead, FetchRows, Head, HomePhase, Row, node_reply, node_request};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, limits};
@@ -32,6 +32,7 @@ pub struct ReadRouter {
     pub followers: Arc<Followers>,
     pub reads: Arc<LocalReads>,
     pub leases: Arc<AuthorityLeases>,
+    pub memory: Arc<MemoryRegions>,
     /// The blocks that are being fetched from the home.
     pub history_fetches: HistoryFetches,
 }
@@ -531,10 +532,23 @@ impl ReadRouter {
     /// arrive, the home answers reads.
     ///
     /// # Errors
-    /// When the group does not exist, or when neither its home nor a replica is available.
+    /// When the group does not exist, or when neither its home nor a replica is available. `busy`
+    /// when the replica would have to be in memory, and that is full.
     pub async fn start_following(&self, shard: &Shard, group: GroupId) -> Result<(), Fault> {
+        self.check_memory(shard, &group)?;
         let before = self.followers.want(shard.id, group);
         self.follow(shard, group, before).await
+    }
+
+    /// Refuses a new replica while the memory for groups from abroad is full. A self group is always
+    /// followed, because its sessions learn from it that their user was disabled.
+    fn check_memory(&self, shard: &Shard, group: &GroupId) -> Result<(), Fault> {
+        let is_full = self.memory.keeps(shard.region) && self.memory.is_full();
+        if !is_full || group.self_user().is_some() || self.local_head(shard, group)?.is_some() {
+            return Ok(());
+        }
+        let detail = "this node has no memory left for more groups from another jurisdiction. Try again later, or ask the operator to raise `memory_abroad_mb`";
+        Err(Fault::new(Code::Busy, detail).retry_after(limits::abroad::RETRY_MS))
     }
 
     /// Runs `work` with the home shard of a group, and retries with the new home if the group has

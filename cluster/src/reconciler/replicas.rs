@@ -167,7 +167,7 @@ impl Reconciler {
 
     /// Tells the nodes that follow the shard through this node that its state was replaced, so that
     /// they compare their replicas with it.
-    async fn restart_feed(&self, shard: &Shard, version: u64) {
+    pub(super) async fn restart_feed(&self, shard: &Shard, version: u64) {
         if let Some(feed) = self.shared.feeds.get(shard.id) {
             let replaced = Applied {
                 pushes: Vec::new(),

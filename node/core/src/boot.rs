@@ -12,6 +12,7 @@ mod cluster_ca;
 mod development_key;
 mod empty_folder;
 pub mod for_restore;
+mod gossip;
 mod joining;
 mod leaving;
 mod location_database;
@@ -27,7 +28,6 @@ pub mod shared_config;
 mod sign_in;
 mod sockets;
 
-use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -44,14 +44,13 @@ use folkmoot_backup::folder_copies::Runs;
 use folkmoot_backup::{restored_folder, waiting_files};
 use folkmoot_certificates::{self as certificates, Acme, CertificateState};
 use folkmoot_chat::rows::digest_key;
-use folkmoot_cluster::deps::{GossipParts, Parts, next_start};
+use folkmoot_cluster::deps::{Parts, next_start};
 use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom, Threads};
 use folkmoot_cluster::replica::meta_shard::MetaShard;
 use folkmoot_cluster::{Cluster, Opaque};
 use folkmoot_consensus::RaftOptions;
 use folkmoot_edge::EdgeOptions;
 use folkmoot_erasure::{Erasures, RepeatedRemovals};
-use folkmoot_gossip::{Keyring, StateKind, SwimConfig, UdpDatagrams};
 use folkmoot_ledger::{ANSWER_WAIT, WebhookLedger};
 use folkmoot_ops::{Folder, Identity, Kind};
 use folkmoot_outgoing::Networks;
@@ -66,7 +65,8 @@ use folkmoot_replication::reconcile::RowSums;
 use folkmoot_sign_in::{Providers, ReplicatedRevocations, SignIn, StoredRevocations};
 use folkmoot_steering::Steering;
 use folkmoot_storage::{
-    CheckpointOptions, CommitOptions, Indexed, RocksStore, Table, ThreadCommit, WriteBack, keys,
+    CheckpointOptions, CommitOptions, Indexed, MemoryRegions, RocksStore, Table, ThreadCommit,
+    WriteBack, keys,
 };
 use folkmoot_transport::{EdgeCertificate, NodeTcp, QuicConfig, QuicEndpoint, QuicOptions};
 use folkmoot_webhooks::Hooks;
@@ -262,7 +262,9 @@ async fn open(
     let clock_commit = ThreadCommit::start(files.clone(), CommitOptions::default())?;
     let clock_store = files.clone();
     let write_back = WriteBack::over(files.clone(), CheckpointOptions::default());
-    let store = Indexed::over(write_back.clone()).context("cannot update the index of members")?;
+    let memory_bytes = u64::from(own_config.number("memory_abroad_mb")?) * 1_000_000;
+    let memory = MemoryRegions::over(write_back.clone(), memory_bytes);
+    let store = Indexed::over(memory.clone()).context("cannot update the index of members")?;
     let (store, sums) = RowSums::over(store, rows_key);
     let (search, store) = search::options(own_config, folder, store)?;
     let commit = Arc::new(ThreadCommit::start(
@@ -334,7 +336,7 @@ async fn open(
             folder.path().display()
         );
     }
-    let gossip = gossip_parts(config, &identity, &meta, gossip, &at)?;
+    let gossip = gossip::parts(config, &identity, &meta, gossip, &at)?;
     let peer_search = peer_search::PeerSearch {
         joins: config.joins()?,
         seeds: gossip.seeds.clone(),
@@ -387,6 +389,7 @@ async fn open(
             part_sizes: PartSizes::default(),
             raft: RaftOptions::default(),
             store,
+            memory,
             sums,
             commit: Arc::clone(&commit) as Arc<dyn folkmoot_storage::Commit>,
             journal,
@@ -749,48 +752,4 @@ fn found_command(
             settings: vec![setting("jwt_secret", &identity.jwt_secret)],
         })),
     }))
-}
-
-fn gossip_parts(
-    config: &Config,
-    identity: &Identity,
-    meta: &MetaState,
-    socket: UdpDatagrams,
-    at: &Addresses,
-) -> anyhow::Result<GossipParts> {
-    // Skip a loopback address to which another machine resolved its own host name, because that
-    // machine is not reachable there. This node resolves the name itself.
-    let is_there = |node: &NodeRecord, addr: &SocketAddr| {
-        node.gossip_name.is_empty() || !addr.ip().is_loopback()
-    };
-    let others = meta.nodes.iter();
-    let seeds = others
-        .filter(|node| node.id != identity.node && !node.left)
-        .filter_map(|node| {
-            let addr = node.gossip_addr.parse().ok()?;
-            is_there(node, &addr).then_some(addr)
-        })
-        .collect();
-    let swim = match config.text("swim") {
-        "lan" => SwimConfig {
-            suspect_for: Duration::from_secs(2),
-            ..SwimConfig::default()
-        },
-        _ => SwimConfig::default(),
-    };
-    Ok(GossipParts {
-        datagrams: Arc::new(socket),
-        addr: at.gossip.addr,
-        quic: at.advertise.addr,
-        keyring: keyring(identity)?,
-        seeds,
-        swim,
-        state: StateKind::Chitchat,
-    })
-}
-
-fn keyring(identity: &Identity) -> anyhow::Result<Keyring> {
-    let keys = identity.gossip_keys()?;
-    let seals = keys.first().map_or(0, |(id, _)| *id);
-    Ok(Keyring::new(seals, keys)?)
 }

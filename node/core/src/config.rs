@@ -266,6 +266,7 @@ impl Config {
         {
             return Err(self.invalid("site", "at most 64 bytes"));
         }
+        self.above_zero("memory_abroad_mb")?;
         self.survive()?;
         self.number("shards")?;
         self.number("replace_after")?;

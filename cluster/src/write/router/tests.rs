@@ -5,7 +5,7 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use folkmoot_chat::rows::digest_key;
 use folkmoot_gossip::{Member, MemberState};
 use folkmoot_replication::reconcile::RowSums;
-use folkmoot_storage::{Commit, CommitOptions, MemStore, Store, TaskCommit};
+use folkmoot_storage::{Commit, CommitOptions, MemStore, MemoryRegions, Store, TaskCommit};
 use folkmoot_transport::sim::{SimHost, SimNet, SimOptions};
 use folkmoot_transport::{FramedStream, Listener};
 use folkmoot_wire::proto::{
@@ -196,7 +196,8 @@ pub(crate) fn reader_with(
     view: Arc<ClusterView>,
     peers: Arc<RpcClient>,
 ) -> (Arc<ReadRouter>, Arc<dyn Store>, Arc<dyn Commit>) {
-    let (store, sums) = RowSums::over(Arc::new(MemStore::new()), digest_key(&[0; 16]));
+    let memory = MemoryRegions::over(Arc::new(MemStore::new()), u64::MAX);
+    let (store, sums) = RowSums::over(memory.clone(), digest_key(&[0; 16]));
     let commit = TaskCommit::start(Arc::clone(&store), CommitOptions::default(), PAUSE.0);
     let commit: Arc<dyn Commit> = Arc::new(commit);
     let clock = Arc::new(SystemClock);
@@ -210,6 +211,7 @@ pub(crate) fn reader_with(
         followers: Arc::default(),
         reads: Arc::new(LocalReads::new(Arc::clone(&store), sums, [0; 16])),
         leases: Arc::new(leases.unwrap()),
+        memory,
         history_fetches: HistoryFetches::default(),
     });
     (reader, store, commit)

@@ -46,6 +46,7 @@ catalog! {
         DISK_BYTES = Gauge "folkmoot_disk_bytes", "size of the disk with the data folder";
         DISK_FREE_BYTES = Gauge "folkmoot_disk_free_bytes", "free space on the disk with the data folder";
         STORE_BYTES = Gauge "folkmoot_store_bytes", "approximate size of the store on disk, with its journal. It grows unless messages expire";
+        MEMORY_ABROAD_BYTES = Gauge "folkmoot_memory_abroad_bytes", "approximate memory of the copies of groups from other jurisdictions. At `memory_abroad_mb`, the node opens no more of them";
         JOURNAL_BYTES = Gauge "folkmoot_journal_bytes", "size of the Raft logs on disk, which have up to 60,000 entries of each shard";
         ENTRIES_DAMAGED = Counter "folkmoot_damaged_entries_total", "corrupt entries in the store, by `kind`: `found` in a read, or `mended` from another node";
         BACKUP_ON = Gauge "folkmoot_backup_on", "1 if the cluster has a place for its backup";

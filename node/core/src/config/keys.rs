@@ -185,6 +185,12 @@ pub const KEYS: &[Key] = &[
         "groups of which this node keeps a full copy: `active` (its clients have them open) or `full` (all)",
     ),
     key(
+        "memory_abroad_mb",
+        "1000",
+        "memory for copies of groups from another jurisdiction, in MB; when it is full, clients \
+         cannot open more of these groups at this node",
+    ),
+    key(
         "shards",
         "1",
         "number of shards with which the region begins, a power of two; applies only when this node \
