@@ -4,6 +4,7 @@
 //! A test fails when a count has grown by a tenth. If it has shrunk by as much, lower the
 //! constant. `cargo test --test allocations -- --nocapture` prints the counts.
 
+mod abroad;
 mod arrivals;
 mod auto_split;
 mod follow_people;

@@ -21,10 +21,10 @@ use folkmoot_gossip::{Datagrams, Keyring, StateKind, SwimConfig};
 use folkmoot_node_core::node::{Node, NodeParts};
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_storage::{
-    CheckpointOptions, CommitOptions, Direction, Indexed, RocksOptions, RocksStore, Store, Table,
-    TaskCommit, WriteBack, keys,
+    CheckpointOptions, CommitOptions, Direction, Indexed, MemoryRegions, RocksOptions, RocksStore,
+    Store, Table, TaskCommit, WriteBack, keys,
 };
-use folkmoot_transport::sim::{SIM_CA, SimDatagrams, SimNet, SimOptions};
+use folkmoot_transport::sim::{Delivered, Delivery, SIM_CA, SimDatagrams, SimNet, SimOptions};
 use folkmoot_transport::{Connection, Dial};
 use folkmoot_wire::proto::{
     CommandBatch, InitCluster, JoinRequest, MetaCommand, MetaState, NodeRecord, meta_command,
@@ -38,9 +38,11 @@ use crate::sync_counter::SyncCounter;
 
 pub const COUNT: usize = 3;
 
-const REGION: &str = "west";
-/// The region of the node that [`Nodes::with_far_node`] adds.
+pub const REGION: &str = "west";
+/// The region of the nodes that [`Nodes::with_far_node`] and [`Nodes::with_far_region`] add.
 pub const FAR_REGION: &str = "east";
+/// The number of the first host that is no node.
+const FIRST_CLIENT: usize = 100;
 const CLUSTER: [u8; 16] = [1; 16];
 /// Its id, and the key.
 const GOSSIP_KEY: [u8; 33] = [1; 33];
@@ -61,6 +63,9 @@ pub struct Nodes {
     journal_commits: Vec<Arc<TaskCommit>>,
     journal_syncs: Arc<AtomicU64>,
     follows_people: bool,
+    /// The memory of the next node for groups from another jurisdiction, in bytes.
+    memory_abroad: u64,
+    bytes_to_far_region: Arc<AtomicU64>,
 }
 
 impl Nodes {
@@ -80,15 +85,37 @@ impl Nodes {
         nodes
     }
 
+    /// Adds `count` nodes in another region, from the number [`COUNT`] on, each with this many
+    /// bytes for groups from another jurisdiction.
+    pub async fn with_far_region(count: usize, memory_abroad: u64) -> Self {
+        let mut nodes = Self::with(1, false).await;
+        nodes.memory_abroad = memory_abroad;
+        for number in COUNT..COUNT + count {
+            nodes.join(number, FAR_REGION).await;
+        }
+        sleep(Duration::from_secs(30)).await;
+        nodes
+    }
+
     async fn with(shards: u32, follows_people: bool) -> Self {
+        let bytes_to_far_region = Arc::<AtomicU64>::default();
+        let crossed = Arc::clone(&bytes_to_far_region);
+        let observe = move |delivery: &Delivery<'_>| {
+            let is_to_far = (ip(COUNT)..ip(FIRST_CLIENT)).contains(&delivery.to.ip());
+            if delivery.what == Delivered::Frame && delivery.from.ip() < ip(COUNT) && is_to_far {
+                crossed.fetch_add(delivery.bytes.len() as u64, Ordering::Relaxed);
+            }
+        };
         let mut nodes = Self {
-            net: SimNet::new(|_, _| LATENCY),
+            net: SimNet::observed(|_, _| LATENCY, Box::new(observe)),
             clock: Arc::new(VirtualClock(Instant::now())),
             folder: TempDir::new().unwrap(),
             running: Vec::new(),
             journal_commits: Vec::new(),
             journal_syncs: Arc::default(),
             follows_people,
+            memory_abroad: u64::MAX,
+            bytes_to_far_region,
         };
         let init = InitCluster {
             apply_version: version::APPLY,
@@ -146,7 +173,8 @@ impl Nodes {
         }));
         self.journal_commits.push(Arc::clone(&journal_commit));
         let write_back = WriteBack::over(files.clone(), CheckpointOptions::default());
-        let store = Indexed::over(write_back.clone()).unwrap();
+        let memory = MemoryRegions::over(write_back.clone(), self.memory_abroad);
+        let store = Indexed::over(memory.clone()).unwrap();
         let (store, sums) = RowSums::over(store, digest_key(&CLUSTER));
         let commit = commit_of(store.clone());
         let weak = Arc::<TaskCommit>::downgrade(&commit);
@@ -187,6 +215,7 @@ impl Nodes {
             opening_cents: limits::OPENING_CENTS,
             raft: RaftOptions::default().with_seed(number as u64),
             store,
+            memory,
             sums,
             commit,
             journal_commit,
@@ -229,8 +258,15 @@ impl Nodes {
     }
 
     pub async fn dial_at(&self, number: usize, node: usize) -> Arc<dyn Connection> {
-        let host = self.net.host(ip(100 + number), None, SimOptions::default());
+        let host = self
+            .net
+            .host(ip(FIRST_CLIENT + number), None, SimOptions::default());
         host.dial_client(quic(node), "node").await.unwrap()
+    }
+
+    /// The bytes that the streams of the first region have carried to the far one so far.
+    pub fn bytes_to_far_region(&self) -> u64 {
+        self.bytes_to_far_region.load(Ordering::Relaxed)
     }
 
     /// The Raft rounds, journal syncs and commands so far.

@@ -11,9 +11,10 @@ use folkmoot_transport::{Connection, FramedStream};
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    ClientFrame, Content, CreateGroup, Hello, JoinBody, Kind, Send, ServerFrame,
+    Activate, ClientFrame, Content, CreateGroup, Deactivate, Hello, JoinBody, Kind, Resume, Send,
+    ServerFrame,
 };
-use folkmoot_wire::{ClientMsgId, version};
+use folkmoot_wire::{ClientMsgId, Fault, version};
 use futures_util::FutureExt;
 use prost::Message;
 
@@ -24,8 +25,12 @@ const AT_ONCE: usize = 100;
 
 /// A text of the size that the benchmarks send.
 pub fn message_body() -> Bytes {
+    body_with("x".repeat(256))
+}
+
+fn body_with(text: String) -> Bytes {
     let content = Content {
-        text: "x".repeat(256),
+        text,
         ..Content::default()
     };
     content.encode_to_vec().into()
@@ -45,15 +50,19 @@ pub struct Sender {
 impl Sender {
     /// Begins a session at the node with this number.
     pub async fn connect(nodes: &Nodes, number: usize) -> Self {
-        Self::begin(nodes.dial(number).await, number).await
+        Self::begin(nodes.dial(number).await, number, 1).await
     }
 
     /// Begins a session of the sender with this number at any node.
     pub async fn connect_at(nodes: &Nodes, number: usize, node: usize) -> Self {
-        Self::begin(nodes.dial_at(number, node).await, number).await
+        Self::connect_device(nodes, number, 1, node).await
     }
 
-    async fn begin(connection: Arc<dyn Connection>, number: usize) -> Self {
+    pub async fn connect_device(nodes: &Nodes, number: usize, device: u64, node: usize) -> Self {
+        Self::begin(nodes.dial_at(number, node).await, number, device).await
+    }
+
+    async fn begin(connection: Arc<dyn Connection>, number: usize, device: u64) -> Self {
         let nick = format!("sender{number}");
         let mut sender = Self {
             stream: connection.open().await.unwrap(),
@@ -65,12 +74,16 @@ impl Sender {
             sent: 0,
             arrived: Vec::new(),
         };
+        // This client reads only its main stream.
+        let features = version::FEATURES
+            .iter()
+            .filter(|it| **it != version::STREAMS);
         let hello = Hello {
             version_min: version::CLIENT.min,
             version_max: version::CLIENT.max,
-            features: version::FEATURES.iter().map(|it| (*it).into()).collect(),
+            features: features.map(|it| (*it).into()).collect(),
             token: crate::nodes::token(&sender.nick),
-            device: 1,
+            device,
             ..Hello::default()
         };
         match &sender.ask(vec![Request::Hello(hello)]).await[..] {
@@ -109,6 +122,42 @@ impl Sender {
         for answer in self.ask(requests).await {
             assert_matches!(answer, Body::Sent(_));
         }
+    }
+
+    pub async fn activate(&mut self, group: &Bytes) -> Result<(), Fault> {
+        let groups = vec![Resume {
+            group: group.clone(),
+            ..Resume::default()
+        }];
+        match &self.ask(vec![Request::Activate(Activate { groups })]).await[..] {
+            [Body::Activated(answer)] => answer.error.as_ref().map_or(Ok(()), |it| Err(it.into())),
+            other => panic!("{other:?}"),
+        }
+    }
+
+    pub async fn deactivate(&mut self, group: &Bytes) {
+        let groups = vec![group.clone()];
+        let request = Request::Deactivate(Deactivate { groups });
+        self.ask(vec![request]).await;
+    }
+
+    /// Encodes one message with this text.
+    pub fn prepare_text(&mut self, group: &Bytes, text: String) {
+        let request = self.entry(group, Kind::Message, body_with(text));
+        let frame = self.frame(request);
+        self.prepared.push_back(frame);
+    }
+
+    /// Counts the messages in the pushes that have arrived, and forgets all frames.
+    pub fn take_delivered_messages(&mut self) -> usize {
+        let mut messages = 0;
+        for frame in self.arrived.drain(..) {
+            if let Some(Body::Deliver(push)) = ServerFrame::decode(frame).unwrap().body {
+                let entries = push.entries.iter();
+                messages += entries.filter(|it| it.kind() == Kind::Message).count();
+            }
+        }
+        messages
     }
 
     /// Encodes one message for each of the groups.
