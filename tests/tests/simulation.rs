@@ -2,7 +2,9 @@
 //! with the same deliveries and writes; two seeds must differ.
 
 use folkmoot_tests::sim::failure;
-use folkmoot_tests::sim::plan::{Cut, FIRST_ENCRYPTED, FIRST_WITH_ARCHIVE, FIRST_WITH_CALLS, Plan};
+use folkmoot_tests::sim::plan::{
+    Cut, FIRST_ENCRYPTED, FIRST_WITH_ARCHIVE, FIRST_WITH_CALLS, FIRST_WITH_JURISDICTION, Plan,
+};
 use folkmoot_tests::sim::run::{Campaign, campaign, run, run_twice};
 use folkmoot_tests::sim::sometimes::State;
 use folkmoot_tests::sim::trace::difference;
@@ -115,6 +117,26 @@ fn an_archive_loses_nothing_and_keeps_no_recalled_text() {
         State::LogCut,
         State::PersonErased,
     ] {
+        assert!(summary.counts.states[state.name()] > 0, "{state:?}");
+    }
+}
+
+/// In the first seed, every node is configured to follow all groups.
+#[test]
+fn the_data_of_a_jurisdiction_leaves_the_disks_abroad_and_never_returns() {
+    let asked = Campaign {
+        from: FIRST_WITH_JURISDICTION,
+        count: if full_size() { 8 } else { 1 },
+        once: !full_size(),
+        ..Campaign::default()
+    };
+    let summary = campaign(&asked, |history| {
+        if !history.findings.is_empty() {
+            eprint!("{}", failure::short_report(history));
+        }
+    });
+    assert_eq!((summary.seeds, summary.violations), (asked.count, 0));
+    for state in [State::SettledAbroad, State::KeptInMemory] {
         assert!(summary.counts.states[state.name()] > 0, "{state:?}");
     }
 }

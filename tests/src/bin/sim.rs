@@ -4,7 +4,9 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use folkmoot_tests::sim::failure;
-use folkmoot_tests::sim::plan::{Cut, FIRST_WITH_ARCHIVE, FIRST_WITH_CALLS, Plan};
+use folkmoot_tests::sim::plan::{
+    Cut, FIRST_WITH_ARCHIVE, FIRST_WITH_CALLS, FIRST_WITH_JURISDICTION, Plan,
+};
 use folkmoot_tests::sim::report::{json, table};
 use folkmoot_tests::sim::run::{Campaign, History, campaign, elapsed};
 use tracing_subscriber::EnvFilter;
@@ -37,6 +39,9 @@ struct Options {
     /// Take the seeds with an archive, which begin at 2000000000
     #[arg(long, conflicts_with_all = ["encrypted", "calls"])]
     archive: bool,
+    /// Take the seeds with a jurisdiction, which begin at 3000000000
+    #[arg(long, conflicts_with_all = ["encrypted", "calls", "archive"])]
+    residency: bool,
     /// Print the plan of each seed: all faults with their times
     #[arg(long)]
     plan: bool,
@@ -96,6 +101,7 @@ fn main() -> anyhow::Result<ExitCode> {
     let first = match (options.calls, options.archive) {
         (true, _) => FIRST_WITH_CALLS,
         (_, true) => FIRST_WITH_ARCHIVE,
+        _ if options.residency => FIRST_WITH_JURISDICTION,
         _ => 0,
     };
     let asked = Campaign {

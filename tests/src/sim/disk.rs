@@ -190,6 +190,7 @@ impl Store for Disk {
             archive.look(&kept);
         }
         self.oracle.holds.look(&kept);
+        self.oracle.residency.look(self.machine, &kept);
         self.oracle.retention.look(self.machine, &kept);
         let raft = |op: &Op| {
             matches!(

@@ -65,6 +65,8 @@ pub enum Fault {
     /// A region is removed, and the next one takes its shards. Its nodes stay in the cluster,
     /// because people use them. The end of a drain there undoes the removal.
     RemoveRegion { region: usize },
+    /// A region gets a jurisdiction, alone or together with the next one.
+    Jurisdiction { region: usize, with_next: bool },
 }
 
 impl Fault {
@@ -100,10 +102,14 @@ impl Fault {
             Self::Drain { .. } => "a node is drained",
             Self::Rehome { .. } => "a group is moved",
             Self::Split { .. } => "a shard is split",
-            Self::RemoveRegion { .. } => "a region is removed",
+            Self::RemoveRegion { .. } => REGION_REMOVED,
+            Self::Jurisdiction { .. } => "a jurisdiction is set",
         }
     }
 }
+
+/// The name of [`Fault::RemoveRegion`].
+pub const REGION_REMOVED: &str = "a region is removed";
 
 /// Larger steps of a clock exceed the drift limit.
 const DRIFT: u64 = folkmoot_wire::limits::HLC_DRIFT_MS;
@@ -141,6 +147,10 @@ impl fmt::Display for Fault {
             Self::Join { machine } => write!(f, "machine {machine} joins"),
             Self::Drain { machine } => write!(f, "machine {machine} is drained"),
             Self::RemoveRegion { region } => write!(f, "region {region} is removed"),
+            Self::Jurisdiction { region, with_next } => {
+                let company = if *with_next { "with the next" } else { "alone" };
+                write!(f, "region {region} gets a jurisdiction, {company}")
+            }
             Self::Rehome { group, to } => write!(f, "group {group} is moved to region {to}"),
             Self::Split { group, behind } => {
                 let place = if *behind { "behind" } else { "at" };

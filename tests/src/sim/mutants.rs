@@ -8,7 +8,7 @@ use folkmoot_crdt::mutants::{Mutant, take_out};
 use parking_lot::Mutex;
 
 use super::findings::Finding;
-use super::plan::{FIRST_WITH_ARCHIVE, FIRST_WITH_CALLS, Plan, seeds};
+use super::plan::{FIRST_WITH_ARCHIVE, FIRST_WITH_CALLS, FIRST_WITH_JURISDICTION, Plan, seeds};
 use super::run::run;
 
 /// A mutant must be noticed within this many seeds.
@@ -64,6 +64,7 @@ pub fn all(names: &[String], show: impl Fn(&Tried)) -> anyhow::Result<Vec<Tried>
         let from = match OF_CALLS.contains(mutant) {
             true => FIRST_WITH_CALLS,
             false if OF_ARCHIVE.contains(mutant) => FIRST_WITH_ARCHIVE,
+            false if matches!(mutant, Mutant::MemoryAbroad) => FIRST_WITH_JURISDICTION,
             false => 0,
         };
         let caught = hunt(from, OF_ENCRYPTION.contains(mutant));

@@ -8,7 +8,7 @@ use anyhow::{Context, bail};
 use folkmoot_consensus::Sequencer;
 use folkmoot_node_core::node::Node;
 use folkmoot_replication::placement::FOUNDER;
-use folkmoot_wire::proto::{DrainNode, JoinReply, RemoveRegion, meta_command};
+use folkmoot_wire::proto::{DrainNode, JoinReply, RemoveRegion, SetJurisdiction, meta_command};
 use folkmoot_wire::{Code, GroupId, NodeId, ShardId, Slot};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
@@ -36,6 +36,8 @@ pub struct Operator<'a> {
     splits: BTreeMap<usize, bool>,
     /// The region to remove.
     removal: Option<usize>,
+    /// The jurisdiction to set.
+    jurisdiction: Option<SetJurisdiction>,
     /// The last reason why a group did not move.
     not_moved: Option<String>,
     /// All sets of voters that shards had.
@@ -59,6 +61,7 @@ impl<'a> Operator<'a> {
             joining: None,
             drains: BTreeMap::new(),
             removal: None,
+            jurisdiction: None,
             not_moved: None,
             voters: BTreeSet::new(),
             abroad: BTreeSet::new(),
@@ -100,6 +103,16 @@ impl<'a> Operator<'a> {
         self.removal = Some(region);
     }
 
+    /// Puts a region into a jurisdiction, alone or together with the next one.
+    pub fn set_jurisdiction(&mut self, region: usize, with_next: bool) {
+        let regions = region..=region + usize::from(with_next);
+        let names = regions.map(|region| REGIONS[region % REGIONS.len()].to_owned());
+        self.jurisdiction = Some(SetJurisdiction {
+            regions: names.collect(),
+            jurisdiction: "home".into(),
+        });
+    }
+
     /// Continues with all tasks. Returns a machine that was admitted and must be
     /// started.
     ///
@@ -126,6 +139,11 @@ impl<'a> Operator<'a> {
         {
             self.removal = None;
         }
+        if let Some(set) = self.jurisdiction.clone()
+            && try_jurisdiction(world, set).await
+        {
+            self.jurisdiction = None;
+        }
         self.see(world);
         let Some((machine, asked)) = self.joining.take_if(|(_, asked)| asked.is_finished()) else {
             return Ok(None);
@@ -148,15 +166,17 @@ impl<'a> Operator<'a> {
     /// If tasks stay open for too long.
     pub async fn rests(&self, since: Instant) -> anyhow::Result<bool> {
         let none = self.drains.is_empty() && self.rehomes.is_empty() && self.splits.is_empty();
-        if self.joining.is_none() && self.removal.is_none() && none {
+        let is_decided = self.removal.is_none() && self.jurisdiction.is_none();
+        if self.joining.is_none() && is_decided && none {
             return Ok(true);
         }
         if since.elapsed() > WITHIN {
             let (joins, drains) = (self.joining.is_some(), &self.drains);
             let (rehomes, splits) = (&self.rehomes, &self.splits);
             bail!(
-                "{WITHIN:?} after the faults, joining: {joins}, to drain: {drains:?}, to move: {rehomes:?}, to split at: {splits:?}, to remove: {:?}, not moved: {:?}",
+                "{WITHIN:?} after the faults, joining: {joins}, to drain: {drains:?}, to move: {rehomes:?}, to split at: {splits:?}, to remove: {:?}, to set: {:?}, not moved: {:?}",
                 self.removal,
+                self.jurisdiction,
                 self.not_moved
             );
         }
@@ -179,7 +199,7 @@ impl<'a> Operator<'a> {
         command(node, id, draining).await
     }
 
-    /// Whether the move has begun, or the group is already there.
+    /// Whether the move has begun, the group is already there, or it may not cross the border.
     async fn try_rehome(&mut self, world: &World, group: usize, to: usize) -> bool {
         let Some((_, node)) = world.nodes().next() else {
             return false;
@@ -196,6 +216,7 @@ impl<'a> Operator<'a> {
         match timeout(PATIENCE, asked).await {
             Ok(Ok(_)) => true,
             Ok(Err(fault)) if fault.code == Code::AlreadyExists => true,
+            Ok(Err(fault)) if fault.code == Code::Invalid && world.plan.has_jurisdiction() => true,
             Ok(Err(fault)) => {
                 self.not_moved = Some(fault.to_string());
                 false
@@ -278,6 +299,16 @@ async fn try_removal(world: &World, region: usize) -> bool {
         heir_node: heir.0,
         give_up: Vec::new(),
     });
+    let done = timeout(PATIENCE, node.cluster.change_meta(op)).await;
+    matches!(done, Ok(Ok(_)))
+}
+
+/// Whether the jurisdiction is decided.
+async fn try_jurisdiction(world: &World, set: SetJurisdiction) -> bool {
+    let Some((_, node)) = world.nodes().next() else {
+        return false;
+    };
+    let op = meta_command::Op::SetJurisdiction(set);
     let done = timeout(PATIENCE, node.cluster.change_meta(op)).await;
     matches!(done, Ok(Ok(_)))
 }

@@ -17,6 +17,7 @@ use super::invariants::cursors::Cursors;
 use super::invariants::events::Events;
 use super::invariants::holds::Holds;
 use super::invariants::leases::Leases;
+use super::invariants::residency::Residency;
 use super::invariants::retention::Retention;
 use super::invariants::secrets::Secrets;
 use super::plan::Plan;
@@ -36,6 +37,7 @@ pub struct Oracle {
     pub events: Arc<Events>,
     pub holds: Arc<Holds>,
     pub leases: Arc<Leases>,
+    pub residency: Arc<Residency>,
     pub retention: Arc<Retention>,
     pub texts: Arc<Texts>,
     pub stamps: Arc<GivenStamps>,
@@ -87,6 +89,10 @@ impl Oracle {
             leases: Arc::new(Leases::new(
                 plan,
                 findings.under("leases"),
+                sometimes.clone(),
+            )),
+            residency: Arc::new(Residency::new(
+                findings.under("residency"),
                 sometimes.clone(),
             )),
             retention: Arc::new(Retention::new(

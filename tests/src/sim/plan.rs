@@ -191,8 +191,11 @@ pub const FIRST_WITH_CALLS: u64 = 1_000_000_000;
 /// The most calls of one conversation during the faults.
 const CALLING_STEPS: usize = 4;
 
-/// The seeds from this one on are like the first ones, and their old entries move into a bucket.
+/// A billion seeds from this one on are like the first ones, and their old entries move into a bucket.
 pub const FIRST_WITH_ARCHIVE: u64 = 2_000_000_000;
+
+/// The seeds from this one on are like the first ones, and the operator sets a jurisdiction.
+pub const FIRST_WITH_JURISDICTION: u64 = 3_000_000_000;
 
 fn has_calls(seed: u64) -> bool {
     (FIRST_WITH_CALLS..FIRST_WITH_ARCHIVE).contains(&seed)
@@ -267,6 +270,10 @@ impl Plan {
             false if has_calls(seed) => (3, CALLING_STEPS),
             false => (3, STEPS),
         };
+        let mut faults = schedule::draw(seed, &shape);
+        if seed >= FIRST_WITH_JURISDICTION {
+            schedule::add_jurisdiction(seed, &mut faults);
+        }
         Self {
             seed,
             cut: Cut::default(),
@@ -274,7 +281,7 @@ impl Plan {
             people,
             steps,
             groups: groups(seed, people),
-            faults: schedule::draw(seed, &shape),
+            faults,
         }
     }
 
@@ -307,7 +314,14 @@ impl Plan {
     /// Whether its nodes have a bucket.
     #[must_use]
     pub fn has_archive(&self) -> bool {
-        self.seed >= FIRST_WITH_ARCHIVE
+        (FIRST_WITH_ARCHIVE..FIRST_WITH_JURISDICTION).contains(&self.seed)
+    }
+
+    /// Whether the operator sets a jurisdiction.
+    #[must_use]
+    pub fn has_jurisdiction(&self) -> bool {
+        let sets = |planned: &Planned| matches!(planned.fault, Fault::Jurisdiction { .. });
+        self.faults.iter().any(sets)
     }
 
     /// Number of people.

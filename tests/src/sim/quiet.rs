@@ -246,7 +246,7 @@ fn behind(
 ) -> Option<String> {
     for (machine, node) in world.nodes() {
         for (group, home) in homes {
-            let (head, keyspace) = (&home.head, home.place.keyspace(&*machine.disk));
+            let (head, keyspace) = (&home.head, home.place.keyspace(machine.copies()));
             let here = match log::read_head(&keyspace, group) {
                 Ok(here) => here.map(Head::for_others),
                 Err(error) => return Some(error.to_string()),
@@ -275,11 +275,12 @@ fn must_hold(
     book: &Book,
     homes: &BTreeMap<GroupId, Home>,
 ) -> bool {
-    let follows_all = world.follows_all();
     let placement = node.cluster.view.placement();
     let shard = homes
         .get(group)
         .and_then(|home| placement.shard(home.shard));
+    let may_store = |shard: &Shard| placement.may_store(node.cluster.me(), shard.region);
+    let follows_all = world.follows_all() && shard.is_none_or(may_store);
     let votes = shard.is_some_and(|shard| shard.voters.contains(&node.cluster.me()));
     follows_all || votes || {
         let pages = book.pages();

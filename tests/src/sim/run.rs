@@ -16,13 +16,14 @@ use super::archiving::Archiving;
 use super::audience::Audience;
 use super::book::Outcome;
 use super::expiring::Expiring;
+use super::faults::REGION_REMOVED;
 use super::findings::Finding;
 use super::invariants::{End, backup, sessions};
 use super::moderated::Moderated;
 use super::oracle::Oracle;
 use super::plan::{Cut, Plan, seeds};
 use super::raw::Watchers;
-use super::sometimes::{Counts, FAULTS, OF_ARCHIVE, OF_CALLS, State};
+use super::sometimes::{Counts, FAULTS, OF_ARCHIVE, OF_CALLS, OF_RESIDENCY, State};
 use super::suffering::Suffering;
 use super::trace::{Event, difference};
 use super::weather::Weather;
@@ -204,6 +205,7 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
     if let Some(audience) = audience {
         audience.finish().await;
     }
+    oracle.residency.all_settle(&world).await;
     if let Err(what) = quiet::reach(&world, &people, &oracle.book).await {
         oracle.findings.add(what);
     }
@@ -239,6 +241,7 @@ async fn live(plan: &Plan, oracle: &Oracle) -> anyhow::Result<()> {
     if let Some(archive) = &oracle.archive {
         Box::pin(archive.check_healed(&world, &ids)).await;
     }
+    oracle.residency.check(&world);
     sessions::check(&world, &people, &watchers, oracle).await;
     Ok(())
 }
@@ -322,6 +325,8 @@ pub struct Summary {
     has_calls: bool,
     /// Whether these are the histories with an archive, which have states of their own.
     has_archive: bool,
+    /// Whether these are the histories with a jurisdiction, which have states of their own.
+    has_jurisdiction: bool,
 }
 
 /// With this many seeds, everything should occur.
@@ -340,6 +345,7 @@ impl Summary {
             has_all_kinds: !asked.encrypted,
             has_calls: first.has_calls(),
             has_archive: first.has_archive(),
+            has_jurisdiction: first.has_jurisdiction(),
         }
     }
 
@@ -347,8 +353,11 @@ impl Summary {
     #[must_use]
     pub fn never(&self) -> Vec<&'static str> {
         let is_due = |name: &&str| {
-            let kind = (name.starts_with(OF_CALLS), name.starts_with(OF_ARCHIVE));
-            FAULTS.contains(name) || kind == (self.has_calls, self.has_archive)
+            if FAULTS.contains(name) {
+                return !self.has_jurisdiction || *name != REGION_REMOVED;
+            }
+            let kind = [OF_CALLS, OF_ARCHIVE, OF_RESIDENCY].map(|kind| name.starts_with(kind));
+            kind == [self.has_calls, self.has_archive, self.has_jurisdiction]
         };
         match self.has_all_kinds && self.seeds >= ENOUGH {
             true => self.counts.never().into_iter().filter(is_due).collect(),

@@ -105,6 +105,23 @@ pub fn draw(seed: u64, shape: &Shape) -> Vec<Planned> {
     planned
 }
 
+/// Adds a jurisdiction to the faults of a seed; in every third one, it comes before all of them. No
+/// region is removed, because most heirs would lie across the border.
+pub fn add_jurisdiction(seed: u64, planned: &mut Vec<Planned>) {
+    let draw = &mut Draw::of(seed, "a jurisdiction");
+    let at = match draw.one_in(3) {
+        true => Duration::ZERO,
+        false => at(draw),
+    };
+    let fault = Fault::Jurisdiction {
+        region: draw.below(REGIONS.len()),
+        with_next: draw.one_in(3),
+    };
+    let length = Duration::from_millis(1);
+    planned.retain(|planned| !matches!(planned.fault, Fault::RemoveRegion { .. }));
+    planned.push(Planned { at, length, fault });
+}
+
 /// In every sixth seed, the operator removes a region, unless a machine must join it.
 fn removed(draw: &mut Draw, shape: &Shape) -> Option<Planned> {
     let (at, length) = (at(draw), Duration::from_millis(1));

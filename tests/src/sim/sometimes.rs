@@ -182,12 +182,17 @@ states! {
     BucketFailed = "archive: a call of the bucket failed or hung";
     ObjectDamaged = "archive: the bucket lost or altered an object";
     OlderObject = "archive: the bucket returned an older object";
+    StoredAbroad = "residency: a disk abroad had older data";
+    SettledAbroad = "residency: a node abroad settled";
+    KeptInMemory = "residency: a node abroad had copies in memory";
 }
 
 /// The beginning of the names of the states that only histories with calls reach.
 pub const OF_CALLS: &str = "calls: ";
 /// The beginning of the names of the states that only histories with an archive reach.
 pub const OF_ARCHIVE: &str = "archive: ";
+/// The beginning of the names of the states that only histories with a jurisdiction reach.
+pub const OF_RESIDENCY: &str = "residency: ";
 
 /// Kinds of faults that must occur if there are enough seeds.
 pub const FAULTS: &[&str] = &[

@@ -89,6 +89,7 @@ impl<'a> Suffering<'a> {
         for (at, fault, begins) in in_order(faults) {
             self.until(begin + at).await;
             bounds::check(self.world, &self.oracle.findings.under("bounds"));
+            self.oracle.residency.check(self.world);
             self.stale_appends();
             self.tunnels();
             self.leases();
@@ -253,6 +254,9 @@ impl<'a> Suffering<'a> {
             Fault::Rehome { group, to } => self.operator.rehome(group, to),
             Fault::Split { group, behind } => self.operator.split(group, behind),
             Fault::RemoveRegion { region } => self.operator.remove_region(region),
+            Fault::Jurisdiction { region, with_next } => {
+                self.operator.set_jurisdiction(region, with_next);
+            }
             _ => self.links(),
         }
         Ok(())

@@ -90,7 +90,7 @@ pub(super) fn check(end: &End<'_>) {
     for (group, log) in &end.logs {
         for machine in &end.world.machines {
             let (from, to) = keys::rows::kind_range(group, RowKind::Cursor);
-            let rows = log.place.keyspace(&*machine.disk).scan(
+            let rows = log.place.keyspace(machine.copies()).scan(
                 Table::Rows,
                 &from,
                 &to,

@@ -1,7 +1,7 @@
 //! No store has a text, the name or the `sub` of an erased person, once their sweep and all holds have
 //! ended. A sweep removes all earlier messages of its person, and none of anybody else.
 
-use folkmoot_storage::{Direction, Read, Table};
+use folkmoot_storage::{Direction, Table};
 use folkmoot_wire::proto::Kind;
 use folkmoot_wire::{GroupId, UserId};
 
@@ -27,14 +27,16 @@ pub fn remains(world: &World, author: usize) -> Option<String> {
     };
     for (machine, _) in world.nodes() {
         for table in Table::ALL.into_iter().filter(|table| *table != Table::Raft) {
-            let pairs =
-                match machine
-                    .disk
-                    .scan(table, &[], &[u8::MAX; 64], usize::MAX, Direction::Forward)
-                {
-                    Ok(pairs) => pairs,
-                    Err(error) => return Some(error.to_string()),
-                };
+            let pairs = match machine.copies().scan(
+                table,
+                &[],
+                &[u8::MAX; 64],
+                usize::MAX,
+                Direction::Forward,
+            ) {
+                Ok(pairs) => pairs,
+                Err(error) => return Some(error.to_string()),
+            };
             if let Some((key, value)) = pairs
                 .iter()
                 .find(|(key, value)| has_trace(key) || has_trace(value))

@@ -6,7 +6,7 @@ use super::End;
 
 pub(super) fn check(end: &End<'_>) {
     for machine in &end.world.machines {
-        let wrong = match check_index(&*machine.disk) {
+        let wrong = match check_index(machine.copies()) {
             Ok(Ok(_)) => continue,
             Ok(Err(wrong)) => wrong,
             Err(error) => error.to_string(),

@@ -28,6 +28,7 @@ pub mod outsiders;
 pub mod own;
 pub mod profiles;
 pub mod purges;
+pub mod residency;
 pub mod retention;
 pub mod rows;
 pub mod secrets;

@@ -17,7 +17,7 @@ pub(super) fn check(end: &End<'_>) {
     for (group, home) in &end.logs {
         for machine in &end.world.machines {
             let row = log::read_row(
-                &home.place.keyspace(&*machine.disk),
+                &home.place.keyspace(machine.copies()),
                 group,
                 &RowKey::Profile,
             );

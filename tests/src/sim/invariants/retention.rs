@@ -219,7 +219,7 @@ impl Retention {
             };
             let mut wrong = self.at_home(group, purpose, &home.head);
             for machine in &world.machines {
-                let on_disk = || self.on_disk(&*machine.disk, group, &home);
+                let on_disk = || self.on_disk(machine.copies(), group, &home);
                 wrong = wrong
                     .or_else(|| on_disk().map(|what| format!("machine {} {what}", machine.index)));
             }

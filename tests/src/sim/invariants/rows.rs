@@ -14,7 +14,7 @@ pub(super) fn check(end: &End<'_>) {
     let key = digest_key(&CLUSTER);
     for (group, home) in &end.logs {
         for machine in &end.world.machines {
-            let keyspace = home.place.keyspace(&*machine.disk);
+            let keyspace = home.place.keyspace(machine.copies());
             let Ok(Some(head)) = log::read_head(&keyspace, group) else {
                 continue;
             };

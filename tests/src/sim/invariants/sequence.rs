@@ -18,7 +18,7 @@ pub(super) fn check(end: &End<'_>) {
         for machine in &end.world.machines {
             let entries = places(group)
                 .into_iter()
-                .flat_map(|place| quiet::entries(&*machine.disk, &place));
+                .flat_map(|place| quiet::entries(machine.copies(), &place));
             for (seq, entry) in entries {
                 // A replica that no client has open may not know a recall yet.
                 let home = log.entries.get(seq as usize - 1);
