@@ -158,9 +158,9 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
         let set = eu.ask(&["region", "goal", "eu", "region"]);
         set.status.success().then_some(())
     });
+    europe_when(eu, "voters abroad", |row| row["survives"] == "region");
     let before = Lounge::fill(continents(&cluster), &markers, "before", false);
     let before = runtime.block_on(before);
-    europe_when(eu, "voters abroad", |row| row["survives"] == "region");
     runtime.block_on(before.read_everywhere());
     // As voters, both nodes abroad have everything.
     for at in [US, AP] {
