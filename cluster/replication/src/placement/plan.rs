@@ -97,6 +97,10 @@ impl View<'_> {
         self.serves(node) && matches!((self.health)(node), Health::Up(ms) if long(ms))
     }
 
+    fn is_abroad(&self, node: NodeId, shard: &Shard) -> bool {
+        !self.placement.may_store(node, shard.region)
+    }
+
     /// Whether a quorum of these voters is alive.
     pub(crate) fn has_quorum(&self, voters: &BTreeSet<NodeId>) -> bool {
         let up = voters.iter().filter(|node| self.is_up(**node)).count();
@@ -152,7 +156,6 @@ fn strength_among(
     let of: Vec<&str> = nodes.map(|(_, node)| node.region.as_str()).collect();
     let regions: BTreeSet<&str> = of.iter().copied().collect();
     Strength {
-        is_confined: placement.jurisdiction(home).is_some(),
         home: of.iter().filter(|of| **of == region.name).count(),
         nodes: of.len(),
         regions: regions.len(),
@@ -223,7 +226,11 @@ fn next_of(
         let pending = !shard.next.is_empty() && shard.next != shard.voters;
         return (pending && view.has_quorum(&voters)).then_some(voters);
     };
-    let mut next = choose_voters::fill(view, candidates, loads, &shape, shard.region, &voters);
+    let mut next = choose_voters::fill(view, candidates, loads, &shape, shard, &voters);
+    // While no node at home can take over, fewer voters abroad would only cost replicas.
+    if next.len() < voters.len() && next.iter().all(|node| view.is_abroad(*node, shard)) {
+        next.clone_from(&voters);
+    }
     let before = match shard.next.is_empty() {
         true => voters.clone(),
         false => shard.next.iter().copied().collect(),
@@ -247,7 +254,13 @@ fn shape<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
     }
     let record = view.placement.keeper(shard.region)?;
     let here = record.name.as_str();
-    match goals::voter_regions(record, strength(view.placement, record)) {
+    let strength = strength(view.placement, record);
+    let votes_abroad = || shard.voters.iter().any(|node| view.is_abroad(*node, shard));
+    match goals::voter_regions(record, strength) {
+        // Otherwise the voters abroad would stay for ever, in place of the missing nodes.
+        VoterRegions::Home(voters) if strength.home < voters && votes_abroad() => {
+            Some(vec![(here, 1)])
+        }
         VoterRegions::Home(voters) => Some(vec![(here, voters)]),
         VoterRegions::Regions | VoterRegions::Cluster => goals::over_regions(view, shard, here),
     }

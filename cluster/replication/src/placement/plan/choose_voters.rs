@@ -4,12 +4,13 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use folkmoot_wire::{NodeId, RegionId};
+use folkmoot_wire::NodeId;
 
 use super::{Placement, Shape, Shard, View};
 
 /// The number of shards on which each node votes. A change of voters that is in progress counts as
 /// completed.
+#[derive(Default)]
 pub(super) struct Loads(BTreeMap<NodeId, usize>);
 
 impl Loads {
@@ -59,7 +60,7 @@ pub(super) fn fill(
     candidates: &BTreeMap<&str, BTreeSet<NodeId>>,
     loads: &Loads,
     shape: &Shape<'_>,
-    home: RegionId,
+    shard: &Shard,
     voters: &BTreeSet<NodeId>,
 ) -> BTreeSet<NodeId> {
     let nobody = BTreeSet::new();
@@ -91,7 +92,7 @@ pub(super) fn fill(
     let chosen: BTreeSet<NodeId> = ranked.iter().copied().collect();
     let mut rest: Vec<NodeId> = voters.difference(&chosen).copied().collect();
     rest.sort_by_key(|&node| {
-        let is_abroad = !view.placement.may_store(node, home);
+        let is_abroad = view.is_abroad(node, shard);
         (!view.serves(node), !view.is_up(node), is_abroad, node)
     });
     ranked.extend(rest);

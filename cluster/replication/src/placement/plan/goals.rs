@@ -29,11 +29,9 @@ pub(super) enum VoterRegions {
 /// Counts of the nodes that can vote on the shards of a region.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Strength {
-    /// Whether the region has a jurisdiction, outside of which no node counts.
-    pub is_confined: bool,
     /// The number of nodes in the region.
     pub home: usize,
-    /// The number of nodes in the cluster.
+    /// The number of nodes in the cluster, or in the region's jurisdiction if it has one.
     pub nodes: usize,
     /// The number of regions with nodes.
     pub regions: usize,
@@ -56,8 +54,6 @@ pub(super) fn voter_regions(region: &RegionRecord, strength: Strength) -> VoterR
     VoterRegions::Home(match region.voters {
         0 if home >= NODES => NODES,
         0 => 1,
-        // Otherwise the voters abroad would stay for ever, in place of the missing nodes.
-        _ if strength.is_confined && home < NODES => 1,
         voters => voters as usize,
     })
 }
@@ -100,8 +96,7 @@ pub(super) fn over_regions<'a>(view: &'a View<'_>, shard: &Shard, home: &str) ->
     };
     // A node that is unreachable for a short time still counts, so that nothing
     // moves.
-    let is_permitted = |node| view.placement.may_store(node, shard.region);
-    let there = view.nodes_that(|node| view.serves(node) && is_permitted(node));
+    let there = view.nodes_that(|node| view.serves(node) && !view.is_abroad(node, shard));
     let mut living: Vec<(&str, usize)> = there
         .iter()
         .map(|(region, nodes)| (*region, nodes.len()))

@@ -3,9 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use folkmoot_wire::NodeId;
 use folkmoot_wire::proto::RegionRecord;
+use folkmoot_wire::{NodeId, RegionId};
 
+use super::choose_voters::{Loads, fill};
 use super::goals::{VoterRegions, voter_regions};
 use super::{Health, Placement, Shard, View, shape, strength, strength_among};
 
@@ -88,10 +89,12 @@ pub fn voters_with_goal(placement: &Placement, shard: &Shard) -> usize {
         lead_after_ms: 0,
         behind: &BTreeSet::new(),
     };
-    match shape(&view, shard) {
-        Some(shape) => shape.iter().map(|(_, count)| count).sum(),
-        None => shard.voters.len(),
-    }
+    let Some(shape) = shape(&view, shard) else {
+        return shard.voters.len();
+    };
+    let voters: BTreeSet<NodeId> = shard.voters.iter().copied().collect();
+    let (candidates, loads) = (view.candidates(), Loads::default());
+    fill(&view, &candidates, &loads, &shape, shard, &voters).len()
 }
 
 /// The losses that the cluster would no longer survive if `node` left. Empty if
@@ -128,9 +131,9 @@ fn lost_in(view: &View<'_>, region: &RegionRecord, node: NodeId) -> Option<Strin
     let stays = |other| other != node && view.is_candidate(other);
     let left = strength_among(view.placement, region, stays);
     let (home, nodes, regions) = (left.home, left.nodes, left.regions);
-    let whole = match left.is_confined {
-        true => "jurisdiction",
-        false => "cluster",
+    let whole = match view.placement.jurisdiction(RegionId(region.id as u16)) {
+        Some(_) => "jurisdiction",
+        None => "cluster",
     };
     let before = voter_regions(region, strength(view.placement, region));
     let after = voter_regions(region, left);

@@ -59,6 +59,28 @@ fn a_voter_abroad_stays_until_the_node_that_replaces_it_is_up() {
 }
 
 #[test]
+fn all_voters_stay_while_the_only_node_at_home_is_dead() {
+    let mut world = across_regions([1, 1, 1]);
+    world.health.insert(NodeId(1), Health::Gone(REPLACE_AFTER));
+    confine(&mut world, &["eu"]);
+    world.rest();
+    assert_eq!(world.record(1).voters, [1, 2, 3]);
+    world.health.insert(NodeId(1), Health::Up(0));
+    world.rest();
+    assert_eq!(world.record(1).voters, [1]);
+}
+
+#[test]
+fn a_region_that_demands_three_voters_keeps_a_draining_one_until_it_is_replaced() {
+    let mut world = across_regions([3, 1, 1]);
+    confine(&mut world, &["eu"]);
+    world.rest();
+    world.drain(3);
+    world.rest();
+    assert_eq!(world.record(1).voters, [1, 2, 3]);
+}
+
+#[test]
 fn nodes_abroad_replace_neither_a_dead_voter_nor_one_that_leaves() {
     let mut world = across_regions([2, 1, 3]);
     confine(&mut world, &["eu", "us"]);
