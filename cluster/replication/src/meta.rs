@@ -249,6 +249,7 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
         );
         return Err(Fault::new(Code::UnknownRegion, detail));
     }
+    jurisdictions::check_joining(state, &node)?;
     let forgotten = removed_nodes::to_forget(state);
     if state.nodes.len() - forgotten.len() >= NODES_MAX {
         return Err(Fault::new(
@@ -274,12 +275,21 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
         // An older voter would drop the field `site`. The node announces its site later.
         node.site.clear();
     }
+    node.apply_version = recorded_version(state, &node);
     node.public_key = register.public_key;
     state.next_node += 1;
     let id = node.id;
     state.nodes.push(node);
     make_shards(state);
     Ok(id)
+}
+
+/// Before version 18, the apply versions of nodes are not recorded. From then on, they are.
+fn recorded_version(state: &MetaState, node: &NodeRecord) -> u32 {
+    match supports(state, folkmoot_wire::version::APPLY_18) {
+        true => node.apply_version,
+        false => 0,
+    }
 }
 
 fn known_by_key(state: &MetaState, key: &[u8]) -> Option<u32> {
@@ -525,6 +535,7 @@ fn update_node(state: &mut MetaState, node: Option<NodeRecord>) -> Result<u32, F
     // Before version 16, it is not recorded which nodes have the key of the CA. From then on, it
     // is.
     let knows_holders = supports(state, folkmoot_wire::version::APPLY_16);
+    let apply_version = recorded_version(state, &node);
     let Some(held) = state.nodes.iter_mut().find(|held| held.id == node.id) else {
         return Err(Fault::new(
             Code::Invalid,
@@ -542,6 +553,7 @@ fn update_node(state: &mut MetaState, node: Option<NodeRecord>) -> Result<u32, F
     held.left = node.left || (held.left && knows_holders);
     held.follows_all = node.follows_all;
     held.site = node.site;
+    held.apply_version = apply_version;
     held.has_ca = node.has_ca && knows_holders;
     // A key that is set is never replaced. Nodes announce a key only when all replicas have this
     // rule: see `upgrade::must_wait`.

@@ -1,11 +1,13 @@
-//! Records in the meta shard this node's addresses, keys and site, and whether it follows all
-//! groups. The record is read by clients that ask for edges, and by nodes that start. Gossip knows
-//! an address sooner, but only while another node is alive.
+//! Records in the meta shard this node's addresses, keys, site and apply version, and whether it
+//! follows all groups. The record is read by clients that ask for edges, and by nodes that start.
+//! Gossip knows an address sooner, but only while another node is alive.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_replication::meta::supports;
 use folkmoot_wire::proto::{NodeRecord, UpdateNode, meta_command};
+use folkmoot_wire::version;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
 use tokio_util::sync::CancellationToken;
@@ -47,17 +49,28 @@ impl AddressAnnouncer {
     async fn announce(&self, ca: Option<&dyn Authority>, obtained: &Notify) {
         let mut changed = self.shared.view.watch();
         loop {
-            let (held, has_ca) = {
+            let has_ca = ca.is_some_and(Authority::has_key);
+            let (held, apply_version) = {
                 let placement = self.shared.view.placement();
-                let has_ca = ca.is_some_and(Authority::has_key);
-                (placement.node(self.shared.me).cloned(), has_ca)
+                let apply_version = match supports(placement.state(), version::APPLY_18) {
+                    true => version::APPLY,
+                    false => 0,
+                };
+                (placement.node(self.shared.me).cloned(), apply_version)
             };
+            let is_outdated =
+                |held: &NodeRecord| held.has_ca != has_ca || held.apply_version < apply_version;
             if let Some(record) = held.as_ref().and_then(|held| moved(held, &self.record)) {
                 self.record(record).await;
             } else if (held.as_ref()).is_some_and(|held| lacks_keys_or_site(held, &self.record)) {
                 self.announce_keys_and_site().await;
-            } else if let Some(held) = held.filter(|held| held.has_ca != has_ca) {
-                self.record(NodeRecord { has_ca, ..held }).await;
+            } else if let Some(held) = held.filter(is_outdated) {
+                let record = NodeRecord {
+                    has_ca,
+                    apply_version,
+                    ..held
+                };
+                self.record(record).await;
             } else {
                 // The record is current, or this node's replica of the meta shard does not contain
                 // the node yet.

@@ -7,14 +7,14 @@ use std::time::Duration;
 use async_trait::async_trait;
 use bytes::Bytes;
 use folkmoot_replication::meta::shared_config;
-use folkmoot_replication::placement::{FOUNDER, Placement};
+use folkmoot_replication::placement::FOUNDER;
 use folkmoot_transport::pki::NodeName;
 use folkmoot_transport::{ClusterId, Connection};
 use folkmoot_wire::proto::{
     JoinReply, JoinRequest, MetaCommand, MetaState, NodeRecord, RegisterNode, meta_command,
     node_reply, node_request,
 };
-use folkmoot_wire::{Code, Fault, NodeId, limits, version};
+use folkmoot_wire::{Code, Fault, NodeId, limits};
 use prost::Message;
 use tokio::time::timeout;
 
@@ -256,15 +256,6 @@ impl CaJoins {
     }
 }
 
-/// Refuses a node whose build would ignore the cluster's jurisdictions.
-fn check_version(placement: &Placement, apply_version: u32) -> Result<(), Fault> {
-    if apply_version >= version::APPLY_18 || placement.jurisdictions().is_empty() {
-        return Ok(());
-    }
-    let detail = "the cluster has a jurisdiction, which this version of Folkmoot would ignore: upgrade the node first";
-    Err(Fault::new(Code::Invalid, detail))
-}
-
 /// Checks that a node with `votes = off` may join: its region must have its shards and, if
 /// `needs_bucket` is set, the cluster's shared configuration must have `s3_bucket`.
 fn check_without_votes(
@@ -348,7 +339,6 @@ impl Joins for CaJoins {
         };
         let hash = token_hash(&request.token);
         self.check(&record, &hash).await?;
-        check_version(&self.view.placement(), request.apply_version)?;
         if record.no_votes {
             check_without_votes(
                 self.view.placement().state(),
@@ -400,6 +390,3 @@ impl Joins for CaJoins {
         })
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -133,7 +133,6 @@ impl World {
             shards: machine.shards(),
             voters: machine.voters(),
             goal: machine.goal().into(),
-            apply_version: folkmoot_wire::version::APPLY,
             ..JoinRequest::default()
         };
         async move { ask(&host, &Numeric, &through, token.ca, &request).await }

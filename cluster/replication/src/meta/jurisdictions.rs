@@ -8,7 +8,7 @@ mod tests;
 
 use std::collections::BTreeSet;
 
-use folkmoot_wire::proto::{ConfirmSettled, MetaState, SetJurisdiction};
+use folkmoot_wire::proto::{ConfirmSettled, MetaState, NodeRecord, SetJurisdiction};
 use folkmoot_wire::{Code, Fault, RegionId, limits, version};
 
 use super::checks::{check_supported, invalid, may_vote};
@@ -37,6 +37,13 @@ pub(super) fn set(state: &mut MetaState, set: &SetJurisdiction) -> Result<u32, F
             )));
         }
     }
+    let mut members = state.nodes.iter().filter(|node| !node.left);
+    if let Some(NodeRecord { id, .. }) = members.find(|node| is_older(node)) {
+        return Err(invalid(format!(
+            "node {id} has not run this version of Folkmoot yet, and an older one would ignore the jurisdiction: \
+             start the node with this version, or remove it"
+        )));
+    }
     let before = confined(state);
     for region in &mut state.regions {
         if set.regions.contains(&region.name) {
@@ -45,6 +52,22 @@ pub(super) fn set(state: &mut MetaState, set: &SetJurisdiction) -> Result<u32, F
     }
     start_settling(state, &before);
     Ok(0)
+}
+
+/// Whether the node may run a build without jurisdictions. Such a build stores whatever it follows.
+/// It also drops the jurisdictions from its copy of the state, which other nodes may fetch.
+fn is_older(node: &NodeRecord) -> bool {
+    node.apply_version < version::APPLY_18
+}
+
+/// Refuses a new node whose build would ignore the cluster's jurisdictions.
+pub(super) fn check_joining(state: &MetaState, node: &NodeRecord) -> Result<(), Fault> {
+    match is_older(node) && !confined(state).is_empty() {
+        true => Err(invalid(
+            "the cluster has a jurisdiction, which this version of Folkmoot would ignore: upgrade the node first",
+        )),
+        false => Ok(()),
+    }
 }
 
 fn check_name(name: &str) -> Result<(), Fault> {

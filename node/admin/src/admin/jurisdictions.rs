@@ -24,8 +24,8 @@ use crate::words::{counted, listed};
 /// The number of voters with which a shard survives the loss of a node.
 const SAFE_VOTERS: usize = 3;
 
-/// Sets the jurisdiction. No node has to answer: a node abroad that is down, or runs an older
-/// release, stays unsettled until it has deleted its copies.
+/// Sets the jurisdiction. No node has to answer: a node abroad that is down stays unsettled until
+/// it has deleted its copies.
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
     Json(request): Json<JurisdictionRequest>,

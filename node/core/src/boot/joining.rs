@@ -113,7 +113,6 @@ fn request(
         shards: config.number("shards")?,
         voters: survive.1,
         goal: survive.0.into(),
-        apply_version: folkmoot_wire::version::APPLY,
     })
 }
 
@@ -130,6 +129,7 @@ pub(super) fn record(config: &Config, identity: &Identity, at: &Addresses) -> No
         admin_addr: at.admin.to_string(),
         follows_all: follows_all(config),
         site: config.text("site").to_owned(),
+        apply_version: folkmoot_wire::version::APPLY,
         ..NodeRecord::default()
     }
 }

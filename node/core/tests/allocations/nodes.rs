@@ -356,6 +356,7 @@ fn record(number: usize, region: &str) -> NodeRecord {
         name: format!("node-{number}"),
         quic_addr: quic(number).to_string(),
         gossip_addr: gossip(number).to_string(),
+        apply_version: version::APPLY,
         ..NodeRecord::default()
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
     AddToken, ConfirmSettled, DrainNode, InitCluster, JoinToken, MetaCommand, MetaState, MoveShard,
-    NodeRecord, RegisterNode, RemoveNode, RemoveRegion, SetJurisdiction, SettleShard,
+    NodeRecord, RegisterNode, RemoveNode, RemoveRegion, SetJurisdiction, SettleShard, UpdateNode,
 };
 use folkmoot_wire::{Code, NodeId, RegionId, version};
 
@@ -30,11 +30,16 @@ fn run(state: &mut MetaState, op: Op) -> Result<(), Code> {
 fn node(region: &str) -> Option<NodeRecord> {
     Some(NodeRecord {
         region: region.into(),
+        apply_version: version::APPLY_18,
         ..NodeRecord::default()
     })
 }
 
 fn join(state: &mut MetaState, region: &str) -> Result<(), Code> {
+    register(state, node(region))
+}
+
+fn register(state: &mut MetaState, node: Option<NodeRecord>) -> Result<(), Code> {
     let hash = vec![state.next_node as u8];
     let token = Some(JoinToken {
         hash: hash.clone().into(),
@@ -43,7 +48,7 @@ fn join(state: &mut MetaState, region: &str) -> Result<(), Code> {
     });
     run(state, Op::AddToken(AddToken { token }))?;
     let register = RegisterNode {
-        node: node(region),
+        node,
         token_hash: hash.into(),
         shards: 1,
         ..RegisterNode::default()
@@ -156,6 +161,34 @@ fn a_jurisdiction_needs_a_name_and_known_regions_and_never_changes() {
     assert_eq!(set(&mut state, &["fr", "de"], "ch"), Err(Code::Invalid));
     state.apply_version = version::APPLY_17;
     assert_eq!(set(&mut state, &["fr"], "eu"), Err(Code::UnknownRequest));
+}
+
+#[test]
+fn a_jurisdiction_and_an_older_build_exclude_each_other() {
+    let older = Some(NodeRecord {
+        region: "us".into(),
+        ..NodeRecord::default()
+    });
+    let announce = |state: &mut MetaState| {
+        let node = node("us").map(|node| NodeRecord { id: 4, ..node });
+        run(state, Op::UpdateNode(UpdateNode { node })).unwrap();
+    };
+    let mut state = cluster();
+    register(&mut state, older.clone()).unwrap();
+    register(&mut state, older.clone()).unwrap();
+    announce(&mut state);
+    assert_eq!(set(&mut state, &["de"], "eu"), Err(Code::Invalid));
+    run(&mut state, Op::RemoveNode(RemoveNode { node: 5 })).unwrap();
+    set(&mut state, &["de"], "eu").unwrap();
+    assert_eq!(register(&mut state, older), Err(Code::Invalid));
+
+    // An older voter would drop the field.
+    let mut state = cluster();
+    state.apply_version = version::APPLY_17;
+    join(&mut state, "us").unwrap();
+    assert_eq!(state.nodes[3].apply_version, 0);
+    announce(&mut state);
+    assert_eq!(state.nodes[3].apply_version, 0);
 }
 
 #[test]

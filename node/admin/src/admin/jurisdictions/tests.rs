@@ -26,6 +26,7 @@ fn cluster(nodes: [u32; 3]) -> Placement {
             .extend((first..first + count).map(|id| NodeRecord {
                 id,
                 region: name.into(),
+                apply_version: version::APPLY_18,
                 ..NodeRecord::default()
             }));
         state.shards.push(ShardRecord {

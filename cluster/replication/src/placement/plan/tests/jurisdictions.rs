@@ -11,6 +11,9 @@ use super::{Placement, REPLACE_AFTER, World};
 
 fn confine(world: &mut World, regions: &[&str]) {
     world.state.apply_version = version::APPLY_18;
+    for node in &mut world.state.nodes {
+        node.apply_version = version::APPLY_18;
+    }
     let set = SetJurisdiction {
         regions: regions.iter().map(|name| (*name).to_owned()).collect(),
         jurisdiction: "here".into(),
