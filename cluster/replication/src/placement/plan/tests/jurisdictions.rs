@@ -11,6 +11,9 @@ use super::{Placement, REPLACE_AFTER, World};
 
 fn confine(world: &mut World, regions: &[&str]) {
     world.state.apply_version = version::APPLY_18;
+    for node in &mut world.state.nodes {
+        node.apply_version = version::APPLY_18;
+    }
     let set = SetJurisdiction {
         regions: regions.iter().map(|name| (*name).to_owned()).collect(),
         jurisdiction: "here".into(),
@@ -54,6 +57,28 @@ fn a_voter_abroad_stays_until_the_node_that_replaces_it_is_up() {
     world.rest();
     assert_eq!(world.record(1).voters, [1, 2, 4]);
     world.health.insert(NodeId(3), Health::Up(0));
+    world.rest();
+    assert_eq!(world.record(1).voters, [1, 2, 3]);
+}
+
+#[test]
+fn all_voters_stay_while_the_only_node_at_home_is_dead() {
+    let mut world = across_regions([1, 1, 1]);
+    world.health.insert(NodeId(1), Health::Gone(REPLACE_AFTER));
+    confine(&mut world, &["eu"]);
+    world.rest();
+    assert_eq!(world.record(1).voters, [1, 2, 3]);
+    world.health.insert(NodeId(1), Health::Up(0));
+    world.rest();
+    assert_eq!(world.record(1).voters, [1]);
+}
+
+#[test]
+fn a_region_that_demands_three_voters_keeps_a_draining_one_until_it_is_replaced() {
+    let mut world = across_regions([3, 1, 1]);
+    confine(&mut world, &["eu"]);
+    world.rest();
+    world.drain(3);
     world.rest();
     assert_eq!(world.record(1).voters, [1, 2, 3]);
 }
