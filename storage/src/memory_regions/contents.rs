@@ -21,8 +21,8 @@ pub(super) enum Target {
     Disk,
     Memory,
     Both,
-    /// Table Node needs no records about a group in memory. Only voters read its indexes, and its
-    /// notes are about the files of the store.
+    /// Table Node gets no records about a group in memory. Its notes are about the files of the
+    /// store, and searches of the whole cluster use only the indexes of voters.
     Nowhere,
 }
 
