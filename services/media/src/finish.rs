@@ -119,7 +119,7 @@ impl Media {
     /// Stores the file and its preview, and waits for their second replicas.
     async fn finish(&self, file: ObjectId, open: Open) -> Result<StoredObject, Fault> {
         let group = GroupId::from_slice(&open.record.group).map_err(|_| Code::Internal)?;
-        let Ok(_permit) = self.permit(group) else {
+        let Ok(_permit) = self.confirmed_permit(group).await else {
             // The upload is older than the jurisdiction. The next one gets an owner there.
             open.delete().await?;
             return Err(uploads::missing());

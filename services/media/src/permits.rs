@@ -28,6 +28,16 @@ impl Media {
         Ok(permit)
     }
 
+    /// Like [`Self::permit`], but asks the group's home before it refuses. This node may have missed
+    /// that the group moved before the jurisdiction was set.
+    pub(crate) async fn confirmed_permit(&self, group: GroupId) -> Result<Permit, Fault> {
+        if self.is_abroad(group) {
+            // Without an answer, the home that this node knows decides.
+            let _ = self.cluster_port.home_head(group).await;
+        }
+        self.permit(group)
+    }
+
     /// Whether this node must not store the files of the group.
     pub(crate) fn is_abroad(&self, group: GroupId) -> bool {
         !self.cluster_port.may_store_group(&group)

@@ -27,6 +27,13 @@ impl Media {
         nodes
     }
 
+    /// Whether the group has storage nodes, and none of them is abroad. Only then may a node delete
+    /// its replica because they have the file.
+    pub(crate) fn are_at_home(&self, group: GroupId, storage_nodes: &[NodeId]) -> bool {
+        let at_home = self.without_abroad(group, storage_nodes.to_vec());
+        !at_home.is_empty() && at_home == storage_nodes
+    }
+
     /// The live nodes that can keep the second replica of a file until its `storage_nodes` have it,
     /// nearest first. Empty if the file belongs on this node alone.
     pub(crate) fn stand_ins(

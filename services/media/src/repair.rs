@@ -17,7 +17,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use crate::Media;
 use crate::inventory::{Condition, Entry, origin_of};
-use crate::lookup::group_of;
+use crate::lookup::{Location, group_of};
 use crate::objects::{Replica, failed, is_unneeded, missing};
 use crate::replicas::COMPARED_MAX;
 
@@ -279,13 +279,15 @@ impl Media {
     }
 
     /// Whether this node's replica may be deleted: it is not a storage node of the file, all
-    /// storage nodes are alive and have the file, and all nodes run a version that replicates
-    /// files.
+    /// storage nodes are alive, at home and have the file, and all nodes run a version that
+    /// replicates files.
     fn is_surplus(&self, entry: &Entry, storage_nodes: &[NodeId]) -> bool {
         // This node is never among the holders.
         let has_it =
             |node: &NodeId| entry.holders.contains(node) && self.cluster_port.is_alive(*node);
-        !storage_nodes.is_empty() && storage_nodes.iter().all(has_it) && self.is_upgrade_complete()
+        storage_nodes.iter().all(has_it)
+            && (entry.group).is_some_and(|group| self.are_at_home(group, storage_nodes))
+            && self.is_upgrade_complete()
     }
 
     async fn compare_all(&self, files: &[ObjectId], round: &Round) {
@@ -477,7 +479,7 @@ impl Media {
     }
 
     /// Replaces this node's missing or damaged replica, or finds that the file is lost. A node
-    /// abroad deletes it instead, if another node has an intact one.
+    /// abroad deletes it instead, once the voters at home have intact ones.
     async fn recover(&self, file: ObjectId, entry: &Entry) -> Result<(), Fault> {
         let is_in_bucket = self.before_bucket.is_some()
             && !matches!(self.records.replica(&file).await?, Replica::Missing);
@@ -490,17 +492,15 @@ impl Media {
                 self.give_up(&file).await;
                 return Ok(());
             }
-            Ok(found) if group_of(&found.record).is_some_and(|group| self.is_abroad(group)) => {
-                self.delete_surplus(file, &[found.node]).await?;
-                self.inventory.get(&file).map_or(Ok(()), |_| Err(missing()))
-            }
-            Ok(found) => self.receive_replica(file, found.node).await,
+            Ok(found) => self.replace_broken(file, found).await,
             Err(fault) => Err(fault),
         };
         let now_ms = self.cluster_port.wall_ms();
+        // Only an operator decides to delete what is left of a lost file, so abroad it stays listed.
+        let expires = (entry.known_group()).is_none_or(|group| !self.is_abroad(group));
         match (&recovered, entry.condition) {
-            (Err(_), Condition::Lost(since_ms)) if now_ms > since_ms + LOST_FOR_MS => {
-                self.give_up(&file).await;
+            (Err(_), Condition::Lost(since_ms)) if expires && now_ms > since_ms + LOST_FOR_MS => {
+                self.inventory.remove(&file);
             }
             (Err(fault), Condition::Broken) if fault.code == Code::NotFound => {
                 // Any node that does not answer may have it.
@@ -514,5 +514,18 @@ impl Media {
             _ => {}
         }
         recovered
+    }
+
+    /// The step of [`Self::recover`] for a file that another node has.
+    async fn replace_broken(&self, file: ObjectId, found: Location) -> Result<(), Fault> {
+        let group = group_of(&found.record).ok_or_else(missing)?;
+        if self.confirmed_permit(group).await.is_ok() {
+            return self.receive_replica(file, found.node).await;
+        }
+        let storage_nodes = self.storage_nodes(group);
+        if self.are_at_home(group, &storage_nodes) {
+            self.delete_surplus(file, &storage_nodes).await?;
+        }
+        self.inventory.get(&file).map_or(Ok(()), |_| Err(missing()))
     }
 }

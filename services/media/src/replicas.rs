@@ -108,7 +108,7 @@ impl Media {
                 return Err(missing());
             }
             let group = group_of(&record).ok_or_else(missing)?;
-            let _permit = self.permit(group)?;
+            let _permit = self.confirmed_permit(group).await?;
             self.check_mounted(group)?;
             let (scratch, checksums) = self.fetch_file(&file, &record, Some(source), &file).await?;
             let stored = self
@@ -260,7 +260,7 @@ impl Media {
                 return Ok(());
             }
         }
-        self.records.discard(&file).await
+        self.folder_records().discard(&file).await
     }
 
     /// Puts a file of this node's folder into the bucket, unless the bucket has it or has deleted it.

@@ -328,7 +328,7 @@ impl Media {
         wanted: CopyObject,
     ) -> Result<StoredObject, Fault> {
         let group = GroupId::from_slice(&wanted.group).map_err(|e| invalid(e.to_string()))?;
-        let _permit = self.permit(group)?;
+        let _permit = self.confirmed_permit(group).await?;
         self.check_mounted(group)?;
         let id = self.new_id();
         let checksums = self.copy_bytes(&file, original, &id).await?;

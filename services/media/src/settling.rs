@@ -70,7 +70,7 @@ impl Media {
     /// left of it.
     pub(crate) async fn give_up(&self, file: &ObjectId) {
         let group = self.inventory.get(file).and_then(|it| it.known_group());
-        if !group.is_some_and(|group| self.is_abroad(group)) {
+        if group.is_none_or(|group| !self.is_abroad(group)) {
             self.inventory.remove(file);
         } else if let Err(fault) = self.folder_records().discard(file).await {
             tracing::warn!(%file, %fault, "cannot delete a damaged file that this node may not store");

@@ -47,7 +47,7 @@ impl Media {
         upload: &StoredUpload,
     ) -> Result<UploadState, Fault> {
         let (group, user) = uploads::origin(upload).ok_or(Code::Invalid)?;
-        let _permit = self.permit(group)?;
+        let _permit = self.confirmed_permit(group).await?;
         self.records.check_writable()?;
         self.check_bucket_not_paused()?;
         self.check_mounted(group)?;

@@ -60,7 +60,7 @@ pub(super) struct State {
     /// The nodes that call each other, by number. Those from 10 on are in the second region.
     pub(super) nodes: BTreeMap<u32, Weak<Media>>,
     pub(super) voters: Vec<u32>,
-    /// Whether the first region, the home of the group, has a jurisdiction.
+    /// Whether each region has its own jurisdiction. The first is the home of the group.
     pub(super) has_jurisdiction: bool,
     /// Whether the nodes take the second region for the home, until they ask the home for its head.
     pub(super) has_missed_move: bool,
@@ -155,9 +155,10 @@ impl PlacementPort for Cluster {
             }),
         };
         let state = self.0.lock();
-        let mut home = region(1);
+        let mut regions = vec![region(1), region(2)];
         if state.has_jurisdiction {
-            home.jurisdiction = "eu".to_owned();
+            regions[0].jurisdiction = "eu".to_owned();
+            regions[1].jurisdiction = "us".to_owned();
         }
         let paused = state.is_paused.then(|| Setting {
             key: folkmoot_ports::restored::PAUSED.to_owned(),
@@ -170,7 +171,7 @@ impl PlacementPort for Cluster {
             },
             nodes: state.nodes.keys().map(node).collect(),
             next_node: state.nodes.keys().last().map_or(0, |last| last + 1),
-            regions: vec![home, region(2)],
+            regions,
             settings: state.setting.clone().into_iter().chain(paused).collect(),
             setting_creators: state.paused_keys.iter().map(of_former_owner).collect(),
             ..MetaState::default()

@@ -13,7 +13,7 @@ use folkmoot_wire::{Code, Fault, NodeId, ObjectId};
 use futures_util::stream::{self, StreamExt};
 use prost::Message;
 
-use super::node::{Node, group, reports, uploader};
+use super::node::{DAY_MS, Node, group, reports, uploader};
 use super::replicas::{cluster, content, damage, download, repair, send, stored, upload};
 use crate::inventory::Condition;
 
@@ -165,6 +165,36 @@ async fn a_later_jurisdiction_moves_replicas_home_and_deletes_all_else() {
 }
 
 #[tokio::test]
+async fn no_replica_is_deleted_while_the_voters_are_abroad() {
+    let [a, _b, far, neighbour] = nodes(&[10], false);
+    let (intact, _) = send(&neighbour, &[]).await;
+    let (damaged, _) = send(&neighbour, &[]).await;
+    damage(&neighbour, damaged);
+    neighbour.media.inventory.mark_broken(&damaged);
+    a.state().has_jurisdiction = true;
+    let kept = || [intact, damaged].map(|file| neighbour.path(file).exists());
+    repair(&[&neighbour]).await;
+    assert_eq!(kept(), [true; 2]);
+
+    a.state().voters = vec![1];
+    repair(&[&far, &neighbour]).await;
+    assert_eq!(kept(), [false; 2]);
+    for file in [intact, damaged] {
+        assert_eq!(stored([&a], file), [true]);
+    }
+}
+
+#[tokio::test]
+async fn a_node_at_home_that_has_missed_a_move_still_takes_a_replica() {
+    let [a, b, _far, _neighbour] = nodes(&[1], true);
+    let file = upload(&a, &content()).await;
+    a.state().has_missed_move = true;
+    assert!(b.media.is_abroad(group()));
+    b.media.receive_replica(file, NodeId(1)).await.unwrap();
+    assert_eq!(stored([&b], file), [true]);
+}
+
+#[tokio::test]
 async fn settling_waits_for_running_writes_and_for_the_homes_of_groups() {
     let [a, _b, far, _neighbour] = nodes(&[10], false);
     let permit = far.media.permit(group()).unwrap();
@@ -208,6 +238,8 @@ async fn a_damaged_replica_abroad_stays_until_an_intact_one_is_found_or_it_is_gi
         a.state().voters = vec![1];
         repair(&[&far]).await;
         if voters == [10] {
+            a.state().now_ms += 40 * DAY_MS;
+            repair(&[&far]).await;
             let condition = far.media.inventory.get(&file).unwrap().condition;
             assert!(matches!(condition, Condition::Lost(_)));
             let fault = far.media.delete_files_abroad().await.unwrap_err();
