@@ -12,6 +12,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use crate::cluster_port::NodePort;
+use crate::cluster_port::users::directory_command;
 use crate::write::outcome::judged;
 
 impl NodePort {
@@ -76,7 +77,7 @@ impl NodePort {
 
     pub(super) async fn propose_group_key(&self, claim: ClaimGroupKey) -> Result<Resolved, Fault> {
         let shard = self.shard_of_key(&claim.key)?;
-        let command = self.directory_command(command::Op::ClaimGroupKey(claim))?;
+        let command = directory_command(&self.view.placement(), command::Op::ClaimGroupKey(claim))?;
         let answer = self.router.propose(&shard, vec![command]).await?.pop();
         match answer.map(judged).transpose()?.and_then(|it| it.result) {
             Some(outcome::Result::Resolved(resolved)) => Ok(resolved),

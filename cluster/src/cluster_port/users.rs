@@ -8,6 +8,7 @@ use folkmoot_actions::people::ACCOUNT_REALM;
 use folkmoot_chat::{check_token_age, directory_place, hash_name};
 use folkmoot_ports::DirectoryPort;
 use folkmoot_replication::meta::{id_in_lost_directory, new_user_id};
+use folkmoot_replication::placement::Placement;
 use folkmoot_wire::proto::{
     Command, LookUpUser, ResolveUser, command, node_reply, node_request, outcome,
 };
@@ -152,28 +153,20 @@ impl NodePort {
         let shard = placement
             .directory_shard(realm, subject)
             .ok_or_else(|| Fault::new(Code::Unavailable, "the directory has no shard yet"))?;
-        let command = self.directory_command(command::Op::ResolveUser(ResolveUser {
+        let resolve = command::Op::ResolveUser(ResolveUser {
             realm: realm.to_owned(),
             subject: subject.to_owned(),
             candidate: candidate.to_bytes(),
             token_ms,
             ..ResolveUser::default()
-        }))?;
+        });
+        let command = directory_command(&placement, resolve)?;
         let outcome = self.router.propose(shard, vec![command]).await?.pop();
         match outcome.map(judged).transpose()?.and_then(|o| o.result) {
             Some(outcome::Result::Resolved(resolved)) => UserId::from_slice(&resolved.user)
                 .map_err(|error| Fault::new(Code::Internal, error.to_string())),
             _ => Err(Code::Internal.into()),
         }
-    }
-
-    /// Builds a command for the directory, which serves all regions. So once any of them has a
-    /// jurisdiction, the command has only the hash of its name.
-    pub(super) fn directory_command(&self, mut op: command::Op) -> Result<Command, Fault> {
-        if !self.view.placement().jurisdictions().is_empty() {
-            hash_name(&mut op)?;
-        }
-        Ok(Command::for_shard(op))
     }
 
     /// Builds a claim: the user's id, and a proof that the directory has this id for the subject.
@@ -213,3 +206,18 @@ impl NodePort {
         Some(user)
     }
 }
+
+/// Builds a command for the directory, which serves all regions. So once any of them has a
+/// jurisdiction, the command has only the hash of its name.
+pub(super) fn directory_command(
+    placement: &Placement,
+    mut op: command::Op,
+) -> Result<Command, Fault> {
+    if !placement.jurisdictions().is_empty() {
+        hash_name(&mut op)?;
+    }
+    Ok(Command::for_shard(op))
+}
+
+#[cfg(test)]
+mod tests;
