@@ -174,7 +174,7 @@ fn check_poster(member: &MemberValue) -> Result<(), Fault> {
 }
 
 /// Begins an upload into a group, and answers with its URL in `Location`.
-async fn create(
+pub(crate) async fn create(
     State(media): State<Arc<Media>>,
     Extension(user): Extension<UserId>,
     Path(group): Path<String>,
@@ -328,14 +328,14 @@ fn describe(file: ObjectId, record: StoredObject) -> Value {
 
 /// The body of a request to copy files into a group.
 #[derive(Deserialize)]
-struct Copies {
+pub(crate) struct Copies {
     /// The group from which the files are copied.
     from: String,
     objects: Vec<String>,
 }
 
 /// Copies files for a message that is forwarded. Returns the ids of the copies.
-async fn copy(
+pub(crate) async fn copy(
     State(media): State<Arc<Media>>,
     Extension(user): Extension<UserId>,
     Path(group): Path<String>,

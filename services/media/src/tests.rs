@@ -5,6 +5,7 @@ mod ending;
 mod many_files;
 mod node;
 mod paused;
+mod quota;
 mod replicas;
 mod residency;
 mod user_pictures;

@@ -95,7 +95,8 @@ impl Node {
             folder: folder.path().join("media"),
             withdrawals: Objects::in_folder(&folder.path().join("withdrawn")).unwrap(),
             largest: 100_000_000,
-            daily: 1_000,
+            // Enough for one small file.
+            daily: 100_000,
             cache: 10_000_000,
             grace: Duration::from_millis(grace_ms),
             cdn: None,
