@@ -17,7 +17,7 @@ use folkmoot_wire::proto::{
     ReportReason, ReportedProfile, RuleReport, SealedEntry, StoredDue, command, outcome, row,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, limits, text};
+use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, UserId, limits, text};
 use prost::Message;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout, timeout_at};
@@ -63,16 +63,31 @@ pub fn records(port: &dyn ClusterPort) -> Vec<GroupId> {
         .collect()
 }
 
-/// The record in which this node files a report with content of these groups. If this node may not
-/// store several of them, the first one decides.
+/// The record in which this node files a report with content of this group.
 ///
 /// # Errors
 /// `unavailable` while this node does not know its region.
-pub fn record_for(port: &dyn ClusterPort, groups: &[GroupId]) -> Result<GroupId, Fault> {
-    let mut homes = groups.iter().map(|group| port.home_region(group));
-    let region = homes.find(|home| !port.may_store(*home));
-    let region = region.or_else(|| port.placement().region_id(&port.region()));
+pub fn record_for(port: &dyn ClusterPort, group: GroupId) -> Result<GroupId, Fault> {
+    let region = match port.may_store_group(&group) {
+        true => port.placement().region_id(&port.region()),
+        false => Some(port.home_region(&group)),
+    };
     Ok(GroupId::reports(region.ok_or(Code::Unavailable)?))
+}
+
+/// The record that keeps a rule's report about a person until it becomes a case. The report quotes
+/// what the person wrote in `group`, or else in their profile. If this node may store neither the
+/// group nor the person, the group decides.
+///
+/// # Errors
+/// As [`record_for`].
+pub fn record_for_text(
+    port: &dyn ClusterPort,
+    author: UserId,
+    group: Option<GroupId>,
+) -> Result<GroupId, Fault> {
+    let forbidden = group.filter(|group| !port.may_store_group(group));
+    record_for(port, forbidden.unwrap_or(author.self_group()))
 }
 
 async fn row_of_record(
@@ -167,7 +182,7 @@ pub async fn file(
     };
     filing.read_subject().await?;
     // Choose only now, because the read may have found that the group has another home.
-    let record = record_for(port, &[group])?;
+    let record = record_for(port, group)?;
     let mut turn = None;
     if filing.lacks_evidence(record).await? {
         // After this timeout, copy without the lock: a second copy is better than a report that
@@ -254,7 +269,7 @@ impl Filing<'_> {
 
     /// Sets the author's name in the report to their nick in the group, if they have a member row.
     async fn read_nick(&mut self, author: &[u8]) -> Result<(), Fault> {
-        if let Ok(author) = folkmoot_wire::UserId::from_slice(author)
+        if let Ok(author) = UserId::from_slice(author)
             && let Some(row::Value::Member(member)) = self.row(RowKey::Member(author)).await?
         {
             self.op.author_name = member.self_.unwrap_or_default().nick;

@@ -332,9 +332,7 @@ impl Moderation {
                 let port = &*self.cluster_port;
                 let report = reports::of_reasons(&reasons, self.meta_version());
                 let op = reports::about_person(report, author, &texts());
-                // The report quotes a text of the group, and its case copies the author's profile.
-                let own = author.self_group();
-                let record = cases::record_for(port, &[group.unwrap_or(own), own])?;
+                let record = cases::record_for_text(port, author, group)?;
                 let stored = port.propose(record, op).await;
                 stored.map(drop).map_err(|_| busy())
             }
@@ -453,15 +451,10 @@ impl ModerationService for Moderation {
         message: &Append,
     ) -> Result<(), Fault> {
         let verdict = self.review(group, sub, &[Some(message)]).await.pop();
+        let verdict = verdict.unwrap_or(Verdict::Wait);
         let author = UserId::from_slice(&message.sender).map_err(|_| Code::Internal)?;
         let written = || texts::of(message).join(" ");
-        self.admit(
-            verdict.unwrap_or(Verdict::Wait),
-            author,
-            Some(group),
-            written,
-        )
-        .await
+        self.admit(verdict, author, Some(group), written).await
     }
 
     async fn admit_texts(

@@ -120,7 +120,7 @@ async fn check_kept(
     report: &CaseReport,
 ) -> Result<(), Fault> {
     let port = &*session.core.cluster_port;
-    let record = cases::record_for(port, &[group])?;
+    let record = cases::record_for(port, group)?;
     let case = cases::read(port, record, group, seq).await?;
     let mut own = case.unwrap_or_default().reports;
     own.retain(|kept| kept.reporter == report.reporter);

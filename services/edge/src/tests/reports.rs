@@ -11,7 +11,7 @@ use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     AnswerNotice, CaseDecision, CaseId, CaseVerdict, Content, DecideCase, Evidence, GetOwn, Kind,
     MetaState, NodeRecord, NoteValue, OpenDirect, PrivateNotice, RegionRecord, ReportReason,
-    SealedEntry, SendReport, SetSticker, Sticker, command,
+    RuleReport, SealedEntry, SendReport, SetSticker, Sticker, StoredDue, command,
 };
 use folkmoot_wire::{Code, GroupId, RegionId, Slot, UserId, limits};
 use prost::Message;
@@ -69,7 +69,8 @@ fn texts(entries: &[SealedEntry]) -> Vec<String> {
     entries.iter().map(said).collect()
 }
 
-/// Moves the node into a second region, and sets the jurisdictions of both regions.
+/// Moves the node into a second region, and sets the jurisdictions of both regions. A third region
+/// has a jurisdiction of its own.
 fn move_node(world: &World, of_home: &str, of_node: &str) {
     let mut state = MetaState::clone(world.placement.lock().state());
     let region = |id, name: &str, jurisdiction: &str| RegionRecord {
@@ -78,7 +79,11 @@ fn move_node(world: &World, of_home: &str, of_node: &str) {
         jurisdiction: jurisdiction.to_owned(),
         ..RegionRecord::default()
     };
-    state.regions = vec![region(1, "home", of_home), region(2, "here", of_node)];
+    state.regions = vec![
+        region(1, "home", of_home),
+        region(2, "here", of_node),
+        region(3, "third", "ch"),
+    ];
     state.nodes = vec![NodeRecord {
         id: 1,
         region: "here".to_owned(),
@@ -90,11 +95,10 @@ fn move_node(world: &World, of_home: &str, of_node: &str) {
 #[tokio::test(start_paused = true)]
 async fn only_a_node_abroad_files_a_report_in_the_home_region() {
     let (world, _ann, mut bob, group, seq) = chatting().await;
-    let nearby = GroupId::new(RegionId(2), Slot(1), [1; 11]);
     for (of_home, of_node, region) in [("", "", 2), ("", "us", 2), ("eu", "eu", 2), ("eu", "us", 1)]
     {
         move_node(&world, of_home, of_node);
-        let chosen = cases::record_for(&*world, &[nearby, group]);
+        let chosen = cases::record_for(&*world, group);
         assert_eq!(chosen, Ok(GroupId::reports(RegionId(region))));
     }
     report(&mut bob, spam(group, seq)).await.unwrap();
@@ -107,6 +111,36 @@ async fn only_a_node_abroad_files_a_report_in_the_home_region() {
         ..spam(group, seq)
     };
     assert_eq!(report(&mut bob, second).await, Err(Code::AlreadyExists));
+}
+
+#[tokio::test(start_paused = true)]
+async fn the_report_of_a_word_list_about_a_person_stays_in_the_jurisdiction_of_its_text() {
+    let (world, ann, _bob, _, _) = chatting().await;
+    move_node(&world, "eu", "");
+    // The regions of the author, of the group and of the record.
+    for (of_author, of_group, of_record) in [
+        (2, None, 2),
+        (2, Some(2), 2),
+        (1, None, 1),
+        (1, Some(2), 1),
+        (2, Some(1), 1),
+        (1, Some(3), 3),
+    ] {
+        let author = UserId::new(RegionId(of_author), Slot(1), [1; 11]);
+        let group = of_group.map(|region| GroupId::new(RegionId(region), Slot(1), [1; 11]));
+        let chosen = cases::record_for_text(&*world, author, group);
+        assert_eq!(chosen, Ok(GroupId::reports(RegionId(of_record))));
+    }
+    let person = ann.user.unwrap().self_group();
+    let found = RuleReport {
+        about: person.to_bytes(),
+        text: "word list rude: darn, in: darn it".into(),
+        ..RuleReport::default()
+    };
+    let filed = cases::report_by_rule(&*world, None, &StoredDue::default(), &found).await;
+    assert_eq!(filed, Ok(()));
+    let case = cases::read(&*world, record(), person, 0).await.unwrap();
+    assert_eq!(case.unwrap().reports[0].text, found.text);
 }
 
 #[tokio::test(start_paused = true)]
