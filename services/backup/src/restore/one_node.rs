@@ -9,9 +9,10 @@ use folkmoot_consensus::export::begin_alone;
 use folkmoot_ports::restored::{FIRST_NEW_NODE, PAUSED, RESTORED_AT};
 use folkmoot_replication::meta::{settle_again, shared_config};
 use folkmoot_replication::placement::FOUNDER;
+use folkmoot_replication::placement::residency::permits;
 use folkmoot_storage::{Batch, Direction, Store, Table, keys, value};
 use folkmoot_wire::proto::{MetaState, NodeRecord, Setting};
-use folkmoot_wire::{NodeId, ShardId};
+use folkmoot_wire::{NodeId, RegionId, ShardId};
 
 /// Records of table Inbox that are read at once.
 const PAGE: usize = 1_024;
@@ -61,16 +62,7 @@ pub(super) fn hand_to_founder(
         record.generation += generations;
     }
     leave_only_founder(&mut meta.nodes, replaced)?;
-    // The founder's region may have been on its way out, but now has the only node.
-    for region in &mut meta.regions {
-        if meta
-            .nodes
-            .iter()
-            .any(|node| !node.left && node.region == region.name)
-        {
-            region.heir = 0;
-        }
-    }
+    undo_removal_of_founders_region(&mut meta);
     settle_again(&mut meta);
     // Drop the tokens, because one may have been used after the time that is restored.
     meta.tokens.clear();
@@ -123,6 +115,19 @@ fn leave_only_founder(nodes: &mut Vec<NodeRecord>, replaced: NodeId) -> anyhow::
     Ok(())
 }
 
+/// The founder's region may have been on its way out, but now has the only node. It keeps its heir
+/// only if its data has come under the heir's jurisdiction, which it must never leave.
+fn undo_removal_of_founders_region(meta: &mut MetaState) {
+    let founder = meta.nodes.iter().find(|node| node.id == FOUNDER.0);
+    let returning = meta.regions.iter().position(|region| {
+        founder.is_some_and(|founder| founder.region == region.name)
+            && permits(meta, &region.name, RegionId(region.id as u16))
+    });
+    if let Some(at) = returning {
+        meta.regions[at].heir = 0;
+    }
+}
+
 /// Lowers each receiver's last delivery number to what the sending shard has sent. A shard whose
 /// backup ends early reuses the numbers of its lost deliveries, and the receivers would otherwise
 /// ignore the new ones.
@@ -159,7 +164,33 @@ fn forget_lost_deliveries(
 
 #[cfg(test)]
 mod tests {
+    use folkmoot_wire::proto::RegionRecord;
+
     use super::*;
+
+    #[test]
+    fn the_founders_region_returns_unless_its_data_would_leave_a_jurisdiction() {
+        for (own, of_heir, heir) in [("", "", 0), ("europe", "europe", 0), ("", "europe", 2)] {
+            let region = |id, name: &str, jurisdiction: &str, heir| RegionRecord {
+                id,
+                name: name.to_owned(),
+                jurisdiction: jurisdiction.to_owned(),
+                heir,
+                ..RegionRecord::default()
+            };
+            let mut meta = MetaState {
+                nodes: vec![NodeRecord {
+                    id: FOUNDER.0,
+                    region: "old".to_owned(),
+                    ..NodeRecord::default()
+                }],
+                regions: vec![region(1, "old", own, 2), region(2, "new", of_heir, 0)],
+                ..MetaState::default()
+            };
+            undo_removal_of_founders_region(&mut meta);
+            assert_eq!(meta.regions[0].heir, heir, "{own:?}, {of_heir:?}");
+        }
+    }
 
     #[test]
     fn a_founder_whose_record_is_gone_takes_the_place_of_another_node() {
