@@ -177,15 +177,26 @@ impl LocalPurges {
     /// Repeats a step until it succeeds.
     async fn insist<F: Future<Output = Result<(), Fault>>>(&self, step: impl Fn() -> F) {
         let longest = RETRY.max(self.node.cluster.purges.every / RETRIES);
-        let mut pause = RETRY;
-        while let Err(fault) = step().await {
-            let why = reason(fault);
-            if std::mem::replace(&mut *self.detail.lock(), why.clone()) != why {
-                tracing::warn!(why, "an erasure waits for this node: trying again");
-            }
-            sleep(pause).await;
-            pause = longest.min(pause * 2);
+        retry("an erasure", &self.detail, longest, step).await;
+    }
+}
+
+/// Repeats a step until it succeeds, with pauses of up to `longest`. Keeps the reason for the last
+/// failure in `detail`, and logs it as what `waiter` waits for.
+pub(super) async fn retry<F: Future<Output = Result<(), Fault>>>(
+    waiter: &str,
+    detail: &Mutex<String>,
+    longest: Duration,
+    step: impl Fn() -> F,
+) {
+    let mut pause = RETRY;
+    while let Err(fault) = step().await {
+        let why = reason(fault);
+        if std::mem::replace(&mut *detail.lock(), why.clone()) != why {
+            tracing::warn!(why, "{waiter} waits for this node: trying again");
         }
+        sleep(pause).await;
+        pause = longest.min(pause * 2);
     }
 }
 

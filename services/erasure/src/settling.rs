@@ -12,10 +12,9 @@ use parking_lot::Mutex;
 use tokio::time::sleep;
 
 use crate::host::Host;
-use crate::local::{reason, store_fault};
+use crate::local::{retry, store_fault};
 
-/// The first pause after a failed step. It doubles up to `RETRY_MAX`.
-const RETRY: Duration = Duration::from_millis(500);
+/// The longest pause after a failed step. A short `purge_every` shortens it.
 const RETRY_MAX: Duration = Duration::from_mins(1);
 /// Interval between checks whether the store has given a region up.
 const CHECK_EVERY: Duration = Duration::from_millis(500);
@@ -107,22 +106,14 @@ impl Settling {
         step: impl Fn() -> F,
     ) {
         self.begin(what);
-        let mut pause = RETRY;
-        while let Err(fault) = step().await {
-            let why = reason(fault);
-            if std::mem::replace(&mut *self.detail.lock(), why.clone()) != why {
-                tracing::warn!(why, "a jurisdiction waits for this node: trying again");
-            }
-            sleep(pause).await;
-            pause = RETRY_MAX.min(pause * 2);
-        }
+        let longest = RETRY_MAX.min(self.node.cluster.purges.ask_every());
+        retry("a jurisdiction", &self.detail, longest, step).await;
     }
 
     /// Rewrites the files that have keys of these regions.
     async fn rewrite(&self, regions: &[RegionId]) -> Result<(), Fault> {
         let store = Arc::clone(&self.node.cluster.store);
-        let range = |region: &RegionId| keys::prefix_range(&region.0.to_be_bytes());
-        let ranges: Vec<_> = regions.iter().map(range).collect();
+        let ranges: Vec<_> = regions.iter().copied().map(keys::region_range).collect();
         let rewrite =
             move || (TABLES.into_iter()).try_for_each(|table| store.rewrite(table, &ranges));
         let rewritten = tokio::task::spawn_blocking(rewrite).await;
