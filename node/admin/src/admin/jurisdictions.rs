@@ -15,11 +15,11 @@ use folkmoot_replication::placement::plan::{takes_votes, voters_with_goal};
 use folkmoot_wire::proto::{RegionRecord, SetJurisdiction, meta_command::Op};
 use folkmoot_wire::{Code, Fault, RegionId, version};
 
-use super::nodes::run;
 use super::outside_storage::{self, OutsideStorage, check_new_jurisdiction};
 use super::region_removal::{simulate_command, weakened};
 use super::regions::{shards_of, unsettled_nodes};
 use super::state::{Admin, Refusal};
+use crate::access;
 use crate::words::{counted, listed};
 
 /// The number of voters with which a shard survives the loss of a node.
@@ -33,7 +33,8 @@ pub(super) async fn set(
 ) -> Result<Json<Jurisdiction>, Refusal> {
     let before = admin.running.node.cluster.view.placement();
     let after = check(&before, &outside_storage::all(&admin.running), &request)?;
-    run(&admin, command(&request)).await?;
+    // This waits for the new placement, against which the next request is checked.
+    access::change(&admin.running, command(&request)).await?;
     let regions = regions_in(&after, &request.jurisdiction);
     Ok(Json(Jurisdiction {
         regions: regions.iter().map(|region| region.name.clone()).collect(),
