@@ -6,7 +6,7 @@ use folkmoot_ops::api::residency::{DataCopies, DataCopy};
 use folkmoot_ops::{AdminClient, Reply, find_group};
 use folkmoot_wire::UserId;
 
-use super::output::{json_lines, out};
+use super::output::{json_lines, note, out};
 use super::table::{self, Column, text};
 use super::views::person_path;
 
@@ -20,6 +20,9 @@ const COPIES: &[Column<DataCopy>] = &[
     }),
     ("detail", |row| text(&row.detail)),
 ];
+
+const NOT_LISTED: &str = "Not listed: logs, earlier backups, copies for legal holds, what groups and users abroad keep, \
+    and the other data that the manual's page on data residency names as outside the promise";
 
 /// List every copy of a group or a person, and fail if one rests abroad
 #[derive(Args)]
@@ -64,6 +67,9 @@ pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
             None => out!("{group} is at home in {region}, which has no jurisdiction")?,
         }
         table::print(COPIES, &body.copies)?;
+        if body.jurisdiction.is_some() {
+            note!("{NOT_LISTED}");
+        }
     }
     let mut problems = Vec::new();
     let abroad = body.copies.iter().filter(|copy| copy.rests_abroad);

@@ -181,7 +181,9 @@ async fn set_jurisdiction(api: &AdminClient, request: JurisdictionRequest) -> an
     let set = reply.body;
     let (name, regions) = (text(&set.jurisdiction), text(&set.regions));
     match set.unsettled_nodes.is_empty() {
-        true => out!("jurisdiction {name} has settled; its regions: {regions}"),
+        true => out!(
+            "jurisdiction {name} has settled; its regions: {regions}. Earlier reports can still rest abroad: `folkmoot where GROUP` finds them"
+        ),
         false => out!(
             "jurisdiction {name} is settling; its regions: {regions}. `folkmoot region ls` shows the nodes abroad that may still store its data"
         ),

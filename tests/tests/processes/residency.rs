@@ -6,11 +6,14 @@ mod members;
 use std::path::Path;
 use std::process::Output;
 
+use folkmoot_client::proto::ReportReason;
+use folkmoot_client::{Carrier, Report};
 use serde_json::Value;
+use tokio::runtime::Runtime;
 
 use super::backups::Backup;
 use super::node::{Cluster, Node, Running, json, until};
-use super::people::runtime;
+use super::people::{self, connect, make_group, runtime};
 use markers::Markers;
 use members::Lounge;
 
@@ -128,6 +131,21 @@ fn check_where(node: &Node, lounge: &Lounge) {
     assert_refused(&node.ask(&["where", "nobody"]), "no such person");
 }
 
+/// Creates a European group without markers, and reports it in America. Returns its id.
+fn report_in_america(cluster: &Cluster, runtime: &Runtime) -> String {
+    let (group, id) = make_group(&cluster.nodes[EU], "reported", "eu");
+    runtime.block_on(async {
+        let bob = connect(&cluster.nodes[US], "bob", Carrier::Quic).await;
+        let join = async || bob.group(group).join("Bob").await.ok();
+        people::until("a join in America", join).await;
+        let report = || Report::group(group, ReportReason::Spam);
+        let send = async || bob.report(report()).await.ok();
+        people::until("a report in America", send).await;
+        bob.close().await;
+    });
+    id
+}
+
 /// Begins a backup, for which the operator must say where it lies.
 fn begin_backup(node: &Node) -> Backup {
     let folder = tempfile::tempdir().expect("a folder");
@@ -162,6 +180,7 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     let before = Lounge::fill(continents(&cluster), &markers, "before", false);
     let before = runtime.block_on(before);
     runtime.block_on(before.read_everywhere());
+    let reported = report_in_america(&cluster, &runtime);
     // As voters, both nodes abroad have everything.
     for at in [US, AP] {
         markers.assert_found(&[&cluster.nodes[at].data], |_| true);
@@ -189,6 +208,9 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     markers.assert_found(&folders_at_home(&cluster), |_| true);
     check_where(&cluster.nodes[US], &after);
     cluster.nodes[EU].json(&["where", &group]);
+    // Settling leaves an earlier report where it was filed.
+    let answer = cluster.nodes[EU].ask(&["where", &reported]);
+    assert_refused(&answer, "copies rest abroad");
     cluster.nodes[EU].json(&["backup", "now"]);
     markers.assert_none_after_stop(&mut abroad(&mut cluster));
     drop(cluster);

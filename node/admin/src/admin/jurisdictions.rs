@@ -24,6 +24,8 @@ use crate::words::{counted, listed};
 
 /// The number of voters with which a shard survives the loss of a node.
 const SAFE_VOTERS: usize = 3;
+const STAYS_ABROAD: &str = "Some earlier data stays abroad afterwards, such as reports that were filed there, with their copies \
+    of messages. The manual's page on data residency lists it.";
 
 /// Sets the jurisdiction. No node has to answer: a node abroad that is down stays unsettled until
 /// it has deleted its copies.
@@ -82,9 +84,10 @@ fn check(
     let abroad = all_unsettled(&after, &entering).len();
     if abroad > 0 {
         lines.push(format!(
-            "It is settling until all copies on {} abroad are deleted. A node that is down delays this.",
+            "It is settling until its groups and users are deleted on {} abroad. A node that is down delays this.",
             counted(abroad, "node")
         ));
+        lines.push(STAYS_ABROAD.to_owned());
     }
     lines.extend(statements);
     lines.extend(weakened(before, &after));
