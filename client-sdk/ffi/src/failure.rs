@@ -72,6 +72,7 @@ impl From<ClientError> for Failure {
             ClientError::Config(_) => Code::Invalid.name(),
             ClientError::Protocol(_) => "protocol",
             ClientError::Inactive => "access_lost",
+            ClientError::OutcomeUnknown => "outcome_unknown",
             ClientError::Closed => "closed",
         };
         let is_full = matches!(

@@ -42,7 +42,7 @@ impl Group {
     ///
     /// # Errors
     /// When this user is no admin, the name is empty or has more than 64 characters, the group has 20
-    /// webhooks, or no edge answered in time.
+    /// webhooks, or no edge was reachable in time.
     pub async fn create_webhook(&self, name: impl Into<String>) -> Result<String> {
         let request = Request::CreateWebhook(CreateWebhook {
             group: self.id.to_bytes(),

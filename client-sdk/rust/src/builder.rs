@@ -405,7 +405,8 @@ impl ClientBuilder {
     }
 
     /// Sets how long a request can take in total, with all its retries. Messages have no such
-    /// limit.
+    /// limit. Neither has a request that creates something, such as a red packet, once an edge may
+    /// have received it.
     #[must_use]
     pub fn call_deadline(mut self, deadline: Duration) -> Self {
         self.call_deadline = deadline;

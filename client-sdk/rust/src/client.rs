@@ -167,7 +167,8 @@ impl Client {
     }
 
     /// Ends the session and the client. Pending calls fail with
-    /// [`ClientError::Closed`]. A durable local store keeps unsent messages.
+    /// [`ClientError::Closed`], or with [`ClientError::OutcomeUnknown`] if they may have created
+    /// something. A durable local store keeps unsent messages.
     pub async fn close(&self) {
         // An error means that the client has already ended.
         let _ = self.ask(|reply| Command::Close { reply }).await;

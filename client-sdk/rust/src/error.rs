@@ -64,6 +64,12 @@ pub enum ClientError {
     /// The group was deactivated while the call waited for its activation.
     #[error("the group is no longer active: it was deactivated")]
     Inactive,
+    /// The client has ended while a call that creates something, such as a red packet, waited for
+    /// its answer.
+    #[error(
+        "the client has ended before the answer arrived, so the request may have succeeded: check that before you repeat it"
+    )]
+    OutcomeUnknown,
     /// The client was closed.
     #[error("the client is closed")]
     Closed,

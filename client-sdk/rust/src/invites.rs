@@ -277,8 +277,8 @@ impl Group {
     /// Makes a link with which users can join.
     ///
     /// # Errors
-    /// When this user is not allowed to, the group has 100 valid invitations, or no edge answered
-    /// in time.
+    /// When this user is not allowed to, the group has 100 valid invitations, or no edge was
+    /// reachable in time.
     pub async fn create_link(&self, link: NewLink) -> Result<Link> {
         let made = self.change_invite(link.request).await?;
         let made = made.invites.into_iter().next().unwrap_or_default();

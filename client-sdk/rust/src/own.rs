@@ -79,7 +79,7 @@ impl Group {
     ///
     /// # Errors
     /// When this user is no admin or the other one no member, or no edge
-    /// answered in time.
+    /// was reachable in time.
     pub async fn tell(&self, user: UserId, text: impl Into<String>) -> Result<()> {
         let request = Request::TellMember(TellMember {
             group: self.id.to_bytes(),

@@ -54,10 +54,14 @@ impl Group {
     /// Sends a red packet, and returns the seq of its message. The money comes
     /// from the account of this user.
     ///
+    /// If the answer is lost, the client asks again until it knows, and the packet is paid once.
+    /// Do not drop this future and call again: each call is another packet.
+    ///
     /// # Errors
     /// `too_large` when the account contains less. Also when a share would have
     /// less than one cent, this user is not allowed to send messages, or no edge
-    /// answered in time.
+    /// was reachable in time. After [`OutcomeUnknown`](crate::ClientError::OutcomeUnknown), the
+    /// packet may have been sent.
     pub async fn send_packet(&self, packet: Packet) -> Result<u64> {
         let request = Request::SendPacket(SendPacket {
             group: self.id.to_bytes(),

@@ -175,10 +175,11 @@ test("a red packet whose answer is lost waits through a reload and is sent once"
   assert.deepEqual(added(), ["luck"]);
 });
 
-test("a group whose answer is lost is created once", async (t) => {
+test("a group whose answer is lost is created once, also if the client returns in another region", async (t) => {
   const { w, open } = browser(t);
   const { client } = await open();
   w.edge.loseAnswers = 1;
+  w.edge.region = "us";
   const { id } = await client.createGroup({ name: "new", nick: "ann" });
   assert.deepEqual([w.cluster.logs.map((log) => log.id), w.edge.loseAnswers], [[GROUP, id], 0]);
 });

@@ -433,7 +433,7 @@ impl Outbox {
 
 /// Whether a retry of the same message may succeed soon, perhaps at another edge. A mute is
 /// temporary too, but is excluded: a message must not appear hours later without the user's action.
-fn is_temporary(fault: &Fault) -> bool {
+pub(crate) fn is_temporary(fault: &Fault) -> bool {
     let code = fault.code;
     (code.temporary() && code != Code::Muted) || code == Code::StorageFailed
 }

@@ -1,5 +1,8 @@
 //! Calls: requests that are not messages. Repeating them is harmless, so the
 //! engine retries them until their deadline.
+//!
+//! A call that may have created something has no deadline. Its caller would take the error for a
+//! refusal, and repeat the call with a new id.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -12,6 +15,7 @@ use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId};
 use tokio::sync::oneshot;
 
 use super::{Engine, Open, actions};
+use crate::core::outbox::is_temporary;
 use crate::error::{ClientError, Result};
 
 /// The maximum number of open calls. Together with the messages in flight, this
@@ -24,6 +28,8 @@ struct Call {
     reply: oneshot::Sender<Result<Body>>,
     deadline: Duration,
     failures: u32,
+    /// The number of attempts that may have created something.
+    attempts_in_doubt: u32,
     /// The error of the last attempt, which the caller gets if the deadline passes.
     last: Option<Fault>,
 }
@@ -60,7 +66,11 @@ impl Calls {
 
     pub(super) fn shut(&mut self, reason: &ClientError) {
         for (_, call) in std::mem::take(self).open {
-            let _ = call.reply.send(Err(reason.clone()));
+            let error = match call.attempts_in_doubt {
+                0 => reason.clone(),
+                _ => ClientError::OutcomeUnknown,
+            };
+            let _ = call.reply.send(Err(error));
         }
     }
 
@@ -96,6 +106,7 @@ impl Engine {
             reply,
             deadline,
             failures: 0,
+            attempts_in_doubt: 0,
             last: None,
         };
         calls.open.insert(id, call);
@@ -141,6 +152,15 @@ impl Engine {
                 self.rng.fill_bytes(&mut secret);
                 *field = Bytes::copy_from_slice(&secret);
             }
+            // The id of a new group depends on its region. Without this, a retry at an edge of
+            // another region would create a second group.
+            if let Request::CreateGroup(create) = &mut call.request
+                && create.region.is_empty()
+                && let Some(greeting) = &self.greeting
+            {
+                create.region.clone_from(&greeting.region);
+            }
+            call.attempts_in_doubt += u32::from(creates(&call.request));
             let request = call.request.clone();
             self.request(request, Open::Call(id), now);
         }
@@ -182,9 +202,18 @@ impl Engine {
             return;
         };
         let asked = Duration::from_millis(fault.retry_after_ms);
+        // Of the temporary errors, only this one always comes before the edge has proposed anything.
+        if fault.code == Code::TooManyRequests {
+            call.attempts_in_doubt = call.attempts_in_doubt.saturating_sub(1);
+        }
         // Fail at once if the edge asks for a long delay, as at a daily limit: the caller would
         // only wait until the deadline for the same error.
-        if !fault.code.temporary() || asked > self.options.call_deadline {
+        let is_too_late = asked > self.options.call_deadline || now >= call.deadline;
+        let is_final = match call.attempts_in_doubt {
+            0 => !fault.code.temporary() || is_too_late,
+            _ => !is_temporary(&fault),
+        };
+        if is_final {
             if let Some(call) = self.calls.take(id) {
                 let _ = call.reply.send(Err(fault.into()));
             }
@@ -204,11 +233,27 @@ impl Engine {
             && at <= now
         {
             self.calls.deadlines.pop_first();
-            if let Some(call) = self.calls.take(id) {
+            let open = self.calls.open.get(&id);
+            if open.is_some_and(|call| call.attempts_in_doubt == 0)
+                && let Some(call) = self.calls.take(id)
+            {
                 let fault = call.last.unwrap_or_else(|| Code::Deadline.into());
                 let _ = call.reply.send(Err(fault.into()));
             }
         }
+    }
+}
+
+/// Whether a new call with the same arguments would create a second object.
+fn creates(request: &Request) -> bool {
+    match request {
+        Request::ChangeInvite(change) => change.user.is_empty() && !change.withdraw,
+        Request::CreateGroup(_)
+        | Request::CreateWebhook(_)
+        | Request::Schedule(_)
+        | Request::SendPacket(_)
+        | Request::TellMember(_) => true,
+        _ => false,
     }
 }
 

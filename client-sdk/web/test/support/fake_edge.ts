@@ -140,7 +140,7 @@ export class FakeSession {
         settings.hellos.push(request.value);
         const active = settings.answersHello ? request.value.active.map((r) => this.#activateInHello(r)) : [];
         return answer({ case: "welcome", value: create(WelcomeSchema, {
-          version: 1, user: userIdBytes(user), node: settings.node, region: settings.region,
+          version: 1, user: userIdBytes(user), node: settings.node, region: (this.#region = settings.region),
           stamp: settings.stamp, heartbeatMs: 30_000, active, maxFrame: 262_144, cluster: settings.cluster,
           visitor: settings.visitors.has(request.value.token),
           ...(settings.edges === undefined ? {} : { edges: settings.edges }),
@@ -250,7 +250,7 @@ export class FakeSession {
         return answer({ case: "group", value: infoOf(this.#log(request.value.group), this.#user) });
       case "createGroup": {
         if (request.value.clientMsgId.length !== 16) throw FolkmootError.of(Code.Invalid);
-        const key = hex(request.value.clientMsgId);
+        const key = (request.value.region || this.#region) + hex(request.value.clientMsgId);
         const log = this.#cluster.logs.find(({ byClientMsgId }) => byClientMsgId.has(key))
           ?? this.#cluster.log(groupIdText(Uint8Array.of(0, 1, 0, 9, 1, ...new Uint8Array(10), this.#cluster.logs.length)));
         log.hidden = true;
@@ -280,6 +280,11 @@ export class FakeSession {
         return this.#hangUp();
       default: {
         const body = answerSingly(request, this.#context, (group) => this.#log(group)) ?? answerLive(request, this.#context, settings.live) ?? answerChat(request, this.#context);
+        if (request.case === "voteIn" && settings.loseAnswers > 0) {
+          settings.loseAnswers--;
+          this.ended();
+          return this.#hangUp();
+        }
         if (request.case === "getResponses" && settings.pageDelay > 0) setTimeout(() => answer(body), settings.pageDelay);
         else answer(body);
       }
@@ -387,6 +392,8 @@ export class FakeSession {
   }
 
   #lastSend = "";
+  /** The region that this session has named in its Welcome. */
+  #region = "";
 
   #send(send: Send, answer: (body: Body) => void): void {
     const settings = this.#settings;
