@@ -164,6 +164,8 @@ async function run(t: TestContext, seed: number): Promise<void> {
         packet: { packet: { cents: 100, shares: 1, greeting: text } },
       };
       deeds.sent.push(text);
+      // The actions that lose answers are too rare to meet each kind of message.
+      if (flag && extra !== undefined) (extra === "file" ? media : w.edge).loseAnswers++;
       if (extra !== undefined) deeds.extras.set(text, extra);
       call(group().post(extra === undefined ? { text } : posts[extra]).done);
     };
@@ -183,6 +185,7 @@ async function run(t: TestContext, seed: number): Promise<void> {
       }),
       withMessage(device, (seq) => {
         deeds.votes.set(seq, [pick]);
+        if (flag) w.edge.loseAnswers++;
         return group().vote(seq, [pick]);
       }),
       () => {
