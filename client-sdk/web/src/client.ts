@@ -311,7 +311,7 @@ export class Folkmoot extends ClientRequests {
         changed: () => this.#conversations?.touch(id), advanced: () => this.#conversations?.advance(id), read: (cursor) => this.#conversations?.read(id, cursor),
         set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
         outbox: this.#outbox, need: () => this.need(), activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),
-        isAway: () => this.#isAway,
+        isAway: () => this.#isAway, accepted: () => this.#conversations?.accepted(id),
       }, (options = {}) => this.#incoming(options, id));
       // No push names the entries from just before an activation.
       group.on("head", ({ seq }) => this.#streamOf(id)?.heard(id, seq));

@@ -81,6 +81,8 @@ export function knownOf(summary: GroupSummary): Known {
     expires: Number(last?.eraseAtMs ?? 0),
     editMentions: summary.editMentions,
     readTo: head && Number(summary.cursor?.seq ?? 0),
+    isPlain:
+      head !== undefined && unread === head.count - (summary.cursor?.count ?? 0n) && mentions + summary.atAll === 0n,
   };
 }
 

@@ -109,6 +109,8 @@ export interface Known {
   readonly editMentions?: number;
   /** The read position from which the counts begin. Undefined: the row is from the store, or the home was unreachable. */
   readonly readTo?: number | undefined;
+  /** Whether a server has counted every message after the read position as unread, and none as a mention. */
+  readonly isPlain?: boolean;
 }
 
 /**

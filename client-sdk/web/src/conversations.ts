@@ -202,6 +202,11 @@ export class Conversations extends Emitter<ConversationsEvents> {
     if (left?.mentions || left?.mentionsAll) this.#recount(group);
   }
 
+  /** @internal A server has accepted the position of `read`. A plain row needs no request: its count is a subtraction. */
+  accepted(group: string): void {
+    if (!this.#groups.get(group)?.isPlain) this.advance(group);
+  }
+
   /** @internal The seq up to which the list counts a group as read. A server can be behind. */
   readTo(group: string): number {
     return Math.max(this.#read.get(group)?.seq ?? 0, this.#groups.get(group)?.readTo ?? 0);
@@ -210,7 +215,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** @internal How many messages of a group the user has read, as far as the list knows. */
   countRead(group: string): number | undefined {
     const known = this.#groups.get(group);
-    return known && known.count - known.shown.unread;
+    return known && Math.max(known.count - known.shown.unread, readCount(known, this.#read.get(group)));
   }
 
   /** Unless the unread rest is loaded, only the home knows its mentions. Asks it when it has stored the read position. */

@@ -162,7 +162,8 @@ export class Group extends GroupLive {
       cursorsChanged: () => this.emit("cursors", this.cursors),
     });
     this.#position = new ReadPosition(this.outbox, this.#roster, this.#timeline, {
-      me: () => this.me, moved: () => this.emit("cursors", this.cursors), accepted: options.advanced, isAway: options.isAway,
+      me: () => this.me, moved: () => this.emit("cursors", this.cursors), isAway: options.isAway,
+      accepted: (hasCount) => (hasCount ? options.accepted() : options.advanced()),
       mayWatch: () => this.mayWatch,
       refused: (me) => void this.#rows.cursors([me]).catch(() => {}),
     });

@@ -160,6 +160,8 @@ export interface GroupOptions {
   advanced: () => void;
   /** Called with the position up to which the user has read. */
   read: (cursor: Cursor) => void;
+  /** Called when a server has accepted that position. */
+  accepted: () => void;
   isAway: () => boolean;
   /** Called with the user's settings of this group. */
   set: (own: OwnSettings) => void;

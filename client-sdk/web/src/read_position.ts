@@ -11,8 +11,8 @@ export interface PositionHooks {
   /** Whether the user is or may be a watcher, who has no read position. */
   mayWatch(): boolean;
   moved(): void;
-  /** A server has accepted a position. */
-  accepted(): void;
+  /** A server has accepted a position. `hasCount`: the client has its entry, and so knows how many messages are read. */
+  accepted(hasCount: boolean): void;
   /**
    * Called when a server has refused a position. The client may then lack the cursor that the server reported earlier.
    */
@@ -84,7 +84,7 @@ export class ReadPosition {
     if (!canWait || isAway) this.#outbox.hurry(canWait);
     const accepted = (): void => {
       this.#move(seq);
-      this.#hooks.accepted();
+      this.#hooks.accepted(this.#entryAt(seq)?.seq === seq);
     };
     await mark.done.then(accepted, unlessOtherHistory);
   }

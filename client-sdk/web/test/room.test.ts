@@ -4,7 +4,13 @@ import test, { type TestContext } from "node:test";
 import { create } from "@bufbuild/protobuf";
 import type { ConnectOptions } from "../src/client_types.ts";
 import { Code } from "../src/errors.ts";
-import { ActivatedSchema, GapSchema, MarkReadSchema, PeopleSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
+import {
+  ActivatedSchema,
+  GapSchema,
+  GroupsSchema,
+  MarkReadSchema,
+  PeopleSchema,
+} from "../src/gen/folkmoot/v1/client_pb.ts";
 import { Kind, Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { userIdBytes, userIdText } from "../src/ids.ts";
 import { FACES_MAX, LIST_PAUSE_MS, OPENING_FRESH_MS } from "../src/limits.ts";
@@ -22,12 +28,13 @@ function userOf(number: number): string {
   return userIdText(bytes);
 }
 
-/** A group of 252 members, whose owner Bob has written the last 60 entries. */
-function room(t: TestContext) {
+/** A group of 252 `members`, whose owner Bob has written the last 60 entries. */
+function room(t: TestContext, members = 252) {
   t.mock.timers.enable({ apis: ["setTimeout", "Date"] });
   const server = world();
   const { log, edge } = server;
-  for (const number of range(1, 250)) log.append({ kind: Kind.JOIN, sender: userOf(number), nick: `${number}` });
+  for (const number of range(1, members - 2))
+    log.append({ kind: Kind.JOIN, sender: userOf(number), nick: `${number}` });
   const say = (text = "hello", more = {}) => log.append({ sender: BOB, nick: "bob", text, ...more });
   for (const _ of range(1, 60)) say();
   log.roles.set(BOB, Role.OWNER);
@@ -323,6 +330,32 @@ for (const isOpened of [true, false]) {
     assert.deepEqual([await store.unsent(), shown.has(0)], [[], false]);
   });
 }
+
+test("a viewer of a small group asks for its row once for each message, however late the read mark follows", async (t) => {
+  const { log, cluster, say, pass, asked, arrive } = room(t, 10);
+  cluster.countsUnread = true;
+  const { client, group, row } = await arrive();
+  await pass(PAUSE_MS);
+  asked();
+  for (const unread of [61, 2]) {
+    const seq = say();
+    await pass(2 * LIST_PAUSE_MS);
+    // This request also tells the server that the message has arrived.
+    assert.deepEqual([asked(), row()?.unread], ["listGroups", unread]);
+    group.markSeen(seq - 1);
+    await pass(2 * PAUSE_MS);
+    assert.deepEqual([asked(), row()?.unread], ["markRead", 1]);
+    assert.equal(client.conversations.countRead(GROUP), Number(log.head().count) - 1);
+  }
+
+  // Only the server knows which of the unread messages it has left out, such as recalled ones.
+  cluster.lists = () => create(GroupsSchema, { groups: [{ group: log.bytes, head: log.head(), unread: 1n }] });
+  say();
+  await pass(2 * LIST_PAUSE_MS);
+  group.markSeen();
+  await pass(2 * PAUSE_MS);
+  assert.equal(asked(), "listGroups listGroups markRead");
+});
 
 test("a group that has become small gets its members and their cursors", async (t) => {
   const { log, pass, asked, arrive } = room(t);

@@ -131,7 +131,8 @@ export function answerChat(request: ClientFrame["request"], { cluster, user, nic
         const threads = log.followed.filter(({ unread }) => unread > 0).length;
         // By default, the answer is from before the user has read anything.
         const unread = head.count - (cluster.countsUnread ? log.cursorValue(user).count : 0n);
-        return { group: log.bytes, name: log.id, head, unread, listed: true, muted, pinned, hidden, threads, ...expired };
+        const cursor = cluster.countsUnread ? { cursor: log.cursorValue(user) } : {};
+        return { group: log.bytes, name: log.id, head, unread, ...cursor, listed: true, muted, pinned, hidden, threads, ...expired };
       }) }) };
     }
     default:
