@@ -229,8 +229,7 @@ for (const [Ann, Bob] of casts(WholeBrowser, Firefox)) test(`ann in ${Ann.title}
     await ann.write("", ".search-box input");
     await ann.press("Search in this conversation", ".conversation-head");
     await ann.write("hello", ".panel .field");
-    await ann.choose(".found-item", "Hello");
-    await ann.reads("Hello bob", ".message.is-marked");
+    await ann.jumpsTo("Hello bob", () => ann.choose(".found-item", "Hello"));
     await ann.press("Close", ".panel");
   });
 

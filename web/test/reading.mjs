@@ -111,13 +111,11 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await ann.choose(".entry", "Busy");
     await ann.reads("The answer", ".timeline-row:has(.unread-divider)");
     await ann.sees(`document.querySelector(".jump-down .badge")?.innerText < 94`, "that the screen is read");
-    await ann.choose(".quote", "The question");
-    await ann.reads("The question", ".message.is-marked");
+    await ann.jumpsTo("The question", () => ann.choose(".quote", "The question"));
     await ann.click('.jump-down[title="Back to where you were"]');
     await ann.reads("The answer", ".timeline");
     for (const text of ["First call", "Second call"]) {
-      await ann.click(".next-mention");
-      await ann.reads(text, ".message.is-marked");
+      await ann.jumpsTo(text, () => ann.click(".next-mention"));
     }
     await ann.lacks(".next-mention");
     await ann.click('.jump-down[title="Go to the newest message"]');

@@ -141,8 +141,7 @@ async function votesPinsAndReads({ server, api }, app, room) {
     // Messages that arrive after the jump could move the poll off the screen.
     await room.post(0, "the last one");
     await app.reads("the last one:", ".entry");
-    await app.choose(".above-text", "Where do we eat?");
-    await app.reads("Where do we eat?", ".message.is-marked");
+    await app.jumpsTo("Where do we eat?", () => app.choose(".above-text", "Where do we eat?"));
     await app.reads("1 person voted", ".poll"); // the votes can arrive after the mark has faded
     await app.click(".poll-option");
     await app.press("2 people voted", ".poll");

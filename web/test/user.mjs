@@ -145,6 +145,16 @@ export class User {
     assert.deepEqual(found, [], what);
   }
 
+  /** Waits until `jump` marks the message with this text. The page watches, because the mark can end between two commands. */
+  async jumpsTo(text, jump) {
+    await this.browser.value(`void (window.wasMarked = false, new MutationObserver((_, observer) => {
+      window.wasMarked = [...document.querySelectorAll(".message.is-marked")].some((one) => one.textContent.includes(${json(text)}));
+      if (window.wasMarked) observer.disconnect();
+    }).observe(document.body, { attributeFilter: ["class"], childList: true, subtree: true }))`);
+    await jump();
+    await this.sees("window.wasMarked", `the mark on ${text}`);
+  }
+
   /** Waits until a field has this text. */
   holds(text, place = WRITE) {
     return this.sees(`document.querySelector(${json(place)})?.value === ${json(text)}`, `${text} in ${place}`);

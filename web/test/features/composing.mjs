@@ -271,4 +271,31 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
     await ann.shot("composing-phone");
   });
   assert.deepEqual(ann.faults, []);
+
+  // Another browser, which has never loaded the emoji.
+  const bob = await User.start(t, Browser, `${server.url}#name=bob`, 390, 780);
+  await bob.choose(".entry", "Office");
+  await step("an emoji code that is written without a connection is sent as its emoji", async () => {
+    await bob.reads("Office", ".conversation-head");
+    await bob.browser.keepsApp();
+    server.cut = true;
+    await bob.sees(`document.querySelector(".connection")`, "the lost connection");
+    await bob.say("Done :tada:");
+    await bob.reads("Done :tada:", ".is-pending");
+    server.cut = false;
+    await bob.reads("Done 🎉", ".message:not(.is-pending)");
+    assert.equal((await entries()).at(-1).text, "Done 🎉");
+  });
+
+  await step("Back during a voice recording keeps it in the composer", async () => {
+    await bob.click(".composer [aria-label^=Record]");
+    await bob.sees(`/[2-9]/.test(document.querySelector(".recorder [role=timer]")?.innerText)`, "two seconds of sound");
+    await bob.press("Back", ".conversation-head");
+    await bob.lacks(".recorder");
+    await bob.choose(".entry", "Office");
+    await bob.sees(`document.querySelector(".composer .chosen")`, "the recording");
+    assert.equal((await entries()).at(-1).text, "Done 🎉", "it is not sent yet");
+    await bob.press("Send", ".composer");
+    await bob.sees(`document.querySelector(".message:not(.is-pending) .voice .waves")`, "the voice message");
+  });
 });

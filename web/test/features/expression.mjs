@@ -137,8 +137,7 @@ test("ann and bob express themselves", { timeout: 600_000 }, async (t) => {
     await actor.choose(".sidebar li:has(.badge) :is(a, button)", "Saved messages");
     await actor.reads(`${other.name}: Please pay the rent`, ".message");
     await actor.shot(`reminder-${actor.sub}`);
-    await actor.choose(".message a", `Later of ${actor.name}`);
-    await actor.reads("Please pay the rent", ".message.is-marked");
+    await actor.jumpsTo("Please pay the rent", () => actor.choose(".message a", `Later of ${actor.name}`));
     const texts = await other.browser.value(`[...document.querySelectorAll(".message .text")].map((text) => text.innerText)`);
     assert.deepEqual(texts, ["Please pay the rent", "Good morning"]);
   });

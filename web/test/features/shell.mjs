@@ -96,8 +96,7 @@ test("ann moves between conversations, and misses nothing", { timeout: 300_000 }
     await ann.reads("2 messages", ".panel");
     await ann.choose(".hit", "yours?");
     await ann.reads("1 of 2", ".search-steps");
-    await ann.press("Next result");
-    await ann.reads("out of paper", ".is-marked");
+    await ann.jumpsTo("out of paper", () => ann.press("Next result"));
     await ann.shot("shell-search");
     await ann.click(".search-steps .above-text");
     await ann.holds("printer", ".panel .field");

@@ -24,17 +24,17 @@ emojiClosers.add(() => {
 });
 
 function databaseOf(language: string): Database {
-  const database = databases.get(language) ?? new Database(sourceOf(language));
+  const known = databases.get(language);
+  if (known !== undefined) return known;
+  const database = new Database(sourceOf(language));
   databases.set(language, database);
+  database.ready().catch(() => databases.delete(language)); // one that has failed to load never tries again
   return database;
 }
 
 /** The emoji for a code such as `thumbsup`. */
 export async function emojiNamed(language: string, code: string): Promise<string | undefined> {
-  const found = await databaseOf(language).getEmojiByShortcode(code).catch(() => {
-    databases.delete(language); // one that has failed to load never tries again
-    return null;
-  });
+  const found = await databaseOf(language).getEmojiByShortcode(code);
   return found !== null && "unicode" in found ? found.unicode : undefined;
 }
 

@@ -51,7 +51,9 @@ function useEmoji(word: string | undefined) {
 function useOwnEmoji(group: Group, word: string | undefined): readonly { name: string; group: Group }[] {
   const chat = useChat();
   const find = async () => (word === undefined || isEncrypted(group.id) ? [] : (await import("../stickers/share.ts")).findOwnEmoji(chat, group, word));
-  return useLoaded(find, word).value?.slice(0, EMOJI_SHOWN) ?? [];
+  // Until the answer for this word is there, that for the one before is.
+  const found = useLoaded(find, word).value ?? [];
+  return found.filter(({ name }) => name.includes(word?.toLowerCase() ?? "")).slice(0, EMOJI_SHOWN);
 }
 
 /** The commands of the group's bots, if the text begins with a slash and the caret follows the first word. Undefined while they load. */
@@ -102,7 +104,8 @@ export function useSuggestions(group: Group, text: string, caret: number, me: st
   const list = [...ownEmoji.map((one) => ({ ...one, unicode: `:${one.name}:` })), ...found.map((one) => ({ ...one, group }))].map(({ unicode, name, group: from }) => (
     { key: unicode, picture: <span className="emoji-picture">{withOwnEmoji(from, unicode)}</span>, text: name, insert: `${unicode} `, start: emoji.start }
   ));
-  return { list, isPending: isStale };
+  // Custom emoji come first, so they need not wait for the others, whose first load can take many seconds.
+  return { list, isPending: isStale && ownEmoji.length === 0 };
 }
 
 export function Suggestions({ list, chosen, onPick }: { list: readonly Suggestion[]; chosen: number; onPick: (one: Suggestion) => void }) {

@@ -88,7 +88,8 @@ export function useList(rows: readonly Row[], isPast = false): List {
       scroll(at, "center");
       keepInView(at);
       setMarked(seq);
-      setTimeout(() => setMarked((now) => (now === seq ? undefined : now)), MARKED_MS);
+      // On a slow device, the row can take longer to appear than the mark lasts.
+      void landed().then(() => setTimeout(() => setMarked((now) => (now === seq ? undefined : now)), MARKED_MS));
     };
     /**
      * The index of the top row, or "end" while the list follows its end, even as rows arrive. Undefined until the
