@@ -7,6 +7,7 @@ use std::time::Duration;
 use folkmoot_client::{
     Carrier, Change, Client, Event, Group, GroupId, Post, Range, StreamWriter, Streaming, View,
 };
+use folkmoot_wire::limits::live::STREAM_SAVE_INTERVAL;
 use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 
 use super::full_size;
@@ -52,6 +53,17 @@ impl Viewer {
                 panic!("the view shows {shown:?} instead of {wanted:?}");
             };
             self.has_pieces |= change.expect("an open view") == Change::Streamed(seq);
+        }
+    }
+
+    /// Writes these pieces, and waits for each until the view has got one as a piece. On a busy
+    /// machine, a save of the text can overtake all pieces that the view has not taken yet.
+    async fn awaits_pieces(&mut self, writer: &StreamWriter, numbers: impl Iterator<Item = u32>) {
+        for number in numbers {
+            assert_eq!(writer.append(&piece(number)), Ok(true));
+            if !self.has_pieces {
+                self.sees(writer, Streaming::Writing).await;
+            }
         }
     }
 }
@@ -118,22 +130,26 @@ async fn makes_few_entries(nodes: &[Node], id: GroupId) -> Written {
     let mut viewer = Viewer::arrive(&nodes[1], id).await;
     let ann = connect(&nodes[0], "ann", Carrier::Quic).await;
     let (writer, start) = (begin(&ann, id).await, Instant::now());
-    write(&writer, start, 0..700).await;
+    write(&writer, start, 0..695).await;
     viewer.sees(&writer, Streaming::Writing).await;
+    viewer.awaits_pieces(&writer, 695..700).await;
     let mut late = Viewer::arrive(&nodes[2], id).await;
     late.sees(&writer, Streaming::Writing).await;
-    write(&writer, start, 700..1_500).await;
+    write(&writer, start, 700..1_495).await;
     late.sees(&writer, Streaming::Writing).await;
+    late.awaits_pieces(&writer, 1_495..1_500).await;
     write(&writer, start, 1_500..2_000).await;
     let message = finish(&writer, &mut viewer, 2_000).await;
     assert!(viewer.has_pieces && late.has_pieces);
+    // Beside the placeholder and the final edit. There are more than two only on a busy machine.
+    let saves = start.elapsed().as_secs() / STREAM_SAVE_INTERVAL.as_secs();
     let range = Range {
         after: writer.seq() - 1,
         ..Range::default()
     };
     let page = viewer.group.history(range).await.expect("a page");
-    let entries = page.entries.len();
-    assert!((2..=4).contains(&entries), "{entries} entries");
+    let (entries, most) = (page.entries.len() as u64, 2 + saves.max(2));
+    assert!((2..=most).contains(&entries), "{entries} entries");
     message
 }
 
