@@ -124,6 +124,7 @@ commands! {
         SettleFiles:    rule_reports::settle_files, APPLY_16;
         Freeze:         freeze::set,                APPLY_16;
         SetThread:      threads::mark,              APPLY_16;
+        ReadMentions:   threads::read_mentions,     APPLY_18;
         SetAccess:      access::set,                APPLY_14;
         BeginSweep:     sweeps::begin,              APPLY_16;
         EraseUser:      sweeps::erase_user,         APPLY_16;

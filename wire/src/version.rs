@@ -29,7 +29,8 @@ pub const APPLY_17: u32 = 17;
 /// Not released yet: files have replicas, credentials depend on their creator, providers decide
 /// about their accounts, and expired messages stay hidden. Groups store their key, take migrated
 /// messages and can be deleted. Blocks hold in conversations of two, new names reach all groups, an
-/// erasure can keep messages, and hooks can choose events about rows.
+/// erasure can keep messages, and hooks can choose events about rows. Mentions stay unread until
+/// they are marked.
 pub const APPLY_18: u32 = 18;
 /// ALPN of native clients.
 pub const ALPN_CLIENT: &[u8] = b"folkmoot/1";

@@ -31,7 +31,7 @@ pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
         | Op::ChangeCall(_) => return None,
         // These commands take nothing from the other user, and show no text.
         Op::Cursors(_) | Op::SelfRows(_) | Op::SetThread(_) | Op::Take(_) | Op::MoveScheduled(_)
-        | Op::RestartNote(_) | Op::EndLeaves(_) => return None,
+        | Op::RestartNote(_) | Op::EndLeaves(_) | Op::ReadMentions(_) => return None,
         // Members never run these commands in a direct group. In a conversation of two, a blocked
         // member cannot invite, and their webhooks cannot post.
         Op::Collect(_) | Op::CutLog(_) | Op::DropCopies(_) | Op::AddPart(_) | Op::ReplacePart(_)

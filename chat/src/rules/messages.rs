@@ -26,6 +26,7 @@ pub(crate) fn post(group: &mut Group, request: &Request) -> Answer {
     encrypted::check_message(group, request)?;
     slow::check_interval(request, &actor)?;
     let header = threads::commit_message(group, request, &actor.group, actor.nick())?;
+    threads::note_mentions(group, &header)?;
     calls::end_pause(group, request, &actor.group, &header)?;
     update_sender(group, request, actor, &header)?;
     polls::open(group, request, header.seq)?;

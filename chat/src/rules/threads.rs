@@ -7,11 +7,13 @@
 //! read it.
 
 mod edits;
+mod mentions;
 mod room;
 
 use folkmoot_wire::limits::threads::{FEW_FOLLOWERS, FOLLOWERS};
 use folkmoot_wire::proto::{
     EntryHeader, FollowedThread, FollowedValue, FollowersValue, GroupValue, SetThread,
+    UnreadMention,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, UserId, safeguard, version};
@@ -22,6 +24,7 @@ use crate::state::request::Request;
 use crate::state::sequence::Addressed;
 
 pub(super) use edits::{commit_edit, read_edits};
+pub(crate) use mentions::{note_mentions, read_mentions};
 use room::make_room;
 
 /// Why a reply concerns a member.
@@ -193,7 +196,14 @@ pub(crate) fn mark(group: &mut Group, mark: SetThread) -> Answer {
     if let Some(follows) = mark.follow {
         decide(group, user, &mark, follows)?;
     }
-    update(group, user, |row| move_positions(row, mark.root, mark.read))?;
+    let is_read = |mention: &UnreadMention| {
+        let is_meant = mention.thread > 0 && (mark.root == 0 || mention.thread == mark.root);
+        is_meant && mention.seq <= mark.read && !mark.keeps_mentions
+    };
+    update(group, user, |row| {
+        move_positions(row, mark.root, mark.read);
+        row.unread_mentions.retain(|mention| !is_read(mention));
+    })?;
     done()
 }
 

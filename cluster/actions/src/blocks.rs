@@ -81,17 +81,21 @@ fn has_alerts<H: HeadCounters>(state: &ReadState<H>) -> bool {
     let has_others = |inbox: &GroupInbox| {
         !inbox.unread_edits.is_empty() || inbox.threads.iter().any(|one| one.unread > 0)
     };
-    counted(state) > 0 || state.inbox.as_deref().is_some_and(has_others)
+    counted(state) > 0
+        || !state.unread_mentions().is_empty()
+        || state.inbox.as_deref().is_some_and(has_others)
 }
 
-/// The seqs of the last `counted` mentions, and of the unread ones in threads and edits.
+/// The seqs of the last `counted` mentions, and of the other unread ones: the newest, if there are
+/// many.
 fn unread_mentions(inbox: &GroupInbox, counted: usize) -> BTreeSet<u64> {
     let latest = inbox.mentions.iter().rev().take(counted);
     let threads = inbox.threads.iter();
     let threads = threads.filter(|one| one.unread > 0 && one.named > one.read);
     let all = latest.chain(&inbox.unread_edits).copied();
     let all = all.chain(threads.map(|one| one.named));
-    all.take(MENTIONS_KEPT).collect()
+    let all: BTreeSet<u64> = all.chain(inbox.unread.iter().map(|one| one.seq)).collect();
+    all.into_iter().rev().take(MENTIONS_KEPT).collect()
 }
 
 /// Removes the mentions and replies of the `blocked` users from the read state of one group. Leaves
@@ -128,6 +132,7 @@ async fn hide_in<H: HeadCounters>(
     state.mentions = (unread - latest.filter(|seq| hidden.contains(*seq)).count()) as u64;
     inbox.mentions.retain(|seq| !hidden.contains(seq));
     inbox.unread_edits.retain(|seq| !hidden.contains(seq));
+    inbox.unread.retain(|one| !hidden.contains(&one.seq));
     let threads = inbox.threads.iter_mut().filter(|one| one.unread > 0);
     let mut threads: Vec<&mut ThreadState> = threads.collect();
     threads.sort_unstable_by_key(|one| std::cmp::Reverse(one.last));

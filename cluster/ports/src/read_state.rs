@@ -1,7 +1,7 @@
 //! How much a user has not read in a group.
 
 use folkmoot_wire::proto::{
-    CountRun, CursorValue, GroupInbox, Head, HiddenRange, Recalls, ThreadState,
+    CountRun, CursorValue, GroupInbox, Head, HiddenRange, Recalls, ThreadState, UnreadMention,
 };
 use folkmoot_wire::{hiding, without};
 use prost::Message;
@@ -185,6 +185,38 @@ impl<H: HeadCounters> ReadState<H> {
             head.at_all().saturating_sub(read + recalled)
         };
         self.head.as_ref().map_or(0, unread)
+    }
+
+    /// The mentions that the user has not read, before or after the cursor. Needs the inbox.
+    #[must_use]
+    pub fn unread_mentions(&self) -> &[UnreadMention] {
+        match &self.inbox {
+            Some(inbox) => &inbox.unread,
+            None => &[],
+        }
+    }
+
+    /// The numbers of unread mentions outside threads: by name, and of all. Without the inbox, they
+    /// are those in the messages after the cursor, of which the user has `unread`.
+    #[must_use]
+    pub fn mention_counts(&self, unread: u64) -> (u64, u64) {
+        let at_all = self.unread_at_all();
+        let Some(inbox) = &self.inbox else {
+            return (self.mentions.min(unread), at_all.min(unread));
+        };
+        let named = inbox.unread.iter().filter(|one| one.is_named_in_group());
+        let of_all = inbox.unread.iter().filter(|one| one.of_all).count() as u64;
+        let older = at_all.saturating_sub(inbox.listed_of_all.into());
+        (named.count() as u64, of_all + older.min(unread))
+    }
+
+    /// Removes the unread mentions in the ranges that the user has deleted for themselves.
+    pub fn drop_mentions_in(&mut self, hidden: &[HiddenRange]) {
+        if let Some(inbox) = &mut self.inbox {
+            let is_shown = |seq: u64| !hiding::is_hidden(hidden, seq);
+            inbox.unread_edits.retain(|seq| is_shown(*seq));
+            inbox.unread.retain(|one| is_shown(one.seq));
+        }
     }
 
     /// The followed threads with unread replies.

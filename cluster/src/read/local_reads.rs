@@ -583,7 +583,9 @@ impl LocalReads {
         archived: &ArchivedUnread,
     ) -> Result<ReadState<H>, Fault> {
         let read_to = state.cursor.map_or(0, |cursor| cursor.seq);
-        let found = inbox(&*self.store, place, *user, read_to, archived).map_err(storage)?;
+        let has_at_all = state.head.as_ref().is_some_and(|head| head.at_all() > 0);
+        let found = inbox(&*self.store, place, *user, read_to, has_at_all, archived);
+        let found = found.map_err(storage)?;
         let mentions = found.as_ref().map_or(0, |inbox| inbox.unread_mentions);
         state.mentions = u64::from(mentions).min(state.unread());
         state.inbox = found.map(Box::new);

@@ -90,9 +90,9 @@ pub(crate) struct Conversation {
     last_message: Option<Entry>,
     /// The number of unread messages, without recalled ones and those that the user has deleted.
     unread: u64,
-    /// How many unread messages mention the user.
+    /// The number of unread mentions of the user, and of answers to them, also in read messages.
     mentions: u64,
-    /// How many unread messages mention all members.
+    /// The number of unread mentions of all members.
     mentions_of_all: u64,
     /// The user has muted the conversation.
     muted: bool,

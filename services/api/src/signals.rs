@@ -205,7 +205,8 @@ async fn count_viewers(
 
 /// Mark messages as read by a member
 ///
-/// The mark never moves back. Others see a receipt, unless the user has turned receipts off.
+/// The mark never moves back. It also ends the user's unread mentions up to it, which a message in
+/// the user's name does not. Others see a receipt, unless the user has turned receipts off.
 /// Threads that are counted separately stay unread. The response comes once the mark is stored,
 /// after about a second. The key also needs the scope `as`.
 #[utoipa::path(

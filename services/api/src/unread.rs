@@ -38,9 +38,10 @@ pub(crate) struct UnreadGroup {
     direct: bool,
     /// The number of unread messages, without recalled ones and those that the user has deleted.
     unread: u64,
-    /// How many unread messages mention the user.
+    /// The number of unread mentions of the user, and of answers to them. One can be in a read
+    /// message: if an edit has added it, or the user has written without having seen it.
     mentions: u64,
-    /// How many unread messages mention all members.
+    /// The number of unread mentions of all members.
     mentions_of_all: u64,
     /// The number of followed threads with unread replies, in a group with `threads_apart`.
     threads: u64,
@@ -80,7 +81,7 @@ async fn count_unread(
         threads,
     };
     let mut groups: Vec<_> = counts.into_iter().map(describe).collect();
-    groups.retain(|group| group.unread > 0 || group.threads > 0);
+    groups.retain(|it| it.unread + it.mentions + it.mentions_of_all + it.threads > 0);
     Ok(Json(UnreadList {
         groups,
         unknown: unknown.iter().map(GroupId::to_string).collect(),

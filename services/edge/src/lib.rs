@@ -337,7 +337,7 @@ impl Edge {
     }
 
     /// Moves the read cursor of a member, who need not be connected. The home stores it a moment
-    /// later. With `is_hidden`, others get no read receipt.
+    /// later. Their mentions up to `seq` are read too. With `is_hidden`, others get no read receipt.
     ///
     /// # Errors
     /// When the user is no member, or the group has no such entry.
@@ -348,7 +348,7 @@ impl Edge {
         seq: u64,
         is_hidden: bool,
     ) -> Result<(), Fault> {
-        requests::cursors::move_cursor(&self.core, group, user, seq, is_hidden, None).await?;
+        requests::cursors::read_to(&self.core, group, user, (seq, seq), is_hidden, None).await?;
         Ok(())
     }
 

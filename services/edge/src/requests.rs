@@ -28,6 +28,7 @@ mod keys;
 mod last_messages;
 mod meetings;
 mod members;
+mod mentions;
 mod messages;
 mod notes;
 pub(crate) mod opening;

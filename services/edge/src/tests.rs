@@ -22,6 +22,7 @@ mod limits;
 mod mass_joins;
 mod meetings;
 mod members;
+mod mentions;
 mod merged_pushes;
 mod new_people;
 mod newest_first;

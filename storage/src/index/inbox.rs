@@ -1,13 +1,15 @@
 //! The inbox of one member of a group: mentions, and the replies in the threads that they follow.
-//! It is not stored. Each request computes it from the indexes, which lack recalled and deleted
+//! Each request computes it from the member's row, from the indexes, which lack recalled and deleted
 //! entries, and from the rows of the archive.
+
+use std::collections::BTreeMap;
 
 use folkmoot_wire::UserId;
 use folkmoot_wire::limits::MENTIONS_KEPT;
 use folkmoot_wire::limits::threads::UNREAD_REPLIES;
 use folkmoot_wire::proto::{
-    FollowedThread, FollowedValue, GroupInbox, GroupValue, MemberAuthority, MemberStatus,
-    ThreadState, row,
+    EntryHeader, FollowedThread, FollowedValue, GroupInbox, GroupValue, MemberAuthority,
+    MemberStatus, MentionsOfAllValue, ThreadState, UnreadMention, row,
 };
 use folkmoot_wire::row::RowKey;
 
@@ -17,6 +19,7 @@ use crate::keys::related::Related;
 use crate::{Direction, Place, Read, StoreError, Table, archive, keys, log};
 
 /// The inbox of a user whose cursor is at `read_to`. `None`: it is empty, or the user is no member.
+/// `has_at_all` says whether the group has ever had a mention of all.
 ///
 /// # Errors
 /// If the store fails.
@@ -25,6 +28,7 @@ pub fn inbox(
     place: &Place,
     user: UserId,
     read_to: u64,
+    has_at_all: bool,
     archived: &ArchivedUnread,
 ) -> Result<Option<GroupInbox>, StoreError> {
     let keyspace = place.keyspace(read);
@@ -33,7 +37,12 @@ pub fn inbox(
     let followed: FollowedValue = followed.unwrap_or_default();
     let mut mentions = mentions::seqs(read, place, &user)?;
     mentions.extend(&archived.mentions);
-    if mentions.is_empty() && followed == FollowedValue::default() {
+    let of_all: Option<MentionsOfAllValue> = match has_at_all {
+        true => value(RowKey::MentionsOfAll)?.and_then(row::Value::content),
+        false => None,
+    };
+    let of_all = of_all.unwrap_or_default().seqs;
+    if mentions.is_empty() && of_all.is_empty() && followed == FollowedValue::default() {
         return Ok(None);
     }
     let member = match value(RowKey::Member(user))? {
@@ -43,13 +52,21 @@ pub fn inbox(
     if member.status() != MemberStatus::Member {
         return Ok(None);
     }
+    let message = |seq: u64| -> Result<Option<EntryHeader>, StoreError> {
+        let entry = log::read_entry(&keyspace, &place.group, seq)?;
+        let entry = entry.filter(|entry| !entry.is_erased());
+        Ok(entry.and_then(|entry| entry.decode_header().ok()))
+    };
+    let threads = followed.threads.iter();
+    let threads = threads.map(|thread| thread_state(read, place, thread, &member, archived));
+    let threads: Vec<ThreadState> = threads.collect::<Result<_, _>>()?;
+    let mut unread = followed.unread_with(&of_all, &member);
+    unread.extend(unlisted(&followed, &mentions, &threads, read_to));
+
     let mut unread_edits = Vec::new();
     for added in followed.edit_mentions.iter().filter(|one| !one.is_removed) {
         let seq = added.message;
-        let message = log::read_entry(&keyspace, &place.group, seq)?;
-        let message = message.filter(|entry| !entry.is_erased());
-        let header = message.and_then(|entry| entry.decode_header().ok());
-        mentions.extend(header.filter(|header| !header.in_thread).map(|_| seq));
+        mentions.extend(message(seq)?.filter(|it| !it.in_thread).map(|_| seq));
         if (seq..added.unread_edit).contains(&read_to) {
             unread_edits.push(seq);
         }
@@ -59,15 +76,73 @@ pub fn inbox(
     mentions.dedup();
     mentions.drain(..mentions.len().saturating_sub(MENTIONS_KEPT));
     unread_edits.retain(|seq| mentions.contains(seq));
-    let threads = followed.threads.iter();
-    let threads = threads.map(|thread| thread_state(read, place, thread, &member, archived));
+
+    // The mentions of all that are unread or after the cursor, each with whether others sent it.
+    let mut from_others = BTreeMap::new();
+    for seq in of_all {
+        if (seq > read_to || unread.iter().any(|one| one.of_all && one.seq == seq))
+            && let Some(header) = message(seq)?
+        {
+            from_others.insert(seq, header.sender[..] != user.as_bytes()[..]);
+        }
+    }
+    unread.sort_by_key(|one| (one.seq, one.of_all));
+    unread.dedup_by_key(|one| (one.seq, one.of_all));
+    let mut existing = Vec::new();
+    for one in unread {
+        let (root, seq) = (one.thread, one.seq);
+        let exists = if one.of_all {
+            from_others.get(&seq) == Some(&true)
+        } else if root == 0 {
+            mentions.contains(&seq)
+        } else {
+            let reply = Related::Reply { root, seq }.key(&place.key());
+            threads.iter().any(|thread| thread.named == seq)
+                || read.get(Table::Related, &reply)?.is_some()
+        };
+        existing.extend(exists.then_some(one));
+    }
+    let is_empty = mentions.is_empty() && threads.is_empty() && from_others.is_empty();
+    if is_empty && existing.is_empty() {
+        return Ok(None);
+    }
     Ok(Some(GroupInbox {
         group: place.group.to_bytes(),
         unread_mentions: mentions.iter().filter(|seq| **seq > read_to).count() as u32,
         mentions,
         unread_edits,
-        threads: threads.collect::<Result<_, _>>()?,
+        threads,
+        unread: existing,
+        listed_of_all: from_others.keys().filter(|seq| **seq > read_to).count() as u32,
     }))
+}
+
+/// The unread mentions from before apply version 18. The member's row does not list them, so they
+/// are read together with their messages. `named` has the messages that named the member when they
+/// were sent.
+fn unlisted(
+    followed: &FollowedValue,
+    named: &[u64],
+    threads: &[ThreadState],
+    read_to: u64,
+) -> Vec<UnreadMention> {
+    let mention = |seq: u64, entry: u64, thread: u64| UnreadMention {
+        seq,
+        entry,
+        thread,
+        of_all: false,
+    };
+    let edits = followed.edit_mentions.iter();
+    let edits = edits.map(|edit| mention(edit.message, edit.unread_edit, 0));
+    let in_group = edits.chain(named.iter().map(|seq| mention(*seq, *seq, 0)));
+    let threads = threads.iter();
+    let threads = threads.filter(|thread| thread.unread > 0 && thread.named > thread.read);
+    let first = followed.first_mention;
+    in_group
+        .filter(|one| one.entry > read_to)
+        .chain(threads.map(|thread| mention(thread.named, thread.named, thread.root)))
+        .filter(|one| first == 0 || one.entry < first)
+        .collect()
 }
 
 /// Counts the stored replies after the seq `after`, until it has `UNREAD_REPLIES`. Imported ones are

@@ -22,6 +22,9 @@ pub const UNREAD_REPLIES: usize = 100;
 /// Maximum number of messages in a group for which a member's row records that an edit added or
 /// removed a mention. A further one replaces the oldest.
 pub const EDIT_MENTIONS: usize = 20;
+/// Maximum number of a group's mentions of all that stay unread until a member marks them. Older
+/// ones are read together with their messages.
+pub const MENTIONS_OF_ALL: usize = 20;
 /// Maximum number of groups in a request for the inbox. Beyond it: `too_large`.
 pub const INBOX_GROUPS: usize = 50;
 /// Number of users whom a thread shows as its last repliers.

@@ -76,6 +76,7 @@ fn keys() -> Vec<RowKey> {
         RowKey::StalePart(7),
         RowKey::Followed(user(1)),
         RowKey::Followers(7),
+        RowKey::MentionsOfAll,
     ]
 }
 
@@ -346,6 +347,10 @@ fn value(key: RowKey) -> impl Strategy<Value = Value> {
                     changed: seq,
                     users: vec![user(mask).to_bytes()],
                     last_reply: other,
+                }),
+                RowKey::MentionsOfAll => Value::MentionsOfAll(crate::proto::MentionsOfAllValue {
+                    changed: seq,
+                    seqs: vec![other],
                 }),
                 RowKey::Bots => Value::Bots(BotsValue {
                     change: seq,

@@ -139,6 +139,7 @@ impl Marker {
         let mark = MarkRead {
             group: self.group.to_bytes(),
             seq: self.seq,
+            mentions_to: None,
         };
         self.asker.ask(Request::MarkRead(mark), due).await
     }

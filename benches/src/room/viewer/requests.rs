@@ -65,7 +65,11 @@ impl Viewer {
             Ask::MarkRead if last <= self.read => return None,
             Ask::MarkRead => {
                 self.session.marking = last;
-                Request::MarkRead(MarkRead { group, seq: last })
+                Request::MarkRead(MarkRead {
+                    group,
+                    seq: last,
+                    mentions_to: None,
+                })
             }
             Ask::ListGroups => Request::ListGroups(ListGroups {
                 groups: Vec::from_iter(self.session.has_list.then_some(group)),

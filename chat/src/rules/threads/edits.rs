@@ -6,6 +6,7 @@ use folkmoot_wire::proto::{EditMention, EntryHeader, FollowedValue};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{UserId, limits, version};
 
+use super::mentions::{list_mention, update_of_all};
 use super::{Part, take_part, update};
 use crate::answer::{ApplyError, Checked, invalid};
 use crate::state::group::Group;
@@ -53,6 +54,10 @@ pub(crate) fn commit_edit(
             take_part(group, user, (message.thread, message.seq), Part::Named)?;
         }
         update(group, user, |row| add(row, message, header.seq))?;
+        list_mention(group, user, message, header.seq)?;
+    }
+    if header.removes_mention_of_all {
+        update_of_all(group, |seqs| seqs.retain(|seq| *seq != message.seq))?;
     }
     for user in removed {
         if is_named(group, user, message)? == Some(true) {
@@ -107,6 +112,7 @@ fn remove(row: &mut FollowedValue, message: u64) {
     for thread in row.threads.iter_mut().filter(|held| held.named == message) {
         thread.named = 0;
     }
+    row.unread_mentions.retain(|held| held.seq != message);
     let mention = EditMention {
         message,
         unread_edit: 0,

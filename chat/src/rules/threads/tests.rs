@@ -83,6 +83,7 @@ fn mark_at(home: &mut Home, ms: u64, who: u8, (root, read): (u64, u64), on: Opti
         read,
         follow: on,
         hlc: Hlc::from_parts(ms, 0).as_u64(),
+        keeps_mentions: false,
     };
     got(&home.quiet(Some(group(1)), command::Op::SetThread(mark)))
 }

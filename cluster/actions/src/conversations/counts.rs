@@ -23,24 +23,26 @@ pub async fn unread_counts<H: HeadCounters>(
 ) -> Vec<UnreadCount> {
     let (mut all, mut with_unread) = (Vec::new(), Vec::new());
     for (group, state) in states.iter_mut() {
-        if state.unread() > 0 {
+        if state.unread() > 0 || !state.unread_mentions().is_empty() {
             with_unread.push(*group);
         }
         all.push((*group, state));
     }
     Box::pin(hide_mentions(cluster_port, user, all)).await;
     let hidden = hidden_in_groups(cluster_port, user, &with_unread).await;
-    let count = |(group, state): &(GroupId, ReadState<H>)| {
-        let deleted = hidden.get(group).map_or(0, |it| state.unread_among(it));
-        let unread = state.unread().saturating_sub(deleted);
+    let count = |(group, state): &mut (GroupId, ReadState<H>)| {
+        let deleted = hidden.get(&*group).map_or(&[][..], Vec::as_slice);
+        state.drop_mentions_in(deleted);
+        let unread = state.unread().saturating_sub(state.unread_among(deleted));
+        let (mentions, at_all) = state.mention_counts(unread);
         UnreadCount {
             group: group.to_bytes(),
             unread,
-            at_all: state.unread_at_all().min(unread),
-            mentions: state.mentions.min(unread),
+            at_all,
+            mentions,
         }
     };
-    states.iter().map(count).collect()
+    states.iter_mut().map(count).collect()
 }
 
 /// The entries that the user has deleted in these groups, as far as this node can read them. Groups

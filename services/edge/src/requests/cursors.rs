@@ -13,6 +13,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use super::arguments::{group_id, invalid, user_id};
+use super::mentions;
 use crate::outbound::recipient::Recipient;
 use crate::session::Session;
 use crate::state::Core;
@@ -29,7 +30,8 @@ pub(super) async fn mark_read(
     let group = group_id(&request.group)?;
     let is_hidden = !session.recipient.has_receipts();
     let (core, reader) = (&session.core, Some(&*session.recipient));
-    let pause = move_cursor(core, group, session.user, request.seq, is_hidden, reader).await?;
+    let seqs = (request.seq, request.mentions_to.unwrap_or(request.seq));
+    let pause = read_to(core, group, session.user, seqs, is_hidden, reader).await?;
     let pause_ms = pause.as_millis() as u32;
     Ok(match session.pauses_marks {
         true => server_frame::Body::Marked(Marked { pause_ms }),
@@ -37,22 +39,28 @@ pub(super) async fn mark_read(
     })
 }
 
-/// Moves the read cursor of a member to `seq`, and notifies their devices. With `is_hidden`, others
-/// get no read receipt. `reader` is the requesting session, if any. Returns how long the edge would
-/// hold back that session's next `MarkRead` in this group.
-pub(crate) async fn move_cursor(
+/// Moves the read cursor of a member to `seq`, marks their mentions up to `mentions_to` as read, and
+/// notifies their devices. With `is_hidden`, others get no read receipt. `reader` is the requesting
+/// session, if any. Returns how long the edge would hold back that session's next `MarkRead` in this
+/// group.
+pub(crate) async fn read_to(
     core: &Core,
     group: GroupId,
     user: UserId,
-    seq: u64,
+    (seq, mentions_to): (u64, u64),
     is_hidden: bool,
     reader: Option<&Recipient>,
 ) -> Result<Duration, Fault> {
-    core.member(group, user).await?;
+    let member = core
+        .member(group, user)
+        .await?
+        .authority
+        .unwrap_or_default();
     if seq == 0 {
         return Err(invalid("seq: must be at least 1"));
     }
-    let mut head = core.cluster_port.head(group).await?.ok_or(Code::NotFound)?;
+    let local = core.cluster_port.head(group).await?.ok_or(Code::NotFound)?;
+    let mut head = local.clone();
     if seq > head.seq {
         // The client may have received the entry from another edge, before it arrived here.
         let latest = core.cluster_port.home_head(group).await?;
@@ -68,9 +76,33 @@ pub(crate) async fn move_cursor(
         let detail = format!("seq {seq}: the last entry is {}", head.seq);
         return Err(Fault::new(Code::CursorAhead, detail));
     }
+    let pause = move_cursor(core, group, user, (&head, seq), is_hidden, reader).await?;
+    if mentions_to > 0 {
+        let up_to = mentions_to.min(seq);
+        Box::pin(mentions::read_up_to(
+            core,
+            group,
+            (user, member),
+            &local,
+            up_to,
+        ))
+        .await?;
+    }
+    Ok(pause)
+}
+
+/// The part of [`read_to`] that concerns the cursor. `seq` must not be beyond `head`.
+async fn move_cursor(
+    core: &Core,
+    group: GroupId,
+    user: UserId,
+    (head, seq): (&Head, u64),
+    is_hidden: bool,
+    reader: Option<&Recipient>,
+) -> Result<Duration, Fault> {
     if let Some(reader) = reader
         && let Some(pause) = core.mark_pause(reader.id, user, group)
-        && let Some(cursor) = cursor_at(core, group, &head, seq).await
+        && let Some(cursor) = cursor_at(core, group, head, seq).await
         && core.pace_mark(reader, group, Mark { cursor, is_hidden })
     {
         return Ok(pause);
@@ -84,7 +116,7 @@ pub(crate) async fn move_cursor(
         return Err(core.retry_within(limits::CURSORS_RETRY, Code::Busy));
     }
     if core.fanout.is_passive(&user, &group) || core.presence.has_other_edges(&user) {
-        let cursor = cursor_at(core, group, &head, seq).await;
+        let cursor = cursor_at(core, group, head, seq).await;
         // Without the count, the next bump shows too many unread entries, not too few.
         if let Some(cursor) = cursor {
             core.own_state_changed(user, group, Some(cursor.count));

@@ -17,7 +17,7 @@ use folkmoot_wire::proto::{
     ThreadState, Unread, row, server_frame,
 };
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, ShardId, hiding, limits, version};
+use folkmoot_wire::{Code, Fault, GroupId, ShardId, limits, version};
 use tokio::time::{sleep, timeout};
 
 use super::arguments::{check_count, group_id, invalid};
@@ -67,6 +67,24 @@ impl ListedGroup {
             cursor: self.standing.cursor,
             listed: self.listed.listed,
             ..GroupSummary::default()
+        }
+    }
+
+    /// Like [`Self::summary`], but lists and counts the mentions that the user has not read,
+    /// wherever the read positions are.
+    fn summary_with_mentions(self) -> GroupSummary {
+        let unread = self.standing.unread().saturating_sub(self.deleted);
+        let (mentions, at_all) = self.standing.mention_counts(unread);
+        let unread_mentions = self.standing.unread_mentions().to_vec();
+        let threads = unread_mentions.iter().map(|one| one.thread);
+        let threads: BTreeSet<u64> = threads.filter(|root| *root > 0).collect();
+        GroupSummary {
+            mentions,
+            at_all,
+            thread_mentions: threads.len() as u32,
+            edit_mentions: 0,
+            unread_mentions,
+            ..self.summary()
         }
     }
 }
@@ -165,16 +183,18 @@ async fn correct_counts(session: &Session, groups: &mut [ListedGroup]) {
         states,
     ))
     .await;
-    let has_edits = |state: &ReadState| state.inbox.iter().any(|of| !of.unread_edits.is_empty());
+    let has_mentions = |state: &ReadState| {
+        (state.inbox.iter()).any(|of| !(of.unread_edits.is_empty() && of.unread.is_empty()))
+    };
     let unread = groups
         .iter()
-        .filter(|one| one.standing.unread() > 0 || has_edits(&one.standing));
+        .filter(|one| one.standing.unread() > 0 || has_mentions(&one.standing));
     let unread: Vec<GroupId> = unread.map(|one| one.group).collect();
     let hidden = hidden_in_groups(&*session.core.cluster_port, session.user, &unread).await;
     for one in groups {
         one.deleted = deleted(&hidden, &one.group, &one.standing);
-        if let (Some(inbox), Some(hidden)) = (&mut one.standing.inbox, hidden.get(&one.group)) {
-            (inbox.unread_edits).retain(|seq| !hiding::is_hidden(hidden, *seq));
+        if let Some(hidden) = hidden.get(&one.group) {
+            one.standing.drop_mentions_in(hidden);
         }
     }
 }
@@ -628,9 +648,14 @@ async fn summaries(
     listed: Vec<(GroupId, ListedValue)>,
 ) -> Vec<GroupSummary> {
     let ids: Vec<GroupId> = listed.iter().map(|(group, _)| *group).collect();
-    let mut groups = with_standings(session, listed, request.threads).await;
+    let with_threads = request.threads || request.unread_mentions;
+    let mut groups = with_standings(session, listed, with_threads).await;
     correct_counts(session, &mut groups).await;
-    let mut groups: Vec<GroupSummary> = groups.into_iter().map(ListedGroup::summary).collect();
+    let summary = |one: ListedGroup| match request.unread_mentions {
+        true => one.summary_with_mentions(),
+        false => one.summary(),
+    };
+    let mut groups: Vec<GroupSummary> = groups.into_iter().map(summary).collect();
     if request.last_messages || request.newest_first {
         add_last_messages(session, &ids, &mut groups).await;
     }

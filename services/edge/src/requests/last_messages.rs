@@ -55,6 +55,7 @@ pub(super) async fn add_last_messages(
         summary.waits = details.authority.waits_for_keys();
         if summary.waits {
             (summary.unread, summary.at_all, summary.mentions) = (0, 0, 0);
+            summary.unread_mentions.clear();
         }
         if details.authority.role >= Role::Admin as i32 {
             summary.applicants = value.applicants;

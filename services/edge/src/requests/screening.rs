@@ -131,6 +131,7 @@ fn texts(request: &Request) -> Option<(&[u8], Vec<&str>)> {
         | Request::GetReceipts(_)
         | Request::GetReaders(_)
         | Request::MarkThread(_)
+        | Request::MarkMentions(_)
         | Request::GetInbox(_)
         | Request::GetMessages(_)
         | Request::PreviewLink(_)

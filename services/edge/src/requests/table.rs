@@ -21,7 +21,7 @@ use super::{
     invites, meetings, members, messages, packets, people, polls, presence, previews, private,
     profile, push, receipts, responses, send, settings, signals,
 };
-use super::{bans, calls, directory, keys, notes, reports, scheduled, stickers, threads};
+use super::{bans, calls, directory, keys, mentions, notes, reports, scheduled, stickers, threads};
 use crate::session::{PendingRequest, Session};
 
 /// Users of all kinds may send the request.
@@ -61,7 +61,7 @@ requests! {
         SendSignal(r): ALL, FREE, 0, Small, signals::send(session, r);
 
         // Read cursors. `MarkRead` is free because the edge commits the read marks of all users
-        // together.
+        // together. A mark causes a command of its own only if it ends a mention.
         MarkRead(r): ALL, FREE, 0, Small, cursors::mark_read(session, &r);
         GetCursors(r): ALL, FREE, list(&r.users), Large, cursors::get_cursors(session, &r);
         GetReceipts(r): ALL, FREE, list(&r.seqs), Small, receipts::get_receipts(session, &r);
@@ -69,6 +69,7 @@ requests! {
 
         // Threads and the inbox
         MarkThread(r): ALL, replaces(1), 0, Small, threads::mark(session, &r);
+        MarkMentions(r): ALL, replaces(1), list(&r.seqs), Small, mentions::mark(session, &r);
         GetInbox(r): ALL, FREE, list(&r.groups), Large, threads::get_inbox(session, &r);
 
         // Messages, reactions and polls

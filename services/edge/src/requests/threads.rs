@@ -26,6 +26,7 @@ pub(super) async fn mark(
         read: request.read,
         follow: request.follow,
         hlc: session.core.cluster_port.stamp()?.as_u64(),
+        keeps_mentions: request.keeps_mentions,
     });
     let answer = session.change(group, op).await?;
     // Notify the user's sessions, because edges that do not follow the group do not get the changed
@@ -67,17 +68,17 @@ pub(super) async fn inbox(session: &Session, request: &GetInbox) -> Result<Inbox
         states,
     ))
     .await;
-    for (group, state) in known {
+    for (group, mut state) in known {
         let unread = state.mentions.min(state.unread()) as usize;
+        let deleted = hidden.get(group).map_or(&[][..], Vec::as_slice);
+        state.drop_mentions_in(deleted);
         let Some(mut inbox) = state.inbox else {
             continue;
         };
-        let deleted = hidden.get(group).map_or(&[][..], Vec::as_slice);
         let is_shown = |seq: &u64| !hiding::is_hidden(deleted, *seq);
         let unread = inbox.mentions.iter().rev().take(unread);
         inbox.unread_mentions = unread.filter(|seq| is_shown(seq)).count() as u32;
         inbox.mentions.retain(is_shown);
-        inbox.unread_edits.retain(is_shown);
         // Only dozens of groups with hundreds of threads each exceed a frame.
         bytes += inbox.encoded_len();
         match bytes <= limits::PAGE_BYTES {

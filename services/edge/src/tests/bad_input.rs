@@ -281,6 +281,7 @@ fn about(group: GroupId, client: &mut Client) -> Vec<Request> {
         Request::MarkRead(MarkRead {
             group: bytes.clone(),
             seq: 1,
+            mentions_to: None,
         }),
         Request::GetCursors(GetCursors {
             group: bytes.clone(),

@@ -190,6 +190,7 @@ async fn others_see_a_cursor_and_it_cannot_pass_the_head() {
         Request::MarkRead(MarkRead {
             group: group.to_bytes(),
             seq,
+            mentions_to: None,
         })
     };
     assert_matches!(bob.call(mark(seq)).await, Body::Ok(_));

@@ -100,7 +100,12 @@ async fn one_reply_contains_all_unread_counts() {
     for (group, _, last) in groups.iter().filter(|(_, said, _)| *said == 2) {
         let (group, seq) = (group.to_bytes(), last - 1);
         assert_matches!(
-            bob.call(Request::MarkRead(MarkRead { group, seq })).await,
+            bob.call(Request::MarkRead(MarkRead {
+                group,
+                seq,
+                mentions_to: None
+            }))
+            .await,
             Body::Ok(_)
         );
     }
@@ -244,6 +249,7 @@ async fn mentions_have_their_own_counts() {
         Request::MarkRead(MarkRead {
             group: group.to_bytes(),
             seq,
+            mentions_to: None,
         })
     };
     assert_matches!(bob.call(read(seqs[1])).await, Body::Ok(_));

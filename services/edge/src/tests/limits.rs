@@ -387,7 +387,11 @@ async fn a_cursor_without_room_is_refused_temporarily() {
     bob.join(group, "bob").await;
     let seq = ann.say(group, "read this").await;
     let group = group.to_bytes();
-    let mark = Request::MarkRead(MarkRead { group, seq });
+    let mark = Request::MarkRead(MarkRead {
+        group,
+        seq,
+        mentions_to: None,
+    });
     *world.fail.lock() = Some(Code::Busy.into());
     let (code, detail) = error(bob.call(mark.clone()).await);
     assert_eq!(code, Code::Busy);

@@ -80,7 +80,15 @@ impl Room {
     async fn read_news(&mut self, bob: &mut Client) -> u64 {
         let seq = self.ann.say(self.group, "news").await;
         let group = self.group.to_bytes();
-        done(bob, Request::MarkRead(MarkRead { group, seq })).await;
+        done(
+            bob,
+            Request::MarkRead(MarkRead {
+                group,
+                seq,
+                mentions_to: None,
+            }),
+        )
+        .await;
         seq
     }
 
@@ -221,7 +229,13 @@ async fn a_client_with_the_feature_learns_the_pause() {
         let (mut room, mut bob) = Room::open_with(members, asking).await;
         let seq = room.ann.say(room.group, "news").await;
         let group = room.group.to_bytes();
-        let answer = bob.call(Request::MarkRead(MarkRead { group, seq })).await;
+        let answer = bob
+            .call(Request::MarkRead(MarkRead {
+                group,
+                seq,
+                mentions_to: None,
+            }))
+            .await;
         assert_eq!(answer, Body::Marked(Marked { pause_ms }));
     }
 }

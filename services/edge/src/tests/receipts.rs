@@ -70,7 +70,11 @@ async fn who(client: &mut Client, group: GroupId, seq: u64, unread: bool) -> Vec
 
 async fn mark(client: &mut Client, group: GroupId, seq: u64) {
     let group = group.to_bytes();
-    let marked = client.call(Request::MarkRead(MarkRead { group, seq }));
+    let marked = client.call(Request::MarkRead(MarkRead {
+        group,
+        seq,
+        mentions_to: None,
+    }));
     assert_matches!(marked.await, Body::Ok(_));
 }
 

@@ -20,14 +20,14 @@ use super::client::{Client, error, hello, text};
 use super::receipts::raise_apply_version;
 use super::world::World;
 
-async fn connect(world: &Arc<World>, name: &str) -> Client {
+pub(super) async fn connect(world: &Arc<World>, name: &str) -> Client {
     let mut hello = hello(name);
     hello.features.push(version::THREADS.into());
     Client::hello(world, hello).await.0
 }
 
 /// Ann owns a group with Bob.
-async fn pair() -> (Arc<World>, Client, Client, GroupId) {
+pub(super) async fn pair() -> (Arc<World>, Client, Client, GroupId) {
     let world = World::new();
     let (mut ann, mut bob) = (connect(&world, "ann").await, connect(&world, "bob").await);
     raise_apply_version(&world, &ann).await;
@@ -37,18 +37,22 @@ async fn pair() -> (Arc<World>, Client, Client, GroupId) {
 }
 
 /// Waits first, because of the rate limit.
-async fn send(client: &mut Client, group: GroupId, change: impl FnOnce(&mut Send)) -> u64 {
+pub(super) async fn send(
+    client: &mut Client,
+    group: GroupId,
+    change: impl FnOnce(&mut Send),
+) -> u64 {
     sleep(Duration::from_secs(1)).await;
     let mut send = client.entry(group, Kind::Message, text("hello"));
     change(&mut send);
     client.send(send).await.seq
 }
 
-async fn reply(client: &mut Client, group: GroupId, root: u64) -> u64 {
+pub(super) async fn reply(client: &mut Client, group: GroupId, root: u64) -> u64 {
     send(client, group, |send| send.thread = root).await
 }
 
-async fn recall(client: &mut Client, group: GroupId, target: u64) {
+pub(super) async fn recall(client: &mut Client, group: GroupId, target: u64) {
     let recall = client.entry(group, Kind::Recall, Default::default());
     client.send(Send { target, ..recall }).await;
 }
@@ -59,6 +63,7 @@ async fn mark(client: &mut Client, group: GroupId, root: u64, read: u64) {
         root,
         read,
         follow: None,
+        keeps_mentions: false,
     });
     assert_matches!(client.call(request).await, Body::Ok(_));
 }
@@ -78,7 +83,7 @@ async fn unread(client: &mut Client, group: GroupId) -> Vec<(u64, u32)> {
     threads.filter(|(_, unread)| *unread > 0).collect()
 }
 
-async fn summary(client: &mut Client) -> GroupSummary {
+pub(super) async fn summary(client: &mut Client) -> GroupSummary {
     let request = Request::ListGroups(ListGroups {
         last_messages: true,
         threads: true,
@@ -268,12 +273,21 @@ async fn a_cleared_chat_has_no_unread_threads_and_no_mentions() {
 async fn read_to(client: &mut Client, group: GroupId, seq: u64) {
     let group = group.to_bytes();
     client
-        .call(Request::MarkRead(MarkRead { group, seq }))
+        .call(Request::MarkRead(MarkRead {
+            group,
+            seq,
+            mentions_to: None,
+        }))
         .await;
     sleep(Duration::from_secs(2)).await;
 }
 
-async fn edit(by: &mut Client, group: GroupId, target: u64, change: impl FnOnce(&mut Send)) -> u64 {
+pub(super) async fn edit(
+    by: &mut Client,
+    group: GroupId,
+    target: u64,
+    change: impl FnOnce(&mut Send),
+) -> u64 {
     let edit = |send: &mut Send| {
         (send.kind, send.target) = (Kind::Edit as i32, target);
         change(send);

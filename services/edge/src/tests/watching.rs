@@ -241,6 +241,7 @@ async fn a_watcher_gets_nothing_that_is_only_for_members() {
     ann.call(Request::MarkRead(MarkRead {
         group: group(),
         seq,
+        mentions_to: None,
     }))
     .await;
     super::notes::write(&mut ann, id, NoteValue::default(), "plans").await;
@@ -262,6 +263,7 @@ async fn a_watcher_gets_nothing_that_is_only_for_members() {
         Request::MarkRead(MarkRead {
             group: group(),
             seq,
+            mentions_to: None,
         }),
         Request::GetMembers(GetMembers {
             group: group(),

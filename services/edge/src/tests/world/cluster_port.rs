@@ -270,6 +270,7 @@ impl ReadPort for World {
                 &Place::of_origin(*group),
                 user,
                 read,
+                state.head.as_ref().is_some_and(|head| head.at_all > 0),
                 &archived,
             )
             .unwrap();
