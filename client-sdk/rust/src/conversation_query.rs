@@ -110,6 +110,7 @@ impl Client {
             limit: query.limit,
             last_messages: true,
             threads: true,
+            unread_mentions: true,
             newest_first: true,
             filter: Some(query.filter.into_wire()),
             ..ListGroups::default()

@@ -8,7 +8,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{
-    GroupFilter, GroupSummary, Groups, LastMessage, ListGroups, NotifyAbout,
+    GroupFilter, GroupSummary, Groups, LastMessage, ListGroups, NotifyAbout, UnreadMention,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, limits};
@@ -19,6 +19,7 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::app_data::{self, AppData};
 use crate::client::Client;
+use crate::core::open_group::end_mentions;
 use crate::core::own::Owned;
 use crate::deleted_groups::forget_if_deleted;
 use crate::error::{ClientError, Result};
@@ -68,11 +69,15 @@ pub struct Conversation {
     pub data: Option<AppData>,
     /// The number of unread messages. [`badge`](crate::badge) formats it.
     pub unread: u64,
-    /// The number of unread messages that mention this user by name, or answer this user.
+    /// The number of unread mentions of this user by name, and of answers to them. They stay unread
+    /// until a read mark ends them, also if the user sends a message.
     pub mentions: u64,
+    /// The unread mentions and answers, oldest first, including those of all members and those in
+    /// threads.
+    pub unread_mentions: Vec<UnreadMention>,
     /// The number of [followed threads](crate::Group::follow_thread) with unread replies.
     pub threads: u32,
-    /// The number of followed threads in which an unread reply mentions or answers this user.
+    /// The number of threads with an unread mention of this user, or an unread answer.
     pub thread_mentions: u32,
     /// The number of users who have asked to join, if this user is an admin:
     /// [`Group::applicants`](crate::Group::applicants).
@@ -121,6 +126,7 @@ impl Conversation {
             data: app_data::parse(&summary.data),
             unread: summary.unread,
             mentions: summary.mentions,
+            unread_mentions: summary.unread_mentions.clone(),
             threads: summary.threads,
             thread_mentions: summary.thread_mentions,
             applicants: summary.applicants,
@@ -395,7 +401,9 @@ impl Conversations {
         if let (Some(seq), Some(head)) = (self.client.unsents().mark(group), &row.head) {
             let newest = row.last.as_ref().map_or(head.seq, |last| last.seq);
             row.unread = row.unread.min(newest.saturating_sub(seq));
-            row.mentions = row.mentions.min(head.seq.saturating_sub(seq));
+            let later = head.seq.saturating_sub(seq);
+            end_mentions(&mut row, seq);
+            row.mentions = row.mentions.min(later);
         }
         row
     }
@@ -495,6 +503,7 @@ impl Conversations {
         let request = ListGroups {
             last_messages: true,
             threads: true,
+            unread_mentions: true,
             ..wanted
         };
         self.client.request(Request::ListGroups(request)).await

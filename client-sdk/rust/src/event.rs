@@ -70,7 +70,7 @@ pub enum Event {
         /// The number of unread entries, including deleted ones. `Client::unread` excludes those.
         unread: u64,
         /// Whether a new entry mentions or answers this user, or mentions all members.
-        /// `Client::unread` returns the number of mentions.
+        /// `Client::conversations` has the unread mentions.
         mentioned: bool,
     },
     /// Groups in the user's list that changed since the last session. This is

@@ -270,18 +270,35 @@ impl Group {
         self.send_with(rename).await
     }
 
-    /// Marks all entries up to and including `seq` as read. If the edge has no
+    /// Marks all entries up to and including `seq` as read, with their mentions. If the edge has no
     /// capacity, the client tries again until the deadline for calls.
     ///
     /// # Errors
     /// When `seq` is ahead of the log, or no edge accepted it in time. In the
     /// second case, mark it again, or use [`Group::mark_seen`], which keeps it.
     pub async fn mark_read(&self, seq: u64) -> Result<()> {
+        self.move_cursor(seq, None).await
+    }
+
+    /// Like [`Group::mark_read`], but the mentions stay unread until
+    /// [`Group::mark_mentions_seen`] names them. Use it if the user may have skipped some.
+    ///
+    /// # Errors
+    /// When `seq` is ahead of the log, or no edge accepted it in time.
+    pub async fn mark_read_keeping_mentions(&self, seq: u64) -> Result<()> {
+        self.move_cursor(seq, Some(0)).await
+    }
+
+    async fn move_cursor(&self, seq: u64, mentions_to: Option<u64>) -> Result<()> {
         if self.is_watching() {
             return Ok(());
         }
         let group = self.id.to_bytes();
-        let request = Request::MarkRead(MarkRead { group, seq });
+        let request = Request::MarkRead(MarkRead {
+            group,
+            seq,
+            mentions_to,
+        });
         match self.client.call(request).await? {
             Body::Ok(_) | Body::Marked(_) => Ok(()),
             other => Err(unexpected_answer(&other)),

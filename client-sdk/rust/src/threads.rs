@@ -1,9 +1,9 @@
-//! Followed threads, and the inbox.
+//! Followed threads, unread mentions, and the inbox.
 
 use std::collections::BTreeMap;
 
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{self, GetInbox, GroupInbox, MarkThread};
+use folkmoot_wire::proto::{self, GetInbox, GroupInbox, MarkMentions, MarkThread};
 use folkmoot_wire::{GroupId, limits};
 
 use crate::client::Client;
@@ -43,8 +43,8 @@ impl Client {
 /// In a group with [`threads_apart`](crate::GroupSettings::threads_apart), a reply is unread only for
 /// the followers of its thread. Users follow a thread once they write or are mentioned in it.
 impl Group {
-    /// Marks the thread that begins with `root` as read up to the entry `seq`, on all of this
-    /// user's devices. A `root` of 0 means all threads of the group. This call and
+    /// Marks the thread that begins with `root` and its mentions as read up to the entry `seq`, on
+    /// all of this user's devices. A `root` of 0 means all threads of the group. This call and
     /// [`Group::follow_thread`] go through the stored outbox like a [reaction](Group::react).
     ///
     /// # Errors
@@ -67,6 +67,22 @@ impl Group {
             root,
             read,
             follow,
+            keeps_mentions: false,
+        });
+        self.client.call(request).await.map(drop)
+    }
+
+    /// Marks the mentions in these messages or replies as read, on all of this user's devices, and
+    /// moves no read position. Call it for those of
+    /// [`Conversation::unread_mentions`](crate::Conversation::unread_mentions) that are on the
+    /// screen. It goes through the stored outbox.
+    ///
+    /// # Errors
+    /// When there are more than 100 seqs, or this user is no member.
+    pub async fn mark_mentions_seen(&self, seqs: &[u64]) -> Result<()> {
+        let request = Request::MarkMentions(MarkMentions {
+            group: self.id.to_bytes(),
+            seqs: seqs.to_vec(),
         });
         self.client.call(request).await.map(drop)
     }

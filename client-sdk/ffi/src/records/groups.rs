@@ -5,7 +5,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_client::proto::{
     Ban, Callers, DirectoryEntry, LastMessage, Member, MemberAuthority, NotifyAbout, Role, Unread,
-    UnreadCount,
+    UnreadCount, UnreadMention,
 };
 use folkmoot_client::{
     AppData, Applicant, Conversation, ConversationPage, GroupId, GroupSettings, Invitation, Link,
@@ -55,6 +55,8 @@ records! {
         #[default(None)] key: Option<String>,
         /// In a group of at most 10 members: all members but this user. Empty in a larger group.
         #[default([])] others: Vec<OtherMember>,
+        /// The seqs of the messages and replies with an unread mention, also of all members.
+        #[default([])] unread_mentions: Vec<u64> = mentioning(&it.unread_mentions),
     }
     /// Another member of a small group.
     OtherMember(it: OtherMember) { user: UserId, name: String }
@@ -194,4 +196,10 @@ fn nick(member: &Member) -> String {
 fn authority(member: &Member) -> MemberAuthority {
     let authority = member.value.as_ref().and_then(|value| value.authority);
     authority.unwrap_or_default()
+}
+
+fn mentioning(mentions: &[UnreadMention]) -> Vec<u64> {
+    let mut seqs: Vec<u64> = mentions.iter().map(|one| one.seq).collect();
+    seqs.dedup();
+    seqs
 }

@@ -226,6 +226,6 @@ fn mentions(message: &Message) -> Vec<UserId> {
 }
 
 fn unread_mentions(inbox: &GroupInbox) -> Vec<u64> {
-    let read = (inbox.mentions.len()).saturating_sub(inbox.unread_mentions as usize);
-    [&inbox.unread_edits[..], &inbox.mentions[read..]].concat()
+    let named = inbox.unread.iter().filter(|one| one.is_named_in_group());
+    named.map(|one| one.seq).collect()
 }

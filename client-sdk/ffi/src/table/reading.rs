@@ -59,6 +59,10 @@ lines! { shared;
         /// Marks all messages up to this one as read. Without a connection, the list of conversations
         /// shows that at once, and the client sends it later.
         mark_read(seq: u64) = mark_read(&group, seq, shared.session.is_offline()).await?;
+        /// Marks all messages up to this one as read, but not their mentions. It needs a connection.
+        mark_read_keeping_mentions(seq: u64) = group.mark_read_keeping_mentions(seq).await?;
+        /// Marks the mentions in up to 100 messages or replies as read, because they are on the screen.
+        mark_mentions_seen(seqs: Vec<u64>) = group.mark_mentions_seen(&seqs).await?;
         /// How many members have read each of up to 100 messages.
         receipts(seqs: Vec<u64>) -> Receipts = group.receipts(&seqs).await?;
         /// The members who have read a message. Only in groups of up to 200 members.

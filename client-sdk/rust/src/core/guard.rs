@@ -114,6 +114,7 @@ pub(crate) fn check(request: &Request) -> Result<(), Fault> {
         | Request::Reschedule(_)
         | Request::SetAway(_)
         | Request::MarkThread(_)
+        | Request::MarkMentions(_)
         | Request::GetInbox(_)
         | Request::GetDirectory(_)
         | Request::GetBan(_)

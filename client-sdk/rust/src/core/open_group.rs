@@ -51,6 +51,11 @@ pub(crate) struct OpenGroup {
     last: Option<LastMessage>,
     /// This user's read cursor.
     read: CursorValue,
+    /// The latest entry that is known to have given this user an unread mention outside threads.
+    last_mention: u64,
+    /// This client has marked the mentions up to this seq as read. The user's own messages move the
+    /// cursor, but not this position.
+    mentions_read: u64,
     /// Whether the user might be following a thread in this group. Only the edge can count a
     /// thread's unread replies.
     follows_threads: bool,
@@ -70,6 +75,9 @@ impl OpenGroup {
         let info = opening.info.as_ref()?;
         let head = info.head.clone()?;
         let known = before.map(|before| before.profile);
+        let inboxes = opening.inbox.iter().flat_map(|inbox| &inbox.groups);
+        let mentions = inboxes.flat_map(|inbox| &inbox.unread);
+        let mentions = mentions.filter(|one| one.thread == 0).map(|one| one.entry);
         Some(Self {
             group,
             user,
@@ -83,6 +91,8 @@ impl OpenGroup {
             head,
             last: None,
             read: info.cursor.unwrap_or_default(),
+            last_mention: mentions.max().unwrap_or(0),
+            mentions_read: 0,
             follows_threads: opening.inbox.as_ref().is_none_or(may_have_threads),
         })
     }
@@ -214,8 +224,13 @@ impl OpenGroup {
     /// Applies one entry. Returns false if only the edge can tell how the entry changes the group's
     /// row in the chat list.
     fn take_entry(&mut self, header: &EntryHeader, entry: &SealedEntry) -> bool {
-        if header.countable && !header.scheduled && header.sender == self.user.to_bytes() {
+        let user = self.user.to_bytes();
+        if header.countable && !header.scheduled && header.sender == user {
             self.raise_cursor(header.seq, header.count);
+        } else if (header.countable || header.adds_mentions)
+            && (header.mentions_all || header.named().any(|id| *id == user))
+        {
+            self.last_mention = header.seq;
         }
         match header.kind() {
             Kind::Message | Kind::Action | Kind::Notice => {
@@ -249,8 +264,8 @@ impl OpenGroup {
                     last => last.is_some(),
                 };
                 // If the recalled message was unread, the header does not say whether it counted as
-                // unread or mentioned the user.
-                is_known && header.target <= self.read.seq
+                // unread or mentioned the user. A read message can have an unread mention too.
+                is_known && header.target <= self.read.seq && !self.may_have_mention(header.seq)
             }
             Kind::Join
             | Kind::Leave
@@ -299,6 +314,15 @@ impl OpenGroup {
         self.read.seq >= seq
     }
 
+    /// Whether a read mark at `seq` could end a mention, even if it does not move the cursor.
+    pub(crate) fn may_have_mention(&self, seq: u64) -> bool {
+        self.mentions_read < seq.min(self.last_mention)
+    }
+
+    pub(crate) fn read_mentions_to(&mut self, seq: u64) {
+        self.mentions_read = self.mentions_read.max(seq);
+    }
+
     /// Moves the read cursor to the entry `seq`, if the running message count at that entry is
     /// known.
     pub(crate) fn read_to(&mut self, seq: u64) {
@@ -339,12 +363,13 @@ impl OpenGroup {
                 return false;
             }
             row.unread = newest.saturating_sub(self.read.count.max(cursor.count));
-            (row.mentions, row.edit_mentions) = (0, 0);
+            (row.mentions, row.edit_mentions) = (listed_mentions(row), 0);
             row.cursor = Some(self.read);
         } else {
             let added = newest.saturating_sub(count.max(cursor.count));
             row.unread = row.unread.saturating_add(added);
         }
+        end_mentions(row, self.mentions_read);
         if self.head.seq > seq {
             // If the user has deleted the newest message, the row has an earlier one.
             let shown = row.last.as_ref().map(|last| last.seq);
@@ -360,6 +385,19 @@ impl OpenGroup {
 
 fn may_have_threads(inbox: &Inbox) -> bool {
     !inbox.unknown.is_empty() || inbox.groups.iter().any(|group| !group.threads.is_empty())
+}
+
+/// The number of mentions by name, outside threads, that a chat list row lists.
+fn listed_mentions(row: &GroupSummary) -> u64 {
+    let listed = row.unread_mentions.iter();
+    listed.filter(|one| one.is_named_in_group()).count() as u64
+}
+
+/// Removes from a chat list row the mentions that a read mark at `seq` ends.
+pub(crate) fn end_mentions(row: &mut GroupSummary, seq: u64) {
+    let before = listed_mentions(row);
+    row.unread_mentions.retain(|one| !one.ends_at(seq));
+    row.mentions = row.mentions.saturating_sub(before - listed_mentions(row));
 }
 
 /// Returns the beginning of the entry's text, at most `TEXT_MAX` bytes. Empty if the entry is

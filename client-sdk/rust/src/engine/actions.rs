@@ -74,6 +74,7 @@ pub(super) fn group_of(request: &Request) -> Option<GroupId> {
         Request::ReactTo(react) => GroupId::from_slice(&react.group).ok(),
         Request::VoteIn(vote) => GroupId::from_slice(&vote.group).ok(),
         Request::MarkThread(mark) => GroupId::from_slice(&mark.group).ok(),
+        Request::MarkMentions(mark) => GroupId::from_slice(&mark.group).ok(),
         _ => None,
     }
 }
@@ -191,8 +192,13 @@ impl Engine {
         let is_told =
             caller.is_some_and(|(reply, _)| reply.send(Err(fault.clone().into())).is_ok());
         // Report the failure as an event if no caller got it. Users would miss a reaction or a
-        // vote, but not a thread mark.
-        if !is_told && !matches!(wrapped(&item.send), Some(Request::MarkThread(_))) {
+        // vote, but not a read mark.
+        if !is_told
+            && !matches!(
+                wrapped(&item.send),
+                Some(Request::MarkThread(_) | Request::MarkMentions(_))
+            )
+        {
             self.output.events.push(Event::Settled {
                 group: item.group,
                 local,

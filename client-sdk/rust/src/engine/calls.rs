@@ -158,7 +158,7 @@ impl Engine {
         match (request, body) {
             (Request::MarkRead(mark), _) => {
                 if let Ok(group) = GroupId::from_slice(&mark.group) {
-                    self.report_read(group, mark.seq);
+                    self.report_read(group, mark.seq, mark.mentions_to.unwrap_or(mark.seq));
                 }
             }
             (Request::GetSettings(get), Body::Settings(settings)) => {

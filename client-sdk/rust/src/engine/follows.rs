@@ -351,7 +351,7 @@ impl Engine {
         }
         self.pass_on(group, output);
         if let Some(seq) = self.marks.seq(group) {
-            self.read_to(group, seq);
+            self.read_to(group, seq, seq);
         }
         // An active group gets no bumps, so report its latest entries here.
         self.report_change(group);

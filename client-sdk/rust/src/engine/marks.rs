@@ -81,11 +81,9 @@ impl Engine {
     /// Queues a read mark up to `seq`. Returns false if too many groups already have a pending
     /// mark.
     pub(super) fn mark_seen(&mut self, group: GroupId, seq: u64) -> bool {
-        if self
-            .shared
-            .open_groups
-            .with(group, |open| open.has_read(seq))
-            == Some(true)
+        if self.shared.open_groups.with(group, |open| {
+            open.has_read(seq) && !open.may_have_mention(seq)
+        }) == Some(true)
         {
             return true;
         }
@@ -94,7 +92,7 @@ impl Engine {
         }
         let mark = self.marks.0.entry(group).or_default();
         mark.seq = mark.seq.max(seq);
-        if self.read_to(group, seq) {
+        if self.read_to(group, seq, seq) {
             self.report_change(group);
         }
         true
@@ -133,19 +131,21 @@ impl Engine {
         }
     }
 
-    /// Moves the local read cursor of a group with an open view to `seq`. Returns false if the
-    /// client cannot, so that only the edge can count what is unread.
-    pub(super) fn read_to(&self, group: GroupId, seq: u64) -> bool {
+    /// Moves the local read cursor of a group with an open view to `seq`, and ends its mentions up
+    /// to `mentions_to`. Returns false if the client cannot, so that only the edge can count what is
+    /// unread.
+    pub(super) fn read_to(&self, group: GroupId, seq: u64, mentions_to: u64) -> bool {
         let has_read = self.shared.open_groups.with(group, |open| {
             open.read_to(seq);
+            open.read_mentions_to(mentions_to);
             open.has_read(seq)
         });
         has_read == Some(true)
     }
 
     /// Notifies the list of conversations that the edge has confirmed a read mark.
-    pub(super) fn report_read(&self, group: GroupId, seq: u64) {
-        let change = match self.read_to(group, seq) {
+    pub(super) fn report_read(&self, group: GroupId, seq: u64, mentions_to: u64) {
+        let change = match self.read_to(group, seq, mentions_to) {
             true => RowChange::Progress(group),
             false => RowChange::Other(group),
         };
@@ -193,7 +193,7 @@ impl Engine {
                 self.shared.unsents.set_mark(group, None);
             }
         }
-        self.report_read(group, seq);
+        self.report_read(group, seq, seq);
     }
 
     pub(super) fn mark_failed(&mut self, group: GroupId, seq: u64, fault: &Fault, now: Duration) {
@@ -212,5 +212,9 @@ impl Engine {
 
 fn mark_read(group: GroupId, seq: u64) -> Request {
     let group = group.to_bytes();
-    Request::MarkRead(MarkRead { group, seq })
+    Request::MarkRead(MarkRead {
+        group,
+        seq,
+        mentions_to: None,
+    })
 }

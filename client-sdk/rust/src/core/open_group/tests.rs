@@ -1,6 +1,6 @@
 use folkmoot_wire::proto::{
     Activated, CursorValue, EntryHeader, GroupInfo, GroupProfile, GroupSummary, GroupValue, Head,
-    Inbox, Kind, MemberSelf, MemberValue, Opening, Row, Settings, row,
+    Inbox, Kind, MemberSelf, MemberValue, Opening, Row, Settings, UnreadMention, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{RegionId, Slot, UserId};
@@ -221,4 +221,23 @@ fn an_answer_from_before_a_change_does_not_renew_the_settings() {
     assert_eq!(open.settings(), None);
     open.take_settings(2, &answer);
     assert_eq!(open.settings(), Some(answer));
+}
+
+#[test]
+fn a_listed_mention_outlasts_the_cursor_until_a_mark_ends_it() {
+    let (mut open, mut row) = open(21);
+    open.take_entries(&log(messages(3)).0);
+    assert!(open.update(&mut row));
+    let mention = UnreadMention {
+        seq: 2,
+        entry: 2,
+        ..UnreadMention::default()
+    };
+    (row.mentions, row.unread_mentions) = (1, vec![mention]);
+    open.read_to(3);
+    assert!(open.update(&mut row));
+    assert_eq!((row.unread, row.mentions), (0, 1));
+    open.read_mentions_to(2);
+    assert!(open.update(&mut row));
+    assert_eq!((row.mentions, row.unread_mentions.len()), (0, 0));
 }
