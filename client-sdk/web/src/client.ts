@@ -43,6 +43,7 @@ import type { SharedNews } from "./shared_news.ts";
 import { OtherClusterError, StoreOwner } from "./store/owner.ts";
 import type { Store } from "./store/store.ts";
 import { Tabs } from "./tabs.ts";
+import { MentionMarks } from "./mention_marks.ts";
 import { ThreadMarks } from "./thread_marks.ts";
 import { laterTokens, newToken } from "./token.ts";
 
@@ -77,7 +78,7 @@ export class Folkmoot extends ClientRequests {
   readonly #host: IncomingHost;
   readonly #kept: Own;
   readonly #faces = new Faces((faces) => (this.#conversations?.renamed(faces), this.emit("faces", faces)));
-  readonly #threadMarks = new ThreadMarks();
+  readonly #marks = { threadMarks: new ThreadMarks(), mentionMarks: new MentionMarks() };
   readonly #outbox: Outbox;
   readonly #first = new FirstSession();
   readonly #gate: Gate | undefined;
@@ -141,7 +142,7 @@ export class Folkmoot extends ClientRequests {
     }, (body) => this.#gate?.open(body));
     void this.#owner.verdict.then((isOwner) => isOwner || this.#kept.leaveStore());
     this.#outbox = outboxOf(options.store, {
-      groups: this.#groups, threadMarks: this.#threadMarks, list: () => this.#conversations, random: this.#random,
+      groups: this.#groups, ...this.#marks, list: () => this.#conversations, random: this.#random,
       leads: () => this.#tabs?.sendsOutbox !== false, serves: (group) => this.#gate !== undefined || !isEncrypted(group),
       // If the group was open before, the server answered that there is no such group. Ask again.
       joined: (group) => this.#session && this.#groups.get(group)?.attach(this.#session),
@@ -242,7 +243,7 @@ export class Folkmoot extends ClientRequests {
     if (this.#conversations === undefined) {
       const { contacts } = this.people;
       const logOf = (id: string) => this.#groups.get(id)?.openLog((sender) => !isDirect(id) && contacts.get(sender).blocked);
-      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept, logOf);
+      this.#conversations = new Conversations(() => this.#session, this.#options.store, this.#kept, logOf, this.#marks.mentionMarks);
       contacts.on("change", (list) => this.#conversations?.blocked(list.filter(({ blocked }) => blocked).map(({ user }) => user)));
       fillList(this.#conversations, this.#outbox);
     }
@@ -258,7 +259,7 @@ export class Folkmoot extends ClientRequests {
     const session = await whenOpen(this.need());
     const [{ readInbox }] = await Promise.all([import("./inbox.ts"), this.conversations.whenLoaded()]);
     const isEmpty = (id: string) => (cached ? this.openingOf(id)?.hasEmptyInbox() : undefined);
-    return readInbox({ session, marks: this.#threadMarks, own: this.#kept, isEmpty, conversations: this.conversations });
+    return readInbox({ session, ...this.#marks, own: this.#kept, isEmpty, conversations: this.conversations });
   }
 
   /** The keys of this user, their devices, and who can read a conversation. Rejects without the option `encryption`. */
@@ -309,9 +310,9 @@ export class Folkmoot extends ClientRequests {
       group = new Group(bytes, {
         maxEntries, random: this.#random, store, own: this.#kept, media: this.#media, host: this.#host, user: () => this.#owner.user,
         changed: () => this.#conversations?.touch(id), advanced: () => this.#conversations?.advance(id), read: (cursor) => this.#conversations?.read(id, cursor),
-        set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), threadMarks: this.#threadMarks,
+        set: (own) => this.#conversations?.set(id, own), replaced: () => this.#replaced(id), ...this.#marks,
         outbox: this.#outbox, need: () => this.need(), activated: (isResumed) => this.#gate?.tell((engine) => engine.activated(id, isResumed)),
-        isAway: () => this.#isAway,
+        isAway: () => this.#isAway, row: () => this.#conversations?.list.find((one) => one.group === id),
       }, (options = {}) => this.#incoming(options, id));
       // No push names the entries from just before an activation.
       group.on("head", ({ seq }) => this.#streamOf(id)?.heard(id, seq));
@@ -337,7 +338,7 @@ export class Folkmoot extends ClientRequests {
   /** The server has another history of a group. If an operator has restored a backup, the user's lists are older too. */
   #replaced(group: string): void {
     this.#conversations?.replaced(group);
-    this.#threadMarks.discard(group);
+    for (const marks of Object.values(this.#marks)) marks.discard(group);
     this.#outbox.replaced(group);
     this.#kept.readAgain();
     this.people.contacts.readAgain();

@@ -5,8 +5,10 @@ import type { Conversations } from "./conversations.ts";
 import { type FolkmootError, LocalCode } from "./errors.ts";
 import type { Group } from "./group.ts";
 import { TAB_ANSWER_MS } from "./limits.ts";
+import type { MentionMarks } from "./mention_marks.ts";
 import { Outbox, type OutboxHooks } from "./outbox.ts";
 import type { Item } from "./outbox_items.ts";
+import { isMark } from "./outbox_records.ts";
 import { isInLog, transmit } from "./outbox_requests.ts";
 import { livingTabs } from "./platform/browser.ts";
 import { deleteFiles, fileOwner, transact } from "./store/files.ts";
@@ -17,6 +19,7 @@ import type { ThreadMarks } from "./thread_marks.ts";
 export interface OutboxHost extends Pick<OutboxHooks, "leads" | "serves" | "random" | "upload"> {
   readonly groups: ReadonlyMap<string, Group>;
   readonly threadMarks: ThreadMarks;
+  readonly mentionMarks: MentionMarks;
   list(): Conversations | undefined;
   /** The user has joined a group, in any tab. */
   joined(group: string): void;
@@ -25,6 +28,7 @@ export interface OutboxHost extends Pick<OutboxHooks, "leads" | "serves" | "rand
 
 function showMark(list: Conversations | undefined, { record }: Item): void {
   if (record.kind === "mark") list?.read(record.group, { seq: record.seq, count: record.count ?? 0, atAll: 0 });
+  if (isMark(record)) list?.markedMentions(record.group);
 }
 
 /** Shows the messages and read marks that are already in the outbox in a new list of conversations. */
@@ -58,7 +62,7 @@ export async function openOutbox(outbox: Outbox, store: Store): Promise<void> {
 }
 
 export function outboxOf(store: Store | undefined, host: OutboxHost): Outbox {
-  const { groups, threadMarks, list } = host;
+  const { groups, threadMarks, mentionMarks, list } = host;
   const succeeded = ({ record: { kind, group } }: Item): void => {
     if (kind === "join") host.joined(group);
     if (kind === "join" || kind === "leave" || kind === "threadMark") list()?.touch(group);
@@ -71,7 +75,7 @@ export function outboxOf(store: Store | undefined, host: OutboxHost): Outbox {
       if (error.code === LocalCode.Closed) return;
       groups.get(group)?.report(error);
       host.emit("notRecalled", { group, error });
-    } else if (!isOwn && kind !== "message" && kind !== "threadMark") host.emit("notApplied", { group, kind, error });
+    } else if (!isOwn && kind !== "message" && kind !== "threadMark" && kind !== "mentionMark") host.emit("notApplied", { group, kind, error });
   };
   const outbox: Outbox = new Outbox(store, {
     ...host,
@@ -88,6 +92,7 @@ export function outboxOf(store: Store | undefined, host: OutboxHost): Outbox {
     },
     added(item) {
       threadMarks.take(item);
+      mentionMarks.take(item.record);
       groups.get(item.record.group)?.addedToOutbox(item);
       showMark(list(), item); // only now: it computes the row of an open group from the cursor
       // A closed client leaves the item to the next one.

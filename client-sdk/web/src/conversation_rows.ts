@@ -15,6 +15,7 @@ import {
   userIdText,
 } from "./ids.ts";
 import { LAST_LINE_MAX } from "./limits.ts";
+import { isNamedInGroup, type MentionMarks, mentionFromWire, type UnreadMention } from "./mention_marks.ts";
 import { openings } from "./opened.ts";
 import type { Own } from "./own.ts";
 import { hiddenUnread, isHidden } from "./own_values.ts";
@@ -40,7 +41,11 @@ function timeOf({ last, activeMs, head }: GroupSummary): bigint {
   return activeMs << 16n || (last?.hlc ?? head?.hlc ?? 0n);
 }
 
+const countNamed = (mentions: readonly UnreadMention[]): number => mentions.filter(isNamedInGroup).length;
+const countForAll = (mentions: readonly UnreadMention[]): number => mentions.filter(({ isForAll }) => isForAll).length;
+
 export function knownOf(summary: GroupSummary): Known {
+  const unreadMentions = summary.unreadMentions.map(mentionFromWire);
   const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
   return {
     shown: {
@@ -48,7 +53,7 @@ export function knownOf(summary: GroupSummary): Known {
       name,
       peer: userText(peer) || undefined,
       unread: Number(unread),
-      mentions: Number(mentions),
+      mentions: Number(mentions) - countNamed(unreadMentions),
       applicants,
       muted,
       notify: notifyAbout(notify),
@@ -56,9 +61,9 @@ export function knownOf(summary: GroupSummary): Known {
       hidden,
       picture: picture.length === 0 ? undefined : objectIdText(picture),
       data: dataFromWire(summary.data),
-      mentionsAll: Number(summary.atAll),
+      mentionsAll: Number(summary.atAll) - countForAll(unreadMentions),
+      unreadMentions,
       threads: summary.threads,
-      threadMentions: summary.threadMentions,
       key: summary.key || undefined,
       others: summary.others.map((other) => ({ user: userIdText(other.user), name: other.name })),
       ...(summary.members > 0 && { memberCount: summary.members }),
@@ -79,7 +84,6 @@ export function knownOf(summary: GroupSummary): Known {
     time: hlcText(timeOf(summary) & ~0xffffn),
     count: Number(head?.count ?? 0),
     expires: Number(last?.eraseAtMs ?? 0),
-    editMentions: summary.editMentions,
     readTo: head && Number(summary.cursor?.seq ?? 0),
   };
 }
@@ -96,13 +100,13 @@ export function withNames(known: Known, nameOf: (user: string) => string | undef
 export const readCount = ({ shown, count }: Known, cursor: Cursor | undefined): number =>
   cursor === undefined ? 0 : cursor.seq >= (shown.headSeq ?? Infinity) ? count : cursor.count;
 
-export function conversationOf(known: Known, own: Own, cursor: Cursor | undefined, unsent: Unsent): Conversation {
-  const { shown, count, time, editMentions = 0 } = known;
+export function conversationOf(known: Known, own: Own, cursor: Cursor | undefined, unsent: Unsent, marks?: MentionMarks): Conversation {
+  const { shown, count, time } = known;
   const { group, peer, picture, data, key, others = [], last, applicants = 0, notify = "default" } = shown; // JSON leaves out what is undefined
   const [kept, read] = [own.get(group), readCount(known, cursor)];
   const unread = Math.min(shown.unread, Math.max(0, count - read - hiddenUnread(kept, read)));
-  const hasReadAll = cursor !== undefined && cursor.seq >= (shown.headSeq ?? 0);
-  const mentions = Math.min(unread, shown.mentions - editMentions) + (hasReadAll ? 0 : editMentions);
+  const listed = (shown.unreadMentions ?? []).filter(({ seq }) => !isHidden(kept, seq));
+  const unreadMentions = marks?.unread(group, listed) ?? listed;
   const mutedUntil = kept.mutedUntil > own.now() ? kept.mutedUntil : undefined;
   return {
     ...shown,
@@ -114,17 +118,18 @@ export function conversationOf(known: Known, own: Own, cursor: Cursor | undefine
     applicants,
     notify,
     unread,
-    mentions,
+    unreadMentions,
+    mentions: Math.min(unread, shown.mentions) + countNamed(unreadMentions),
     draft: own.draft(group) || undefined,
     last: last && isHidden(kept, last.seq) ? undefined : last,
     muted: shown.muted || mutedUntil !== undefined,
     mutedUntil,
-    mentionsAll: Math.min(unread, shown.mentionsAll ?? 0),
+    mentionsAll: Math.min(unread, shown.mentionsAll ?? 0) + countForAll(unreadMentions),
     folder: kept.folder || undefined,
     markedUnread: kept.markedUnread ?? false,
     unreadFrom: kept.markedUnread ? kept.unreadFrom : undefined,
     threads: shown.threads ?? 0,
-    threadMentions: shown.threadMentions ?? 0,
+    threadMentions: new Set(unreadMentions.flatMap(({ thread }) => thread ?? [])).size,
     unsent,
     headSeq: shown.headSeq,
     isEmpty: shown.headSeq !== undefined && count === 0 && last === undefined,

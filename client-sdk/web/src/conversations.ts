@@ -10,6 +10,7 @@ import type { ListGroupsSchema } from "./gen/folkmoot/v1/conversations_pb.ts";
 import { groupIdBytes, groupIdText } from "./ids.ts";
 import { LIST_PAGE_GROUPS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
 import { MarkedCounts } from "./marked_counts.ts";
+import { MentionMarks } from "./mention_marks.ts";
 import type { OpenLog, advanced } from "./open_row.ts";
 import type { Outgoing } from "./outbox_records.ts";
 import type { Own } from "./own.ts";
@@ -19,7 +20,7 @@ import type { OwnSettings } from "./settings.ts";
 import type { Cursor } from "./roster.ts";
 import type { Store } from "./store/store.ts";
 import { forgetIfDeleted } from "./deleted_groups.ts";
-import { threadCounts, type FollowedThread } from "./thread_marks.ts";
+import { countUnreadThreads, type FollowedThread } from "./thread_marks.ts";
 
 export type { Conversation, LastLine };
 
@@ -37,6 +38,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   readonly #own: Own;
   /** Returns what an open group knows, if the client can compute its row. */
   readonly #logOf: (group: string) => OpenLog | undefined;
+  readonly #mentions: MentionMarks;
   readonly #groups = new Map<string, Known>();
   /** How far the user has read, in any tab. Answers of the server can be older. */
   readonly #read = new Map<string, Cursor>();
@@ -66,8 +68,9 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #expiry: ReturnType<typeof setTimeout> | undefined;
 
   /** `Folkmoot` makes it. */
-  constructor(session: () => Session | undefined, store: Store | undefined, own: Own, logOf: (group: string) => OpenLog | undefined = () => undefined) {
+  constructor(session: () => Session | undefined, store: Store | undefined, own: Own, logOf: (group: string) => OpenLog | undefined = () => undefined, mentions = new MentionMarks()) {
     super();
+    this.#mentions = mentions;
     this.#logOf = logOf;
     this.#session = session;
     this.#store = store;
@@ -93,7 +96,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** @internal The server has another history of a group: the last line and the read position may no longer exist. */
   replaced(group: string): void {
     const known = this.#groups.get(group);
-    if (known !== undefined) this.#groups.set(group, { ...known, shown: { ...known.shown, last: undefined } });
+    if (known !== undefined) this.#groups.set(group, { ...known, shown: { ...known.shown, last: undefined, unreadMentions: [] } });
     this.dropRead(group);
   }
 
@@ -144,7 +147,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     // After an unblock, any group can have more.
     if (before.some((user) => !users.includes(user))) this.refresh();
     if (users.length === before.length) return;
-    for (const { group, mentions, threads } of this.#list) if (mentions > 0 || threads) this.touch(group);
+    for (const { group, mentions, unreadMentions, threads } of this.#list) if (mentions > 0 || unreadMentions?.length || threads) this.touch(group);
   }
 
   /** @internal Resolves when the list that the client is reading has ended: the store keeps only a whole one. */
@@ -198,13 +201,16 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#compute(group);
     if (this.#loaded && hadUnread) this.#keep();
     if (this.#groups.has(group)) this.#show();
-    const left = this.#list.find((one) => one.group === group);
-    if (left?.mentions || left?.mentionsAll) this.#recount(group);
+    const unlisted = this.#groups.get(group)?.shown;
+    if (unlisted?.mentions || unlisted?.mentionsAll) this.#recount(group);
   }
 
-  /** @internal The seq up to which the list counts a group as read. A server can be behind. */
-  readTo(group: string): number {
-    return Math.max(this.#read.get(group)?.seq ?? 0, this.#groups.get(group)?.readTo ?? 0);
+  /** @internal A mark may have ended mentions of a group. */
+  markedMentions(group: string): void {
+    const { unreadMentions = [] } = this.#list.find((one) => one.group === group) ?? {};
+    if (this.#mentions.unread(group, unreadMentions).length === unreadMentions.length) return;
+    if (this.#loaded) this.#keep();
+    this.#show();
   }
 
   /** @internal How many messages of a group the user has read, as far as the list knows. */
@@ -213,7 +219,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     return known && known.count - known.shown.unread;
   }
 
-  /** Unless the unread rest is loaded, only the home knows its mentions. Asks it when it has stored the read position. */
+  /** Only the home knows where the mentions are that a row does not list. Asks it when it has stored the read position. */
   #recount(group: string): void {
     clearTimeout(this.#recounts.get(group));
     const timer = setTimeout(() => {
@@ -227,9 +233,9 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** @internal An open group has these threads now. Without a connection, only it knows what the user has read. */
   threads(group: string, followed: Iterable<FollowedThread>): void {
     const known = this.#groups.get(group);
-    const counts = threadCounts(followed);
-    if (known === undefined || (known.shown.threads === counts.threads && known.shown.threadMentions === counts.threadMentions)) return;
-    this.#groups.set(group, { ...known, shown: { ...known.shown, ...counts } });
+    const threads = countUnreadThreads(followed);
+    if (known === undefined || known.shown.threads === threads) return;
+    this.#groups.set(group, { ...known, shown: { ...known.shown, threads } });
     if (this.#loaded) this.#keep();
     this.#show();
   }
@@ -285,7 +291,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()].map((known) => {
       const { shown, count } = known;
       const unread = Math.min(shown.unread, Math.max(0, count - readCount(known, this.#read.get(shown.group))));
-      return { ...known, readTo: undefined, shown: { ...shown, unread } };
+      return { ...known, readTo: undefined, shown: { ...shown, unread, unreadMentions: this.#mentions.unread(shown.group, shown.unreadMentions) } };
     })));
   }
 
@@ -399,7 +405,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
 
   #ask(session: Session, wanted: MessageInitShape<typeof ListGroupsSchema>): Promise<Groups> {
     if (session.welcome.visitor) return Promise.resolve(create(GroupsSchema));
-    return session.request({ case: "listGroups", value: { ...wanted, lastMessages: true, threads: true } }, "groups");
+    return session.request({ case: "listGroups", value: { ...wanted, lastMessages: true, threads: true, unreadMentions: true } }, "groups");
   }
 
   /**
@@ -420,12 +426,11 @@ export class Conversations extends Emitter<ConversationsEvents> {
       const time = last === undefined && summary.head !== undefined ? now.time : known.time;
       this.#groups.set(shown.group, { ...now, shown: { ...shown, ...kept }, time, expires: known.expires ?? 0 });
     }
-    for (const { group, head, threads, threadMentions } of groups) {
+    for (const { group, head, threads } of groups) {
       const id = groupIdText(group);
       const log = head && this.#logOf(id);
-      const counts = log?.threads && threadCounts(log.threads);
       // A server with a full queue drops ThreadsChanged, and sends no Gap for it.
-      if (counts && (counts.threads !== threads || counts.threadMentions !== threadMentions)) log?.refreshThreads();
+      if (log?.threads && countUnreadThreads(log.threads) !== threads) log.refreshThreads();
       this.#compute(id); // an open group can be further than the answer
     }
     this.#show();
@@ -454,7 +459,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#expire();
     this.#list = [...this.#groups.values()].sort(inOrder).map((known) => {
       const { group } = known.shown;
-      const conversation = conversationOf(known, this.#own, this.#read.get(group), this.#unsent.get(group));
+      const conversation = conversationOf(known, this.#own, this.#read.get(group), this.#unsent.get(group), this.#mentions);
       const uncounted = this.#marked.uncounted(group, conversation.unreadFrom);
       if (uncounted === undefined) return conversation;
       const kept = this.#own.get(group);

@@ -59,6 +59,7 @@ export type { Reaction } from "./responses.ts";
 export type { Cursor, Member } from "./roster.ts";
 export type { SearchHit, SearchOptions, SearchPage } from "./search_pages.ts";
 export type { NotifyAbout, OwnSettings } from "./settings.ts";
+export type { UnreadMention } from "./mention_marks.ts";
 export type { FollowedThread } from "./thread_marks.ts";
 export type { Threads, ThreadsEvents } from "./threads.ts";
 export { Upload, type UploadEvents, type UploadOptions, type UploadState } from "./upload.ts";

@@ -161,9 +161,9 @@ export class Group extends GroupLive {
       membersChanged: () => this.emit("members", this.members),
       cursorsChanged: () => this.emit("cursors", this.cursors),
     });
-    this.#position = new ReadPosition(this.outbox, this.#roster, this.#timeline, {
+    this.#position = new ReadPosition(this.id, this.outbox, this.#roster, this.#timeline, options.mentionMarks, {
       me: () => this.me, moved: () => this.emit("cursors", this.cursors), accepted: options.advanced, isAway: options.isAway,
-      mayWatch: () => this.mayWatch,
+      mayWatch: () => this.mayWatch, row: options.row,
       refused: (me) => void this.#rows.cursors([me]).catch(() => {}),
     });
     this.#responses = new ResponseRequests(bytes, options.random, this.#timeline, () => this.#view);
@@ -443,7 +443,7 @@ export class Group extends GroupLive {
   }
 
   /**
-   * Marks the entries up to `seq` as read, by default all of the timeline. `readTo`, `unread` and the conversations change at once.
+   * Marks the entries up to `seq` and their mentions as read, by default all of the timeline. `readTo`, `unread` and the conversations change at once.
    * Resolves when a server has accepted this, even if the client has to reconnect first. With a store, the mark survives a reload.
    */
   markRead(seq: number = this.tip?.seq ?? 0): Promise<void> {
@@ -453,9 +453,18 @@ export class Group extends GroupLive {
   /**
    * As `markRead`, for a screen that shows new messages. In a large group,
    * the server learns it some seconds later, or when the user turns away or the group is closed.
+   * With `keepMentions`, the mentions stay unread until `markMentionsSeen` names them.
    */
-  markSeen(seq: number = this.tip?.seq ?? 0): void {
-    this.#position.seen(seq);
+  markSeen(seq: number = this.tip?.seq ?? 0, { keepMentions = false }: { keepMentions?: boolean } = {}): void {
+    this.#position.seen(seq, keepMentions);
+  }
+
+  /**
+   * Marks the mentions in these messages or replies as read, and moves no read position. Pass all that are on the screen:
+   * only unread mentions cause a request. It finds those of edits and of older messages in `client.conversations`.
+   */
+  markMentionsSeen(seqs: readonly number[]): void {
+    this.#position.seenMentions(seqs);
   }
 
   /** @internal */

@@ -18,6 +18,8 @@ import type { NewPacket } from "./packets.ts";
 import type { FileData } from "./platform/platform.ts";
 import type { Upload } from "./upload.ts";
 import type { Store } from "./store/store.ts";
+import type { Conversation } from "./conversation_types.ts";
+import type { MentionMarks } from "./mention_marks.ts";
 import type { ThreadMarks } from "./thread_marks.ts";
 
 /** The newest known entry of a group's log. */
@@ -148,6 +150,9 @@ export interface GroupOptions {
   store?: Store | undefined;
   own: Own;
   threadMarks: ThreadMarks;
+  mentionMarks: MentionMarks;
+  /** The group's row in the list of conversations, if the client has one. */
+  row: () => Conversation | undefined;
   outbox: Outbox;
   /** The session of the client, or a stand-in before its first one. Throws while the client is disconnected. */
   need: () => Session;

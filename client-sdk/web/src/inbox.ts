@@ -5,6 +5,7 @@ import { asError } from "./errors.ts";
 import { GetInboxSchema, type GroupInbox } from "./gen/folkmoot/v1/threads_pb.ts";
 import { groupIdBytes, groupIdText, userIdText } from "./ids.ts";
 import { INBOX_GROUPS, INBOX_GROUPS_MAX, INBOX_READ_ITEMS, MESSAGES_AT_ONCE } from "./limits.ts";
+import { type MentionMarks, mentionFromWire } from "./mention_marks.ts";
 import { readMessages } from "./messages.ts";
 import type { Own } from "./own.ts";
 import { isHidden } from "./own_values.ts";
@@ -31,8 +32,8 @@ export interface InboxItem {
   /** The first message of the followed thread, unless it has expired or the user cannot see it. */
   readonly first: Message | undefined;
   /**
-   * For a followed thread, the number of unread replies. Otherwise 1 or 0: it is 1 until the user has read the group up
-   * to the message, and up to any edit that added the mention.
+   * For a thread, the number of unread replies, or of unread mentions if that is higher. Otherwise 1 while the mention
+   * is unread, and then 0.
    */
   readonly unread: number;
 }
@@ -46,7 +47,8 @@ export interface InboxPage {
 
 interface Sources {
   readonly session: Session;
-  readonly marks: ThreadMarks;
+  readonly threadMarks: ThreadMarks;
+  readonly mentionMarks: MentionMarks;
   readonly own: Own;
   readonly conversations: Conversations;
   /** Whether a server has just said that the group has nothing for the user. */
@@ -60,7 +62,8 @@ function inParts<T>(all: readonly T[], size: number): T[][] {
   return Array.from({ length: Math.ceil(all.length / size) }, (_, at) => all.slice(at * size, (at + 1) * size));
 }
 
-const hasItems = ({ mentions, threads = 0 }: Conversation): boolean => mentions + threads > 0;
+const hasItems = ({ mentions, threads = 0, threadMentions = 0 }: Conversation): boolean =>
+  mentions + threads + threadMentions > 0;
 
 /** All groups with unread items, and as many recent ones as fit into one request. */
 function groupsToAsk(conversations: readonly Conversation[]): Conversation[] {
@@ -69,20 +72,18 @@ function groupsToAsk(conversations: readonly Conversation[]): Conversation[] {
   return [...unread, ...recent];
 }
 
-async function itemsOf({ session, marks, own, conversations }: Sources, inbox: GroupInbox): Promise<InboxItem[]> {
+async function itemsOf({ session, threadMarks, mentionMarks, own }: Sources, inbox: GroupInbox): Promise<InboxItem[]> {
   const group = groupIdText(inbox.group);
-  const threads = inbox.threads
-    .map((state) => marks.apply(group, state))
-    .filter(({ isFollowed, lastReply }) => isFollowed && lastReply !== undefined)
-    .map(({ root, unread, mention, lastReply = 0 }) => ({ seq: mention ?? lastReply, thread: root, unread }));
-  // Nodes pass read positions on in batches, so the answer can count what the user has read already.
-  const readTo = conversations.readTo(group);
-  const hasReadAll = readTo >= (conversations.list.find((one) => one.group === group)?.headSeq ?? Infinity);
-  const mentions = inbox.mentions.map((seq, at) => {
-    const isUnread = at >= inbox.mentions.length - inbox.unreadMentions && seq > readTo;
-    const hasUnreadEdit = inbox.unreadEdits.includes(seq) && !hasReadAll;
-    return { seq: Number(seq), thread: undefined, unread: Number(isUnread || hasUnreadEdit) };
+  const unseen = mentionMarks.unread(group, inbox.unread.filter(({ ofAll }) => !ofAll).map(mentionFromWire));
+  const threads = inbox.threads.flatMap((state) => {
+    const { root, isFollowed, unread, mention, lastReply } = threadMarks.apply(group, state);
+    const mentions = unseen.filter(({ thread }) => thread === root);
+    const seq = mentions.at(-1)?.seq ?? (isFollowed ? (mention ?? lastReply) : undefined);
+    return seq === undefined ? [] : [{ seq, thread: root, unread: Math.max(unread, mentions.length) }];
   });
+  const mentions = inbox.mentions
+    .map(Number)
+    .map((seq) => ({ seq, thread: undefined, unread: Number(unseen.some((one) => one.seq === seq)) }));
   const all = [...mentions, ...threads].sort((a, b) => b.seq - a.seq);
   const wanted = [
     ...all.filter(({ unread }) => unread > 0),

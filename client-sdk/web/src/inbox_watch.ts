@@ -6,6 +6,7 @@ import { GetInboxSchema } from "./gen/folkmoot/v1/threads_pb.ts";
 import { groupIdBytes } from "./ids.ts";
 import type { InboxPage } from "./inbox.ts";
 import { INBOX_REFRESH_MS, LIST_PAUSE_MS } from "./limits.ts";
+import { isNamedInGroup, mentionFromWire } from "./mention_marks.ts";
 
 export interface InboxState {
   /** The latest inbox; undefined until a server has answered. It is kept when a later refresh fails. */
@@ -19,9 +20,8 @@ export async function readUnreadMentions(client: Folkmoot, group: string): Promi
   const value = create(GetInboxSchema, { groups: [groupIdBytes(group)] });
   const { groups, unknown } = await client.request({ case: "getInbox", value }, "inbox");
   if (unknown.length > 0) throw FolkmootError.of(Code.Unavailable);
-  return groups.flatMap(({ mentions, unreadMentions, unreadEdits }) =>
-    mentions.filter((seq, at) => at >= mentions.length - unreadMentions || unreadEdits.includes(seq)).map(Number),
-  );
+  const unread = groups.flatMap(({ unread }) => unread.map(mentionFromWire));
+  return unread.filter(isNamedInGroup).map(({ seq }) => seq);
 }
 
 /**

@@ -218,6 +218,8 @@ export const OWN_WAIT_MS = 1_000;
 export const NAMED_GROUPS = 50;
 /** Threads whose read positions the client remembers until a server names them. Beyond that, it forgets the oldest. */
 export const THREAD_MARKS_MAX = 1_000;
+/** Marks of mentions that a client remembers, because answers can be older. It forgets the oldest. */
+export const MENTION_MARKS_MAX = 2_000;
 /** Groups in one request for the inbox. */
 export const INBOX_GROUPS = 50;
 /** Most groups with unread items that the inbox shows: the others follow when these are read. */

@@ -1,7 +1,7 @@
 /**
  * Computes an open group's row in the list of conversations, so that the client need not ask a server after each
  * message. The result matches what the edge computes in `groups.rs` and `last_messages.rs`, except that an expired
- * message leaves the counts earlier here. This module does no I/O, and is loaded with the first such group.
+ * message leaves the count of unread ones earlier here. This module does no I/O, and is loaded with the first such group.
  */
 import { dataFromWire } from "./app_data.ts";
 import { HIDDEN_CHANGED, type Known, type LastLine } from "./conversation_types.ts";
@@ -10,8 +10,9 @@ import type { GroupProfile } from "./gen/folkmoot/v1/client_pb.ts";
 import type { GroupValue } from "./gen/folkmoot/v1/entry_pb.ts";
 import { hlcText, objectIdText, userIdText } from "./ids.ts";
 import { LAST_LINE_BYTES, MENTIONS_MAX } from "./limits.ts";
+import { mentionsBy } from "./mention_marks.ts";
 import { isHidden, type Kept } from "./own_values.ts";
-import { type FollowedThread, threadCounts } from "./thread_marks.ts";
+import { countUnreadThreads, type FollowedThread } from "./thread_marks.ts";
 
 /** What an open group knows from the entries and rows that the server pushes to it. */
 export interface OpenLog {
@@ -38,60 +39,50 @@ export interface OpenLog {
   isBlocked(sender: string): boolean;
 }
 
-/** The unread messages that are not recalled, by seq, with whether each mentions this user or all members. */
-type Unread = Map<number, { ofMe: boolean; ofAll: boolean }>;
-
-const addsMention = ({ header, mentions }: Entry, me: string): boolean => header.addsMentions && mentions.includes(me);
-const removesMention = ({ header }: Entry, me: string): boolean => header.removedMentions.map(userIdText).includes(me);
-
-/** Counts the unread messages and mentions among the loaded entries, as of the seq `end`. */
-function countLoaded({ me, entries, isBlocked }: OpenLog, readTo: number, end: number, kept: Kept) {
-  const unread: Unread = new Map();
-  for (const entry of entries) {
-    const { seq, header } = entry;
+/** Counts the unread messages among the loaded entries, as of the seq `end`. */
+function countLoaded({ entries }: OpenLog, readTo: number, end: number, kept: Kept): number {
+  const unread = new Set<number>();
+  for (const { seq, kind, header } of entries) {
     if (seq <= readTo || seq > end) continue;
-    const ofMe = (entry.mentions.includes(me) || entry.answers === me) && !isBlocked(entry.sender);
-    if (header.countable) unread.set(seq, { ofMe, ofAll: entry.mentionsAll });
-    const target = unread.get(Number(header.target));
-    if (target === undefined) continue;
+    if (header.countable && !isHidden(kept, seq)) unread.add(seq);
     // As on the server, messages from before apply version 16 keep counting.
-    if (entry.kind === "recall" && header.hlcInEventId) unread.delete(Number(header.target));
-    target.ofMe = (addsMention(entry, me) && !isBlocked(entry.sender)) || (target.ofMe && !removesMention(entry, me));
-    target.ofAll &&= !header.removesMentionOfAll;
+    if (kind === "recall" && header.hlcInEventId) unread.delete(Number(header.target));
   }
-  const all = [...unread];
-  return {
-    unread: all.filter(([seq]) => !isHidden(kept, seq)).length,
-    mentions: all.filter(([, { ofMe }]) => ofMe).length,
-    mentionsAll: all.filter(([, { ofAll }]) => ofAll).length,
-  };
+  return unread.size;
 }
 
 /**
- * Computes the row's counts of unread messages and mentions. Returns undefined if they depend on entries that are not
- * loaded. `news` are the entries after the head of `known`.
+ * Computes the row's count of unread messages. Returns undefined if it depends on entries that are not loaded. `news`
+ * are the entries after the head of `known`.
  */
-function countsOf(known: Known, log: OpenLog, readTo: number, news: readonly Entry[], kept: Kept) {
-  const { me, entries } = log;
+function unreadOf(known: Known, log: OpenLog, readTo: number, news: readonly Entry[], kept: Kept): number | undefined {
   const now = countLoaded(log, readTo, Infinity, kept);
-  // Only the server knows whether such an edit has mentioned the user in a read message for the first time.
-  const isMentionEdit = (entry: Entry): boolean => entry.seq > readTo && addsMention(entry, me);
-  if (log.after <= readTo && !entries.some(isMentionEdit)) return { ...now, editMentions: 0 };
+  if (log.after <= readTo) return now;
+  const recallsUnknown = ({ kind, header }: Entry): boolean =>
+    kind === "recall" && header.target > readTo && !log.entries.some(({ seq }) => seq === Number(header.target));
+  if (readTo !== known.readTo || news.some(recallsUnknown)) return undefined;
+  return known.shown.unread + now - countLoaded(log, readTo, known.shown.headSeq ?? 0, kept);
+}
 
-  const { shown, editMentions = 0 } = known;
-  const changesUnknown = (entry: Entry): boolean => {
-    const target = Number(entry.header.target);
-    if (entry.kind !== "recall" && !entry.header.removesMentionOfAll && !removesMention(entry, me)) return false;
-    return target > readTo ? !entries.some(({ seq }) => seq === target) : editMentions > 0;
-  };
-  if (readTo !== known.readTo || news.some((entry) => isMentionEdit(entry) || changesUnknown(entry))) return undefined;
-  const before = countLoaded(log, readTo, shown.headSeq ?? 0, kept);
-  return {
-    unread: shown.unread + now.unread - before.unread,
-    mentions: shown.mentions - editMentions + now.mentions - before.mentions,
-    mentionsAll: (shown.mentionsAll ?? 0) + now.mentionsAll - before.mentionsAll,
-    editMentions,
-  };
+/** Computes the row's unread mentions. Returns undefined if only a server knows them. */
+function mentionsOf(known: Known, { me, isBlocked }: OpenLog, readTo: number, news: readonly Entry[]) {
+  let { unreadMentions: listed = [] } = known.shown;
+  const hasUnlisted = known.shown.mentions > 0 || (known.shown.mentionsAll ?? 0) > 0;
+  if (hasUnlisted && readTo !== known.readTo) return undefined;
+  for (const entry of news) {
+    const { kind, header } = entry;
+    const endsNamed = kind === "recall" || header.removedMentions.map(userIdText).includes(me);
+    const endsForAll = kind === "recall" || header.removesMentionOfAll;
+    // Only the server knows whether an edit has mentioned the user for the first time.
+    if ((header.addsMentions && entry.mentions.includes(me)) || (hasUnlisted && (endsNamed || endsForAll))) return undefined;
+    listed = listed.filter(({ seq, isForAll }) => seq !== Number(header.target) || !(isForAll ? endsForAll : endsNamed));
+    // A server reads the head first, so its list can be further.
+    if (isBlocked(entry.sender) || listed.some(({ seq }) => seq === entry.seq)) continue;
+    const added = mentionsBy(entry, me);
+    if (added.length > 0 && listed.length >= MENTIONS_MAX) return undefined;
+    listed = [...listed, ...added];
+  }
+  return listed;
 }
 
 function beginningOf(text: string): string {
@@ -146,7 +137,7 @@ function lineOf(known: Known, log: OpenLog, news: readonly Entry[], kept: Kept, 
 /** Returns the fields of the row that do not come from the log. */
 const pushedOf = ({ value, profile, threads, isAdmin }: OpenLog): Partial<Known["shown"]> => ({
   ...(profile?.name && { name: profile.name }),
-  ...(threads && threadCounts(threads)),
+  ...(threads && { threads: countUnreadThreads(threads) }),
   ...(value && {
     picture: value.picture.length === 0 ? undefined : objectIdText(value.picture),
     data: dataFromWire(value.data),
@@ -171,17 +162,14 @@ export function advanced(known: Known, log: OpenLog, kept: Kept, now: number): K
   // A migrated message can be older than one before it, which then stays the last.
   if (news.some(({ header }) => header.saidMs > 0n)) return undefined;
   const readTo = Math.max(log.readTo, known.readTo);
-  const [counts, line] = [countsOf(known, log, readTo, news, kept), lineOf(known, log, news, kept, now)];
-  if (counts === undefined || line === undefined) return undefined;
-  const { unread, editMentions } = counts;
-  const mentions = Math.min(counts.mentions, unread, MENTIONS_MAX) + editMentions;
-  const mentionsAll = Math.min(counts.mentionsAll, unread);
+  const [unread, line] = [unreadOf(known, log, readTo, news, kept), lineOf(known, log, news, kept, now)];
+  const unreadMentions = mentionsOf(known, log, readTo, news);
+  if (unread === undefined || unreadMentions === undefined || line === undefined) return undefined;
   return {
-    shown: { ...shown, unread, mentions, mentionsAll, last: line.last, headSeq: log.tip },
+    shown: { ...shown, unread, unreadMentions, last: line.last, headSeq: log.tip },
     time: line.time,
     expires: line.expires,
     count: news.at(-1)?.count ?? known.count,
-    editMentions,
     readTo,
   };
 }

@@ -99,9 +99,14 @@ export type EntryChange = { readonly seq: number } /** With `body`, it replaces 
   | { readonly kind: "cancel"; readonly time: number }
   | { readonly kind: "reaction"; readonly emoji: string; readonly on: boolean }
   | { readonly kind: "vote"; readonly choices: readonly number[] }
-  /** A read mark. `count` is the running count of the entry `seq`, if the client knows it. */
-  | { readonly kind: "mark"; readonly count?: number | undefined }
-  | { readonly kind: "threadMark"; readonly root: number; readonly follow?: boolean | undefined }
+  /**
+   * A read mark. `count` is the running count of the entry `seq`, if the client knows it. It ends the mentions up to
+   * `mentionsTo`, by default up to `seq`.
+   */
+  | { readonly kind: "mark"; readonly count?: number | undefined; readonly mentionsTo?: number }
+  | { readonly kind: "threadMark"; readonly root: number; readonly follow?: boolean | undefined; readonly keepsMentions?: boolean }
+  /** Ends the mentions in the messages `seqs`. `seq` is the latest entry that has made one of them. */
+  | { readonly kind: "mentionMark"; readonly seqs: readonly number[] }
 );
 
 /** What must happen before a message or an edit can leave. */
@@ -201,14 +206,14 @@ export function subjectOf(action: Action): string | undefined {
     case "mark":
       return "mark";
     case "threadMark":
-      return action.follow === undefined ? `thread ${action.root}` : undefined;
+      return action.follow === undefined ? `thread ${action.root} ${action.keepsMentions === true}` : undefined;
     default:
       return undefined;
   }
 }
 
-export const isMark = (record: Waiting): record is Waiting & { kind: "mark" | "threadMark" } =>
-  record.kind === "mark" || record.kind === "threadMark";
+export const isMark = (record: Waiting): record is Waiting & { kind: "mark" | "threadMark" | "mentionMark" } =>
+  record.kind === "mark" || record.kind === "threadMark" || record.kind === "mentionMark";
 
 /** Compares two records by the order in which they are sent. All tabs agree on this order. */
 export const inOrder = (one: Waiting, other: Waiting): number =>

@@ -55,16 +55,21 @@ export async function transmit(session: Session, record: Waiting, follows?: Uint
       });
     case "vote":
       return ask({ case: "voteIn", value: { group, seq, choices: [...record.choices] } });
-    case "mark":
-      return ask({ case: "markRead", value: { group, seq } });
+    case "mark": {
+      const { mentionsTo } = record;
+      return ask({ case: "markRead", value: { group, seq, ...(mentionsTo !== undefined && { mentionsTo: BigInt(mentionsTo) }) } });
+    }
+    case "mentionMark":
+      return ask({ case: "markMentions", value: { group, seqs: record.seqs.map(BigInt) } });
     case "threadMark": {
-      const { root, follow } = record;
+      const { root, follow, keepsMentions = false } = record;
       return ask({
         case: "markThread",
         value: {
           group,
           root: BigInt(root),
           read: seq,
+          keepsMentions,
           ...(follow !== undefined && { follow }),
         },
       });

@@ -1,6 +1,12 @@
-/** The user's read position in a group. A read mark moves their cursor at once, and the outbox sends it to a server. */
+/**
+ * The user's read position and unread mentions in a group. A read mark shows at once, and the outbox sends it to a
+ * server.
+ */
+import type { Conversation } from "./conversation_types.ts";
 import { type FolkmootError, ignorable, LocalCode } from "./errors.ts";
 import type { GroupOutbox } from "./group_outbox.ts";
+import { MENTIONS_MAX } from "./limits.ts";
+import { type MentionMarks, mentionsBy, type UnreadMention } from "./mention_marks.ts";
 import { OTHER_HISTORY, unlessOtherHistory } from "./outbox.ts";
 import type { Cursor, Roster } from "./roster.ts";
 import type { Timeline } from "./timeline.ts";
@@ -10,6 +16,8 @@ export interface PositionHooks {
   isAway(): boolean;
   /** Whether the user is or may be a watcher, who has no read position. */
   mayWatch(): boolean;
+  /** The group's row in the list of conversations, if the client has one. */
+  row(): Conversation | undefined;
   moved(): void;
   /** A server has accepted a position. */
   accepted(): void;
@@ -24,13 +32,17 @@ export class ReadPosition {
   isKnown = false;
   /** Whether a read mark has moved the cursor. */
   isMarked = false;
+  readonly #group: string;
   readonly #outbox: GroupOutbox;
   readonly #roster: Roster;
   readonly #timeline: Timeline;
+  readonly #mentions: MentionMarks;
   readonly #hooks: PositionHooks;
 
   /** Only `Group` calls this constructor. */
-  constructor(outbox: GroupOutbox, roster: Roster, timeline: Timeline, hooks: PositionHooks) {
+  constructor(group: string, outbox: GroupOutbox, roster: Roster, timeline: Timeline, mentions: MentionMarks, hooks: PositionHooks) {
+    this.#group = group;
+    this.#mentions = mentions;
     this.#outbox = outbox;
     this.#roster = roster;
     this.#timeline = timeline;
@@ -46,8 +58,33 @@ export class ReadPosition {
     return ignorable(this.#mark(seq, false));
   }
 
-  seen(seq: number): void {
-    void ignorable(this.#mark(seq, true));
+  seen(seq: number, keepsMentions: boolean): void {
+    void ignorable(this.#mark(seq, true, keepsMentions));
+  }
+
+  seenMentions(seqs: readonly number[]): void {
+    if (this.#hooks.mayWatch()) return;
+    const unread = this.#unreadMentions().filter(({ seq }) => seqs.includes(seq));
+    const seen = unread.slice(0, MENTIONS_MAX);
+    if (seen.length === 0) return;
+    const seq = Math.max(...seen.map(({ entry }) => entry));
+    // After a refusal, the next visit shows the mentions again.
+    void ignorable(this.#outbox.add({ kind: "mentionMark", seq, seqs: seen.map(({ seq }) => seq) }).done);
+  }
+
+  /** The mentions in the group's row, and those in the entries that the row does not cover yet. */
+  #unreadMentions(): UnreadMention[] {
+    const { unreadMentions = [], headSeq = 0 } = this.#hooks.row() ?? {};
+    const [{ entries }, me] = [this.#timeline, this.#hooks.me() ?? ""];
+    const news = entries.slice(entries.findLastIndex(({ seq }) => seq <= headSeq) + 1);
+    return this.#mentions.unread(this.#group, [...unreadMentions, ...news.flatMap((entry) => mentionsBy(entry, me))]);
+  }
+
+  /** Whether a mark is worth a request although it moves no cursor, as after the user has sent a message. */
+  #endsMention(seq: number, canWait: boolean): boolean {
+    // Without a row, only a server knows the mentions before the timeline.
+    if (!canWait && this.#hooks.row() === undefined) return seq > this.#mentions.readTo(this.#group);
+    return this.#unreadMentions().some(({ thread, entry }) => thread === undefined && entry <= seq);
   }
 
   /**
@@ -73,11 +110,14 @@ export class ReadPosition {
     this.isKnown = this.isMarked = false;
   }
 
-  async #mark(seq: number, canWait: boolean): Promise<void> {
+  async #mark(seq: number, canWait: boolean, keepsMentions = false): Promise<void> {
     if (this.#hooks.mayWatch()) return;
     let mark: { readonly done: Promise<number> } | undefined = this.#outbox.mark;
-    if (seq > Math.max(this.cursor?.seq ?? 0, this.#outbox.mark?.record.seq ?? 0)) {
-      mark = this.#outbox.add({ kind: "mark", seq, count: this.#entryAt(seq)?.count });
+    const { seq: waiting = 0, mentionsTo: waitingMentions = waiting } = this.#outbox.mark?.record ?? {};
+    if (seq > Math.max(this.cursor?.seq ?? 0, waiting) || (!keepsMentions && this.#endsMention(seq, canWait))) {
+      // It replaces the mark that waits, so it must do all that this one would.
+      const [to, mentionsTo] = [Math.max(seq, waiting), Math.max(keepsMentions ? 0 : seq, waitingMentions)];
+      mark = this.#outbox.add({ kind: "mark", seq: to, count: this.#entryAt(to)?.count, ...(mentionsTo < to && { mentionsTo }) });
     }
     if (mark === undefined || seq === 0) return;
     const isAway = this.#hooks.isAway(); // a hidden page may not outlive the pause

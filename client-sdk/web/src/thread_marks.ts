@@ -20,11 +20,9 @@ export interface FollowedThread {
   readonly lastReply: number | undefined;
 }
 
-/** What the list of conversations shows of these threads. */
-export function threadCounts(followed: Iterable<FollowedThread>): { threads: number; threadMentions: number } {
-  const unread = [...followed].filter((thread) => thread.unread > 0);
-  return { threads: unread.length, threadMentions: unread.filter(({ mention }) => mention !== undefined).length };
-}
+/** The number of threads with unread replies. */
+export const countUnreadThreads = (followed: Iterable<FollowedThread>): number =>
+  [...followed].filter((thread) => thread.unread > 0).length;
 
 /** The value of `root` that stands for all followed threads of a group. */
 export const ALL_THREADS = 0;

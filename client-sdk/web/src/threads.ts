@@ -74,10 +74,11 @@ export class Threads extends Emitter<ThreadsEvents> {
 
   /**
    * Marks a thread as read up to `seq`, by default the newest entry of the group. This does not make the user follow
-   * the thread. Resolves when a server has accepted this, even if the client has to reconnect first.
+   * the thread. Resolves when a server has accepted this, even if the client has to reconnect first. The mentions up to
+   * `seq` are read too; with `keepMentions`, only once `group.markMentionsSeen` names them.
    */
-  markRead(root: number, seq: number = this.#tip()): Promise<void> {
-    return this.#mark(root, seq, undefined);
+  markRead(root: number, seq: number = this.#tip(), { keepMentions = false }: { keepMentions?: boolean } = {}): Promise<void> {
+    return this.#mark(root, seq, undefined, keepMentions);
   }
 
   /** As `markRead`, for all followed threads. */
@@ -91,15 +92,15 @@ export class Threads extends Emitter<ThreadsEvents> {
    * like `markRead`.
    */
   async follow(root: number, on = true): Promise<void> {
-    await this.#mark(root, on && !this.#followed.get(root)?.isFollowed ? this.#tip() : 0, on);
+    await this.#mark(root, on && !this.#followed.get(root)?.isFollowed ? this.#tip() : 0, on, true);
   }
 
-  async #mark(root: number, read: number, follow: boolean | undefined): Promise<void> {
+  async #mark(root: number, read: number, follow: boolean | undefined, keepsMentions = false): Promise<void> {
     if (!Number.isSafeInteger(root) || root < 0 || !Number.isSafeInteger(read) || read < 0) {
       throw new TypeError("a thread and a position in it are seqs of the group");
     }
     if (follow === undefined && this.#mayWatch()) return; // a watcher has no read position
-    await this.#outbox.add({ kind: "threadMark", root, seq: read, follow }, true).done.catch(unlessOtherHistory);
+    await this.#outbox.add({ kind: "threadMark", root, seq: read, follow, keepsMentions }, true).done.catch(unlessOtherHistory);
   }
 
   /** @internal Shows a new item of the outbox, from any tab. */

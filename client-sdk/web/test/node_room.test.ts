@@ -141,13 +141,19 @@ test("the row that the client computes is that of the server", async () => {
     );
     return asked().filter((request) => request === "listGroups").length;
   };
+  /** The server reports each change of the user's own mentions, and the client then asks. */
+  const checkMention = async (what: string, expected: Partial<Conversation>): Promise<void> => {
+    await eventually(() => asked().includes("listGroups"), `the request after ${what}`);
+    await check(what, expected);
+  };
   await eventually(() => group.tip !== undefined, "the first page");
   await check("the arrival", { unread: 61, mentions: 1 });
 
   // The user has not read the messages before the timeline.
+  await host.moderation.recall(await say("recalled", { mentionsAll: true }));
   const named = await say("for di", { mentions: [me] });
+  await checkMention("a mention", { unread: 62, mentions: 2 });
   const forAll = await say("for all", { mentionsAll: true });
-  await host.moderation.recall(await say("recalled", { mentions: [me], mentionsAll: true }));
   await say("a reply", { thread: named });
   await host.editText(await say("typo"), "€".repeat(100));
   await (await node.connect("ed")).joinGroup(host.id, "ed");
@@ -162,9 +168,11 @@ test("the row that the client computes is that of the server", async () => {
 
   group.markSeen(named);
   assert.deepEqual([row()?.unread, row()?.mentions, row()?.mentionsAll], [2, 0, 1]);
+  await checkMention("a read mention", { mentions: 0 });
   await host.editText(forAll, "for nobody", { removesMentionOfAll: true });
   await host.moderation.recall(await say("the last line"));
-  assert.equal(await check("a mark and a recalled last line", { unread: 2, mentionsAll: 0 }), 0);
+  // The edge that took the mark reports it too.
+  assert.ok((await check("a mark and a recalled last line", { unread: 2, mentionsAll: 0 })) <= 1);
   assert.equal(row()?.last?.recalled, true);
 
   await group.hide([await say("hidden")]);
@@ -181,7 +189,7 @@ test("the row that the client computes is that of the server", async () => {
 
   const own = await group.send("mine").done;
   await say("an answer", { replyTo: own });
-  assert.equal(await check("an answer", { unread: 1, mentions: 1 }), 0);
+  await checkMention("an answer", { unread: 1, mentions: 1 });
 
   // The server reports these two, and the client asks.
   await say("in my thread", { thread: own });

@@ -155,6 +155,32 @@ test("counts and the inbox follow recalls, and the mentions that edits add and r
   await shows(0, 0);
 });
 
+test("a mention stays unread on all devices until it is seen or marked, whatever the user sends", async () => {
+  const { bob, anns, bobs } = await pair("unseen");
+  const phone = await node.connect("bob of unseen");
+  const listed = ({ conversations: { list } }: Folkmoot) =>
+    list.map((one) => [one.unread, one.mentions, one.mentionsAll, one.threadMentions]).join();
+  const shows = (counts: string) => eventually(() => [bob, phone].every((client) => listed(client) === counts), counts);
+  const mentions = [idOf(bob)];
+  const [first, second] = [await anns.send("one", { mentions }).done, await anns.send("two", { mentions }).done];
+  const forAll = await anns.send("all", { mentionsAll: true }).done;
+  const reply = await anns.send("reply", { thread: first, mentions }).done;
+  await shows("3,2,1,1");
+  bobs.markMentionsSeen([second]);
+  assert.equal(listed(bob), "3,1,1,1", "a mention after the read position");
+
+  await bobs.send("in the thread", { thread: first }).done;
+  const own = await bobs.send("in the group").done;
+  await shows("0,1,1,1");
+  const items = (await phone.inbox()).items.flatMap(({ seq, unread }) => (unread > 0 ? [seq] : []));
+  assert.deepEqual(items, [reply, first]);
+  bobs.markMentionsSeen([forAll, reply]);
+  await shows("0,1,0,0");
+  await eventually(() => bobs.readTo === own, "the cursor at his message");
+  await bobs.markRead();
+  await shows("0,0,0,0");
+});
+
 test("all devices count the messages from a mark as unread on", async () => {
   const { anns, bobs } = await pair("marks");
   const phone = await node.connect("bob of marks");

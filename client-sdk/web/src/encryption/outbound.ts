@@ -29,7 +29,7 @@ const WITHOUT_CONTENT: ReadonlySet<Request["case"]> = new Set([
   "getMembers", "getGroup", "getSettings", "getProfile", "getBan", "digestRows", "updateSelf", "setGroupData",
   "watchPresence", "typing", "endPoll", "previewGroup", "joinBy", "getInvites",
   "getBots", "getNotes", "getStickers", "getScheduled", "getGroupKeys", "getKeyCopies", "rekey", "giveUpLeaves",
-  "answerRing", "joinCall", "leaveCall",
+  "answerRing", "joinCall", "leaveCall", "markMentions",
 ]);
 /** The kinds of entries that carry nothing that members write to each other, and so are sent unencrypted. */
 // biome-ignore format: a table

@@ -74,7 +74,7 @@ export class BrowserStore extends Store {
     const state = transaction.objectStore("state");
     const [messages, keys] = await Promise.all([result(outbox.count()), result(state.getAllKeys())]);
     // Read marks are no reason to keep anything of a user whose session has ended.
-    const isUnsent = (key: string): boolean => keepsUnsent && !/^change (mark|threadMark) /.test(key) && UNSENT_VALUES.some((start) => key.startsWith(start));
+    const isUnsent = (key: string): boolean => keepsUnsent && !/^change (mark|threadMark|mentionMark) /.test(key) && UNSENT_VALUES.some((start) => key.startsWith(start));
     for (const key of keys.map(String)) if (!belongsToKeys(key) && !isUnsent(key)) state.delete(key);
     await done(transaction);
     return messages > 0 || keys.map(String).some(isUnsent);
