@@ -132,6 +132,50 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await leave();
   });
 
+  await step("a mention is read when it was on the screen, and not by writing or by opening its group", async () => {
+    const hall = await newGroup("Hall", ["ann"]);
+    const hasCounts = async (wanted) => {
+      const counts = async () => {
+        const { unread = 0, mentions = 0 } = (await api("GET", "users/sub:ann/unread")).groups.find(({ id }) => id === hall) ?? {};
+        return [unread, mentions];
+      };
+      for (let turn = 0; turn < 300 && `${await counts()}` !== `${wanted}`; turn++) await new Promise((resolve) => setTimeout(resolve, 100));
+      assert.deepEqual(await counts(), wanted);
+    };
+    const followMention = async (text) => {
+      await ann.click(".next-mention");
+      await ann.reads(text, ".message.is-marked");
+      await ann.lacks(".next-mention");
+      await hasCounts([0, 0]);
+      await ann.click(".jump-down");
+      await ann.reads("I am back", ".timeline");
+      await leave();
+    };
+    const first = await post("The plan", {}, hall);
+    await fill(hall, 30);
+    await post("Far down", { mentions: [ids.ann] }, hall);
+    await fill(hall, 30);
+    await ann.choose(".entry", "Hall");
+    await ann.reads("The plan", ".timeline-row:has(.unread-divider)");
+    await ann.say("I am back");
+    await ann.reads("I am back", ".message:not(.is-pending)");
+    await hasCounts([0, 1]);
+    await ann.reload();
+    await ann.reads("I am back", ".timeline");
+    await followMention("Far down");
+
+    const bob = await server.node.connect("bob");
+    await bob.group(hall).moderation.edit(first, "The plan, Ann", { mentions: [ids.ann] });
+    bob.close();
+    await ann.reads("Hall", ".entry:has(.is-mention)");
+    await ann.choose(".entry", "Hall");
+    await ann.reads("I am back", ".timeline");
+    await post("Any news?", {}, hall);
+    await ann.reads("Any news?", ".timeline");
+    await hasCounts([0, 1]);
+    await followMention("The plan, Ann");
+  });
+
   await step("a new member begins at the end, and is told of her removal", async () => {
     const old = await newGroup("Old hands", []);
     await fill(old, 80);

@@ -81,7 +81,7 @@ export class Chat {
   /** The latest pinned message, for visits without a connection, by the id of the group. */
   readonly pins: LocalValues<{ seq?: number | undefined }>;
   /** The groups whose messages the user reads as they arrive, by their ids. */
-  readonly readLive = new LocalValues<{ isLive?: true | undefined }>(undefined);
+  readonly readLive = new LocalValues<{ hides?: "messages" | "all" | undefined }>(undefined);
   /** The values of `useTyped`. */
   readonly typed = new Map<string, unknown>();
   /** The groups that the user is known to have left, until they have left the list too. */
@@ -257,7 +257,10 @@ export function useConversations(): readonly Conversation[] {
   const list = useListed();
   const version = useEvents(readLive, "change");
   return useMemo(
-    () => list.map((one) => (one.unread > 0 && readLive.get(one.group) ? { ...one, unread: 0, mentions: 0, mentionsAll: 0 } : one)),
+    () => list.map((one) => {
+      const hides = one.unread > 0 && readLive.get(one.group)?.hides;
+      return hides ? { ...one, unread: 0, ...(hides === "all" && { mentions: 0, mentionsAll: 0 }) } : one;
+    }),
     [list, readLive, version],
   );
 }

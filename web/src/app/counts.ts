@@ -10,6 +10,9 @@ export const mentionsIn = ({ mentions, threadMentions = 0 }: Conversation): numb
  */
 export const unreadIn = ({ unread, markedCount = 0 }: Conversation): number => Math.max(unread, markedCount);
 
+/** The threads with unread replies or an unread mention. */
+export const threadsIn = ({ threads = 0, threadMentions = 0 }: Conversation): number => Math.max(threads, threadMentions);
+
 /** Whether an ordinary message does not notify. */
 const isQuiet = ({ muted, notify, memberCount = 0 }: Conversation): boolean =>
   muted ||
@@ -19,19 +22,21 @@ const isQuiet = ({ muted, notify, memberCount = 0 }: Conversation): boolean =>
 
 /**
  * The number of items that need the user's attention. While the app is closed, the push service computes the same
- * badge, but without unread marks and edits.
+ * badge, but without unread marks and the mentions in read messages.
  */
 function attentionIn(conversation: Conversation): number {
-  const { muted, notify, mentions, mentionsAll = 0, threads = 0, markedUnread } = conversation;
+  const { muted, notify, mentions, mentionsAll = 0, markedUnread } = conversation;
   const ofAll = muted || notify === "nothing" ? 0 : mentionsAll;
-  return Math.max(mentions, isQuiet(conversation) ? ofAll : unreadIn(conversation), markedUnread ? 1 : 0) + threads;
+  return Math.max(mentions, ofAll, isQuiet(conversation) ? 0 : unreadIn(conversation), markedUnread ? 1 : 0) + threadsIn(conversation);
 }
 
 export const attentionInAll = (conversations: readonly Conversation[]): number =>
   conversations.reduce((sum, one) => sum + attentionIn(one), 0);
 
-export const isUnread = ({ unread, mentions, threads = 0, threadMentions = 0, markedUnread }: Conversation): boolean =>
-  unread + threads + threadMentions > 0 || mentions > 0 || markedUnread === true;
+export const isUnread = (conversation: Conversation): boolean => {
+  const { unread, mentions, mentionsAll = 0, markedUnread } = conversation;
+  return unread + mentions + mentionsAll + threadsIn(conversation) > 0 || markedUnread === true;
+};
 
 /** Whether a filter counts the conversation. */
 export const isCounted = (conversation: Conversation): boolean =>

@@ -59,6 +59,8 @@ test("notifications follow their messages, and a draft outlasts its thread", { t
       await notified("");
       await group.moderation.edit(review, "Review, Ann", { mentions: [ids.ann] });
       await notified("Review, Ann");
+      await api("PUT", `groups/${group.id}/members/sub:ann/read`);
+      await notified("");
     });
   }
 

@@ -4,7 +4,7 @@
  */
 import type { Message } from "../sdk.ts";
 
-const opensLater = ({ unreadable, recalled }: Message): boolean =>
+export const opensLater = ({ unreadable, recalled }: Message): boolean =>
   !recalled && unreadable !== undefined && unreadable.next !== "ask_sender";
 
 /**

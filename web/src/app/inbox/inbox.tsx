@@ -4,6 +4,7 @@
  */
 import { Suspense, useState } from "react";
 import { useConversations } from "../chat.ts";
+import { threadsIn } from "../counts.ts";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { useBackCloses } from "../parts/popover.tsx";
@@ -23,7 +24,7 @@ export function Inbox() {
   const conversations = useConversations();
   const { group, page } = useRoute();
   const [isOpen, setOpen] = useState(false);
-  const unread = conversations.reduce((sum, { mentions, threads = 0 }) => sum + mentions + threads, 0);
+  const unread = conversations.reduce((sum, one) => sum + one.mentions + threadsIn(one), 0);
   return (
     <div className={isOpen ? "inbox is-open" : "inbox"}>
       <button type="button" className="inbox-head" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>

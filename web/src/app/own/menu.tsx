@@ -129,7 +129,7 @@ export function ConversationMenu({
                   if (markedUnread) await group.setOwn({ markedUnread: false });
                   await Promise.all([
                     group.markRead(Math.max(conversation.headSeq ?? conversation.last?.seq ?? 0, group.head.seq)),
-                    conversation.threads && group.threads.markAllRead(),
+                    (conversation.threads || conversation.threadMentions) && group.threads.markAllRead(),
                   ]);
                 }),
             }

@@ -23,7 +23,7 @@ import { Outlines, RowList, ToUnread, useList } from "../timeline/list.tsx";
 import { MessageRow } from "../timeline/message.tsx";
 import { useMissed } from "../timeline/missed.ts";
 import { firstUnread, Rows, type Row } from "../timeline/rows.ts";
-import { useSeen } from "../timeline/seen.ts";
+import { useSeen, useSeenMentions } from "../timeline/seen.ts";
 import { Spoken } from "../timeline/spoken.tsx";
 import { words } from "../timeline/texts.ts";
 import { threadTargets } from "../timeline/thread_target.ts";
@@ -133,7 +133,9 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const mayBeUnread = !group.watching && client.state === "waiting" && !group.threads.loaded && replies.at(-1)?.entry.header.inThread === true;
   // Replies that this device does not have must stay unread.
   const seen = (isPlaced || mayBeUnread) && !missed.isMoving && leap === undefined && target === undefined && reaches(unread?.read ?? root) ? onScreen : 0;
-  const isUnread = useReading(client) && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
+  const isLooking = useReading(client);
+  useSeenMentions(group, list, isLooking && (isPlaced || mayBeUnread) && !missed.isMoving && leap !== "moving");
+  const isUnread = isLooking && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
   const mayMark = isUnread && !hasUnopened(replies, unread?.read ?? root);
   useSeen(list.box, seen, mayMark, (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
   const down = (): void => {

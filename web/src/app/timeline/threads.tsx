@@ -56,16 +56,18 @@ export function markThreadRead(group: Group, root: number, seq: number): void {
   visit.change(visit.after, new Map(visit.seen).set(root, seq));
   const { threads, entries, readTo = Infinity } = group;
   // A mark that a server refuses leaves the thread unread, which the user sees.
-  if (threads.loaded ? threads.followed.has(root) : group.knownSettings?.threadsApart !== false) threads.markRead(root, seq).catch(() => {});
+  if (threads.loaded ? threads.followed.has(root) : group.knownSettings?.threadsApart !== false) threads.markRead(root, seq, { keepMentions: true }).catch(() => {});
   // Replies that count in the group are read too, up to the first unread message outside this thread.
   const unread = (entries[0]?.seq ?? Infinity) > readTo + 1 ? [] : entries.filter((one) => one.seq > readTo && one.seq <= seq && one.header.countable);
   const other = unread.findIndex(({ header }) => Number(header.thread) !== root);
   const last = (other < 0 ? unread : unread.slice(0, other)).at(-1);
-  if (last !== undefined) group.markSeen(last.seq);
+  if (last !== undefined) group.markSeen(last.seq, { keepMentions: true });
 }
 
 export function markAllThreadsRead(group: Group): void {
   visitOf(group).change(group.tip?.seq);
+  // The mark below misses the replies that count in the group.
+  group.markMentionsSeen(group.view.messages.flatMap(({ seq, thread, alsoInGroup }) => (thread === undefined || alsoInGroup ? [] : [seq])));
   if (group.threads.followed.size > 0) group.threads.markAllRead().catch((error: unknown) => tell(t.somethingFailed(reason(error))));
 }
 

@@ -25,7 +25,7 @@ import { useMissed } from "./missed.ts";
 import { useOlder } from "./older.ts";
 import { usePlace } from "./place.ts";
 import { firstUnread, Rows, seqOf } from "./rows.ts";
-import { isCovered, useReadLive, useSeen } from "./seen.ts";
+import { isCovered, messagesOnScreen, useReadLive, useSeen, useSeenMentions } from "./seen.ts";
 import { Spoken } from "./spoken.tsx";
 import { threadTargets } from "./thread_target.ts";
 import { UnreadThreadsLine, useUnreadThreads, visitOf } from "./threads.tsx";
@@ -116,7 +116,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
   useLayoutEffect(() => held.note(stayAtEnd || group.watching ? list : undefined));
   const { box, isAtEnd, show } = list;
   // The line "New" stays at a message that the user has marked as unread, although opening the group ends that mark.
-  const { unreadFrom: markedFrom, mentions = 0, waits } = useConversation(group.id) ?? {};
+  const { unreadFrom: markedFrom, unreadMentions = [], waits } = useConversation(group.id) ?? {};
   const markedUnread = skipsUnread ? undefined : markedFrom;
   const [unreadFrom, setUnreadFrom] = useState(markedUnread);
   if (markedUnread !== undefined && markedUnread !== unreadFrom) setUnreadFrom(markedUnread);
@@ -200,16 +200,21 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
   if (back !== undefined && leap !== "moving" && (isAtEnd || top >= back)) setBack(undefined);
 
   // What the user sees is read. At the end, that includes the entries without a row, such as replies.
-  // An edit that mentions the user is such an entry, and its message can be far from the end.
-  const onScreen = isAtEnd || (mentions > 0 && group.unread === 0) ? group.tip?.seq ?? 0 : list.bottom?.kind === "message" ? list.bottom.message.seq : 0;
+  const onScreen = isAtEnd ? group.tip?.seq ?? 0 : list.bottom?.kind === "message" ? list.bottom.message.seq : 0;
   const seen = Math.max(before ?? 0, isSettled ? onScreen : 0);
   const isLooking = useReading(client);
   const isLocked = isEncrypted(group.id) && hasUnopened(messages, read ?? 0);
   const isWatching = isLooking && !isLocked && isSettled && isAtEnd;
-  useReadLive(box, group.id, isWatching, group.unread === 0);
+  useReadLive(box, group.id, isWatching, group.unread === 0, unreadMentions.length > 0);
+  useSeenMentions(group, list, isLooking && before !== undefined && search === undefined && !missed.isMoving && leap !== "moving");
+  const markSeen = (seq: number): void => {
+    // The mentions go first, or they would show as missed for a moment.
+    if (isSettled) group.markMentionsSeen(messagesOnScreen(list));
+    group.markSeen(seq, { keepMentions: true });
+  };
   // A mark on the way to the first unread message would be followed by another one at once.
   const isOnTheWay = isLarge(group) && (search !== undefined || missed.isMoving);
-  useSeen(box, seen, isLooking && !isLocked && !isOnTheWay && before !== undefined && seen > (read ?? 0), (seq) => group.markSeen(seq));
+  useSeen(box, seen, isLooking && !isLocked && !isOnTheWay && before !== undefined && seen > (read ?? 0), markSeen);
   const threads = useUnreadThreads(group);
 
   // The first page can arrive before the number of members.
@@ -228,7 +233,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
   const leapBy = async (move: (isWanted: () => boolean) => unknown): Promise<void> => {
     const own = ++moves.current;
     const isWanted = (): boolean => own === moves.current && box.current !== null;
-    if (isWatching && box.current !== null && !isCovered(box.current)) group.markSeen(seen);
+    if (isWatching && box.current !== null && !isCovered(box.current)) markSeen(seen);
     setLeap("moving");
     try {
       await move(isWanted);
@@ -267,6 +272,13 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
     void (back === undefined ? leapBy(toEnd) : jump(back, "top"));
   };
   const isBehind = isFarBehind || skipped !== undefined;
+  const dismiss = (): void => {
+    setSkipped(true);
+    setLeap(undefined);
+    if (!isLocked) group.markSeen(onScreen); // with the mentions
+  };
+  // A mention that arrives before the user's eyes needs no button.
+  const mentions = unreadMentions.filter(({ seq, entry }) => !isWatching || seq !== entry || seq <= (read ?? 0));
   const toUnread = (): void => {
     if (skipped !== undefined) return void jump(seqOf(skipped), "near");
     isPlaced.current = false;
@@ -289,7 +301,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
   return (
     <>
       {isBehind && (
-        <ToUnread count={group.unread} isLoading={search !== undefined} onGo={toUnread} onRead={() => { setSkipped(true); setLeap(undefined); }} />
+        <ToUnread count={group.unread} isLoading={search !== undefined} onGo={toUnread} onRead={dismiss} />
       )}
       <div className={`timeline-frame${bubbles}`}>
         <RowList
@@ -307,7 +319,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
         </RowList>
         <Suspense>
           {past !== undefined && held.messages === undefined && leap !== "moving" && <Past past={past} list={list} onJump={(seq) => void jump(seq, "near")} onEnd={toEnd} />}
-          {mentions > 0 && !isReplay && <NextMention group={group} count={mentions} isHidden={isAtEnd && !isBehind} />}
+          {mentions.length > 0 && <NextMention mentions={mentions} />}
         </Suspense>
         <Spoken group={group} messages={messages} isLive={!isReplay && isActive(group)} />
         {older.resume !== undefined && list.rowsAbove < 2 ? <button className="timeline-loading" onClick={older.resume}>{older.hasFailed ? t.earlierFailed : t.loadEarlier}</button>
