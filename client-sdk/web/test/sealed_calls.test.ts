@@ -13,7 +13,7 @@ import { Trees } from "../src/encryption/trees.ts";
 import { nameOf, Vault } from "../src/encryption/vault.ts";
 import { encryptionError } from "../src/errors.ts";
 import { GroupKeysValueSchema } from "../src/gen/folkmoot/v1/keys_pb.ts";
-import { GROUP } from "./support/harness.ts";
+import { BOB, GROUP } from "./support/harness.ts";
 
 const sdp = (...lines: string[]): string => `v=0\r\n${lines.join("\r\n")}\r\n`;
 const OFFER = sdp("m=audio 9", "a=sendonly", "m=audio 9", "a=recvonly", "m=video 9", "a=recvonly");
@@ -86,6 +86,49 @@ test("Safari before 17.2 sends its camera in one layer if the call is sealed", (
 
 const CALL_SEQ = 10;
 
+/** A call whose fetches of the key last until the test ends them with `bring`. */
+function slowCall(t: TestContext) {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const home = create(GroupKeysValueSchema, { number: 2n, oldest: 2n, check: 2n });
+  const forward = async () => ({ case: "groupKeys", value: { value: home } });
+  const context = { host: { options: {}, session: () => ({ forward }) }, timers: new Timers(() => {}) } as never;
+  const fetches: ((key: object) => void)[] = [];
+  const trees = {
+    update: async () => ({ access: "ready" }),
+    checkedKey: () => new Promise((resolve) => fetches.push(resolve)),
+  };
+  const scene = { sends: false };
+  const hooks = { key: ({ sends }: { sends: boolean }) => Object.assign(scene, { sends }), failed: assert.fail };
+  new CallKeys(context, trees as never).watch(GROUP, CALL_SEQ, hooks);
+  const wait = async (ms: number): Promise<void> => {
+    for (let round = 0; round < 5; round++) {
+      t.mock.timers.tick(ms);
+      await turn();
+    }
+  };
+  const bring = async (number: number): Promise<[sends: boolean, fetches: number]> => {
+    fetches.at(-1)?.({ number, key: new Uint8Array(32), check: BigInt(number) });
+    await wait(1);
+    return [scene.sends, fetches.length];
+  };
+  return { home, wait, bring };
+}
+
+test("a slow device sends with the first key that it fetches, however often it has asked the home meanwhile", async (t) => {
+  const { wait, bring } = slowCall(t);
+  await wait(5_000);
+  assert.deepEqual(await bring(2), [true, 1]);
+});
+
+test("a key that was retired during its fetch is not used, and the next one is fetched at once", async (t) => {
+  const { home, wait, bring } = slowCall(t);
+  await wait(1);
+  Object.assign(home, { number: 3n, oldest: 3n, check: 3n });
+  await wait(5_000);
+  assert.deepEqual(await bring(2), [false, 2]);
+  assert.deepEqual(await bring(3), [true, 2]);
+});
+
 /** A call that sends. Its home fails the requests in `failing`, never answers a rekey, and the core takes `step`. */
 async function sendingCall(t: TestContext, lastLeave = 0) {
   t.mock.timers.enable({ apis: ["setTimeout"] });
@@ -108,7 +151,8 @@ async function sendingCall(t: TestContext, lastLeave = 0) {
   const context = { host, vault, core: { call }, timers: new Timers(() => {}), log() {} } as never;
   const nothing = async (): Promise<void> => {};
   const device = { state: "ready", user, own: nothing, refreshOnce: nothing, change: (work: () => unknown) => work() };
-  const trees: Trees = new Trees(context, device as never, new Chosen(context), {
+  const chosen = new Chosen(context);
+  const trees: Trees = new Trees(context, device as never, chosen, {
     learned: nothing,
     checked() {},
     changed: (group, isUnfit) => calls.changed(group, isUnfit),
@@ -126,7 +170,7 @@ async function sendingCall(t: TestContext, lastLeave = 0) {
   };
   assert.ok(await sendsAfter(1));
   await vault.setJson(nameOf(GROUP, "notes"), { access: "ready", lastLeave });
-  return { scene, trees, sendsAfter };
+  return { scene, trees, chosen, sendsAfter };
 }
 
 test("a call stops sending when its device begins a rekey that ends another one", async (t) => {
@@ -143,6 +187,15 @@ test("a call sends nothing while that rekey fails, and goes on afterwards", asyn
   await assert.rejects(trees.update(GROUP), { name: "unavailable" });
   assert.equal(await sendsAfter(5_000), false);
   scene.step = { kind: "ready" };
+  assert.ok(await sendsAfter(5_000));
+});
+
+test("a call gets its key while a chosen person cannot be added", async (t) => {
+  const { scene, trees, chosen, sendsAfter } = await sendingCall(t);
+  scene.failing = ["send"];
+  await chosen.note(GROUP, [{ user: BOB, nick: "Eve" }]);
+  trees.refused(GROUP);
+  assert.equal(scene.sends, false);
   assert.ok(await sendsAfter(5_000));
 });
 

@@ -140,7 +140,7 @@ async function talk(...users) {
 }
 
 test("calls in encrypted conversations", { timeout: 400_000 }, async (t) => {
-  const { api, direct, person, stranger } = await startScene(t);
+  const { api, direct, nodes, person, stranger } = await startScene(t);
   const [ann, bob] = await Promise.all([person("ann"), person("bob", { before: withTap })]);
   for (const sub of ["cem", "dora"]) await api("POST", "users", { sub, name: sub });
   const [cem, dora] = [await withSdk(t, "cem"), await withSdk(t, "dora")];
@@ -216,6 +216,31 @@ test("calls in encrypted conversations", { timeout: 400_000 }, async (t) => {
     assert.equal(readsWith(cem, await nextFrames(bob), seq), 20);
     for (const user of [ann, bob]) await user.press("Hang up", ".call");
     await bob.reads("Video call, ", ".call-line");
+  });
+
+  await step("a call gets its key after a member's deletion and a restart of the node", async () => {
+    await api("POST", "users", { sub: "eve", name: "eve" });
+    const eve = await withSdk(t, "eve");
+    await group.moderation.add(eve.user, "Eve");
+    await eve.client.group(group.id).send("Goodbye").done;
+    await bob.reads("Goodbye", ".timeline");
+    await api("DELETE", `users/${eve.user}`);
+    await until("the end of Eve's membership", () => !group.members.has(eve.user));
+    await nodes[0].kill();
+    await nodes[0].start();
+    await group.send("The node is back").done;
+    for (const user of [ann, bob]) await user.reads("The node is back", ".timeline");
+    await ann.press("Video call", ".conversation-head");
+    await ann.press("Start the call", "dialog");
+    await bob.press("With video", ".incoming");
+    await talk(ann, bob);
+    for (const user of [ann, bob])
+      await user.sees(`!document.querySelector(".call").innerText.includes("Waiting for the key")`, "a key");
+    const line = await until("the new line", () => group.view.messages.find((one) => one.call && one.seq > seq));
+    const frames = await nextFrames(bob);
+    assert.deepEqual([readsWith(cem, frames, line.seq), readsWith(eve, frames, line.seq)], [20, 0]);
+    for (const user of [ann, bob]) await user.press("Hang up", ".call");
+    await Promise.all([ann, bob].map((user) => user.lacks(".call, .call-banner")));
   });
 
   const locked = await stranger();

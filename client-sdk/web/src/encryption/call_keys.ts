@@ -71,6 +71,10 @@ export class KeyWatch {
    * unfit one.
    */
   #refusals = 0;
+  /** The number of the oldest key that may be used for sending, as the home said last. */
+  #oldest = 0;
+  /** Whether a fetch of the key is under way, and whether the key must be checked `again` after it. */
+  #taking: { again: boolean } | undefined;
   /**
    * Whether the key must be verified again, because of a change that the home does not show, such as in the trust in a
    * contact.
@@ -94,8 +98,11 @@ export class KeyWatch {
       const value = create(GetGroupKeysSchema, { group: groupIdBytes(this.group) });
       const { value: home } = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
       if (home === undefined) return;
-      const [number, isLeaving] = [this.#key?.number ?? 0, home.leaving.length > 0];
-      if (isLeaving || home.oldest > number) this.#refuse();
+      const isLeaving = home.leaving.length > 0;
+      this.#oldest = Number(home.oldest);
+      // An outdated or missing key says nothing against the one that a fetch is about to bring.
+      if (isLeaving) this.#refuse();
+      else if (this.#oldest > (this.#key?.number ?? 0)) this.#stopSending();
       if (this.#sends && !this.#isDoubted && home.check === this.#key?.check) return;
       const most = isLeaving ? REKEY_MS_EACH * home.holders.length : 0;
       this.#run("take", (this.#context.host.options.random ?? Math.random)() * most, () => this.#take());
@@ -126,12 +133,25 @@ export class KeyWatch {
 
   #refuse(): void {
     this.#refusals++;
+    this.#stopSending();
+  }
+
+  #stopSending(): void {
     this.#sends = false;
     this.#tell();
   }
 
+  /**
+   * Fetches the key, unless a fetch is under way. Fetches share the conversation's lock, so on a slow device each
+   * further one would delay the first.
+   */
   async #take(): Promise<void> {
-    const refusals = this.#refusals;
+    if (this.#taking !== undefined) {
+      this.#taking.again = true;
+      return;
+    }
+    const [taking, refusals] = [{ again: false }, this.#refusals];
+    this.#taking = taking;
     this.#isDoubted = false;
     try {
       await updateOrRefuse(this.#trees, this.group);
@@ -139,9 +159,12 @@ export class KeyWatch {
     } catch (error) {
       this.#isDoubted = true;
       throw error;
+    } finally {
+      this.#taking = undefined;
     }
-    this.#sends = refusals === this.#refusals;
+    this.#sends = refusals === this.#refusals && this.#key.number >= this.#oldest;
     this.#tell();
+    if (taking.again) this.look();
   }
 
   #tell(): void {

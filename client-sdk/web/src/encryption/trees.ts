@@ -188,6 +188,10 @@ export class Trees {
 
   async seal(group: string, header: Header, content: Uint8Array, keepMs: number): Promise<ReturnType<Keys["seal"]>> {
     await this.#chosen.add(group);
+    return this.#seal(group, header, content, keepMs);
+  }
+
+  #seal(group: string, header: Header, content: Uint8Array, keepMs: number): Promise<ReturnType<Keys["seal"]>> {
     const { core, vault } = this.#context;
     const seal = async () => {
       const conversation = (await vault.get(nameOf(group, "state"))) ?? new Uint8Array();
@@ -210,13 +214,14 @@ export class Trees {
 
   /**
    * Returns the key with which a message would be encrypted now. It encrypts an empty message first, because only
-   * `seal` tells whether the tree has passed all checks.
+   * `seal` tells whether the tree has passed all checks. Unlike a message, a call does not wait for chosen people who
+   * cannot be added now.
    */
   async checkedKey(group: string): Promise<GroupKey> {
     const { core, vault } = this.#context;
     const empty = create(SendSchema, { clientMsgId: new Uint8Array(PLACED_LEN) });
     const header = boundOf(groupIdBytes(group), this.#device.user, 0n, empty);
-    const { check } = await this.seal(group, header, new Uint8Array(), 0);
+    const { check } = await this.#seal(group, header, new Uint8Array(), 0);
     const conversation = (await vault.get(nameOf(group, "state"))) ?? new Uint8Array();
     const { key } = await core.call("describe", { conversation });
     if (key?.check !== check) throw encryptionError("keys_busy", "the key has just changed: try again", true);
