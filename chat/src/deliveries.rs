@@ -46,6 +46,7 @@ pub(crate) fn deliver(group: &mut Group, delivery: OutboxDelivery) -> Answer {
         Some(Effect::Contact(effect)) => contacts::receive(group, effect)?,
         Some(Effect::Invite(effect)) => invites::receive(group, effect)?,
         Some(Effect::Told(effect)) => private::receive_notice(group, effect)?,
+        Some(Effect::JoinRefusal(effect)) => private::receive_join_refusal(group, effect)?,
         Some(Effect::CreateSelf(_) | Effect::Block(_) | Effect::Renamed(_)) | None => {}
     }
     group.put_last_delivery(source, delivery.number);

@@ -194,6 +194,9 @@ pub const INVITE_MAX_MS: u64 = 366 * 24 * 3600 * 1000;
 /// admins to answer. Beyond them: `too_large`.
 pub const INVITES: usize = 100;
 pub const APPLICANTS: u32 = 1_000;
+/// Maximum number of member rows in which a request to join looks for admins to tell. The owner and
+/// the link's creator are always told. Further admins see the request at the group's next entry.
+pub const ADMINS_SEARCHED: usize = 256;
 /// Maximum number of group invitations from one user to another. A new invitation replaces the
 /// oldest.
 pub const INVITATIONS_OF_USER: usize = 10;

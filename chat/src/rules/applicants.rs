@@ -1,11 +1,15 @@
 //! Requests to join. An invitation link can require an admin's approval. Its users then become
 //! applicants, with one row each.
 
+use std::collections::BTreeSet;
+
+use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
-    ApplicantValue, AskToJoin, GroupValue, InvitesValue, MemberStatus, TurnDown,
+    ApplicantValue, AskToJoin, GroupValue, InvitesValue, JoinRefusal, JoinRefusalEffect,
+    MemberStatus, TurnDown,
 };
-use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, UserId, limits};
+use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::{Code, UserId, limits, version};
 
 use super::group_list;
 use super::invites::invitation;
@@ -26,13 +30,13 @@ pub(crate) fn ask_to_join(group: &mut Group, ask: AskToJoin) -> Answer {
     }
     let mut value = group.value()?.ok_or(Code::NotFound)?;
     group.refuse_forgotten(user)?;
-    let before: ApplicantValue = group.row_or_default(RowKey::Applicant(user))?;
-    let is_new = !before.waits;
+    let mut applicant: ApplicantValue = group.row_or_default(RowKey::Applicant(user))?;
+    let is_new = !applicant.waits;
     let now = group.now()?.millis();
     let mut all: InvitesValue = group.row_or_default(RowKey::Invites)?;
     let link = invitation(&all, &ask.pass, &user, now).filter(|invite| invite.approval);
-    let secret = link.map(|link| link.secret.clone());
-    if is_new && secret.is_none() {
+    let link = link.cloned();
+    if is_new && link.is_none() {
         return Err(Code::NotFound.into());
     }
     match group.member(user)?.status() {
@@ -44,7 +48,9 @@ pub(crate) fn ask_to_join(group: &mut Group, ask: AskToJoin) -> Answer {
         return Err(Code::Dissolved.into());
     }
     super::freeze::check(&value)?;
-    if is_new {
+    // Only a new request uses its link.
+    let link = link.filter(|_| is_new);
+    if let Some(link) = &link {
         if value.member_count >= value.member_cap {
             return refuse(Code::GroupFull, format!("{} members", value.member_cap));
         }
@@ -53,13 +59,20 @@ pub(crate) fn ask_to_join(group: &mut Group, ask: AskToJoin) -> Answer {
             return refuse(Code::TooLarge, detail);
         }
         for invite in &mut all.invites {
-            invite.used += u32::from(Some(&invite.secret) == secret.as_ref());
+            invite.used += u32::from(invite.secret == link.secret);
         }
         all.change += 1;
         group.put(RowKey::Invites, all)?;
         value.applicants += 1;
         group.send_trace(user, user);
-    } else if (&before.name, &before.reason) == (&ask.name, &ask.reason) {
+        send_refusal(group, user, None);
+        applicant.asked_ms = now;
+        // Before version 18, a request does not record which account its link gives.
+        if group.supports(version::APPLY_18) {
+            applicant.account_kind.clone_from(&link.account_kind);
+            applicant.account_until_ms = link.account_until_ms;
+        }
+    } else if (&applicant.name, &applicant.reason) == (&ask.name, &ask.reason) {
         return done();
     }
     let age = group.next_age(&value)?;
@@ -69,16 +82,50 @@ pub(crate) fn ask_to_join(group: &mut Group, ask: AskToJoin) -> Answer {
         waits: true,
         name: ask.name,
         reason: ask.reason,
-        asked_ms: if is_new { now } else { before.asked_ms },
+        ..applicant
     };
     group.put(RowKey::Applicant(user), applicant)?;
-    let owner = UserId::from_slice(&value.owner);
+    let owner = value.owner.clone();
     group.put_value(age, value)?;
-    if is_new && let Ok(owner) = owner {
-        // Listing the group again makes the owner's clients reload it.
-        group_list::add(group, owner, age, None)?;
+    if let Some(link) = link {
+        // Before version 18, only the owner learns of a request. From then on, the admins do.
+        if group.supports(version::APPLY_18) {
+            tell_admins(group, &[&owner[..], &link.by[..]], age)?;
+        } else if let Ok(owner) = UserId::from_slice(&owner) {
+            group_list::add(group, owner, age, None)?;
+        }
     }
     done()
+}
+
+/// Lists the group again for its admins, which makes their clients reload the number of applicants.
+/// Admins have no index, so this finds those among `likely` and among the first members.
+fn tell_admins(group: &mut Group, likely: &[&[u8]], age: Age) -> Result<(), ApplyError> {
+    let likely = likely.iter().filter_map(|id| UserId::from_slice(id).ok());
+    let mut users: BTreeSet<UserId> = likely.collect();
+    for key in group.row_keys(&[RowKind::Member as u8], limits::ADMINS_SEARCHED)? {
+        if let RowKey::Member(user) = key {
+            users.insert(user);
+        }
+    }
+    for user in users {
+        if group.member(user)?.is_admin() {
+            group_list::add(group, user, age, None)?;
+        }
+    }
+    Ok(())
+}
+
+/// Tells all devices of a user that their request was refused, or with `None` that an earlier
+/// refusal is outdated. Before version 18, the user is not told.
+fn send_refusal(group: &mut Group, user: UserId, refusal: Option<JoinRefusal>) {
+    if group.supports(version::APPLY_18) {
+        let effect = JoinRefusalEffect {
+            group: group.id().to_bytes(),
+            refusal,
+        };
+        group.send_effect(user.self_group(), Effect::JoinRefusal(effect));
+    }
 }
 
 /// Rejects a request to join, for an admin. The user can ask again.
@@ -94,7 +141,7 @@ pub(crate) fn turn_down(group: &mut Group, turn: TurnDown) -> Answer {
     }
     let mut value = group.value()?.unwrap_or_default();
     let age = group.next_age(&value)?;
-    end_request(group, user, age, &mut value)?;
+    refuse_request(group, user, age, &mut value)?;
     group.put_value(age, value)?;
     done()
 }
@@ -103,6 +150,23 @@ pub(crate) fn turn_down(group: &mut Group, turn: TurnDown) -> Answer {
 pub(super) fn has_asked(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
     let applicant: ApplicantValue = group.row_or_default(RowKey::Applicant(user))?;
     Ok(applicant.waits)
+}
+
+/// Like [`end_request`], and tells the user that the admins have refused the request.
+pub(super) fn refuse_request(
+    group: &mut Group,
+    user: UserId,
+    age: Age,
+    value: &mut GroupValue,
+) -> Result<(), ApplyError> {
+    if has_asked(group, user)? {
+        let refusal = JoinRefusal {
+            name: value.name.clone(),
+            at_ms: group.proposed().millis(),
+        };
+        send_refusal(group, user, Some(refusal));
+    }
+    end_request(group, user, age, value)
 }
 
 /// Ends the request of a user, if there is one. The caller stores `value`, the row of the group.
@@ -116,6 +180,10 @@ pub(super) fn end_request(
         return Ok(());
     }
     value.applicants = value.applicants.saturating_sub(1);
+    // Before version 18, the other admins do not learn of an answer that makes no entry.
+    if group.supports(version::APPLY_18) && !value.dissolved {
+        tell_admins(group, &[&value.owner[..]], age)?;
+    }
     let answered = ApplicantValue {
         seq: age.seq,
         quiet: age.quiet,

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId, version};
 
-use super::{contacts, names};
+use super::{contacts, names, private};
 use crate::answer::ApplyError;
 use crate::state::group::Group;
 use crate::state::order::Age;
@@ -95,10 +95,13 @@ pub(crate) fn receive(group: &mut Group, effect: &ListedEffect) -> Result<(), Ap
     let former_peer = held.as_ref().and_then(peer_in);
     if held.as_ref().is_none_or(|held| !held.listed) {
         names::correct_late_join(group, source, effect)?;
+        if change.listed {
+            private::set_join_refusal(group, source, None)?;
+        }
     }
     let joined_seq = match held {
         _ if !change.listed || !group.supports(version::APPLY_16) => 0,
-        // A request to join lists the group again for its owner.
+        // A request to join lists the group again for its admins.
         Some(held) if held.listed => held.joined().unwrap_or(0),
         _ => change.source_seq,
     };

@@ -118,7 +118,7 @@ pub(super) fn depart(
         && (was_member || applicants::has_asked(group, user)?)
     {
         invites::end_all_by(group, user, &value)?;
-        applicants::end_request(group, user, age, &mut value)?;
+        applicants::refuse_request(group, user, age, &mut value)?;
         value.member_count = value.member_count.saturating_sub(u32::from(was_member));
         group.put_value(age, value)?;
     }

@@ -1,9 +1,11 @@
 //! What users keep for themselves about a group: a draft, deleted messages, private notices, its
-//! folder, and a time without notifications. It is a row in the user's self group, so that all
-//! devices of the user have it and nobody else.
+//! folder, a time without notifications, and the refusal of a request to join. It is a row in the
+//! user's self group, so that all devices of the user have it and nobody else.
 
 use folkmoot_wire::proto::outbox_delivery::Effect;
-use folkmoot_wire::proto::{OwnValue, PrivateNotice, SetOwn, Tell, ToldEffect};
+use folkmoot_wire::proto::{
+    JoinRefusal, JoinRefusalEffect, OwnValue, PrivateNotice, SetOwn, Tell, ToldEffect,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, GroupId, UserId, hiding, limits, version, without};
@@ -78,6 +80,10 @@ fn changed(group: &Group, about: GroupId, mut own: OwnValue, set: SetOwn) -> Che
         && group.supports(version::APPLY_16)
     {
         own.unread_from = if is_marked { set.unread_from } else { 0 };
+    }
+    // No row has a refusal before version 18, so this needs no check of the version.
+    if set.dismiss_join_refusal {
+        own.join_refusal = None;
     }
     let for_folder = usize::from(!own.folder.is_empty()) * RANGES_OF_FOLDER;
     if own.hidden.len() + for_folder > limits::HIDDEN_RANGES {
@@ -172,6 +178,39 @@ pub(crate) fn receive_notice(group: &mut Group, effect: &ToldEffect) -> Result<(
             own.notices.remove(0);
         }
     }
+    put(group, about, own)
+}
+
+/// Stores or clears the refusal of a request to join that the user of this self group has made.
+pub(crate) fn receive_join_refusal(
+    group: &mut Group,
+    effect: &JoinRefusalEffect,
+) -> Result<(), ApplyError> {
+    match GroupId::from_slice(&effect.group) {
+        Ok(about) => set_join_refusal(group, about, effect.refusal.clone()),
+        Err(_) => Ok(()),
+    }
+}
+
+/// Sets the refusal of a request to join the group `about`. Before version 18, there are none.
+pub(super) fn set_join_refusal(
+    group: &mut Group,
+    about: GroupId,
+    refusal: Option<JoinRefusal>,
+) -> Result<(), ApplyError> {
+    if !group.supports(version::APPLY_18) {
+        return Ok(());
+    }
+    let mut own: OwnValue = group.row_or_default(RowKey::Own(about))?;
+    if own.join_refusal == refusal || has_no_room(group, &own)? {
+        return Ok(());
+    }
+    if refusal.is_some() {
+        // A page of these rows must fit into a frame. The refusal takes the room of the notices,
+        // which only a member can see.
+        own.notices.clear();
+    }
+    own.join_refusal = refusal;
     put(group, about, own)
 }
 

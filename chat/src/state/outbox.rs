@@ -58,6 +58,7 @@ pub fn pending(
                         Effect::Contact(_)
                         | Effect::Block(_)
                         | Effect::Invite(_)
+                        | Effect::JoinRefusal(_)
                         | Effect::Renamed(_)
                         | Effect::Told(_)
                         | Effect::Trace(_),

@@ -15,7 +15,11 @@ const HOUR: u64 = 3_600_000;
 
 /// A closed group of user 1.
 fn closed(member_cap: u32) -> Home {
-    let mut home = Home::at(version::APPLY_14);
+    closed_at(version::APPLY_14, member_cap)
+}
+
+fn closed_at(apply_version: u32, member_cap: u32) -> Home {
+    let mut home = Home::at(apply_version);
     let body = CreateBody {
         open: false,
         member_cap,
@@ -71,6 +75,14 @@ fn ask(home: &mut Home, who: UserId, pass: &Bytes, reason: &str) -> Got {
         reason: reason.into(),
     };
     got(&home.quiet(Some(group(1)), command::Op::AskToJoin(ask)))
+}
+
+fn turn(home: &mut Home, by: u8, who: u8) -> Got {
+    let turn = TurnDown {
+        by: user(by).to_bytes(),
+        user: user(who).to_bytes(),
+    };
+    got(&home.quiet(Some(group(1)), command::Op::TurnDown(turn)))
 }
 
 fn invites(home: &Home) -> InvitesValue {
@@ -278,13 +290,6 @@ fn admins_answer_the_users_of_a_link_with_approval() {
         "used up"
     );
 
-    let turn = |home: &mut Home, by: u8, who: u8| {
-        let turn = TurnDown {
-            by: user(by).to_bytes(),
-            user: user(who).to_bytes(),
-        };
-        got(&home.quiet(Some(group(1)), command::Op::TurnDown(turn)))
-    };
     assert_eq!(turn(&mut home, 3, 2), Got::No(Code::NotFound));
     let added = home.act(group(1), Kind::Join, user(1), user(2), &JoinBody::default());
     assert_eq!(added, Got::Seq(2));
@@ -298,6 +303,87 @@ fn admins_answer_the_users_of_a_link_with_approval() {
     home.run(vec![collect]);
     assert_eq!((applicant(&home, 2), applicant(&home, 3)), (None, None));
     check_laws(&*home.store);
+}
+
+/// A closed group with the owner 1, the admin 2 and the member 3, and the secret of a link that
+/// needs approval.
+fn with_approval(apply_version: u32) -> (Home, Bytes) {
+    let mut home = closed_at(apply_version, 0);
+    for who in [2, 3] {
+        home.act(
+            group(1),
+            Kind::Join,
+            user(1),
+            user(who),
+            &JoinBody::default(),
+        );
+    }
+    let admin = RoleBody {
+        role: Role::Admin as u32,
+    };
+    home.act(group(1), Kind::Role, user(1), user(2), &admin);
+    let asks = Invite {
+        approval: true,
+        ..link(7)
+    };
+    assert_eq!(invite(&mut home, 1, asks.clone()), Got::Done);
+    (home, asks.secret)
+}
+
+/// Delivers all effects, and returns the group's name in the refusal that user 4 has.
+fn refusal(home: &mut Home) -> Option<String> {
+    deliver(home, None);
+    match home.row(user(4).self_group(), RowKey::Own(group(1))) {
+        Some(row::Value::Own(own)) => own.join_refusal.map(|refusal| refusal.name),
+        _ => None,
+    }
+}
+
+#[test]
+fn an_applicant_has_the_refusal_until_asking_again_or_joining() {
+    let (mut home, secret) = with_approval(version::APPLY_18);
+    let body = JoinBody::default();
+    ask(&mut home, user(4), &secret, "");
+    assert_eq!(refusal(&mut home), None);
+    turn(&mut home, 2, 4);
+    assert_eq!(refusal(&mut home).as_deref(), Some("tea"));
+    ask(&mut home, user(4), &secret, "");
+    assert_eq!(refusal(&mut home), None, "asked again");
+    home.act(group(1), Kind::Ban, user(1), user(4), &body);
+    assert_eq!(refusal(&mut home).as_deref(), Some("tea"), "banned");
+    home.act(group(1), Kind::Unban, user(1), user(4), &body);
+    home.act(group(1), Kind::Join, user(1), user(4), &body);
+    assert_eq!(refusal(&mut home), None, "added");
+    home.act(group(1), Kind::Leave, user(1), user(4), &body);
+    assert_eq!(refusal(&mut home), None, "a removal refuses no request");
+    check_laws(&*home.store);
+
+    let (mut home, secret) = with_approval(version::APPLY_17);
+    ask(&mut home, user(4), &secret, "");
+    turn(&mut home, 2, 4);
+    assert_eq!(refusal(&mut home), None, "an older shard");
+}
+
+#[test]
+fn admins_learn_of_each_request_and_of_its_answer() {
+    let listed = |home: &mut Home| {
+        deliver(home, None);
+        [1, 2, 3].map(|who| home.row(user(who).self_group(), RowKey::Listed(group(1))))
+    };
+    for (apply_version, told) in [
+        (version::APPLY_17, [[true, false, false], [false; 3]]),
+        (version::APPLY_18, [[true, true, false]; 2]),
+    ] {
+        let (mut home, secret) = with_approval(apply_version);
+        let before = listed(&mut home);
+        ask(&mut home, user(4), &secret, "");
+        let asked = listed(&mut home);
+        turn(&mut home, 1, 4);
+        let answered = listed(&mut home);
+        let changes = [(&before, &asked), (&asked, &answered)]
+            .map(|(old, new)| [0, 1, 2].map(|at: usize| old[at] != new[at]));
+        assert_eq!(changes, told, "version {apply_version}");
+    }
 }
 
 #[test]

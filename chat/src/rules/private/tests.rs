@@ -4,8 +4,8 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::outbox_delivery::Effect;
 use folkmoot_wire::proto::{
-    CreateSelf, HiddenRange, Kind, MuteBody, OutboxDelivery, OwnValue, PrivateNotice, Role,
-    RoleBody, SetContact, SetOwn, Tell, command, row,
+    CreateSelf, HiddenRange, JoinRefusal, Kind, MuteBody, OutboxDelivery, OwnValue, PrivateNotice,
+    Role, RoleBody, SetContact, SetOwn, Tell, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, UserId, hiding, limits, version};
@@ -282,10 +282,17 @@ fn a_page_of_full_rows_fits_into_a_frame() {
         folder: String::new(),
         marked_unread: true,
         unread_from: seq,
+        join_refusal: None,
     };
     let rows = limits::PAGE_ROWS as usize;
     assert!(full.encoded_len() * rows < limits::NODE_FRAME_MAX);
     full.folder = "😀".repeat(limits::FOLDER_MAX);
     full.hidden.drain(..super::RANGES_OF_FOLDER);
+    assert!(full.encoded_len() * rows < limits::NODE_FRAME_MAX);
+    full.notices.clear();
+    full.join_refusal = Some(JoinRefusal {
+        name: "😀".repeat(limits::NAME_MAX),
+        at_ms: u64::MAX,
+    });
     assert!(full.encoded_len() * rows < limits::NODE_FRAME_MAX);
 }
