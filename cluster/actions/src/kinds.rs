@@ -128,6 +128,25 @@ pub fn check(state: &MetaState, kind: &str) -> Result<(), Fault> {
     Ok(())
 }
 
+/// Builds the command that gives an accepted applicant the account that their link promises: its
+/// kind, and its expiry time unless that is 0.
+///
+/// # Errors
+/// As [`change`].
+pub fn admit(
+    cluster_port: &dyn ClusterPort,
+    user: UserId,
+    kind: String,
+    until_ms: u64,
+) -> Result<command::Op, Fault> {
+    change(
+        cluster_port,
+        user,
+        Some(kind),
+        (until_ms > 0).then_some(until_ms),
+    )
+}
+
 /// Builds the command for a user's self group that changes their kind, or the time at which their
 /// access expires. An argument that is `None` leaves its value unchanged.
 ///

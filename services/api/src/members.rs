@@ -281,7 +281,7 @@ impl Api {
     }
 
     /// Adds users to a group. A user of the kind `applicant` who has asked to join this group gets
-    /// the default kind.
+    /// the kind of their link.
     pub(crate) async fn add(
         &self,
         attempt: &Attempt,
@@ -296,13 +296,15 @@ impl Api {
         let mut joins = Vec::with_capacity(users.len());
         let mut accepted = Vec::new();
         for ((place, user), person) in (1..).zip(users).zip(people) {
-            let request = || {
-                self.cluster_port
-                    .row_at_home(group, RowKey::Applicant(*user))
+            let port = &*self.cluster_port;
+            let request = match person.kind == kinds::APPLICANT {
+                true => port.row_at_home(group, RowKey::Applicant(*user)).await?,
+                false => None,
             };
-            let waits = person.kind == kinds::APPLICANT
-                && request().await?.and_then(applicant_of).is_some();
-            accepted.push(waits.then_some(*user));
+            let admit = request.and_then(applicant_of).map(|request| {
+                kinds::admit(port, *user, request.account_kind, request.account_until_ms)
+            });
+            accepted.push(admit.transpose()?.map(|op| (*user, op)));
             let body = JoinBody {
                 nick: person.name,
                 role: 0,
@@ -315,8 +317,7 @@ impl Api {
         }
         let answers = self.cluster_port.propose_many(group, joins, false).await;
         for (answer, applicant) in answers.iter().zip(accepted) {
-            if let (Ok(_), Some(user)) = (answer, applicant) {
-                let op = kinds::change(&*self.cluster_port, user, Some(String::new()), None)?;
+            if let (Ok(_), Some((user, op))) = (answer, applicant) {
                 self.cluster_port.propose(user.self_group(), op).await?;
             }
         }

@@ -45,6 +45,7 @@ pub(crate) struct Access {
     pub(crate) until_ms: u64,
     /// The user's rights, as `Welcome` sends them.
     pub(crate) rights: Option<Rights>,
+    pub(crate) is_applicant: bool,
 }
 
 /// The row of a user, as far as this node knows it.
@@ -122,6 +123,7 @@ impl Core {
             hides_receipts: person.hides_receipts,
             until_ms: person.until_ms,
             rights: has_rights.then(|| kinds::rights(placement.state(), person)),
+            is_applicant: person.kind == kinds::APPLICANT,
         }
     }
 

@@ -178,6 +178,7 @@ impl Session {
             account_session: greeting.account_session,
             until_ms: greeting.access.until_ms.into(),
             until_changed: tokio::sync::Notify::new(),
+            is_applicant: greeting.access.is_applicant,
         });
         recipient.outbound.cork();
         if has(version::BUMP_LISTS) {

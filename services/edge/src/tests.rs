@@ -2,6 +2,7 @@
 
 mod access;
 mod app_data;
+mod applicants;
 mod bad_input;
 mod calls;
 mod chat;

@@ -104,6 +104,7 @@ pub(crate) fn filter(body: &mut Body) {
         | Body::ResponsesChanged(_)
         | Body::ProfileChanged(_)
         | Body::NotesChanged(_)
+        | Body::ScheduledChanged(_)
         | Body::ThreadsChanged(_)
         | Body::KeysChanged(_) => {}
         // These name no group, or have already been filtered.

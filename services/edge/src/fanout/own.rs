@@ -3,7 +3,8 @@
 use std::sync::atomic::Ordering;
 
 use folkmoot_wire::proto::{
-    GroupPush, OwnState, OwnStates, OwnValue, Row, ThreadsChanged, row, server_frame,
+    GroupPush, OwnState, OwnStates, OwnValue, Row, ScheduledChanged, ThreadsChanged, row,
+    server_frame,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, UserId};
@@ -12,14 +13,30 @@ use super::Fanout;
 use crate::frames::{keys_changed, push};
 
 impl Fanout {
-    /// Notifies each member whose row of followed threads is among `rows`.
-    pub(super) fn update_followed(&self, group: GroupId, rows: &[Row]) {
+    /// Notifies each member whose row of followed threads or of scheduled messages is among `rows`.
+    pub(super) fn update_own_in_group(&self, group: GroupId, rows: &[Row]) {
         for row in rows {
             if let Some(row::Value::Followed(_)) = &row.value
                 && let Ok(RowKey::Followed(user)) = RowKey::from_slice(&row.key)
             {
                 self.threads_changed(&user, &group);
             }
+            if let Some(row::Value::Scheduled(_)) = &row.value
+                && let Ok(RowKey::Scheduled(user)) = RowKey::from_slice(&row.key)
+            {
+                self.scheduled_changed(&user, &group);
+            }
+        }
+    }
+
+    /// Tells the sessions of a user to request their scheduled messages in a group again.
+    fn scheduled_changed(&self, user: &UserId, group: &GroupId) {
+        for recipient in self.sessions_of(user).iter().filter(|one| one.chat) {
+            let changed = ScheduledChanged {
+                group: group.to_bytes(),
+            };
+            let frame = push(server_frame::Body::ScheduledChanged(changed));
+            recipient.outbound.push_optional(group, frame);
         }
     }
 

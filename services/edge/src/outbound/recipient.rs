@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use bytes::Bytes;
 use folkmoot_actions::access::{Credential, SessionClaim, judge};
+use folkmoot_actions::kinds;
 use folkmoot_wire::proto::{Head, PersonValue, SessionsValue};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, without};
 use parking_lot::Mutex;
@@ -56,6 +57,8 @@ pub(crate) struct Recipient {
     pub(crate) until_ms: AtomicU64,
     /// Notified when `until_ms` changes.
     pub(crate) until_changed: Notify,
+    /// Whether the user had the kind `applicant` when this session began.
+    pub(crate) is_applicant: bool,
 }
 
 impl Recipient {
@@ -84,6 +87,10 @@ impl Recipient {
         let issued_ms = self.signed_out_ms;
         if let Err(end) = judge(Credential::ApplicationToken { issued_ms }, person, now_ms) {
             self.outbound.end(Fault::from(end).code);
+        } else if self.is_applicant && person.kind != kinds::APPLICANT {
+            // The client reconnects: only a new session tells it its rights, and joins the team's
+            // groups.
+            self.outbound.end(Code::Unavailable);
         }
     }
 

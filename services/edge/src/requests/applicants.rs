@@ -1,15 +1,18 @@
 //! Accepts an applicant, a user who has asked to join a group. An admin can do so by answering the
 //! request, by adding the user, or by inviting them.
 
+use std::sync::Arc;
+
 use folkmoot_actions::access::person_of;
 use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_actions::{applicant_of, is_accepted_by_invitation};
-use folkmoot_wire::proto::{Role, command, server_frame};
+use folkmoot_ports::ClusterPort;
+use folkmoot_wire::proto::{Invite, Role, command, server_frame};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Fault, GroupId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
-use crate::session::Session;
 use crate::session::send_queue::reply_to;
+use crate::session::{Session, refuse_rejected};
 
 pub(super) async fn is_admin(session: &Session, group: GroupId) -> Result<bool, Fault> {
     let authority = session.member(group).await?.authority.unwrap_or_default();
@@ -35,24 +38,53 @@ pub(super) async fn is_invited(session: &Session, group: GroupId) -> Result<bool
 }
 
 /// Proposes the join of an applicant. If their account still has the kind `APPLICANT`, gives it the
-/// default kind.
+/// kind and the expiry time of `link`, or without one those of the link with which they have asked.
 pub(super) async fn accept(
     session: &Session,
     group: GroupId,
     user: UserId,
     join: command::Op,
+    link: Option<Invite>,
 ) -> Result<server_frame::Body, Fault> {
-    let (cluster_port, own) = (&*session.core.cluster_port, user.self_group());
     // Read the kind before the join, so that the request to join stays open while the user's home
     // is unreachable.
-    let waits = kinds::are_in_use(cluster_port.placement().state())
-        && person_of(cluster_port.row_at_home(own, RowKey::Person).await?).kind == kinds::APPLICANT;
-    let sent = reply_to(cluster_port.propose(group, join).await?)?;
-    // Change the kind after the join: a user whom the group has refused must not become a
-    // colleague.
-    if waits {
-        let op = kinds::change(cluster_port, user, Some(String::new()), None)?;
-        session.change(own, op).await?;
+    let admit = admission(&*session.core.cluster_port, group, user, link).await?;
+    let cluster_port = Arc::clone(&session.core.cluster_port);
+    // In its own task: a guest who closes the session after the join must still get an expiry time.
+    let accepted = tokio::spawn(async move {
+        let sent = reply_to(cluster_port.propose(group, join).await?)?;
+        // Change the kind after the join: a user whom the group has refused stays an applicant.
+        if let Some(op) = admit {
+            refuse_rejected(cluster_port.propose(user.self_group(), op).await?)?;
+        }
+        Ok::<_, Fault>(sent)
+    });
+    accepted.await.map_err(|_| Fault::from(Code::Internal))?
+}
+
+/// The command that ends the user's time as an applicant. `None` if the user has another kind, or
+/// if another admin has answered their request meanwhile.
+async fn admission(
+    cluster_port: &dyn ClusterPort,
+    group: GroupId,
+    user: UserId,
+    link: Option<Invite>,
+) -> Result<Option<command::Op>, Fault> {
+    if !kinds::are_in_use(cluster_port.placement().state()) {
+        return Ok(None);
     }
-    Ok(sent)
+    let person = cluster_port.row_at_home(user.self_group(), RowKey::Person);
+    if person_of(person.await?).kind != kinds::APPLICANT {
+        return Ok(None);
+    }
+    let account = match link {
+        Some(link) => Some((link.account_kind, link.account_until_ms)),
+        None => {
+            let row = cluster_port.row_at_home(group, RowKey::Applicant(user));
+            let request = row.await?.and_then(applicant_of);
+            request.map(|request| (request.account_kind, request.account_until_ms))
+        }
+    };
+    let admit = account.map(|(kind, until_ms)| kinds::admit(cluster_port, user, kind, until_ms));
+    admit.transpose()
 }

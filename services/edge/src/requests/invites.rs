@@ -61,7 +61,7 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
         nick if nick.is_empty() => session.recipient.name.lock().clone(),
         nick => session.allowed_nick(nick).await?,
     };
-    let found = session.entrance(group, &request.secret).await?;
+    let (found, link) = session.entrance_with_link(group, &request.secret).await?;
     let asks = found.approval && !found.member;
     let mut seq = 0;
     if asks {
@@ -74,7 +74,11 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
         session.change(group, ask).await?;
     } else if !found.member {
         let pass = request.secret;
-        seq = add(session, group, nick, |append| Append { pass, ..append }).await?;
+        seq = add(session, group, nick, link, |append| Append {
+            pass,
+            ..append
+        })
+        .await?;
     }
     Ok(server_frame::Body::Joined(Joined {
         group: group.to_bytes(),
@@ -84,16 +88,18 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
 }
 
 /// Makes the session's user a member. Returns the seq of the join entry, or 0 if none was appended.
-/// A repeated request changes nothing, so it needs no idempotency key from the client.
+/// A repeated request changes nothing, so it needs no idempotency key from the client. `link` is
+/// the link that gives an applicant's account its kind.
 async fn add(
     session: &Session,
     group: GroupId,
     nick: String,
+    link: Option<Invite>,
     fill: impl FnOnce(Append) -> Append,
 ) -> Result<u64, Fault> {
     let join = join_of(session, nick, fill)?;
-    let answer = match is_invited(session, group).await? {
-        true => accept(session, group, session.user, join).await?,
+    let answer = match link.is_some() || is_invited(session, group).await? {
+        true => accept(session, group, session.user, join, link).await?,
         false => reply_to(session.core.cluster_port.propose(group, join).await?)?,
     };
     Ok(match answer {
@@ -331,7 +337,7 @@ pub(super) async fn answer(
             subject,
             ..append
         })?;
-        accept(session, group, user, join).await?;
+        accept(session, group, user, join, None).await?;
     }
     Ok(server_frame::Body::Ok(Done {}))
 }

@@ -33,7 +33,14 @@ pub(super) async fn update(
     request: UpdateOwn,
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
-    session.member(group).await?;
+    let dismissal = UpdateOwn {
+        group: request.group.clone(),
+        dismiss_join_refusal: true,
+        ..UpdateOwn::default()
+    };
+    if request != dismissal {
+        session.member(group).await?;
+    }
     let draft = request.draft.as_ref().map_or(0, String::len);
     let most = match group.is_encrypted() {
         true => limits::keys::DRAFT_MAX,
@@ -76,6 +83,7 @@ pub(super) async fn update(
         folder: request.folder,
         marked_unread: request.marked_unread,
         unread_from: request.unread_from,
+        dismiss_join_refusal: request.dismiss_join_refusal,
     });
     session.change_own(set).await?;
     if request.clear_to > 0 {

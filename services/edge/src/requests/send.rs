@@ -135,7 +135,7 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
     let op = command::Op::Append(append);
     if let Some(user) = applicant {
         let accept = async move {
-            let sent = applicants::accept(session, group, user, op).await;
+            let sent = applicants::accept(session, group, user, op, None).await;
             request.reply(sent).await;
         };
         return Box::pin(accept).await;

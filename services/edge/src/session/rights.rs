@@ -4,9 +4,9 @@
 use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_actions::{Entrance, entrance, invite_holds, invites_of, team};
 use folkmoot_chat::invitation;
-use folkmoot_wire::proto::PersonValue;
+use folkmoot_wire::proto::{GroupValue, Invite, PersonValue};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 
 use super::Session;
 
@@ -94,10 +94,24 @@ impl Session {
     /// Finds how a group would admit the user, and checks that they may enter. Without the right to
     /// join, an invitation must be meant for them: it names them, or it is a link for their kind.
     pub(crate) async fn entrance(&self, group: GroupId, secret: &[u8]) -> Result<Entrance, Fault> {
+        Ok(self.entrance_with_link(group, secret).await?.0)
+    }
+
+    /// Like [`Session::entrance`]. An applicant may also use each link with which a stranger could
+    /// create an account; this then returns that link too.
+    pub(crate) async fn entrance_with_link(
+        &self,
+        group: GroupId,
+        secret: &[u8],
+    ) -> Result<(Entrance, Option<Invite>), Fault> {
         let found = entrance(&*self.core.cluster_port, group, self.user, secret).await?;
         self.require_support(group)?;
-        if found.member || found.asked || self.may(UserRight::Join).await? {
-            return Ok(found);
+        if found.member {
+            return Ok((found, None));
+        }
+        let link = self.account_link(group, &found.group, secret).await?;
+        if link.is_some() || found.asked || self.may(UserRight::Join).await? {
+            return Ok((found, link));
         }
         let (cluster_port, person) = (&*self.core.cluster_port, self.own_person().await?);
         let invites = invites_of(cluster_port.row_at_home(group, RowKey::Invites).await?);
@@ -106,9 +120,40 @@ impl Session {
         let invite = invitation(&invites, secret, &self.user, cluster_port.wall_ms());
         match invite.filter(|invite| secret.is_empty() || invite.account_kind == own_kind) {
             Some(invite) if invite_holds(cluster_port, group, &found.group, invite).await? => {
-                Ok(found)
+                Ok((found, None))
             }
             _ => Err(refusal(UserRight::Join)),
         }
+    }
+
+    /// Returns the link with this secret, if the user is an applicant and the link can create an
+    /// account now. `value` is the group's own row.
+    async fn account_link(
+        &self,
+        group: GroupId,
+        value: &GroupValue,
+        secret: &[u8],
+    ) -> Result<Option<Invite>, Fault> {
+        if secret.is_empty() || self.own_person().await?.kind != kinds::APPLICANT {
+            return Ok(None);
+        }
+        let cluster_port = &*self.core.cluster_port;
+        let invites = invites_of(cluster_port.row_at_home(group, RowKey::Invites).await?);
+        let (placement, now_ms) = (cluster_port.placement(), cluster_port.wall_ms());
+        let Some(link) = invitation(&invites, secret, &self.user, now_ms) else {
+            return Ok(None);
+        };
+        let (state, may_invite) = (placement.state(), self.core.options.may_invite_accounts);
+        // Before version 18, a request to join forgets that its link is for guests, and an approval
+        // would make a colleague.
+        let loses_kind = link.approval
+            && !link.account_kind.is_empty()
+            && state.apply_version < version::APPLY_18;
+        let creates_account = link.accounts
+            && !loses_kind
+            && !(1..=now_ms).contains(&link.account_until_ms)
+            && UserId::from_slice(&link.by).is_ok_and(|by| may_invite(state, by))
+            && invite_holds(cluster_port, group, value, link).await?;
+        Ok(creates_account.then(|| link.clone()))
     }
 }

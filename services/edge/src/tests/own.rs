@@ -6,11 +6,13 @@ use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    GetOwn, GetUnread, GroupSummary, ListGroups, OwnStates, OwnValue, TellMember, UpdateOwn,
+    GetOwn, GetUnread, GroupSummary, ListGroups, OwnStates, OwnValue, Schedule, ScheduledMessage,
+    TellMember, UpdateOwn,
 };
 use folkmoot_wire::{Code, GroupId, limits};
 
-use super::client::{Client, error, hello};
+use super::client::{Client, error, hello, text};
+use super::fixtures::EPOCH_MS;
 use super::receipts::raise_apply_version;
 use super::world::World;
 
@@ -185,4 +187,41 @@ async fn admins_tell_something_to_one_member() {
         }
     }
     assert!(wait > 0, "a script can send only so many");
+}
+
+#[tokio::test(start_paused = true)]
+async fn only_a_dismissal_of_a_refusal_needs_no_membership() {
+    let (world, _ann, _bob, group) = ann_and_bob().await;
+    let mut cid = chatting(&world, "cid").await;
+    let mut dismissal = UpdateOwn {
+        dismiss_join_refusal: true,
+        ..UpdateOwn::default()
+    };
+    let unchanged = updated(&mut cid, group, dismissal.clone()).await;
+    assert_eq!(unchanged, OwnValue::default());
+    dismissal.draft = Some("hello".into());
+    let refused = update(&mut cid, group, dismissal).await;
+    assert_eq!(error(refused).0, Code::NotFound);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_second_device_learns_of_a_scheduled_message() {
+    let (world, mut ann, _bob, group) = ann_and_bob().await;
+    let mut phone = chatting(&world, "ann").await;
+    phone.activate(group, 0, Bytes::new()).await;
+    let schedule = Request::Schedule(Schedule {
+        group: group.to_bytes(),
+        message: Some(ScheduledMessage {
+            id: 7,
+            at_ms: EPOCH_MS + 3_600_000,
+            body: text("good morning"),
+            ..ScheduledMessage::default()
+        }),
+    });
+    std::assert_matches!(ann.call(schedule).await, Body::Ok(_));
+    let changed = phone.push_of(|push| match push {
+        Body::ScheduledChanged(changed) => Some(changed.group),
+        _ => None,
+    });
+    assert_eq!(changed.await, group.to_bytes());
 }
