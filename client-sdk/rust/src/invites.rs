@@ -8,7 +8,8 @@ use bytes::Bytes;
 use folkmoot_wire::limits::SECRET_LEN;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{
-    self, AnswerApplicant, ChangeInvite, GetInvites, JoinBy, PreviewGroup, UpdateContact,
+    self, AnswerApplicant, ChangeInvite, GetInvites, JoinBy, OwnStates, PreviewGroup,
+    UpdateContact, UpdateOwn,
 };
 use folkmoot_wire::{GroupId, UserId, id_text, limits};
 
@@ -171,6 +172,18 @@ pub struct Applicant {
     pub asked_ms: u64,
 }
 
+/// The admins of a group have turned down this user's request to join.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct JoinRefusal {
+    /// The group.
+    pub group: GroupId,
+    /// The name of the group.
+    pub name: String,
+    /// When the admins answered, in milliseconds since 1970.
+    pub at_ms: u64,
+}
+
 /// What a user sees of a group before joining it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
@@ -195,6 +208,7 @@ pub enum Joined {
     /// This user is a member.
     Member(Group),
     /// This user has asked to join. If an admin agrees, the group appears in the user's list.
+    /// Otherwise it appears in [`Client::join_refusals`].
     Asked,
 }
 
@@ -253,6 +267,38 @@ impl Client {
             true => Ok(Joined::Asked),
             false => Ok(Joined::Member(self.group(link.group))),
         }
+    }
+
+    /// This user's requests to join that admins have turned down. Each stays until the user
+    /// dismisses it, asks again or joins. If no edge answers within 5 seconds, these are the ones
+    /// in the local store.
+    pub async fn join_refusals(&self) -> Vec<JoinRefusal> {
+        self.own().asked().await;
+        let state = self.own().lock();
+        let refusals = state.all().filter_map(|(group, own)| {
+            let refusal = own.join_refusal.as_ref()?;
+            Some(JoinRefusal {
+                group: *group,
+                name: refusal.name.clone(),
+                at_ms: refusal.at_ms,
+            })
+        });
+        refusals.collect()
+    }
+
+    /// Removes a group from [`Client::join_refusals`], on all devices.
+    ///
+    /// # Errors
+    /// When no edge answered in time.
+    pub async fn dismiss_join_refusal(&self, group: GroupId) -> Result<()> {
+        let request = Request::UpdateOwn(UpdateOwn {
+            group: group.to_bytes(),
+            dismiss_join_refusal: true,
+            ..UpdateOwn::default()
+        });
+        let states: OwnStates = self.request(request).await?;
+        self.own().take(states);
+        Ok(())
     }
 }
 

@@ -145,7 +145,7 @@ pub use history::MessagePage;
 pub use incoming::{
     Answered, Arrival, Incoming, IncomingMessage, IncomingOptions, PositionFiles, Positions,
 };
-pub use invites::{Applicant, Invitation, Joined, Link, NewLink, Preview};
+pub use invites::{Applicant, Invitation, JoinRefusal, Joined, Link, NewLink, Preview};
 #[cfg(feature = "encryption")]
 pub use keyring::values::{
     KeyAccess, KeyChange, KeyChangeKind, KeyDevice, KeyState, KeyStatus, SafetyNumber,

@@ -134,10 +134,11 @@ export class Folkmoot extends ClientRequests {
     });
     this.people = new People(() => this.need(), new Contacts(options.store, this.#random), this.#faces, (group) => this.media(group));
     this.push = new Push(() => this.need());
-    this.#kept = new Own(options.store, (group, hidden) => {
+    this.#kept = new Own(options.store, (group, hidden, joinRefusal) => {
       this.#conversations?.kept(group, hidden);
       this.#groups.get(group)?.kept(hidden);
       if (isSelfGroup(group)) this.#showNotices(group);
+      if (joinRefusal) this.emit("joinRefusals", this.joinRefusals);
     }, (body) => this.#gate?.open(body));
     void this.#owner.verdict.then((isOwner) => isOwner || this.#kept.leaveStore());
     this.#outbox = outboxOf(options.store, {

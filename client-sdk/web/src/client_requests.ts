@@ -17,6 +17,7 @@ import { mediaRequest } from "./media_http.ts";
 import type { Meeting, Place } from "./meetings.ts";
 import { findMembers, type MemberPage, type MemberQuery } from "./members.ts";
 import type { Own } from "./own.ts";
+import type { JoinRefusal } from "./own_values.ts";
 import type { FileData } from "./platform/platform.ts";
 import type { SearchOptions, SearchPage } from "./search_pages.ts";
 import type { Reply, ReplyCase, RequestShape, Session } from "./session.ts";
@@ -97,6 +98,17 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
    */
   async preview(link: string): Promise<GroupPreview> {
     return previewGroup(this.need(), link, (group) => this.media(group));
+  }
+
+  /** This user's requests to join that admins have turned down. Each stays until the user dismisses it, asks again or joins. */
+  get joinRefusals(): readonly JoinRefusal[] {
+    return this.ownState().joinRefusals;
+  }
+
+  /** Removes a group from `joinRefusals`, on all devices. */
+  async dismissJoinRefusal(group: string): Promise<void> {
+    const value = { group: groupIdBytes(group), dismissJoinRefusal: true };
+    this.ownState().take(await this.need().request({ case: "updateOwn", value }, "own"));
   }
 
   /**

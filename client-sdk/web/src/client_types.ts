@@ -9,6 +9,7 @@ import type { Notes } from "./gen/folkmoot/v1/notes_pb.ts";
 import type { Positions } from "./incoming/types.ts";
 import type { Platform } from "./platform/platform.ts";
 import type { SocketConstructor } from "./session.ts";
+import type { JoinRefusal } from "./own_values.ts";
 import type { Store } from "./store/store.ts";
 
 export interface ConnectOptions {
@@ -111,6 +112,8 @@ export type ClientEvents = {
   faces: ReadonlyMap<string, Face>;
   /** Notes of an open group have changed. `Notebook` listens to this. */
   notes: Notes;
+  /** The new value of `client.joinRefusals`. */
+  joinRefusals: readonly JoinRefusal[];
   /** The id of a group that has a new `Group`. One from before `closeGroup` or `leaveGroup` stays closed. */
   opened: string;
   /** A cancelled message may stay in its group, because its recall has failed. The group need not be open. */

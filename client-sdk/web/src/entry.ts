@@ -5,8 +5,8 @@
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { blake3 } from "@noble/hashes/blake3.js";
 import {
-  BanBodySchema, Cipher, ContentSchema, EntryHeaderSchema, JoinBodySchema, Kind, MuteBodySchema, ProfileBodySchema, RenameBodySchema, SealedEntrySchema,
-  SlowBodySchema, type EntryHeader, type SealedEntry,
+  BanBodySchema, Cipher, ContentSchema, EntryHeaderSchema, JoinBodySchema, Kind, MuteBodySchema, ProfileBodySchema, RenameBodySchema, RoleBodySchema,
+  SealedEntrySchema, SlowBodySchema, type EntryHeader, type SealedEntry,
 } from "./gen/folkmoot/v1/entry_pb.ts";
 import { dataFromWire, type AppData } from "./app_data.ts";
 import { NO_EXTRAS, attachmentOf, encryptedAttachmentOf, type Attachment } from "./attachments.ts";
@@ -131,6 +131,8 @@ export interface Entry {
   readonly settings?: SettingsChange | undefined;
   /** The view of the group has what was taken. */
   readonly packet: Packet | undefined;
+  /** In an entry of the kind "role": the new `Role` of the subject. */
+  readonly role?: number | undefined;
   /** In an entry of the kind "mute": the end of the mute, in milliseconds since 1970. If it has passed, the entry ended a mute. */
   readonly mutedUntil?: number | undefined;
   /** In an entry of the kind "ban": the end of the ban, if it has one. */
@@ -162,7 +164,7 @@ export interface Entry {
 
 const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
 
-type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "preview" | "forwarded" | "forwardedFrom" | "poll" | "packet" | "settings" | "mutedUntil" | "bannedUntil" | "slowMode" | "unreadable" | "signer" | "proof">;
+type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "preview" | "forwarded" | "forwardedFrom" | "poll" | "packet" | "settings" | "role" | "mutedUntil" | "bannedUntil" | "slowMode" | "unreadable" | "signer" | "proof">;
 const EMPTY: Body = { text: "", fallback: false, ...NO_EXTRAS, packet: undefined };
 
 function readBody(kind: EntryKind, body: Uint8Array, holds: number, fileOf = attachmentOf): Body {
@@ -186,6 +188,8 @@ function readBody(kind: EntryKind, body: Uint8Array, holds: number, fileOf = att
       return { ...EMPTY, text: fromBinary(JoinBodySchema, body).nick };
     case "rename":
       return { ...EMPTY, text: fromBinary(RenameBodySchema, body).to };
+    case "role":
+      return { ...EMPTY, role: fromBinary(RoleBodySchema, body).role };
     case "mute": {
       const { untilMs, reason } = fromBinary(MuteBodySchema, body);
       return { ...EMPTY, text: reason, mutedUntil: Number(untilMs) };

@@ -29,6 +29,7 @@ export {
 } from "./ids.ts";
 export { Role } from "./gen/folkmoot/v1/entry_pb.ts";
 export { Rules, type Callers, type GroupFeature, type GroupSettings, type SettingsChange } from "./group_settings.ts";
+export type { JoinRefusal } from "./own_values.ts";
 export type { Applicant, GroupPreview, Invitation, Invites, NewLink } from "./invites.ts";
 export type { InboxItem, InboxPage } from "./inbox.ts";
 export type {

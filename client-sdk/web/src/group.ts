@@ -654,6 +654,9 @@ export class Group extends GroupLive {
       }
       case "responsesChanged":
         return this.#responses.pushed(body.value as Responses);
+      case "scheduledChanged":
+        this.opening.outdate("nothingScheduled");
+        return this.emit("scheduled", undefined);
       case "threadsChanged":
         return this.threads.refresh();
       case "profileChanged":

@@ -70,6 +70,8 @@ export type GroupEvents = {
   settings: GroupSettings;
   /** The user has written something else on another device. */
   draft: string;
+  /** This user's scheduled messages may have changed, also on another device: `Scheduled.list` reads them. */
+  scheduled: undefined;
   /** There are other private notices. */
   notices: readonly Notice[];
   /** The sums of `sendCount` since the last event, by name, with those of this user. At most four times a second. */

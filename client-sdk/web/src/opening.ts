@@ -87,8 +87,8 @@ export class GroupOpening {
   }
 
   /**
-   * Whether the `Opening` shows that the user has no scheduled messages in the group. True at most once, because no
-   * push reports what other devices schedule.
+   * Whether the `Opening` shows that the user has no scheduled messages in the group. True at most once, because
+   * the push about what other devices schedule can be lost.
    */
   async hasNothingScheduled(): Promise<boolean> {
     return (await this.#has("nothingScheduled")) && this.#parts.delete("nothingScheduled");

@@ -9,11 +9,13 @@ import { UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1/own_pb.ts";
 import { groupIdBytes, hlcText, sameBytes, selfGroupBytes } from "./ids.ts";
 import { DRAFT_PAUSE_MS, LIST_PAGES, LIST_RETRY_MS, OWN_WAIT_MS } from "./limits.ts";
 import { isSelfGroup } from "./moderator_notice.ts";
-import { both, keptOf, OwnValues, type Kept } from "./own_values.ts";
+import { both, keptOf, OwnValues, type JoinRefusal, type Kept } from "./own_values.ts";
 import type { PushBody, Session } from "./session.ts";
 import type { Store } from "./store/store.ts";
 
 const hlc = (text: string): bigint => BigInt(`0x${text}`);
+
+type Changed = (group: string, hidden: boolean, joinRefusal?: boolean) => void;
 
 export class Own {
   /** Resolves when the client has what the store has. */
@@ -24,8 +26,8 @@ export class Own {
   /** The clock by which mutes and notices end: that of the last session. */
   now: () => number = () => Date.now();
   #store: Store | undefined;
-  /** Called with the id of a group, and whether other messages are deleted now. */
-  readonly #changed: (group: string, hidden: boolean) => void;
+  /** Called with the id of a group, and whether its deleted messages and its `joinRefusal` have changed. */
+  readonly #changed: Changed;
   #values = new OwnValues();
   readonly #writing = new Set<string>();
   /** The drafts that the store had before this client, by group. Undefined: only this client has written one. */
@@ -45,7 +47,7 @@ export class Own {
   #saved: Promise<void> = Promise.resolve();
 
   /** `Folkmoot` makes it. */
-  constructor(store: Store | undefined, changed: (group: string, hidden: boolean) => void, open?: (body: PushBody) => Promise<void> | undefined) {
+  constructor(store: Store | undefined, changed: Changed, open?: (body: PushBody) => Promise<void> | undefined) {
     this.#open = open;
     this.#store = store;
     this.#changed = changed;
@@ -62,6 +64,10 @@ export class Own {
 
   get(group: string): Kept {
     return this.#values.get(group);
+  }
+
+  get joinRefusals(): JoinRefusal[] {
+    return [...this.#values.groups.values()].flatMap(({ joinRefusal }) => joinRefusal ?? []);
   }
 
   draft(group: string): string {
@@ -110,7 +116,7 @@ export class Own {
       if (!this.#values.take(group, now)) continue;
       isNew = true;
       void this.#keepDraft(group);
-      this.#changed(group, JSON.stringify(before.hidden) !== JSON.stringify(now.hidden));
+      this.#changed(group, JSON.stringify(before.hidden) !== JSON.stringify(now.hidden), before.joinRefusal?.time !== now.joinRefusal?.time);
     }
     if (isNew) this.#keep();
   }
@@ -148,7 +154,7 @@ export class Own {
       this.#since = since;
       // An older version has kept only the texts of moderators' notices.
       this.#isDoubted ||= groups.some(([group, { notices }]) => isSelfGroup(group) && notices.length > 0);
-      for (const [group, value] of groups) if (this.#values.take(group, value)) this.#changed(group, value.hidden.length > 0);
+      for (const [group, value] of groups) if (this.#values.take(group, value)) this.#changed(group, value.hidden.length > 0, value.joinRefusal !== undefined);
       this.#learn();
     }
     for (const [group, text] of drafts ?? []) {

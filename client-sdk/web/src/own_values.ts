@@ -20,6 +20,15 @@ export interface Notice {
   readonly until: number;
 }
 
+/** The admins of a group have turned down this user's request to join. */
+export interface JoinRefusal {
+  readonly group: string;
+  /** The name of the group. */
+  readonly name: string;
+  /** In milliseconds since 1970. */
+  readonly time: number;
+}
+
 /** Entries that the user has deleted: seqs, and running numbers of the entries that count as unread. */
 interface Range {
   readonly from: number;
@@ -42,6 +51,7 @@ export interface Kept {
   readonly folder?: string | undefined;
   readonly markedUnread?: boolean | undefined;
   readonly unreadFrom?: number | undefined;
+  readonly joinRefusal?: JoinRefusal;
 }
 
 const NOTHING: Kept = { changed: "", drafted: hlcText(0n), draft: "", hidden: [], notices: [], mutedUntil: 0 };
@@ -56,10 +66,11 @@ export function keptOf({ group, value }: OwnState): [string, Kept] {
   const notices = (value?.notices ?? []).filter(({ about }) => about === undefined).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
     id: hex(id), text, sender: sender.length === 0 ? "" : userIdText(sender), behind: Number(behind), time: Number(atMs), until: Number(untilMs), ...(bot === "" ? {} : { bot }),
   }));
-  const { changed = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread, unreadFrom } = value ?? {};
+  const { changed = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread, unreadFrom, joinRefusal: refusal } = value ?? {};
   return [groupIdText(group), {
     changed: hlcText(changed), drafted: hlcText(drafted), draft, hidden, notices, mutedUntil: Number(mutedUntilMs), folder, markedUnread,
     unreadFrom: Number(unreadFrom) || undefined, ...(moderatorNotices.length > 0 && { moderatorNotices }),
+    ...(refusal && { joinRefusal: { group: groupIdText(group), name: refusal.name, time: Number(refusal.atMs) } }),
   }];
 }
 

@@ -80,6 +80,11 @@ test("a scheduled message has its kind and data, and a wrong id is invalid", asy
   const group = await flo.createGroup({ name: "later", nick: "flo" });
   await assert.rejects(group.send("hi", { mentions: ["ann"] }).done, { name: "invalid", message: /not a user id/ });
   const scheduled = new Scheduled(flo, group.id);
+  const other = (await node.connect("flo")).group(group.id);
+  await eventually(() => other.tip !== undefined, "the group on the other device");
+  let changes = 0;
+  other.on("scheduled", () => changes++);
   await scheduled.add({ text: "Order 7", kind: "shop.order", data: { order: 7 } }, Date.now() + 3_600_000);
+  await eventually(() => changes === 1, "the news on the other device");
   assert.deepEqual((await scheduled.list()).map(({ kind, data }) => [kind, data]), [["shop.order", { order: 7 }]]);
 });

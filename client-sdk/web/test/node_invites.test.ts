@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import test, { after, before } from "node:test";
 import type { Folkmoot } from "../src/client.ts";
 import { Code } from "../src/errors.ts";
+import { Role } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import type { Group } from "../src/group.ts";
 import { eventually } from "./support/harness.ts";
 import { RealNode, idOf } from "./support/real_node.ts";
@@ -56,7 +57,23 @@ test("the admins answer users who ask to join", async () => {
   assert.deepEqual([applicant?.user, applicant?.reason], [idOf(eve), "I play well"]);
   await group.invites.answer(idOf(eve), false);
   assert.deepEqual(await group.invites.applicants(), []);
+  const phone = await node.connect("eve");
+  const refusals = () => [eve, phone].map(({ joinRefusals }) => joinRefusals.map(({ name }) => name).join()).join();
+  await eventually(() => refusals() === "chess,chess", "the refusal on both devices");
+  const events: number[] = [];
+  eve.on("joinRefusals", ({ length }) => events.push(length));
+  await phone.dismissJoinRefusal(group.id);
+  await eventually(() => refusals() === ",", "the dismissal on both devices");
+  assert.deepEqual(events, [0]);
+
+  // An admin who is not the owner, and has not opened the group.
+  const ida = await node.connect("ida");
+  await group.moderation.add(idOf(ida), "ida");
+  await group.moderation.setRole(idOf(ida), Role.ADMIN);
+  await eventually(() => group.entries.at(-1)?.role === Role.ADMIN, "the role in its entry");
+  await eventually(() => ida.conversations.list[0]?.headSeq === group.head.seq, "the group in the admin's list");
   await eve.joinBy(link, "eve", "Please!");
+  await eventually(() => ida.conversations.list[0]?.applicants === 1, "the number in the admin's list");
   await group.invites.answer(idOf(eve), true);
   await eventually(() => eve.conversations.list.some((one) => one.group === group.id), "the group in the list");
 });

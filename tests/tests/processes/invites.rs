@@ -56,6 +56,14 @@ fn people_of_two_regions_enter_a_closed_group() {
             (waiting.user, &waiting.reason[..]),
             (cleo.user(), "I like tea")
         );
+        let refused = group.answer_applicant(cleo.user(), false).await;
+        refused.expect("turned down");
+        let refusal = until("a refusal", || async { cleo.join_refusals().await.pop() }).await;
+        assert_eq!((refusal.group, &refusal.name[..]), (group.id(), "tea"));
+        let dismissed = cleo.dismiss_join_refusal(group.id()).await;
+        dismissed.expect("dismissed");
+        assert!(cleo.join_refusals().await.is_empty());
+        assert_matches!(cleo.join_by(&asks, "cleo", "").await, Ok(Joined::Asked));
         let added = group.answer_applicant(cleo.user(), true).await;
         added.expect("added");
         assert!(cleo.preview(&asks).await.expect("a group").member);

@@ -8,8 +8,9 @@ use folkmoot_client::proto::{
     UnreadCount,
 };
 use folkmoot_client::{
-    AppData, Applicant, Conversation, ConversationPage, GroupId, GroupSettings, Invitation, Link,
-    MissingConversations, OtherMember, Preview, SlashCommand, UnreadTotal, UserId, Webhook,
+    AppData, Applicant, Conversation, ConversationPage, GroupId, GroupSettings, Invitation,
+    JoinRefusal, Link, MissingConversations, OtherMember, Preview, SlashCommand, UnreadTotal,
+    UserId, Webhook,
 };
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::ObjectId;
@@ -155,6 +156,8 @@ records! {
     }
     /// A user who has asked to join.
     Applicant(it: Applicant) { user: UserId, name: String, reason: String, time: Time = Time(it.asked_ms) }
+    /// The admins of a group have turned down this user's request to join.
+    JoinRefusal(it: JoinRefusal) { group: GroupId, name: String, time: Time = Time(it.at_ms) }
     /// What a user sees of a group before joining it.
     GroupPreview(it: Preview) {
         name: String,

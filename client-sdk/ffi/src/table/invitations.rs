@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use folkmoot_client::{
-    Applicant, Attendee, Client, Group, GroupId, Invitation, Joined, Link, Meeting, NewLink, Place,
-    Preview, UserId,
+    Applicant, Attendee, Client, Group, GroupId, Invitation, JoinRefusal, Joined, Link, Meeting,
+    NewLink, Place, Preview, UserId,
 };
 use futures_util::stream::try_unfold;
 
@@ -53,6 +53,10 @@ lines! { shared;
             };
         /// Shows a group before this user joins it.
         preview_group(link: Link) -> Preview = client.preview(&link).await?;
+        /// This user's requests to join that admins have turned down.
+        join_refusals() -> Vec<JoinRefusal> = client.join_refusals().await;
+        /// Removes a group from the `join_refusals`, on all devices.
+        dismiss_join_refusal(group: GroupId) = client.dismiss_join_refusal(group).await?;
         /// Declines the invitation of a user into a group. That user does not learn of it.
         decline_invitation(#[swift = "of"] user: UserId, group: GroupId) =
             client.people().decline(user, group).await?;

@@ -87,6 +87,10 @@ impl Owned {
         self.groups.get(group)
     }
 
+    pub(crate) fn all(&self) -> impl Iterator<Item = (&GroupId, &OwnValue)> {
+        self.groups.iter()
+    }
+
     pub(crate) fn hidden(&self, group: &GroupId) -> &[HiddenRange] {
         self.get(group).map_or(&[], |value| &value.hidden)
     }
