@@ -53,6 +53,13 @@ test("no session that the node names hides a device with keys", async () => {
   );
 });
 
+test("devices with the same name have numbers", async () => {
+  const { deviceRows } = await appModule("accounts/device_rows.ts");
+  const sessions = ["Chrome", "Safari", "Chrome"].map((device, at) => ({ id: `${at}`, device }));
+  const numbers = deviceRows(sessions, [{ id: 1n, name: "Chrome" }]).map(({ number }) => number);
+  assert.deepEqual(numbers, [1, undefined, 2, 3]);
+});
+
 test("the key `encryption` hides the switch, offers it, or turns it on for chats", async () => {
   const { switchState } = await appModule("encryption/switch_state.ts");
   const shown = (...given) => {

@@ -75,6 +75,7 @@ test("an owner manages a group", { timeout: 300_000 }, async (t) => {
 
   await step("bob reads the settings, and cannot change them", async () => {
     await bob.press("More", ".conversation-head");
+    await bob.reads("Notes", ".menu");
     await bob.press("Group settings", ".menu");
     await bob.reads("Only admins can change the group.", SETTINGS);
     assert.equal(await bob.browser.value(`[...document.querySelectorAll('${SETTINGS} .field')].every((one) => one.readOnly || one.disabled)`), true);

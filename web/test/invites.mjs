@@ -93,7 +93,7 @@ test("people enter a closed group", { timeout: 300_000 }, async (t) => {
     await cid.reads("You cannot join this group by yourself", ".conversation");
   });
 
-  await step("cid asks to join, and ann lets her in", async () => {
+  await step("cid asks to join, is turned down, asks again, and ann lets her in", async () => {
     await choose(0);
     await ann.click(`${INVITE} [type=checkbox]`);
     await open(cid, await link());
@@ -106,6 +106,11 @@ test("people enter a closed group", { timeout: 300_000 }, async (t) => {
     await ann.reads("I know Bob from the market.", INVITE);
     await ann.audit("an applicant");
     await ann.shot("invites-applicant");
+    await ann.press("Turn down", INVITE);
+    for (const part of [".entrance", ".notes:not(.questions)"]) await cid.reads("have turned down your request", part);
+    await cid.shot("invites-turned-down-dark");
+    await cid.press("Ask to join", ".entrance");
+    await cid.sees(`!document.body.innerText.includes("turned down")`, "that the refusal is gone");
     await ann.press("Let in", INVITE);
     await cid.reads("Tea house", ".conversation-head");
     await ann.sees("document.querySelector('.applicants') === null", "that nobody waits");
@@ -141,6 +146,26 @@ test("people enter a closed group", { timeout: 300_000 }, async (t) => {
     await dot.press("Join", ".friend");
     await dot.press("Join", ".entrance");
     await dot.reads("dot joined", ".timeline");
+  });
+
+  await step("a demotion and a departure warn that links end", async () => {
+    const onCard = async (user, name, command) => {
+      await user.choose(".member-list .person", name);
+      await user.press(command, ".profile");
+    };
+    await ann.press("Info", ".conversation-head");
+    await onCard(ann, "cid", "Make the owner");
+    await ann.press("Make the owner", "dialog");
+    await cid.reads("ann made cid the owner", ".timeline");
+    await cid.press("Info", ".conversation-head");
+    await onCard(cid, "ann", "Make member");
+    await cid.reads("1 link or invitation that this person made will stop working.", "dialog");
+    await cid.press("Cancel", "dialog");
+    await ann.press("More", ".conversation-head");
+    await ann.press("Leave the group", ".menu");
+    await ann.reads("1 link or invitation that you made will stop working.", "dialog");
+    await ann.press("Cancel", "dialog");
+    await ann.press("Invite people", ".panel");
   });
 
   await step("ann withdraws the links", async () => {

@@ -67,6 +67,8 @@ test("a muted conversation counts with its mentions and followed threads", async
     conversation({}),
   ];
   assert.equal(attentionInAll(list), 7);
+  const asked = (more) => attentionInAll([conversation({ applicants: 2, ...more })]);
+  assert.deepEqual([asked({}), asked({ unread: 1 }), asked({ muted: true })], [2, 3, 0], "requests to join");
   const marked = (more) => attentionInAll([conversation({ markedUnread: true, markedCount: 5, ...more })]);
   assert.deepEqual([marked({}), marked({ unread: 2 }), marked({ unread: 8 }), marked({ muted: true })], [5, 5, 8, 1]);
   assert.deepEqual(list.map(isCounted), [true, false, true, true, true, false]);

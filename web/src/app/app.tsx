@@ -35,6 +35,7 @@ const Settings = lazyPart(() => import("./settings.tsx"), "Settings");
 const KeysDialog = lazyPart(() => import("./encryption/dialog.tsx"), "KeysDialog");
 const Alerts = optionalPart(() => import("./alerts/alerts.tsx"), "Alerts");
 const NewNotices = optionalPart(() => import("./reports/notices.tsx"), "NewNotices");
+const JoinNews = optionalPart(() => import("./invites/news.tsx"), "JoinNews");
 const Calls = optionalPart(() => import("./calls/calls.tsx"), "Calls");
 const loadCallButtons = () => import("./calls/buttons.tsx");
 const calls = { Buttons: optionalPart(loadCallButtons, "CallButtons"), Banner: optionalPart(loadCallButtons, "CallBanner"), Action: optionalPart(loadCallButtons, "CallAction") };
@@ -118,6 +119,7 @@ export function App() {
       </Suspense>
       <Suspense><Alerts /></Suspense>
       <Suspense><NewNotices /></Suspense>
+      <Suspense><JoinNews /></Suspense>
       <Notes />
     </div></HostProvider>
   );

@@ -19,12 +19,13 @@ const isQuiet = ({ muted, notify, memberCount = 0 }: Conversation): boolean =>
 
 /**
  * The number of items that need the user's attention. While the app is closed, the push service computes the same
- * badge, but without unread marks and edits.
+ * badge, but without unread marks, edits and requests to join.
  */
 function attentionIn(conversation: Conversation): number {
-  const { muted, notify, mentions, mentionsAll = 0, threads = 0, markedUnread } = conversation;
+  const { muted, notify, mentions, mentionsAll = 0, threads = 0, markedUnread, applicants = 0 } = conversation;
   const ofAll = muted || notify === "nothing" ? 0 : mentionsAll;
-  return Math.max(mentions, isQuiet(conversation) ? ofAll : unreadIn(conversation), markedUnread ? 1 : 0) + threads;
+  const messages = Math.max(mentions, isQuiet(conversation) ? ofAll : unreadIn(conversation), markedUnread ? 1 : 0);
+  return messages + threads + (muted ? 0 : applicants);
 }
 
 export const attentionInAll = (conversations: readonly Conversation[]): number =>

@@ -41,8 +41,9 @@ export function isBegun(conversation: Conversation, current: string | undefined)
   return peer === undefined || isEmpty !== true || group === current || isUsed;
 }
 
-/** A conversation that the user has hidden comes back while it is unread. */
-export const isListed = (conversation: Conversation): boolean => !conversation.hidden || isUnread(conversation);
+/** A conversation that the user has hidden comes back while it is unread, or somebody wants to join it. */
+export const isListed = (conversation: Conversation): boolean =>
+  !conversation.hidden || isUnread(conversation) || conversation.applicants > 0;
 
 interface EntriesProps {
   conversations: readonly Conversation[];
@@ -211,7 +212,12 @@ export function Entry({
             )}
           </span>
           {applicants > 0 && (
-            <span className="badge is-mention" title={t.group.applicants(applicants)}>
+            <span
+              className="badge is-mention"
+              role="img"
+              aria-label={t.group.applicants(applicants)}
+              title={t.group.applicants(applicants)}
+            >
               +{applicants}
             </span>
           )}

@@ -37,6 +37,10 @@ test("ann and bob keep order", { timeout: 600_000 }, async (t) => {
     await member.reads("You can write again", ".composer");
     await member.reads(`${admin.name} muted ${member.name} until`, ".event");
     await member.reads("Reason: Too loud", ".event");
+    await member.sees(
+      `[...document.querySelectorAll(".unseen[aria-live]")].some((one) => /muted .* Reason: .?Too loud/.test(one.textContent))`,
+      "the sentence for screen readers",
+    );
     await admin.reads("Muted", ".member-list");
     await onCard("Let them write again");
     await member.lacks(".composer-muted");

@@ -5,6 +5,7 @@ import type { KeyDevice } from "../sdk.ts";
 export interface SignedInDevice {
   readonly id: string;
   readonly device: string;
+  readonly createdAt: number;
   readonly usedAt: number;
   readonly current: boolean;
 }
@@ -13,6 +14,8 @@ export interface SignedInDevice {
 export interface DeviceRow {
   readonly key: string;
   readonly name: string;
+  /** Tells rows with the same name apart; it starts at 1. Undefined if no other row has this name. */
+  readonly number: number | undefined;
   readonly isThis: boolean;
   readonly session: SignedInDevice | undefined;
   readonly keys: KeyDevice | undefined;
@@ -32,5 +35,9 @@ export function deviceRows(sessions: readonly SignedInDevice[], devices: readonl
   const others = devices
     .filter((device) => !rows.some(({ keys }) => keys === device))
     .map((keys) => ({ key: `keys ${keys.id}`, name: keys.name, isThis: keys.isThis, session: undefined, keys }));
-  return [...rows, ...others];
+  const all = [...rows, ...others];
+  return all.map((row) => {
+    const namesakes = all.filter(({ name }) => name === row.name);
+    return { ...row, number: namesakes.length > 1 ? namesakes.indexOf(row) + 1 : undefined };
+  });
 }

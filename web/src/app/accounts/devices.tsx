@@ -4,7 +4,7 @@ import { useChat, useConversation } from "../chat.ts";
 import { useEncryption } from "../encryption/hooks.ts";
 import { keyProblem, ownWords } from "../encryption/own_texts.ts";
 import { Confirm, Dialog } from "../parts/popover.tsx";
-import { t } from "../preferences.ts";
+import { dayAndTime, t } from "../preferences.ts";
 import { go } from "../route.ts";
 import type { KeyDevice } from "../sdk.ts";
 import { useSession } from "../session.ts";
@@ -51,10 +51,13 @@ export function Devices({ onClose }: { onClose: () => void }) {
       if (hasSessions) await call("sign-in/sessions/end", { others: true });
       await endKeys(() => true);
     });
+  const titleOf = ({ name, number }: DeviceRow): string => w.deviceName(name) + (number ? ` (${number})` : "");
   const below = ({ isThis, session, keys }: DeviceRow): string => {
     const use = isThis ? w.hereNow : session && w.used(ago(session.usedAt));
     const held = keys && (use === undefined && items.length > 0 ? k.withoutSession : k.hasKeys);
-    return [keys?.isNew && k.isNew, use, held].filter(Boolean).join(" · ");
+    return [keys?.isNew && k.isNew, use, session && w.signedInAt(dayAndTime(session.createdAt)), held]
+      .filter(Boolean)
+      .join(" · ");
   };
   const keyState = encryption?.state ?? "loading";
   const lacksKeys = ownKeys.isMissing
@@ -68,14 +71,14 @@ export function Devices({ onClose }: { onClose: () => void }) {
       {!ownKeys.isMissing && keyState === "loading" && <p className="notice">{k.keysNotLoaded}</p>}
       <ul className="account-list">
         {rows.map((row) => (
-          <Item key={row.key} icon="device" title={w.deviceName(row.name)} below={below(row)}>
+          <Item key={row.key} icon="device" title={titleOf(row)} below={below(row)}>
             {!row.isThis && (
               <button
                 type="button"
                 className="button is-quiet"
-                aria-label={`${w.end}: ${w.deviceName(row.name)}`}
+                aria-label={`${w.end}: ${titleOf(row)}`}
                 aria-disabled={isBusy}
-                onClick={() => setAsked({ title: `${w.end}: ${w.deviceName(row.name)}`, onConfirm: () => end(row) })}
+                onClick={() => setAsked({ title: `${w.end}: ${titleOf(row)}`, onConfirm: () => end(row) })}
               >
                 {w.end}
               </button>

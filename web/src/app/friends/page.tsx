@@ -73,7 +73,7 @@ export function Friends() {
           {friends.length > MANY && (
             <input className="field" type="search" value={prefix} placeholder={t.friends.searchFriends} aria-label={t.friends.searchFriends} onChange={(event) => setPrefix(event.target.value)} />
           )}
-          {list.length === 0 && <div className="empty"><Icon name="friends" size={40} /><strong>{t.friends.none}</strong><p>{t.friends.noneHelp}</p></div>}
+          {list.length === 0 && <div className="empty"><Icon name="friends" size={40} /><strong>{t.friends.none}</strong><p>{reachesPeople ? t.friends.noneHelp : t.friends.noneWithoutSearch}</p></div>}
           {rows.length > 0 && (
             <ul className="friend-rows" style={{ height: virtualizer.getTotalSize() }}>
               {items.map(({ index, key, start }) => {

@@ -2,6 +2,7 @@
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
 import { hasScreenKeyboard } from "../hooks.ts";
+import { useDepartureHelp } from "../invites/ending.ts";
 import { useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -67,6 +68,7 @@ export function MuteOrBan({ group, user, name, kind, onClose }: { group: Group; 
   const words = moderationWords();
   const chat = useChat();
   const [deletes, setDeletes] = useState(false);
+  const banHelp = useDepartureHelp(group, user, words.banHelp) ?? words.banHelp;
   const common = { question: words.howLong, lengths: LENGTHS, zero: words.endless, onClose };
   const after = (ms: number): Date => new Date(Date.now() + ms);
   // The ban comes first, so that no message arrives behind the deletion.
@@ -80,7 +82,7 @@ export function MuteOrBan({ group, user, name, kind, onClose }: { group: Group; 
       work={(ms, why) => group.moderation.mute(user, after(ms || 10 * ENDLESS_MS), why)}
     />
   ) : (
-    <Ruling {...common} title={words.banName(name)} help={words.banHelp} action={words.banAction} first={DAY} isHarsh work={ban}>
+    <Ruling {...common} title={words.banName(name)} help={banHelp} action={words.banAction} first={DAY} isHarsh work={ban}>
       <label className="check">
         <input type="checkbox" checked={deletes} onChange={(event) => setDeletes(event.target.checked)} />
         <span>{words.alsoDelete}<small>{words.alsoDeleteHelp}</small></span>

@@ -4,7 +4,7 @@ import { useChat, useConversations } from "../chat.ts";
 import { words as keyWords } from "../encryption/texts.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
-import { useMe, useName } from "../names.ts";
+import { isolated, useMe, useName } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -43,15 +43,17 @@ export function Entrance({ link, mayWatch = false, onName }: { link: string; may
   const { client, subject } = useChat();
   const { go } = useHost();
   const w = words();
-  useEvents(client, "state");
+  useEvents(client, "state", "joinRefusals");
   const isOnline = client.state === "online";
   const [turn, setTurn] = useState(0);
-  const { value: found, error } = useLoaded(async () => (isOnline ? client.preview(link) : undefined), `${link} ${isOnline} ${turn}`);
+  const [group = "", secret] = link.split(".");
+  const refusal = client.joinRefusals.find((one) => one.group === group);
+  const turnedDown = refusal && <p role="status">{w.turnedDown(isolated(refusal.name || t.noName))}</p>;
+  const { value: found, error } = useLoaded(async () => (isOnline ? client.preview(link) : undefined), `${link} ${isOnline} ${turn} ${refusal?.time}`);
   const nick = useName(useMe()) ?? subject;
   const [reason, setReason] = useTyped(`reason ${link}`, "");
   const [problem, setProblem] = useState("");
   const [isBusy, setBusy] = useState(false);
-  const [group = "", secret] = link.split(".");
   const isListed = useConversations().some((one) => one.group === group);
   const isMember = isListed || found?.member === true;
   useEffect(() => {
@@ -83,7 +85,7 @@ export function Entrance({ link, mayWatch = false, onName }: { link: string; may
     const isOver = !(error instanceof FolkmootError) || !error.temporary;
     return (
       <div className="empty" role="alert">
-        <Icon name="link" size={48} /><strong>{title}</strong><p>{help}</p>
+        <Icon name="link" size={48} />{turnedDown}<strong>{title}</strong><p>{help}</p>
         {!isOver && <button className="button" onClick={() => setTurn(turn + 1)}>{t.tryAgain}</button>}
       </div>
     );
@@ -99,6 +101,7 @@ export function Entrance({ link, mayWatch = false, onName }: { link: string; may
       {isEncrypted(found.group) && <p className="notice">{keyWords().entranceHelp}</p>}
       {found.asked ? <p role="status">{w.asked}</p> : (
         <>
+          {turnedDown}
           {found.approval && (
             <label className="question">
               {w.reasonLabel}

@@ -16,7 +16,7 @@ import { scheduledChanges } from "./changes.ts";
 import { words } from "./texts.ts";
 import { ChooseTime, timeInWords, whyFailed } from "./time.tsx";
 
-/** No push reports a refusal, so the list asks again this long after a message was due. */
+/** A push can be lost, so the list also asks again this long after a message was due. */
 const ASK_AFTER_MS = 3_000;
 /** Timers cannot wait for a year. */
 const WAIT_MOST_MS = 3_600_000;
@@ -27,7 +27,7 @@ function useScheduled(group: Group, scheduled: Scheduled): readonly ScheduledMes
   const [turn, askAgain] = useReducer((count: number) => count + 1, 0);
   useEvents(client, "state");
   useEffect(() => scheduledChanges.on("change", askAgain), []);
-  useEffect(() => group.on("entries", (entries) => entries.some(({ header, sender }) => header.scheduled && sender === group.me) && askAgain()), [group]);
+  useEffect(() => group.on("scheduled", askAgain), [group]);
   useEffect(() => {
     let [isCurrent, timer] = [true, 0];
     const show = (list: readonly ScheduledMessage[]): void => {

@@ -5,6 +5,7 @@ import { isUnread } from "../counts.ts";
 import { useReadSettings, useRole, useSettings } from "../group/live.ts";
 import { PHONE, useMedia } from "../hooks.ts";
 import { useHost } from "../host.ts";
+import { useDepartureHelp } from "../invites/ending.ts";
 import { attempt } from "../parts/attempt.ts";
 import { type Anchor, Confirm, Dialog, Menu } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
@@ -31,6 +32,7 @@ export function Leave({
   useReadSettings(group);
   const settings = useSettings(group);
   const isOn = useFeatures(group);
+  const help = useDepartureHelp(group, chat.me, settings?.open ? undefined : t.leaveHelp);
   const leave = (): void => attempt(() => chat.leave(id).then(() => go({})));
   if (role === Role.OWNER && settings?.dissolved !== true) {
     return (
@@ -63,7 +65,6 @@ export function Leave({
       </Dialog>
     );
   }
-  const help = settings?.open ? undefined : t.leaveHelp;
   return <Confirm title={t.leaveSure(title)} help={help} action={t.leave} onClose={onClose} onConfirm={leave} />;
 }
 
@@ -96,8 +97,8 @@ export function ConversationMenu({
   const title = useTitle(conversation);
   const known = opened ?? chat.openGroups.find((one) => one.id === conversation.group);
   const isOn = useFeatures(known);
-  // On a phone, the header has no room for the search button.
-  const hasSearch = useMedia(PHONE) && opened !== undefined && isOn("search");
+  // On a phone, the header has no room for the buttons of the search and the notes.
+  const isInPhoneHeader = useMedia(PHONE) && opened !== undefined;
   const { group: id, muted, pinned, hidden, peer, markedUnread } = conversation;
   const isOwn = peer === undefined && known?.members.get(chat.me ?? "")?.role === Role.OWNER;
   const mayReport = isOn("reports") && !isOwn && !chat.names.isErased(peer ?? "");
@@ -110,8 +111,11 @@ export function ConversationMenu({
       label={title}
       onClose={onClose}
       items={[
-        hasSearch && { icon: "search", text: t.searchHere, run: () => go({ group: id, panel: "search" }) },
+        isInPhoneHeader &&
+          isOn("search") && { icon: "search", text: t.searchHere, run: () => go({ group: id, panel: "search" }) },
         isOn("threads") && { icon: "thread", text: t.threads, run: () => go({ group: id, panel: "threads" }) },
+        isInPhoneHeader &&
+          isOn("notes") && { icon: "note", text: t.notes, run: () => go({ group: id, panel: "notes" }) },
         peer === undefined && {
           icon: "settings",
           text: t.group.settings,

@@ -11,6 +11,8 @@ import { moderationWords } from "../group/moderation_texts.ts";
 import { isLarge } from "../group/size.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
+import { countEnding, useDepartureHelp } from "../invites/ending.ts";
+import { words as inviteWords } from "../invites/texts.ts";
 import { useMe, useNamesIn, useStatus } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
@@ -32,6 +34,11 @@ function useMember(group: Group, user: string): Member | undefined {
   return value?.find((one) => one.user === user) ?? group.members.get(user);
 }
 
+function Remove({ group, user, name, onClose, onConfirm }: { group: Group; user: string; name: string; onClose: () => void; onConfirm: () => void }) {
+  const help = useDepartureHelp(group, user, group.knownSettings?.open === true ? t.removeFromOpen : undefined);
+  return <Confirm title={t.removeSure(name)} help={help} action={t.removeMember} onClose={onClose} onConfirm={onConfirm} />;
+}
+
 export function ProfileCard({ group, user, name, anchor, onClose }: { group: Group; user: string; name: string; anchor: Anchor; onClose: () => void }) {
   const { go } = useHost();
   const chat = useChat();
@@ -45,6 +52,8 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   const { kind, until } = names.extras(user);
   const online = useOnline();
   const [asks, setAsks] = useState<"remove" | "owner" | "notice" | "mute" | "ban" | "safety">();
+  /** How many invitations the demotion ends, while the owner is asked to confirm it. */
+  const [ending, setEnding] = useState(0);
   const member = useMember(group, user);
   useWatched(group, `card ${group.id}`, isLarge(group) && user !== me && user !== "" ? [user] : []);
   const own = group.members.get(me ?? "")?.role ?? 0;
@@ -63,6 +72,11 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
     }
   };
   const write = attempt(async () => go({ group: await openDirect(chat, user, isEncrypted(group.id)) }));
+  const setRole = (next: number): void => void attempt(() => group.moderation.setRole(user, next))();
+  const demote = (): void => void countEnding(group, user, "demote").then(
+    (count) => (count === 0 ? setRole(Role.MEMBER) : setEnding(count)),
+    (error: unknown) => tell(t.somethingFailed(reason(error))),
+  );
   const friends = useFriendActions(user, shown);
   if (names.isErased(user)) {
     return <Popover anchor={anchor} onClose={onClose} className="profile" label={t.profile}><Avatar id={user} name={shown} size={72} /><strong>{shown}</strong></Popover>;
@@ -70,11 +84,9 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   if (asks === "safety") return <SafetyDialog group={group} user={user} onClose={onClose} />;
   if (asks === "notice") return <Suspense><WriteNotice group={group} user={user} name={shown} onClose={onClose} /></Suspense>;
   if (asks === "mute" || asks === "ban") return <MuteOrBan group={group} user={user} name={shown} kind={asks} onClose={onClose} />;
-  if (asks === "owner") {
-    const pass = (): void => void attempt(() => group.moderation.setRole(user, Role.OWNER))();
-    return <Confirm title={t.group.makeOwnerSure(shown)} help={t.group.makeOwnerHelp} action={t.group.makeOwner} onClose={onClose} onConfirm={pass} />;
-  }
-  if (asks === "remove") return <Confirm title={t.removeSure(shown)} help={group.knownSettings?.open === true ? t.removeFromOpen : undefined} action={t.removeMember} onClose={onClose} onConfirm={() => void attempt(() => group.moderation.remove(user))()} />;
+  if (asks === "owner") return <Confirm title={t.group.makeOwnerSure(shown)} help={t.group.makeOwnerHelp} action={t.group.makeOwner} onClose={onClose} onConfirm={() => setRole(Role.OWNER)} />;
+  if (ending > 0) return <Confirm title={`${t.makeMember}: ${shown}`} help={inviteWords().ending(ending)} action={t.makeMember} onClose={onClose} onConfirm={() => setRole(Role.MEMBER)} />;
+  if (asks === "remove") return <Remove group={group} user={user} name={shown} onClose={onClose} onConfirm={() => void attempt(() => group.moderation.remove(user))()} />;
   const ban = <button className="menu-item is-danger" onClick={() => setAsks("ban")}><Icon name="block" />{moderation.ban}</button>;
   return (
     <Popover anchor={anchor} onClose={onClose} className="profile" label={t.profile}>
@@ -99,7 +111,7 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
         <div className="menu">
           {!isEncrypted(group.id) && <button className="menu-item" onClick={() => setAsks("notice")}><Icon name="eyeOff" />{t.privateNotice}</button>}
           {own === Role.OWNER && (
-            <button className="menu-item" onClick={() => void attempt(() => group.moderation.setRole(user, role === Role.ADMIN ? Role.MEMBER : Role.ADMIN))()}>
+            <button className="menu-item" onClick={() => (role === Role.ADMIN ? demote() : setRole(Role.ADMIN))}>
               <Icon name="person" />{role === Role.ADMIN ? t.makeMember : t.makeAdmin}
             </button>
           )}

@@ -7,7 +7,7 @@ import { lengthInWords } from "../group/slow.ts";
 import { isolated, useNames, useNamesIn } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
 import { clock, dayAndTime, isSameDay, t } from "../preferences.ts";
-import type { Entry, Group, Message, Notice } from "../sdk.ts";
+import { Role, type Entry, type Group, type Message, type Notice } from "../sdk.ts";
 
 const SHOWN = 3;
 
@@ -38,7 +38,7 @@ function ruling(event: string, { time, text }: Entry, until = Infinity): string 
   return text === "" ? withEnd : t.events.because(withEnd, isolated(text));
 }
 
-function EventText({ group, message: { entry, nick } }: { group: Group; message: Message }) {
+export function EventText({ group, message: { entry, nick } }: { group: Group; message: Message }) {
   const subject = entry.subject === "" || entry.subject === entry.sender ? undefined : entry.subject;
   const nameOf = useNamesIn(group);
   const names = useNames();
@@ -54,7 +54,10 @@ function EventText({ group, message: { entry, nick } }: { group: Group; message:
     case "leave": return subject === undefined || entry.sender === "" ? events.leave(who) : events.removed(who, by);
     case "rename": return events.rename(who, entry.text);
     case "create": return isDirect(group) ? events.createDirect(by) : events.create(by);
-    case "role": return isByServer ? events.newRole(who) : events.role(who, by);
+    case "role": {
+      const named = { [Role.OWNER]: events.owner, [Role.ADMIN]: events.admin, [Role.MEMBER]: events.member, [Role.READ_ONLY]: events.readOnly }[entry.role ?? 0];
+      return named?.(who, isByServer ? undefined : by) ?? (isByServer ? events.newRole(who) : events.role(who, by));
+    }
     case "mute": return (entry.mutedUntil ?? Infinity) > entry.time ? ruling(events.mute(who, by), entry, entry.mutedUntil) : events.unmute(who, by);
     case "ban": return ruling(events.ban(who, by), entry, entry.bannedUntil);
     case "unban": return events.unban(who, by);

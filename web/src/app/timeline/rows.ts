@@ -27,11 +27,11 @@ const EVENTS_MOST = 200;
 /** From this number on, deleted messages share one row. */
 const FOLDED_LEAST = 3;
 
-const isText = ({ entry }: Message): boolean => entry.kind === "message" || entry.kind === "action" || (entry.kind === "notice" && entry.sender !== "");
+export const isText = ({ entry }: Message): boolean => entry.kind === "message" || entry.kind === "action" || (entry.kind === "notice" && entry.sender !== "");
 const isQuiet = ({ entry }: Message): boolean => entry.kind === "join" || entry.kind === "leave";
 
 /** Such as a change of an application's data, or what an erased person once did. */
-const isInvisible = (message: Message): boolean =>
+export const isInvisible = (message: Message): boolean =>
   (message.recalled && !isText(message) && message.entry.header.blank)
   || (message.entry.kind === "profile" && Object.values(message.entry.settings ?? {}).every((value) => value === undefined));
 

@@ -1,12 +1,14 @@
 /**
- * Announces other people's new messages to screen readers while a list is open. A streamed message is announced once,
- * when it is complete.
+ * Announces other people's new messages, and events such as a mute, to screen readers while a list is open. A streamed
+ * message is announced once, when it is complete.
  */
 import { useRef } from "react";
 import { useExcerpts } from "../friends/blocked.tsx";
 import { inWords } from "../media/files.ts";
 import { useMe, useSenderNames } from "../names.ts";
 import type { Group, Message } from "../sdk.ts";
+import { EventText } from "./events.tsx";
+import { isInvisible, isText } from "./rows.ts";
 
 /** Number of newest messages that are checked for streamed messages in progress. */
 const LOOKED_AT = 200;
@@ -24,11 +26,11 @@ export function Spoken({ group, messages, isLive }: { group: Group; messages: re
   state.newest = latest.at(-1)?.seq ?? state.newest;
   state.writing = latest.filter(isWriting).map(({ seq }) => seq);
   const spoken = latest.find(({ seq }) => seq === state.spoken);
-  const isHeard =
-    isLive && spoken !== undefined && !isWriting(spoken) && spoken.sender !== me && inWords(spoken) !== "";
+  const isHeard = isLive && spoken !== undefined && !isWriting(spoken) && spoken.sender !== me;
   return (
     <div className="unseen" aria-live="polite">
-      {isHeard && `${senderName(spoken)}: ${excerptOf(spoken)}`}
+      {isHeard && isText(spoken) && inWords(spoken) !== "" && `${senderName(spoken)}: ${excerptOf(spoken)}`}
+      {isHeard && !isText(spoken) && !isInvisible(spoken) && <EventText group={group} message={spoken} />}
     </div>
   );
 }
