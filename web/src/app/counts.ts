@@ -22,12 +22,13 @@ const isQuiet = ({ muted, notify, memberCount = 0 }: Conversation): boolean =>
 
 /**
  * The number of items that need the user's attention. While the app is closed, the push service computes the same
- * badge, but without unread marks and the mentions in read messages.
+ * badge, but without unread marks, requests to join and the mentions in read messages.
  */
 function attentionIn(conversation: Conversation): number {
-  const { muted, notify, mentions, mentionsAll = 0, markedUnread } = conversation;
+  const { muted, notify, mentions, mentionsAll = 0, markedUnread, applicants = 0 } = conversation;
   const ofAll = muted || notify === "nothing" ? 0 : mentionsAll;
-  return Math.max(mentions, ofAll, isQuiet(conversation) ? 0 : unreadIn(conversation), markedUnread ? 1 : 0) + threadsIn(conversation);
+  const messages = Math.max(mentions, ofAll, isQuiet(conversation) ? 0 : unreadIn(conversation), markedUnread ? 1 : 0);
+  return messages + threadsIn(conversation) + (muted ? 0 : applicants);
 }
 
 export const attentionInAll = (conversations: readonly Conversation[]): number =>
