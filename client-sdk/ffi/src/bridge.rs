@@ -74,6 +74,9 @@ impl Bridge {
         runtime.spawn(async move {
             // Even after a panic, the layer must not wait forever.
             let _ = AssertUnwindSafe(session.run()).catch_unwind().await;
+            // The calls that the client's end has woken answer first. Otherwise the layer would
+            // report `closed` for a red packet that may have been paid.
+            tokio::task::yield_now().await;
             session.erase_if_wanted();
             ended.cancel();
             session.mailbox.end();

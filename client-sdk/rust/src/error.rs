@@ -64,11 +64,9 @@ pub enum ClientError {
     /// The group was deactivated while the call waited for its activation.
     #[error("the group is no longer active: it was deactivated")]
     Inactive,
-    /// The client has ended while a call that creates something, such as a red packet, waited for
-    /// its answer.
-    #[error(
-        "the client has ended before the answer arrived, so the request may have succeeded: check that before you repeat it"
-    )]
+    /// A call that creates something, such as a red packet, will never get its answer: the client
+    /// has ended, or was offline for so long that the cluster has forgotten the request.
+    #[error("the answer is lost, and the request may have succeeded: check before you repeat it")]
     OutcomeUnknown,
     /// The client was closed.
     #[error("the client is closed")]

@@ -215,7 +215,13 @@ impl Engine {
         };
         if is_final {
             if let Some(call) = self.calls.take(id) {
-                let _ = call.reply.send(Err(fault.into()));
+                // The home has forgotten what became of the earlier attempts, and this error would
+                // advise the caller to use a new id.
+                let error = match fault.code {
+                    Code::Expired if call.attempts_in_doubt > 1 => ClientError::OutcomeUnknown,
+                    _ => fault.into(),
+                };
+                let _ = call.reply.send(Err(error));
             }
             return;
         }

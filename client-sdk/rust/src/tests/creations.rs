@@ -144,6 +144,16 @@ async fn only_a_final_refusal_ends_a_call_that_may_have_succeeded() {
 }
 
 #[tokio::test]
+async fn a_repetition_that_is_too_old_to_recognise_has_an_unknown_outcome() {
+    let mut call = Call::packet();
+    call.connect("eu");
+    call.stay_offline_for_an_hour();
+    let attempt = call.connect("eu");
+    call.refuse(&attempt, Code::Expired, 0);
+    assert_matches!(call.result(), Some(Err(ClientError::OutcomeUnknown)));
+}
+
+#[tokio::test]
 async fn a_call_that_has_created_nothing_fails_in_time() {
     let mut never_sent = Call::packet();
     never_sent.stay_offline_for_an_hour();
