@@ -396,7 +396,7 @@ fn unread_counts_know_the_mentions_and_recalls_in_the_archive() {
         let (store, mut recalls) = (&*chat.home.store, Recalls::default());
         let found =
             archived_unread(store, &place, head, (&user(who), read_to), &mut recalls).unwrap();
-        let listed = inbox(store, &place, user(who), read_to, &found).unwrap();
+        let listed = inbox(store, &place, user(who), read_to, false, &found).unwrap();
         let recalled: u64 = recalls
             .messages
             .iter()
@@ -470,7 +470,7 @@ fn a_followed_thread_counts_its_archived_replies() {
     let (place, head) = (Place::of_origin(group(1)), chat.home.head(group(1)));
     let store = &*chat.home.store;
     let found = archived_unread(store, &place, head, (&user(2), 15), &mut Recalls::default());
-    let listed = inbox(store, &place, user(2), 15, &found.unwrap()).unwrap();
+    let listed = inbox(store, &place, user(2), 15, false, &found.unwrap()).unwrap();
     let threads = listed.unwrap().threads;
     let thread = threads.iter().find(|thread| thread.root == 5).unwrap();
     assert_eq!((thread.unread, thread.last), (1, 14));

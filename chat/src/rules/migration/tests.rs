@@ -199,7 +199,8 @@ fn migrated_replies_are_not_unread_in_a_followed_thread() {
     assert_eq!(seqs(&mut home, batch(replies)).len(), 150);
     assert_eq!(answer(&mut home), Got::Seq(155));
     let place = Place::of_origin(group(1));
-    let found = inbox(&*home.store, &place, user(1), 0, &ArchivedUnread::default());
+    let archived = ArchivedUnread::default();
+    let found = inbox(&*home.store, &place, user(1), 0, false, &archived);
     let found = found.expect("reads").expect("an inbox");
     assert_eq!(found.threads[0].unread, 2);
 }
