@@ -316,11 +316,13 @@ fn set_follower(
 }
 
 /// Unfollows all threads of a member who has left, which frees their places in the lists of
-/// followers.
+/// followers. Also forgets their mentions.
 pub(super) fn unfollow_all(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
     let mut threads = Vec::new();
     update(group, user, |row| {
-        threads = std::mem::take(&mut row.threads)
+        threads = std::mem::take(&mut row.threads);
+        row.unread_mentions.clear();
+        row.read_of_all.clear();
     })?;
     for thread in threads {
         set_follower(group, thread.root, user, false)?;

@@ -50,6 +50,14 @@ fn the_lists_are_bounded_and_only_for_other_members() {
 }
 
 #[test]
+fn a_member_who_leaves_keeps_no_mentions() {
+    let mut home = mentioned(version::APPLY_18, 1);
+    let leave = home.fresh(user(2), Kind::Leave);
+    assert_eq!(home.one(group(1), leave), Got::Seq(4));
+    assert!(followed(&home, 2).unwrap().unread_mentions.is_empty());
+}
+
+#[test]
 fn an_older_apply_version_lists_nothing() {
     let home = mentioned(version::APPLY_17, 1);
     assert_eq!(followed(&home, 2), None);
