@@ -127,6 +127,10 @@ pub(super) fn group(page: &mut dyn Write, about: &Value) -> io::Result<()> {
             since.unwrap_or_default()
         )?;
     }
+    if let Some(ms) = about["join_refused_ms"].as_u64() {
+        let at = time(ms);
+        writeln!(page, "<p>Your request to join was turned down: {at}.</p>")?;
+    }
     for waiting in list(&about["scheduled"]) {
         let (at, text) = (
             time(waiting["time_ms"].as_u64().unwrap_or(0)),

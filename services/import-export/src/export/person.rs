@@ -34,9 +34,12 @@ pub struct PersonOptions {
 /// What the person's own rows say about a group.
 #[derive(Default)]
 struct Known {
-    /// The group's name when the person left it. They must not learn a later name.
+    /// The group's name when the person left it or was turned down. They must not learn a later
+    /// name.
     name: String,
     left_ms: Option<u64>,
+    /// When the admins turned down the person's request to join.
+    refused_ms: Option<u64>,
     draft: String,
 }
 
@@ -115,6 +118,9 @@ fn known_groups(services: &Services, user: UserId) -> anyhow::Result<BTreeMap<Gr
                 let known = groups.entry(group).or_default();
                 if !group.is_encrypted() {
                     known.draft = own.draft;
+                }
+                if let Some(refusal) = own.join_refusal {
+                    (known.name, known.refused_ms) = (refusal.name, Some(refusal.at_ms));
                 }
             }
             _ => {}
@@ -205,7 +211,7 @@ impl Writer<'_, '_> {
         Ok(profile)
     }
 
-    /// Writes a group if the person is a member, or if it still has content of theirs.
+    /// Writes a group if the person is or was a member, was turned down, or has content in it.
     fn group(&mut self, id: GroupId, known: Option<&Known>) -> anyhow::Result<()> {
         let services = self.exporter.services;
         let Some(value) = services.group(id)? else {
@@ -239,9 +245,14 @@ impl Writer<'_, '_> {
             "left_ms": known.and_then(|known| known.left_ms).filter(|_| authority.is_none()),
             "draft": known.map(|known| &known.draft),
         });
+        let refused_ms = known.and_then(|known| known.refused_ms);
+        if let Some(ms) = refused_ms {
+            about["join_refused_ms"] = ms.into();
+        }
         let has_items = self.add_items(id, is_member, &mut about)?;
         let mut about = Some(about);
-        if has_items || known.is_some_and(|known| authority.is_some() || known.left_ms.is_some()) {
+        let has_joined = known.is_some_and(|known| authority.is_some() || known.left_ms.is_some());
+        if has_items || has_joined || refused_ms.is_some() {
             self.begin_group(&mut about)?;
         }
         let others_from = authority.filter(|_| self.options.conversations);
