@@ -95,6 +95,7 @@ commands! {
         ChangeAccount:  balances::change_account,   APPLY_14;
         SetInvite:      invites::set,               APPLY_14;
         AskToJoin:      applicants::ask_to_join,    APPLY_14;
+        AskToJoinAsGuest: applicants::ask_to_join,  APPLY_18;
         SetPerson:      person::set,                APPLY_14;
         SetDetails:     person::set_details,        APPLY_15;
         SetContact:     contacts::set,              APPLY_14;

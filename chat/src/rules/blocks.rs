@@ -38,7 +38,7 @@ pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
         | Op::Delivery(_) | Op::TurnDown(_) | Op::NewDelivery(_) | Op::SettlePacket(_)
         | Op::ChangeAccount(_) | Op::SetInvite(_) | Op::AskToJoin(_) | Op::SetPerson(_)
         | Op::SetDetails(_) | Op::SetContact(_) | Op::CopyBlock(_) | Op::SetOwn(_)
-        | Op::ChangePush(_)
+        | Op::ChangePush(_) | Op::AskToJoinAsGuest(_)
         | Op::ChangePushWithKey(_) | Op::ChangePushWithCall(_) | Op::ChangeBots(_)
         | Op::ChangeSignIn(_) | Op::SetAccountInvite(_) | Op::SetGuestInvite(_) | Op::SetKind(_)
         | Op::SetQuietTime(_) | Op::SetOff(_) | Op::Refuse(_) | Op::SettleFiles(_) | Op::Freeze(_)

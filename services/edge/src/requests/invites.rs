@@ -65,7 +65,12 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
     let asks = found.approval && !found.member;
     let mut seq = 0;
     if asks {
-        let ask = command::Op::AskToJoin(AskToJoin {
+        // If the request lost the link's kind or expiry time, its approval would make a colleague.
+        let op = match link.as_ref().is_some_and(is_for_guests) {
+            true => command::Op::AskToJoinAsGuest,
+            false => command::Op::AskToJoin,
+        };
+        let ask = op(AskToJoin {
             user: session.user.to_bytes(),
             pass: request.secret,
             name: nick,
@@ -181,8 +186,7 @@ pub(super) async fn change(
         account_kind: request.account_kind,
         account_until_ms: request.account_until_ms,
     };
-    let is_for_guests = !invite.account_kind.is_empty() || invite.account_until_ms > 0;
-    if is_for_guests && !request.withdraw {
+    if is_for_guests(&invite) && !request.withdraw {
         check_for_guests(session, &invite)?;
     }
     let may_invite_accounts = session.core.options.may_invite_accounts;
@@ -191,7 +195,7 @@ pub(super) async fn change(
         return Err(Fault::new(Code::Forbidden, detail));
     }
     let op = match invite.accounts {
-        true if is_for_guests => command::Op::SetGuestInvite,
+        true if is_for_guests(&invite) => command::Op::SetGuestInvite,
         true => command::Op::SetAccountInvite,
         false => command::Op::SetInvite,
     };
@@ -209,6 +213,11 @@ pub(super) async fn change(
         },
         ..Invites::default()
     }))
+}
+
+/// Whether a link gives its accounts a kind or an expiry time.
+fn is_for_guests(invite: &Invite) -> bool {
+    !invite.account_kind.is_empty() || invite.account_until_ms > 0
 }
 
 /// Checks the user kind and the expiry time of the accounts that a link creates.

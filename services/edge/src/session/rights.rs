@@ -6,7 +6,7 @@ use folkmoot_actions::{Entrance, entrance, invite_holds, invites_of, team};
 use folkmoot_chat::invitation;
 use folkmoot_wire::proto::{GroupValue, Invite, PersonValue};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
+use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use super::Session;
 
@@ -144,13 +144,7 @@ impl Session {
             return Ok(None);
         };
         let (state, may_invite) = (placement.state(), self.core.options.may_invite_accounts);
-        // Before version 18, a request to join forgets that its link is for guests, and an approval
-        // would make a colleague.
-        let loses_kind = link.approval
-            && !link.account_kind.is_empty()
-            && state.apply_version < version::APPLY_18;
         let creates_account = link.accounts
-            && !loses_kind
             && !(1..=now_ms).contains(&link.account_until_ms)
             && UserId::from_slice(&link.by).is_ok_and(|by| may_invite(state, by))
             && invite_holds(cluster_port, group, value, link).await?;

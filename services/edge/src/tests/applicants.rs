@@ -12,7 +12,7 @@ use folkmoot_wire::{Code, GroupId, limits, version};
 
 use super::client::{Client, error};
 use super::fixtures::EPOCH_MS;
-use super::receipts::raise_apply_version;
+use super::receipts::set_apply_version;
 use super::team::{change_state, give_kind, name, turn_on};
 use super::world::World;
 use crate::EdgeOptions;
@@ -30,17 +30,22 @@ struct Scene {
 
 impl Scene {
     async fn new(link: ChangeInvite, member_cap: u32) -> Self {
+        Self::at(version::APPLY, link, member_cap).await
+    }
+
+    /// The group's shard has `apply_version`, and the meta shard the newest one.
+    async fn at(apply_version: u32, link: ChangeInvite, member_cap: u32) -> Self {
         let world = World::with(EdgeOptions {
             may_invite_accounts: |_, _| true,
             ..EdgeOptions::default()
         });
         let mut ann = Client::connect(&world, "ann").await;
-        raise_apply_version(&world, &ann).await;
+        set_apply_version(&world, &ann, apply_version).await;
         name(&world, "ann").await;
         turn_on(&world, &[]);
         change_state(&world, |state| state.apply_version = version::APPLY);
         let created = ann.create("staff", |new| {
-            (new.open, new.member_cap) = (false, member_cap)
+            (new.open, new.member_cap) = (false, member_cap);
         });
         let group = created.await;
         let link = Request::ChangeInvite(ChangeInvite {
@@ -136,9 +141,11 @@ async fn an_applicant_whose_join_is_refused_stays_an_applicant() {
 
 #[tokio::test(start_paused = true)]
 async fn during_an_upgrade_an_applicant_cannot_ask_to_be_a_guest() {
-    let mut scene = Scene::new(for_accounts(kinds::GUEST, 0, true), 0).await;
-    change_state(&scene.world, |state| {
-        state.apply_version = version::APPLY_17
-    });
-    assert_eq!(error(scene.join().await).0, Code::Forbidden);
+    for (kind, until_ms) in [(kinds::GUEST, 0), ("", GUEST_END_MS)] {
+        let link = for_accounts(kind, until_ms, true);
+        let mut scene = Scene::at(version::APPLY_17, link, 0).await;
+        assert_eq!(error(scene.join().await).0, Code::UnknownRequest);
+        scene.answer(true).await;
+        scene.assert_account(kinds::APPLICANT, 0).await;
+    }
 }
