@@ -98,6 +98,7 @@ mod rings;
 mod rooms;
 mod scheduled;
 mod search;
+mod searchable;
 mod settings;
 mod shared;
 mod signals;

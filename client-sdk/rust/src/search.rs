@@ -1,12 +1,15 @@
 //! Finds messages, in the local store and on the server.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{self, SearchHit};
+use folkmoot_wire::words::search_form;
 use folkmoot_wire::{GroupId, UserId, limits, text};
+use folkmoot_words::{Query, Rank};
 
 use crate::client::Client;
 use crate::commands::Command;
@@ -15,6 +18,7 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::keys::Showing;
+use crate::searchable::rank_of;
 
 /// How long [`Client::search_all`] waits for the server, because the connection may have been lost
 /// unnoticed.
@@ -23,7 +27,7 @@ const SERVER_WAIT: Duration = Duration::from_secs(5);
 /// What to find on the server. All conditions must hold.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Search {
-    /// At most 1,000 characters: words, and the filters `from:NAME`, `in:NAME`, `has:media`,
+    /// At most 1,000 characters: words, "phrases", and the filters `from:NAME`, `in:NAME`, `has:media`,
     /// `has:file`, `has:link`, `has:poll`, `before:2026-01-31`, `after:2026-01-31` and
     /// `mentions:me`. Dates are in UTC. Without words, the filters list messages.
     pub query: String,
@@ -55,14 +59,17 @@ pub struct Hit {
     /// The message, without reactions. `entry.group` is its group.
     pub message: Message,
     /// Whether this is a fuzzy hit: a word of the message differs from the query by a letter or
-    /// two. Fuzzy hits follow the exact ones, and appear only if there are fewer than 10 exact
-    /// hits.
+    /// two. Fuzzy hits follow the others, and appear only if there are fewer than 10 of those.
     pub similar: bool,
     /// The words that matched, in lower case and without accents.
     pub words: Vec<String>,
+    /// 0: the message has the words as they were typed. 1: another form of a word. 2: a part of a
+    /// longer word. 3: a similar word.
+    pub rank: u32,
 }
 
-/// One page of hits, the newest one first.
+/// One page of hits. Those with the very words come first, then other forms of the words, then parts
+/// of longer words. Each kind begins with the newest.
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct SearchPage {
@@ -77,8 +84,8 @@ pub struct SearchPage {
 }
 
 impl Client {
-    /// The newest messages with this text in the local store: what the user has seen. It also looks
-    /// into file names and polls, and ignores case and accents.
+    /// The messages with these words in the local store: what the user has seen. It finds what the
+    /// server finds, in the order of a [`SearchPage`], but knows no filters and no typos.
     pub async fn search(&self, text: &str, limit: usize) -> Vec<Message> {
         self.search_store_in(text, None, limit).await
     }
@@ -130,10 +137,10 @@ impl Client {
         found
     }
 
-    /// Searches the local store and, if there is a session, the server. Returns the merged exact
-    /// hits, the newest first. Without `group`, searches all groups.
+    /// Searches the local store and, if there is a session, the server. Returns the merged hits
+    /// without the fuzzy ones. Without `group`, searches all groups.
     async fn search_in(&self, text: &str, group: Option<GroupId>, limit: usize) -> Vec<Message> {
-        let mut found = self.search_store_in(text, group, limit).await;
+        let found = self.search_store_in(text, group, limit).await;
         if text.trim().is_empty() || limit == 0 || !self.has_session().await {
             return found;
         }
@@ -142,19 +149,34 @@ impl Client {
             limit: limit.min(limits::search::HITS_MAX) as u32,
             ..Search::new(text)
         };
-        if let Ok(Ok(page)) = tokio::time::timeout(SERVER_WAIT, self.search_server(search)).await {
-            let exact = page.hits.into_iter().filter(|hit| !hit.similar);
-            // Put the server's hits first, so that deduplication keeps them: they have the latest
-            // edits.
-            found.splice(..0, exact.map(|hit| hit.message));
-        }
-        found.sort_by_key(|found| {
-            let entry = &found.entry;
-            Reverse((entry.header.time_ms(), entry.group, entry.seq()))
+        let Ok(Ok(page)) = tokio::time::timeout(SERVER_WAIT, self.search_server(search)).await
+        else {
+            return found;
+        };
+        let query = Query::parse(&search_form(text));
+        let local = found.into_iter().map(|message| {
+            let rank = rank_of(&message, &query).unwrap_or(Rank::Part);
+            (rank as u32, message)
         });
-        found.dedup_by_key(|found| (found.entry.group, found.seq()));
-        found.truncate(limit);
-        found
+        let remote = page.hits.into_iter().filter(|hit| !hit.similar);
+        // The server's hits come first, so that deduplication keeps them: they have the latest edits.
+        let mut all: Vec<_> = remote
+            .map(|hit| (hit.rank, hit.message))
+            .chain(local)
+            .collect();
+        let mut seen = BTreeSet::new();
+        all.retain(|(_, message)| seen.insert((message.entry.group, message.seq())));
+        all.sort_by_key(|(rank, message)| {
+            let entry = &message.entry;
+            (
+                *rank,
+                Reverse((entry.header.time_ms(), entry.group, entry.seq())),
+            )
+        });
+        all.into_iter()
+            .take(limit)
+            .map(|(_, message)| message)
+            .collect()
     }
 
     async fn has_session(&self) -> bool {
@@ -163,7 +185,7 @@ impl Client {
 }
 
 impl Group {
-    /// The newest messages of this group with this text. See [`Client::search`].
+    /// The messages of this group with these words. See [`Client::search`].
     pub async fn search(&self, text: &str, limit: usize) -> Vec<Message> {
         self.client
             .search_store_in(text, Some(self.id), limit)
@@ -186,5 +208,6 @@ fn hit_of(hit: SearchHit) -> Option<Hit> {
         message,
         similar: hit.similar,
         words: hit.words,
+        rank: hit.rank,
     })
 }

@@ -194,7 +194,7 @@ async fn searches_find_current_texts() {
         assert_eq!(archive.search("tea", None, 1).await.len(), 1);
         assert_eq!(
             texts(&archive.search("\"TEA\"", None, 9).await),
-            ["black \"tea\"?"]
+            ["tea elsewhere", "black \"tea\"?", "white TEA"]
         );
         assert_eq!(archive.search("green", None, 9).await, []);
         assert_eq!(texts(&archive.search("茶", None, 9).await), ["喝茶吗"]);
@@ -203,7 +203,21 @@ async fn searches_find_current_texts() {
 }
 
 #[tokio::test]
-async fn searches_ignore_accents_as_in_the_typescript_sdk() {
+async fn exact_hits_come_first() {
+    let folder = Folder::new();
+    let mut store = folder.store();
+    let archive = open(&mut store).await;
+    let all = (1..).zip(["plan", "plans", "planet", "the plan"]);
+    archive.keep(all.map(|(seq, text)| said(seq, text)).collect());
+    let found = archive.search("plan", None, 3).await;
+    assert_eq!(texts(&found), ["the plan", "plan", "plans"]);
+    for query in ["?!", &"plan\" OR (".repeat(100)] {
+        assert_eq!(archive.search(query, None, 9).await, []);
+    }
+}
+
+#[tokio::test]
+async fn searches_find_the_same_as_in_the_typescript_sdk() {
     let vectors = include_str!("../../web/test/search_vectors.json");
     let vectors: Vec<serde_json::Value> = serde_json::from_str(vectors).expect("JSON");
     let folder = Folder::new();

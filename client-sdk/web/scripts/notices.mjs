@@ -10,7 +10,7 @@ export function notices(folder, metafile) {
   for (const input of Object.keys(metafile.inputs)) {
     const [path, name] = /^.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(input) ?? [];
     if (path === undefined) continue;
-    const license = ["LICENSE", "license"].map((file) => join(folder, path, file)).find((file) => existsSync(file));
+    const license = ["LICENSE", "LICENSE.md", "license"].map((file) => join(folder, path, file)).find((file) => existsSync(file));
     if (license !== undefined) {
       found.add(`${name}\n\n${readFileSync(license, "utf8").trim()}`);
       continue;

@@ -155,7 +155,7 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
 
   /**
    * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000
-   * characters: words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`,
+   * characters: words and "phrases" that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`,
    * `has:poll`, `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, only the store is
    * searched. With `encryption`, a search in all groups also uses only the store, unless `onDevice` is false.
    */

@@ -1,6 +1,9 @@
-/** What a search compares. The Rust SDK has the same rule, and both check `test/search_vectors.json`. This module does no I/O. */
+/** What a search compares. This module does no I/O. It brings the stemmers, so import it only when somebody searches. */
 import type { Entry } from "./entry.ts";
 import type { Message } from "./view.ts";
+import type { Found, Query } from "./words/query.ts";
+
+export { parseQuery, tokens, unquoted } from "./words/query.ts";
 
 /**
  * Marks that people leave out when they type: accents, the vowel points of Hebrew and Arabic, and variation selectors.
@@ -19,10 +22,10 @@ export function searchForm(text: string): string {
 
 const WRITTEN: ReadonlySet<Entry["kind"]> = new Set(["message", "action", "notice", "edit"]);
 
-/** Whether somebody wrote `wanted`, a `searchForm`, in the text, a file name, the poll or the red packet. */
-export function contains({ kind, text, attachments, poll, packet }: Entry | Message, wanted: string): boolean {
-  if (!WRITTEN.has(kind)) return false;
+/** Looks for a query in what somebody wrote: the text, the names of files, the poll and the red packet. */
+export function findIn({ kind, text, attachments, poll, packet }: Entry | Message, query: Query): Found | undefined {
+  if (!WRITTEN.has(kind)) return undefined;
   const options = poll?.options.map((option) => (typeof option === "string" ? option : option.text)) ?? [];
   const parts = [text, ...attachments.map(({ name }) => name), poll?.question ?? "", ...options, packet?.greeting ?? ""];
-  return searchForm(parts.join("\n")).includes(wanted);
+  return query.find(searchForm(parts.join("\n")));
 }

@@ -4,7 +4,6 @@ import { Code, asError } from "./errors.ts";
 import { SearchSchema, type SearchHit as WireHit, type SearchResults } from "./gen/folkmoot/v1/search_pb.ts";
 import { groupIdBytes, groupIdText, hex, isEncrypted, userIdBytes } from "./ids.ts";
 import { messagesOf } from "./messages.ts";
-import { searchForm } from "./search.ts";
 import type { Reply, RequestShape } from "./session.ts";
 import type { Store } from "./store/store.ts";
 import type { Message } from "./view.ts";
@@ -43,11 +42,13 @@ export interface SearchHit extends Message {
   readonly group: string;
   /** The message has a word that differs by a letter or two. Such hits follow the others, if there are fewer than 10 of those. */
   readonly similar: boolean;
+  /** 0: it has the words as they were typed. 1: another form of a word. 2: a part of a longer word. 3: `similar`. */
+  readonly rank: number;
   /** What matched, in lower case and without accents. */
   readonly words: readonly string[];
 }
 
-/** Some hits, the newest one first. */
+/** Some hits: the best rank first, and in it the newest. */
 export interface SearchPage {
   /** May be fewer than `limit` although more follow. */
   readonly hits: readonly SearchHit[];
@@ -79,9 +80,11 @@ export function holdsIn({ signer, entry, attachments, text, poll }: Message): nu
   return attachments.reduce((bits, { type }) => bits | (/^(image|video|audio)\//.test(type) ? HOLDS.media : HOLDS.file), others);
 }
 
-function hitsOf({ group, entry, change, similar, words }: WireHit): SearchHit[] {
+const inOrder = (a: SearchHit, b: SearchHit): number => a.rank - b.rank || b.time - a.time;
+
+function hitsOf({ group, entry, change, similar, rank, words }: WireHit): SearchHit[] {
   const messages = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
-  return messages.map((message) => ({ ...message, group: groupIdText(group), similar, words }));
+  return messages.map((message) => ({ ...message, group: groupIdText(group), similar, rank, words }));
 }
 
 async function searchStore(store: Store | undefined, query: string, options: SearchOptions, isAnswered: () => boolean): Promise<SearchHit[]> {
@@ -96,7 +99,7 @@ async function searchStore(store: Store | undefined, query: string, options: Sea
   return found
     .filter((message) => (sender ?? message.sender) === message.sender && message.time < before && message.time > after)
     .filter((message) => holds === 0 || (holdsIn(message) & holds) !== 0)
-    .map((message) => ({ ...message, similar: false, words: [searchForm(query).trim()] }));
+    .map((message) => ({ ...message, similar: false }));
 }
 
 async function searchServer(client: Searcher, query: string, options: SearchOptions): Promise<SearchResults> {
@@ -131,11 +134,11 @@ export async function search(client: Searcher, query: string, options: SearchOpt
   if (answer === undefined) return { hits: local, next: undefined, incompleteRegions: [], isLocal: true };
   const found = answer.hits.flatMap(hitsOf);
   const next = answer.next.length === 0 ? undefined : hex(answer.next);
-  // An older hit of the store would stand before those of the next page.
-  const last = found.at(-1);
-  const oldest = next === undefined || last === undefined || last.similar ? 0 : last.time;
-  const isNew = ({ group, seq, time }: SearchHit): boolean =>
-    (time > oldest || (options.group === undefined && isEncrypted(group))) && !found.some((hit) => hit.group === group && hit.seq === seq);
-  const hits = [...local.filter(isNew), ...found].sort((a, b) => Number(a.similar) - Number(b.similar) || b.time - a.time);
+  // A later hit of the store would stand before those of the next page. The pages of an encrypted conversation go by time.
+  const last = next === undefined ? undefined : found.at(-1);
+  const isOnPage = (hit: SearchHit): boolean =>
+    last === undefined || (isEncrypted(hit.group) ? options.group === undefined || hit.time > last.time : inOrder(hit, last) < 0);
+  const isNew = ({ group, seq }: SearchHit): boolean => !found.some((hit) => hit.group === group && hit.seq === seq);
+  const hits = [...local.filter((hit) => isOnPage(hit) && isNew(hit)), ...found].sort(inOrder);
   return { hits, next, incompleteRegions: answer.incompleteRegions, archived: answer.archived, isLocal: false };
 }

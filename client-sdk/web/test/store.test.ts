@@ -9,6 +9,7 @@ import { blanked, follows, readEntry } from "../src/entry.ts";
 import { seal } from "./support/seal.ts";
 import { EntryHeaderSchema, Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
 import { SearchResultsSchema } from "../src/gen/folkmoot/v1/search_pb.ts";
+import { groupIdBytes } from "../src/ids.ts";
 import { STORE_CHECK_EVERY, STORE_SCAN } from "../src/limits.ts";
 import { inOrder, type Waiting } from "../src/outbox_records.ts";
 import { livingTabs } from "../src/platform/browser.ts";
@@ -190,6 +191,33 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
     const found = async (options = {}) => (await store.search("cafe", options)).map(({ text }) => text);
     assert.deepEqual(await found(), ["CAFE, not tea", "other cafe", "Café at nine"]);
     assert.deepEqual([await found({ group: groupOf(2) }), await found({ limit: 1 })], [["other cafe"], ["CAFE, not tea"]]);
+  });
+
+  test("finds an old exact hit before newer forms of the word, also among the hits of a server", async (t) => {
+    const store = prepare(t)();
+    const log = logOf(["plan", ...numbered(STORE_SCAN), "plans", "planet", "the plan"]);
+    await store.keep(GROUP, log.entries);
+    const found = async (limit: number) => (await store.search("plan", { limit })).map(({ text }) => text);
+    assert.deepEqual([await found(9), await found(2)], [["the plan", "plan", "plans", "planet"], ["the plan", "plan"]]);
+    const hits = [{ group: groupIdBytes(groupOf(2)), entry: logOf(["planned"], groupOf(2)).entries[0]!, rank: 1 }];
+    const request = async () => create(SearchResultsSchema, { hits, next: Uint8Array.of(1), incompleteRegions: ["eu"] });
+    assert.deepEqual((await search({ store, request }, "plan", {})).hits.map(({ text }) => text), ["the plan", "plan", "plans", "planned"]);
+  });
+
+  test("finds the message of each model-labelled everyday search first", async (t) => {
+    const store = prepare(t)();
+    const cases = JSON.parse(readFileSync("test/everyday_searches.json", "utf8")) as Record<"language" | "query" | "message" | "decoy", string>[];
+    const wrong: string[] = [];
+    for (const [at, language] of [...new Set(cases.map((one) => one.language))].entries()) {
+      const [group, some] = [groupOf(at + 1), cases.filter((one) => one.language === language)];
+      // The decoys are newer, so they come first if they match equally well.
+      await store.keep(group, logOf([...some.map(({ message }) => message), ...some.map(({ decoy }) => decoy)], group).entries);
+      for (const { query, message } of some) {
+        const [first] = await store.search(query, { group });
+        if (first?.text !== message) wrong.push(`${language}: ${query} finds ${first?.text}`);
+      }
+    }
+    assert.deepEqual(wrong, []);
   });
 
   test("is read to its end only while a search needs that", async (t) => {

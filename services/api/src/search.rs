@@ -25,7 +25,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct SearchQuery {
-    /// At most 1,000 characters: words that must all occur, and the filters `from:NAME`, `in:NAME`,
+    /// At most 1,000 characters: words and "phrases" that must all occur, and the filters `from:NAME`, `in:NAME`,
     /// `has:media`, `has:file`, `has:link`, `has:poll`, `before:2026-01-31`, `after:2026-01-31` (in
     /// UTC) and, with `as`, `from:me` and `mentions:me`.
     q: String,
@@ -49,11 +49,12 @@ pub(crate) struct Hit {
     group: String,
     message: Entry,
     /// The message has a word that differs from the query by a letter or two. Such hits follow the
-    /// exact hits, if there are fewer than 10 exact ones.
+    /// others, if there are fewer than 10 of those.
     similar: bool,
 }
 
-/// A page of hits, the newest one first.
+/// A page of hits. Those with the very words come first, then other forms of the words, then parts
+/// of longer words. Each kind begins with the newest.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct HitList {
     /// May be fewer than `limit` although more follow.

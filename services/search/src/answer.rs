@@ -1,6 +1,6 @@
 //! Searches the index of this node, for an edge on this node or on another one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -26,6 +26,11 @@ use crate::query::Query;
 /// Number of candidates that the node takes from the index for each hit of a page. Some candidates
 /// turn out not to be hits in the log, such as messages that have just expired.
 const CANDIDATES_PER_HIT: usize = 4;
+/// Number of candidates for a query with a phrase or an address. The index does not know the order
+/// of words, so most of them may not be hits.
+const CANDIDATES_FOR_PHRASES: usize = 1_000;
+/// Minimum number of candidates that are read from the log together.
+const READ_TOGETHER: usize = 10;
 
 /// The number of hits that a request wants in a page.
 pub(crate) fn page_size(search: &Search) -> usize {
@@ -49,11 +54,21 @@ pub struct LocalSearch {
 struct Wanted {
     query: Query,
     user: Option<UserId>,
-    /// Whether to find the messages that match only through similar words, instead of exactly.
+    /// Whether to find the messages that match only through similar words, instead of all others.
     is_similar: bool,
     /// The page cursor: only hits with a lower position are wanted.
     below: Option<Position>,
     limit: usize,
+}
+
+impl Wanted {
+    /// The number of candidates that the node takes from the index.
+    fn candidate_count(&self) -> usize {
+        match self.query.words.patterns() {
+            [(_, exact), ..] if !exact.is_decided_by_terms() => CANDIDATES_FOR_PHRASES,
+            _ => self.limit * CANDIDATES_PER_HIT,
+        }
+    }
 }
 
 impl LocalSearch {
@@ -140,7 +155,7 @@ impl LocalSearch {
             from.is_some_and(|from| seq >= from)
         };
         let query = (&wanted.query, wanted.is_similar);
-        let count = wanted.limit * CANDIDATES_PER_HIT;
+        let count = wanted.candidate_count();
         let found = (coverage.index).find(query, &groups, may_read, wanted.below, count);
         match failure {
             Some(error) => Err(failed(error)),
@@ -242,7 +257,7 @@ impl LocalSearch {
     /// expired.
     async fn read_hits(&self, wanted: &Wanted, candidates: &[Position], answer: &mut IndexHits) {
         let (mut bytes, mut checked) = (0, 0);
-        'page: for chunk in candidates.chunks(wanted.limit) {
+        'page: for chunk in candidates.chunks(wanted.limit.max(READ_TOGETHER)) {
             let messages = self.read_messages(chunk, answer).await;
             for position in chunk {
                 if answer.hits.len() == wanted.limit || bytes > limits::PAGE_BYTES {
@@ -259,7 +274,7 @@ impl LocalSearch {
                 break;
             }
         }
-        if checked < candidates.len() || checked == wanted.limit * CANDIDATES_PER_HIT {
+        if checked < candidates.len() || checked == wanted.candidate_count() {
             answer.until = Position::encode(candidates[..checked].last().copied());
         }
     }
@@ -269,13 +284,14 @@ impl LocalSearch {
         positions: &[Position],
         answer: &mut IndexHits,
     ) -> BTreeMap<GroupId, Messages> {
-        let mut seqs: BTreeMap<GroupId, Vec<u64>> = BTreeMap::new();
+        let mut seqs: BTreeMap<GroupId, BTreeSet<u64>> = BTreeMap::new();
         for position in positions {
-            seqs.entry(position.group).or_default().push(position.seq);
+            // A message may be a candidate for several ranks.
+            seqs.entry(position.group).or_default().insert(position.seq);
         }
         let mut messages = BTreeMap::new();
         for (group, seqs) in seqs {
-            match all_messages(&*self.cluster_port, group, seqs).await {
+            match all_messages(&*self.cluster_port, group, Vec::from_iter(seqs)).await {
                 Ok(found) => drop(messages.insert(group, found)),
                 Err(fault) if fault.code == Code::NotFound => {}
                 Err(_) => answer.incomplete.push(group.to_bytes()),
@@ -297,8 +313,10 @@ fn hit_of(wanted: &Wanted, position: &Position, found: &Messages) -> Option<Sear
     if document.header.time_ms() != position.time_ms {
         return None;
     }
+    let rank = position.rank.0;
     Some(SearchHit {
-        words: wanted.query.words_in(&document, wanted.is_similar)?,
+        words: wanted.query.words_in(&document, rank)?,
+        rank: rank as u32,
         group: position.group.to_bytes(),
         entry: Some(entry.clone()),
         change: change.cloned(),

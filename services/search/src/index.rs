@@ -2,6 +2,7 @@
 //! says how far the group's log is indexed. A commit writes both together, so a crash loses nothing
 //! and repeats nothing.
 
+mod conditions;
 mod find;
 mod folder;
 mod writer;
@@ -13,6 +14,7 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 use folkmoot_wire::{GroupId, UserId};
+use folkmoot_words::INDEX_VERSION;
 use tantivy::collector::Count;
 use tantivy::directory::error::{LockError, OpenDirectoryError, OpenReadError, OpenWriteError};
 use tantivy::index::SegmentId;
@@ -81,7 +83,8 @@ impl Fields {
             group: schema.add_bytes_field(GROUP, id.set_fast()),
             seq: schema.add_u64_field(SEQ, FAST),
             time: schema.add_u64_field(TIME, FAST),
-            words: schema.add_text_field("words", terms.clone()),
+            // The name has the version, so that an index with other terms has another schema.
+            words: schema.add_text_field(&format!("words{INDEX_VERSION}"), terms.clone()),
             name: schema.add_text_field("name", terms.clone()),
             tags: schema.add_text_field("tags", terms),
             progress: schema.add_u64_field("progress", STORED),

@@ -11,7 +11,7 @@
 //! - `feed`: brings an index up to date with the store
 //! - `index`: the files of an index
 //! - `query`: what a user searches for
-//! - `document`, `position`, `words`: what the index has of a message
+//! - `document`, `position`: what the index has of a message
 
 mod answer;
 mod document;
@@ -23,7 +23,6 @@ mod nodes;
 mod position;
 mod query;
 mod service;
-mod words;
 
 pub use answer::LocalSearch;
 pub use feed::Area;

@@ -1,4 +1,4 @@
-//! Parses a search query, and decides whether a message matches it.
+//! Parses the filters of a search query, and decides whether a message matches it.
 
 #[cfg(test)]
 mod tests;
@@ -8,79 +8,19 @@ use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::Search;
 use folkmoot_wire::words::search_form;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, text};
+use folkmoot_words::{Pattern, Rank, is_quote, tokens};
 
 use crate::document::Document;
-use crate::words::{Piece, pieces};
 
-/// Minimum number of letters for an unfinished word to be searched as a prefix. A shorter prefix
-/// would read much of the index.
-const PREFIX_MIN: usize = 3;
-/// Maximum number of words in a query for which similar words are searched too (fuzzy search).
-const SIMILAR_WORDS_MAX: usize = 6;
 const DAY_MS: i64 = 86_400_000;
 
-/// A part of a query that must occur in a text.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Part {
-    Word(String),
-    /// The beginning of a word.
-    Prefix(String),
-    /// Characters of a script without spaces.
-    Run(String),
-}
-
-impl Part {
-    fn of(piece: Piece<'_>) -> Self {
-        match piece {
-            Piece::Word(word) => Self::Word(word.to_owned()),
-            Piece::Run(run) => Self::Run(run.to_owned()),
-        }
-    }
-
-    pub(crate) fn text(&self) -> &str {
-        match self {
-            Self::Word(text) | Self::Prefix(text) | Self::Run(text) => text,
-        }
-    }
-
-    /// Maximum edit distance between this part and a similar word. It is 0 for a part with digits,
-    /// because a number with one wrong digit is a different number.
-    pub(crate) fn wrong_letters(&self) -> u8 {
-        if matches!(self, Self::Run(_)) || self.text().chars().any(char::is_numeric) {
-            return 0;
-        }
-        match text::length(self.text()) {
-            0..5 => 0,
-            5..9 => 1,
-            _ => 2,
-        }
-    }
-
-    fn is_in(&self, piece: Piece<'_>) -> bool {
-        match (self, piece) {
-            (Self::Word(wanted), Piece::Word(word)) => word == wanted.as_str(),
-            (Self::Prefix(wanted), Piece::Word(word)) => word.starts_with(wanted.as_str()),
-            (Self::Run(wanted), Piece::Run(run)) => run.contains(wanted.as_str()),
-            _ => false,
-        }
-    }
-
-    fn similar_word<'a>(&self, piece: Piece<'a>) -> Option<&'a str> {
-        let Piece::Word(word) = piece else {
-            return None;
-        };
-        let most = usize::from(self.wrong_letters());
-        (most > 0 && strsim::osa_distance(self.text(), word) <= most).then_some(word)
-    }
-}
-
 /// The conditions of a search. All of them must hold.
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Debug, Default, PartialEq)]
 pub(crate) struct Query {
-    /// The parts that must occur in the text of a message.
-    pub(crate) parts: Vec<Part>,
-    /// The parts that must occur in the name under which the sender wrote.
-    pub(crate) name: Vec<Part>,
+    /// The words that must occur in the text of a message.
+    pub(crate) words: folkmoot_words::Query,
+    /// The words that must occur in the name under which the sender wrote.
+    pub(crate) name: Vec<Pattern>,
     /// The sender must equal each of these users, so two different ones match nothing.
     pub(crate) senders: Vec<UserId>,
     /// The values of the `in:` filters, in search form. Each must be a part of the group's name, or
@@ -115,27 +55,21 @@ impl Query {
             query.senders.push(sender.map_err(invalid)?);
         }
         let offset_ms = i64::from(search.utc_offset_minutes) * 60_000;
-        let (mut has_text, mut ends_with_word) = (false, false);
-        for token in tokens(&search.query) {
+        let typed = search_form(&search.query);
+        let mut words = Vec::new();
+        for token in tokens(&typed) {
             // A word that only looks like a filter is text, such as "re:hello" or "before:lunch".
             let filter = token.split_once(':');
-            ends_with_word = filter
-                .and_then(|(name, value)| query.add_filter(name, value, me, offset_ms))
-                .is_none();
-            if ends_with_word {
-                has_text = true;
-                query.parts.extend(parts_of(token));
+            let added =
+                filter.and_then(|(name, value)| query.add_filter(name, value, me, offset_ms));
+            if added.is_none() {
+                words.push(token);
             }
         }
-        let is_unfinished = ends_with_word && search.query.ends_with(char::is_alphanumeric);
-        if let Some(last) = query.parts.last_mut().filter(|_| is_unfinished)
-            && matches!(last, Part::Word(word) if text::length(word) >= PREFIX_MIN)
-        {
-            *last = Part::Prefix(last.text().to_owned());
-        }
-        query.finds_nothing = match has_text {
-            true => query.parts.is_empty(),
-            false => query == Self::default() && search.group.is_empty(),
+        query.words = folkmoot_words::Query::parse(&words.join(" "));
+        query.finds_nothing = match words.is_empty() {
+            false => query.words.is_empty(),
+            true => query == Self::default() && search.group.is_empty(),
         };
         Ok(query)
     }
@@ -148,11 +82,13 @@ impl Query {
         me: Option<UserId>,
         offset_ms: i64,
     ) -> Option<()> {
-        let value = search_form(value.trim_matches(is_quote).trim_start_matches(['@', '#']));
-        match (name.to_ascii_lowercase().as_str(), value.as_str()) {
+        match (
+            name,
+            value.trim_matches(is_quote).trim_start_matches(['@', '#']),
+        ) {
             (_, "") => return None,
             ("from", "me") => self.senders.push(me?),
-            ("from", sender) => match (sender.parse(), parts_of(sender)) {
+            ("from", sender) => match (sender.parse(), name_patterns(sender)) {
                 (Ok(user), _) => self.senders.push(user),
                 (_, parts) if parts.is_empty() => return None,
                 (_, parts) => self.name.extend(parts),
@@ -178,8 +114,7 @@ impl Query {
 
     /// Whether a search for similar words can find more.
     pub(crate) fn has_similar(&self) -> bool {
-        self.parts.len() <= SIMILAR_WORDS_MAX
-            && self.parts.iter().any(|part| part.wrong_letters() > 0)
+        (self.words.patterns().iter()).any(|(rank, _)| *rank == Rank::Similar)
     }
 
     /// Whether the filters `in:` allow a group with this name.
@@ -189,48 +124,22 @@ impl Query {
         self.groups.iter().all(is_named)
     }
 
-    /// Returns the words of a message that match the query, or `None` if the message is not a hit.
-    /// Checks only the conditions that an edit can affect. With `is_similar`, at least one part
-    /// must match through a similar word instead of exactly.
-    pub(crate) fn words_in(&self, document: &Document, is_similar: bool) -> Option<Vec<String>> {
+    /// Returns the words of a message that match the query, or `None` if the message is not a hit
+    /// of this very rank. Checks only the conditions that an edit can affect.
+    pub(crate) fn words_in(&self, document: &Document, rank: Rank) -> Option<Vec<String>> {
         if self.holds.iter().any(|bits| bits & document.holds == 0) {
             return None;
         }
-        let text: Vec<Piece<'_>> = pieces(&document.text).collect();
-        let (mut words, mut needs_similar) = (Vec::new(), false);
-        for part in &self.parts {
-            if text.iter().any(|piece| part.is_in(*piece)) {
-                words.push(part.text().to_owned());
-            } else if is_similar {
-                let word = text.iter().find_map(|piece| part.similar_word(*piece))?;
-                words.push(word.to_owned());
-                needs_similar = true;
-            } else {
-                return None;
-            }
-        }
-        (needs_similar == is_similar).then_some(words)
+        let (best, words) = self.words.find(&document.text, rank)?;
+        (best == rank).then(|| words.into_iter().map(str::to_owned).collect())
     }
 }
 
-fn parts_of(text: &str) -> Vec<Part> {
-    pieces(&search_form(text)).map(Part::of).collect()
-}
-
-/// Whether a character is a double quote. Curly ones count too, because phones substitute them
-/// while people type.
-fn is_quote(c: char) -> bool {
-    matches!(c, '"' | '“' | '”' | '„')
-}
-
-/// Divides a query at the spaces that are not between quotes.
-fn tokens(query: &str) -> impl Iterator<Item = &str> {
-    let mut is_quoted = false;
-    let divides = move |c: char| {
-        is_quoted ^= is_quote(c);
-        c.is_whitespace() && !is_quoted
-    };
-    query.split(divides).filter(|token| !token.is_empty())
+/// The patterns for the words of a name, which may stand in any order.
+fn name_patterns(name: &str) -> Vec<Pattern> {
+    name.split_whitespace()
+        .filter_map(Pattern::phrase)
+        .collect()
 }
 
 /// The start of a day in UTC, in milliseconds since 1970.

@@ -1,4 +1,4 @@
-//! Asks the indexing nodes for the hits of a reader, and merges their answers by time.
+//! Asks the indexing nodes for the hits of a reader, and merges their answers by rank and time.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -48,7 +48,7 @@ impl fmt::Debug for ClusterSearch {
     }
 }
 
-/// Where a page begins. All exact hits come before the similar ones.
+/// Where a page begins. The similar hits come after all others.
 #[derive(Clone, Copy, Default)]
 struct PageStart {
     is_similar: bool,
@@ -89,7 +89,7 @@ struct Run<'a> {
     has_archive: bool,
 }
 
-/// The merged hits of several nodes, newest first, and the start of the next page.
+/// The merged hits of several nodes, in their order, and the start of the next page.
 struct Gathered {
     hits: Vec<SearchHit>,
     next: Option<PageStart>,

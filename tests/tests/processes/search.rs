@@ -105,9 +105,9 @@ async fn assert_same_as_scan(client: &Client, history: &[Message]) {
         };
         let mut scanned: Vec<_> = history.iter().filter(has_words).map(place).collect();
         scanned.sort_by(|a, b| b.cmp(a));
-        let finished = format!("{query} ");
-        let hits = until("all regions", || all_hits(client, &finished)).await;
-        let exact = hits.iter().filter(|hit| !hit.similar);
+        let hits = until("all regions", || all_hits(client, query)).await;
+        assert!(hits.is_sorted_by_key(|hit| hit.rank), "{query}");
+        let exact = hits.iter().filter(|hit| hit.rank == 0);
         let found: Vec<_> = exact.map(|hit| place(&hit.message)).collect();
         assert_eq!(found, scanned, "{query}");
         total += found.len();
@@ -212,6 +212,8 @@ fn users_find_what_they_can_read_in_all_regions() {
         finds(&ann, "上海", &["我家在上海东边 🎉"]).await;
         finds(&bob, "kuberntes", &[&format!("~{link}")]).await;
         finds(&ann, "kubern", &[link, "kubernetes before Bob"]).await;
+        finds(&ann, "“before bob”", &["kubernetes before Bob"]).await;
+        finds(&ann, "“bob before”", &[]).await;
         finds(&ann, "🎉 from:bob in:tea", &["我家在上海东边 🎉"]).await;
         finds(&ann, "上海 in:platform", &[]).await;
         finds(&ann, "上海 from:me", &[]).await;

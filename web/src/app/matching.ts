@@ -9,7 +9,7 @@ export const isInsideWord = (before: string | undefined, after: string | undefin
   SPACED_LETTER.test(before ?? "") && SPACED_LETTER.test(after ?? "");
 
 /** Accents, and the vowel signs of Hebrew and Arabic. */
-const MARKS = /[\u0300-\u036f\u0591-\u05bd\u05c1\u05c2\u064b-\u065f]/g;
+const MARKS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c7\u064b-\u065f\u0670]/g;
 /** Letters that Unicode does not take apart, and what people type instead. */
 const PLAIN: Readonly<Record<string, string>> = { ς: "σ", ß: "ss", ø: "o", ł: "l", đ: "d", ı: "i", æ: "ae", œ: "oe" };
 

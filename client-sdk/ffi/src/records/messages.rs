@@ -167,7 +167,7 @@ records! {
         readers: Vec<Count> = it.readers.iter().copied().map(Count).collect(),
         members: Count = Count(it.members),
     }
-    /// Some hits, the newest one first.
+    /// Some hits: exact ones first, and of equal ones the newest.
     SearchPage(it: SearchPage) {
         hits: Vec<Hit>,
         /// Pass it as `page` for further hits. Absent after the last page.

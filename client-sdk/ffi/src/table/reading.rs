@@ -27,8 +27,8 @@ lines! { shared;
         /// Internal: for `incoming`.
         deliveries(start: IncomingStart) -> Stream<Delivery> =
             shared.incoming.of_group(&group, start).await?;
-        /// The newest messages of this group with this text: from this device and, with a
-        /// connection, from the server.
+        /// The messages of this group with these words, exact hits first: from this device and,
+        /// with a connection, from the server.
         search(text: String, limit: u32 = 50) -> Vec<Message> = match shared.searches.try_acquire() {
             Ok(_turn) => group.search_all(&text, limit as usize).await,
             Err(_) => group.search(&text, limit as usize).await,
@@ -80,8 +80,8 @@ lines! { shared;
         /// ones; others enter the list when they have news. Call it first, and with a higher number
         /// to load more. 0 removes the limit.
         limit_conversations(limit: u32) = client.limit_conversations(limit);
-        /// The newest messages with this text: from this device and, with a connection, from the
-        /// server.
+        /// The messages with these words, exact hits first: from this device and, with a
+        /// connection, from the server.
         search(text: String, limit: u32 = 50) -> Vec<Message> = match shared.searches.try_acquire() {
             Ok(_turn) => client.search_all(&text, limit as usize).await,
             Err(_) => client.search(&text, limit as usize).await,

@@ -46,8 +46,8 @@ pub trait Archive: Send + Sync {
     /// They are in order and without gaps.
     async fn page(&self, group: GroupId, before: Option<u64>, limit: usize) -> Vec<Entry>;
 
-    /// The newest messages with this text, in one group or in all. Case and
-    /// accents do not matter.
+    /// The messages with these words, in one group or in all: exact hits first, and of
+    /// equal ones the newest. The crate `folkmoot-words` has the rules.
     async fn search(&self, text: &str, group: Option<GroupId>, limit: usize) -> Vec<Message>;
 
     /// Keeps the list of the user's groups. Returns at once. By default, keeps

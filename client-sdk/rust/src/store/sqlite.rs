@@ -333,8 +333,8 @@ impl Archive for StoreWorker {
     }
 
     async fn search(&self, text: &str, group: Option<GroupId>, limit: usize) -> Vec<Message> {
-        let text = folkmoot_wire::words::search_form(text).trim().to_owned();
-        self.read(move |database| database.search(&text, group, limit))
+        let query = folkmoot_words::Query::parse(&folkmoot_wire::words::search_form(text));
+        self.read(move |database| database.search(&query, group, limit))
             .await
     }
 

@@ -16,7 +16,6 @@ import { Keyring } from "./keyring.ts";
 import { Opener } from "./opener.ts";
 import { Outbound } from "./outbound.ts";
 import { Readers } from "./readers.ts";
-import { searchLog } from "./search.ts";
 import { Sweep } from "./sweep.ts";
 import { askAgainAfter, Timers } from "./timers.ts";
 import { Trees } from "./trees.ts";
@@ -146,6 +145,7 @@ export class Engine {
     const group = encryptedGroupOf(request);
     if (group === undefined && isForEncrypted(request)) return this.#outbound.create(session, request);
     if (group !== undefined && request.case === "search") {
+      const { searchLog } = await import("./search.ts");
       return { case: "searchResults", value: await searchLog(this.#context, this.#opener, request.value) };
     }
     const reply = await (group === undefined ? session.forward(request) : this.#outbound.send(session, group, request));

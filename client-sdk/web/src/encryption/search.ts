@@ -13,9 +13,10 @@ import {
 import { groupIdText, userIdText } from "../ids.ts";
 import { LARGE_PAGE, MESSAGES_AT_ONCE, PAGE_MESSAGES } from "../limits.ts";
 import { messagesOf } from "../messages.ts";
-import { contains, searchForm } from "../search.ts";
+import { findIn, parseQuery, searchForm, tokens, unquoted } from "../search.ts";
 import { HOLDS, holdsIn } from "../search_pages.ts";
 import { type Message, messageOf } from "../view.ts";
+import type { Found } from "../words/query.ts";
 import { fetchEntries, headerOf } from "./entries.ts";
 import { ask, type Context, needSession } from "./host.ts";
 import type { Opener } from "./opener.ts";
@@ -28,13 +29,14 @@ type Test = (message: Message) => boolean;
 
 const invalid = (why: string): FolkmootError => new FolkmootError(Code.Invalid, "invalid", why, false);
 
-function parse(search: Search, me: string): { words: string[]; matches: Test } {
+/** Returns a function that says how a message matches the search, if it does. */
+function parse(search: Search, me: string): (message: Message) => Found | undefined {
   const words: string[] = [];
   const tests: Test[] = [];
   let { holds, mentionsMe } = search;
-  for (const part of searchForm(search.query).match(/(?:[^\s"]|"[^"]*")+/g) ?? []) {
-    const word = part.replaceAll('"', "");
-    const [, filter, value = ""] = /^(from|has|before|after):(.+)$/.exec(word) ?? [];
+  for (const word of tokens(searchForm(search.query))) {
+    const [, filter, quoted = ""] = /^(from|has|before|after):(.+)$/.exec(word) ?? [];
+    const value = unquoted(quoted);
     const day = Date.parse(`${value}T00:00:00`);
     if (word === "mentions:me") mentionsMe = true;
     else if (filter === "from")
@@ -48,15 +50,18 @@ function parse(search: Search, me: string): { words: string[]; matches: Test } {
   if (mentionsMe) tests.push(({ mentions }) => mentions.includes(me));
   if (search.sender.length > 0) tests.push(({ sender }) => sender === userIdText(search.sender));
   tests.push(({ time }) => time > search.afterMs && time < (search.beforeMs || Infinity));
-  tests.push(
-    (message) => message.signer !== undefined && !message.recalled && words.every((word) => contains(message, word)),
-  );
-  return { words, matches: (message) => tests.every((test) => test(message)) };
+  tests.push(({ signer, recalled }) => signer !== undefined && !recalled);
+  const query = parseQuery(words.join(" "));
+  if (query.isEmpty && words.length > 0) return () => undefined;
+  return (message) => {
+    if (!tests.every((test) => test(message))) return undefined;
+    return query.isEmpty ? { rank: 0, words: [] } : findIn(message, query);
+  };
 }
 
 export async function searchLog(context: Context, opener: Opener, search: Search): Promise<SearchResults> {
   const group = groupIdText(search.group);
-  const { words, matches } = parse(search, userIdText(needSession(context).welcome.user));
+  const find = parse(search, userIdText(needSession(context).welcome.user));
   const limit = Math.min(search.limit || PAGE_MESSAGES, MESSAGES_AT_ONCE);
   let before = Number(new TextDecoder().decode(search.page));
   if (!Number.isSafeInteger(before) || before < 0) throw invalid("page: must be `next` of the previous page");
@@ -75,7 +80,7 @@ export async function searchLog(context: Context, opener: Opener, search: Search
       throw FolkmootError.of(Code.Unavailable);
     before = entries[0]?.seq ?? 1;
     // A message is found at its latest version, and so only once.
-    const candidates = entries.filter((entry) => entry.kind === "edit" || matches(messageOf(entry))).reverse();
+    const candidates = entries.filter((entry) => entry.kind === "edit" || find(messageOf(entry))).reverse();
     const current = await fetchEntries(
       context,
       group,
@@ -87,14 +92,9 @@ export async function searchLog(context: Context, opener: Opener, search: Search
     for (const { seq, header } of candidates) {
       const [entry, change] = [originals, changes].map((bySeq) => bySeq.get(header.target || header.seq));
       const [message] = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
-      if (
-        !message ||
-        (message.edited ?? message.seq) !== seq ||
-        !matches(message) ||
-        context.host.hides(group, message.seq)
-      )
-        continue;
-      if (hits.push(create(SearchHitSchema, { group: search.group, entry, change, words })) < limit) continue;
+      const found = message && find(message);
+      if (!found || (message.edited ?? message.seq) !== seq || context.host.hides(group, message.seq)) continue;
+      if (hits.push(create(SearchHitSchema, { group: search.group, entry, change, ...found })) < limit) continue;
       before = seq;
       break;
     }

@@ -4,14 +4,13 @@
  */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { NO_EXTRAS } from "../attachments.ts";
-import { anonymized, blanked, bodyHash, follows, isAnonymous, readEntry } from "../entry.ts";
+import { anonymized, blanked, bodyHash, follows, isAnonymous, readEntry, type Entry } from "../entry.ts";
 import { asError } from "../errors.ts";
 import { SealedEntrySchema, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { hex, isEncrypted, randomBytes, sameBytes } from "../ids.ts";
 import { HANDOVERS_MAX, STORE_AGE_MS, STORE_BYTES, STORE_CHECK_EVERY, STORE_SCAN, TAB_ANSWER_MS } from "../limits.ts";
 import { CHANGE, HANDED_OVER, decode, encode, type Waiting } from "../outbox_records.ts";
 import { isHidden, type Kept } from "../own_values.ts";
-import { contains, searchForm } from "../search.ts";
 import type { Bearer } from "../claims.ts";
 import { View, type Message } from "../view.ts";
 import { Database, type Write } from "./database.ts";
@@ -23,6 +22,9 @@ export interface StoreLimits {
   /** Age in milliseconds above which the store deletes messages. Default: a year. */
   maxAge?: number;
 }
+
+/** A stored message that a search has found. `SearchHit` explains the fields. */
+type StoredHit = Message & { readonly group: string; readonly rank: number; readonly words: readonly string[] };
 
 /** Encrypts and decrypts with the key of a store. */
 export interface Cipher {
@@ -493,16 +495,18 @@ export abstract class Store {
   }
 
   /**
-   * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
-   * ignores case and accents. Once `isEnough` returns true, it ends with what it has found so far. Once `isAnswered`
+   * Returns the messages with these words, in one group or in all. It finds what the server finds, in the same order,
+   * but knows no filters and no typos. Once `isEnough` returns true, it ends with what it has found so far. Once `isAnswered`
    * does, it looks only into encrypted conversations.
    */
   async search(
     text: string, { group, limit = 50, isEnough, isAnswered }: { group?: string | undefined; limit?: number; isEnough?: () => boolean; isAnswered?: () => boolean } = {},
-  ): Promise<(Message & { readonly group: string })[]> {
-    const wanted = searchForm(text).trim();
-    const found = new Map<string, Message & { readonly group: string }>();
-    if (wanted === "") return [];
+  ): Promise<StoredHit[]> {
+    if (text.trim() === "") return [];
+    const { findIn, parseQuery, searchForm } = await import("../search.ts");
+    const query = parseQuery(searchForm(text));
+    if (query.isEmpty) return [];
+    let found = new Map<string, StoredHit>();
     const kept = await this.own();
     const own = new Map(kept === undefined ? [] : (JSON.parse(kept) as { groups: [string, Kept][] }).groups);
     const isDeleted = (of: string, seq: number): boolean => isHidden(own.get(of) ?? { hidden: [] }, seq);
@@ -512,13 +516,18 @@ export abstract class Store {
         const rows = await db.newest(before, STORE_SCAN);
         const isWanted = (row: EntryRow): boolean =>
           (group ?? row.group) === row.group && !isDeleted(row.group, row.target ?? row.seq) && (isEncrypted(row.group) || before === undefined || isAnswered?.() !== true);
-        for (const row of await this.#containing(rows.filter(isWanted), wanted)) {
+        for (const row of await this.#containing(rows.filter(isWanted), (entry) => findIn(entry, query) !== undefined)) {
           const message = await this.#message(db, row.group, row.target ?? row.seq);
           // The text may be that of an earlier version.
-          if (message !== undefined && contains(message, wanted)) found.set(`${row.group} ${message.seq}`, { ...message, group: row.group });
+          const match = message && findIn(message, query);
+          if (message && match) found.set(`${row.group} ${message.seq}`, { ...message, ...match, group: row.group });
         }
         before = rows.at(-1)?.time;
-        if (found.size >= limit || rows.length < STORE_SCAN || isEnough?.() === true) return [...found.values()].slice(0, limit);
+        const best = [...found].sort(([, a], [, b]) => a.rank - b.rank).slice(0, limit);
+        // An older message can only displace a hit that is not exact.
+        const isFull = best.length >= limit && best.every(([, hit]) => hit.rank === 0);
+        if (isFull || rows.length < STORE_SCAN || isEnough?.() === true) return best.map(([, hit]) => hit);
+        found = new Map(best);
       }
     }, []);
   }
@@ -543,12 +552,12 @@ export abstract class Store {
     return this.#database.erase();
   }
 
-  /** The rows with this text. Those of one group are opened together. */
-  async #containing(rows: readonly EntryRow[], wanted: string): Promise<EntryRow[]> {
+  /** The rows whose entries match. Those of one group are opened together. */
+  async #containing(rows: readonly EntryRow[], matches: (entry: Entry) => boolean): Promise<EntryRow[]> {
     const found = new Set<EntryRow | undefined>();
     for (const group of new Set(rows.map((row) => row.group))) {
       const some = rows.filter((row) => row.group === group);
-      for (const [at, sealed] of (await this.#openedEntries(group, some)).entries()) if (contains(readEntry(sealed), wanted)) found.add(some[at]);
+      for (const [at, sealed] of (await this.#openedEntries(group, some)).entries()) if (matches(readEntry(sealed))) found.add(some[at]);
     }
     return rows.filter((row) => found.has(row));
   }

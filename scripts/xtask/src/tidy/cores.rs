@@ -19,6 +19,7 @@ const CORES: &[&str] = &[
     "gossip/src/membership",
     "gossip/src/seal",
     "client-sdk/keys/src/",
+    "client-sdk/words/src/",
     "client-sdk/rust/src/core",
 ];
 

@@ -15,6 +15,7 @@ const PLACES: &[&str] = &[
     "gossip/src/",
     "cluster/consensus/src/",
     "client-sdk/keys/src/",
+    "client-sdk/words/src/",
     "client-sdk/rust/src/",
     "cluster/ports/src/",
     "cluster/actions/src/",

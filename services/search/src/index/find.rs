@@ -1,35 +1,28 @@
-//! Finds the newest messages that may match a query.
+//! Finds the messages that may match a query, in the order of hits.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
-use std::ops::Bound;
 
 use folkmoot_storage::Place;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::proto::HiddenRange;
+use folkmoot_words::Rank;
 use tantivy::query::{
-    AllQuery, BooleanQuery, EnableScoring, FuzzyTermQuery, Occur, Query as IndexQuery, RangeQuery,
-    TermSetQuery, intersect_scorers,
+    BooleanQuery, EnableScoring, Occur, Query as _, TermSetQuery, intersect_scorers,
 };
-use tantivy::schema::Field;
-use tantivy::{DocId, DocSet, TERMINATED, Term};
+use tantivy::{DocId, DocSet, Searcher, TERMINATED, Term};
 
+use super::conditions::{Condition, Conditions, all_of};
 use super::{GROUP, Index, SEQ, TIME, holds_tags, mention_tag, sender_tag, term_query};
 use crate::position::Position;
-use crate::query::{Part, Query};
-use crate::words::pairs;
+use crate::query::Query;
 
-/// Maximum number of terms that are looked up in the index for one text. The node checks the rest
-/// of a longer query in the messages themselves.
-const TERMS_MAX: usize = 32;
 /// Maximum number of matches that a search buffers in order to visit them in reverse.
 const MATCHES_AT_ONCE: usize = 65_536;
 /// Looking up the group of one match costs about as much as adding this many groups to the query.
 /// This ratio decides whether a search filters by group inside the index, or match by match.
 const GROUPS_PER_MATCH: usize = 8;
-
-type Condition = Box<dyn IndexQuery>;
 
 /// One of the groups to search.
 #[derive(Debug)]
@@ -41,9 +34,18 @@ pub(crate) struct Searched {
 
 pub(crate) type SearchedGroups = BTreeMap<GroupId, Searched>;
 
+/// What a search wants of one rank.
+struct OneRank {
+    rank: Rank,
+    condition: BooleanQuery,
+    below: Option<Position>,
+    count: usize,
+}
+
 impl Index {
     /// Returns the `count` highest matching positions below `below`, highest first. With
-    /// `is_similar`, finds only messages that match through similar words and not exactly.
+    /// `is_similar`, finds only the rank of similar words, and otherwise all other ranks. A message
+    /// may occur in several ranks, if only its text can show to which one it belongs.
     /// `may_read` filters the messages before they count towards `count`.
     pub(crate) fn find(
         &self,
@@ -54,8 +56,44 @@ impl Index {
         count: usize,
     ) -> tantivy::Result<Vec<Position>> {
         let searcher = self.reader.searcher();
-        let unscored = || EnableScoring::disabled_from_searcher(&searcher);
-        let matching = self.conditions(query, is_similar).weight(unscored())?;
+        let mut words = Conditions::new(&searcher, self.fields.words);
+        let (patterns, mut found) = (query.words.patterns(), Vec::new());
+        for (index, (rank, pattern)) in patterns.iter().enumerate() {
+            let is_past = below.is_some_and(|below| *rank < below.rank.0);
+            if is_past || (*rank == Rank::Similar) != is_similar || found.len() == count {
+                continue;
+            }
+            let mut clauses = vec![
+                (Occur::Must, self.filters(&searcher, query)?),
+                (Occur::Must, words.of(pattern)?),
+            ];
+            let mut better = patterns[..index].iter().map(|(_, pattern)| pattern);
+            if let Some(better) = better.rfind(|better| better.is_decided_by_terms()) {
+                clauses.push((Occur::MustNot, words.of(better)?));
+            }
+            let wanted = OneRank {
+                rank: *rank,
+                condition: BooleanQuery::new(clauses),
+                below: below.filter(|below| below.rank.0 == *rank),
+                count: count - found.len(),
+            };
+            found.extend(self.find_newest(&searcher, query, &wanted, groups, &mut may_read)?);
+        }
+        Ok(found)
+    }
+
+    /// Returns the highest positions of one rank, highest first.
+    fn find_newest(
+        &self,
+        searcher: &Searcher,
+        query: &Query,
+        wanted: &OneRank,
+        groups: &SearchedGroups,
+        may_read: &mut impl FnMut(&Place, u64) -> bool,
+    ) -> tantivy::Result<Vec<Position>> {
+        let (below, count) = (wanted.below, wanted.count);
+        let unscored = || EnableScoring::disabled_from_searcher(searcher);
+        let matching = wanted.condition.weight(unscored())?;
         let mut in_groups = None;
         let mut segments = Vec::new();
         for segment in searcher.segment_readers() {
@@ -121,6 +159,7 @@ impl Index {
                     continue;
                 };
                 let position = Position {
+                    rank: Reverse(wanted.rank),
                     time_ms,
                     group: place.group,
                     seq,
@@ -140,7 +179,8 @@ impl Index {
         Ok(sorted.map(|Reverse(position)| position).collect())
     }
 
-    fn conditions(&self, query: &Query, is_similar: bool) -> BooleanQuery {
+    /// The condition for the filters of a query.
+    fn filters(&self, searcher: &Searcher, query: &Query) -> tantivy::Result<Condition> {
         let fields = self.fields;
         let tag = |tag: String| Term::from_field_text(fields.tags, &tag);
         let mut all: Vec<Condition> = Vec::new();
@@ -151,21 +191,10 @@ impl Index {
         for bits in &query.holds {
             all.push(Box::new(TermSetQuery::new(holds_tags(*bits).map(tag))));
         }
-        all.extend(all_of(fields.name, &query.name));
-        let exact = all_of(fields.words, &query.parts);
-        let mut excluded = None;
-        if is_similar {
-            all.extend(query.parts.iter().map(|part| similar(fields.words, part)));
-            let exact: Condition = Box::new(BooleanQuery::intersection(exact));
-            excluded = Some((Occur::MustNot, exact));
-        } else {
-            all.extend(exact);
+        for word in &query.name {
+            all.push(Conditions::new(searcher, fields.name).of(word)?);
         }
-        if all.is_empty() {
-            all.push(Box::new(AllQuery));
-        }
-        let required = all.into_iter().map(|condition| (Occur::Must, condition));
-        BooleanQuery::new(required.chain(excluded).collect())
+        Ok(all_of(all))
     }
 }
 
@@ -181,39 +210,4 @@ fn latest_first(documents: &mut (impl DocSet + ?Sized)) -> impl Iterator<Item = 
         (!portion.is_empty()).then_some(portion)
     });
     portions.flat_map(|portion| portion.into_iter().rev())
-}
-
-/// The conditions for a text that has all of these parts.
-fn all_of(field: Field, parts: &[Part]) -> Vec<Condition> {
-    let term = |text: &str| Term::from_field_text(field, text);
-    let exactly = |text: &str| -> Condition { Box::new(term_query(term(text))) };
-    let beginning = |text: &str| -> Condition {
-        let end = term(&format!("{text}{}", char::MAX));
-        let range = RangeQuery::new(Bound::Included(term(text)), Bound::Excluded(end));
-        Box::new(range)
-    };
-    let conditions = parts.iter().flat_map(|part| match part {
-        Part::Word(word) => vec![exactly(word)],
-        Part::Prefix(prefix) => vec![beginning(prefix)],
-        Part::Run(run) => match run.chars().count() {
-            1 => vec![beginning(run)],
-            length => pairs(run).take(length - 1).map(exactly).collect(),
-        },
-    });
-    conditions.take(TERMS_MAX).collect()
-}
-
-/// The condition for a text that has this part or a similar word.
-fn similar(field: Field, part: &Part) -> Condition {
-    let exact = BooleanQuery::intersection(all_of(field, std::slice::from_ref(part)));
-    let mut any: Vec<Condition> = vec![Box::new(exact)];
-    if part.wrong_letters() > 0 {
-        let term = Term::from_field_text(field, part.text());
-        any.push(Box::new(FuzzyTermQuery::new(
-            term,
-            part.wrong_letters(),
-            true,
-        )));
-    }
-    Box::new(BooleanQuery::union(any))
 }

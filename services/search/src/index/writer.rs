@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use folkmoot_wire::words::search_form;
 use folkmoot_wire::{GroupId, UserId};
+use folkmoot_words::Text;
 use tantivy::index::{SegmentId, SegmentMeta};
 use tantivy::indexer::{DefaultMergePolicy, IndexWriterOptions, MergePolicy, NoMergePolicy};
 use tantivy::query::RangeQuery;
@@ -15,7 +16,6 @@ use super::{
     Index, PROGRESS_SEQ, PROGRESS_TAG, Progress, SEQ, holds_tags, key, mention_tag, sender_tag,
 };
 use crate::document::Document;
-use crate::words::terms;
 
 /// Memory for the segment that is being written, in bytes. This is the least that tantivy accepts:
 /// it clears a table in proportion to this size for each commit, however few documents that has.
@@ -113,7 +113,7 @@ impl Writer {
             .chain(user(&header.sender).map(sender_tag))
             .chain(mentioned.map(mention_tag))
             .collect();
-        let words = terms(&message.text);
+        let words = Text::new(&message.text).terms_with_ends();
         self.pending_bytes += words.len();
         self.pending_messages += 1;
         let mut document = TantivyDocument::default();
@@ -122,7 +122,7 @@ impl Writer {
         document.add_u64(fields.seq, header.seq);
         document.add_u64(fields.time, header.time_ms());
         document.add_text(fields.words, words);
-        document.add_text(fields.name, terms(&search_form(&header.nick)));
+        document.add_text(fields.name, Text::new(&search_form(&header.nick)).terms());
         document.add_text(fields.tags, tags.join(" "));
         self.change()?.add_document(document)?;
         Ok(())

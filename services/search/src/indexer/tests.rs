@@ -1,3 +1,5 @@
+mod everyday;
+
 use std::fs;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
@@ -9,12 +11,13 @@ use folkmoot_storage::{Batch, Indexed, MemStore, Place, Table, keys, log};
 use folkmoot_wire::entry::{chain_from, seal};
 use folkmoot_wire::proto::{Content, EntryHeader, Floor, Head, Kind, Search};
 use folkmoot_wire::{GroupId, RegionId, Slot};
+use folkmoot_words::INDEX_VERSION;
 use prost::Message;
 use tantivy::Term;
 use tempfile::TempDir;
 
 use super::*;
-use crate::index::{Searched, is_damage};
+use crate::index::{Searched, SearchedGroups, is_damage};
 use crate::query::Query;
 
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -184,13 +187,30 @@ impl Node {
     fn may_have(&self, word: &str) -> bool {
         let look = || -> tantivy::Result<bool> {
             let index = tantivy::Index::open_in_dir(self.folder.path().join("1"))?;
-            let term = Term::from_field_text(index.schema().get_field("words")?, word);
+            let field = index.schema().get_field(&format!("words{INDEX_VERSION}"))?;
+            let term = Term::from_field_text(field, word);
             let searcher = index.reader()?.searcher();
             let has_old_files = self.files(1, "term").len() != searcher.segment_readers().len();
             Ok(has_old_files || searcher.doc_freq(&term)? > 0)
         };
         look().unwrap_or(true)
     }
+}
+
+fn parse(query: &str) -> Query {
+    let search = Search {
+        query: query.to_owned(),
+        ..Search::default()
+    };
+    Query::parse(&search, None).unwrap()
+}
+
+fn searched(slots: &[u16]) -> SearchedGroups {
+    let one = |slot: &u16| {
+        let (place, hidden) = (Place::of_origin(group(*slot)), Vec::new());
+        (place.group, Searched { place, hidden })
+    };
+    slots.iter().map(one).collect()
 }
 
 /// The slots and seqs that the index alone finds; `None` while it lacks a part of the first group.
@@ -207,16 +227,7 @@ fn found_in(
     may_read: impl FnMut(&Place, u64) -> bool,
 ) -> Option<Vec<(u16, u64)>> {
     let coverage = indexer.coverage()?;
-    let search = Search {
-        query: query.to_owned(),
-        ..Search::default()
-    };
-    let query = Query::parse(&search, None).unwrap();
-    let searched = |slot: &u16| {
-        let (place, hidden) = (Place::of_origin(group(*slot)), Vec::new());
-        (place.group, Searched { place, hidden })
-    };
-    let groups = slots.iter().map(searched).collect();
+    let (query, groups) = (parse(query), searched(slots));
     let found = (coverage.index).find((&query, is_similar), &groups, may_read, None, 100);
     let found = found.unwrap().into_iter();
     let is_complete = coverage.has_all_of(&Place::of_origin(group(1)));
@@ -288,14 +299,53 @@ fn the_index_finds_parts_of_chinese_unfinished_words_and_similar_ones() {
     let texts = ["我家在上海东边", "海上", "Kubernetes 🎉", "kuberntes"];
     node.say(group(1), &texts);
     let indexer = node.start(NEVER);
-    finds(&indexer, "上海", &[(1, 1)]);
-    finds(&indexer, "在上海东", &[(1, 1)]);
-    finds(&indexer, "上", &[(1, 2), (1, 1)]);
+    finds(&indexer, "\"上海\"", &[(1, 1)]);
+    finds(&indexer, "\"在上海东\"", &[(1, 1)]);
+    finds(&indexer, "\"上\"", &[(1, 2), (1, 1)]);
     finds(&indexer, "kuber", &[(1, 4), (1, 3)]);
-    finds(&indexer, "kuber ", &[]);
+    finds(&indexer, "\"kuber\"", &[]);
     finds(&indexer, "k", &[]);
     finds(&indexer, "🎉", &[(1, 3)]);
     assert_eq!(found(&indexer, "kuberntes", true), Some(vec![(1, 3)]));
+}
+
+#[test]
+fn exact_hits_come_first_on_all_pages() {
+    let node = Node::new();
+    let texts = [
+        "plan",
+        "plans",
+        "planet",
+        "stadtplan",
+        "plans",
+        "plan",
+        "explanation",
+    ];
+    node.say(group(1), &texts);
+    let indexer = node.start(NEVER);
+    let expected = [6, 1, 5, 2, 4, 3];
+    finds(&indexer, "plan", &expected.map(|seq| (1, seq)));
+    let (coverage, query) = (indexer.coverage().unwrap(), parse("plan"));
+    let page = |below| {
+        let page = (coverage.index).find((&query, false), &searched(&[1]), |_, _| true, below, 1);
+        page.unwrap().pop()
+    };
+    let pages = std::iter::successors(page(None), |last| page(Some(*last)));
+    assert_eq!(Vec::from_iter(pages.map(|at| at.seq)), expected);
+}
+
+#[test]
+fn an_index_of_the_last_release_is_built_anew() {
+    let node = Node::new();
+    node.say(group(1), &["stromrechnung"]);
+    let old = node.folder.path().join("1");
+    drop(crate::index::Index::open(&old).unwrap());
+    let meta = fs::read_to_string(old.join("meta.json")).unwrap();
+    let meta = meta.replace(&format!("words{INDEX_VERSION}"), "words");
+    fs::write(old.join("meta.json"), meta).unwrap();
+    let indexer = node.start(NEVER);
+    finds(&indexer, "rechnung", &[(1, 1)]);
+    assert!(!old.exists());
 }
 
 #[test]
@@ -304,14 +354,14 @@ fn a_start_continues_the_index_and_notices_another_history() {
     node.say(group(1), &["one tea", "two teas"]);
     node.say(group(60), &["green tea"]);
     let indexer = node.start(NEVER);
-    finds(&indexer, "tea", &[(1, 2), (60, 1), (1, 1)]);
+    finds(&indexer, "tea", &[(60, 1), (1, 1), (1, 2)]);
     node.stop(indexer);
 
     node.say(group(1), &["three teas"]);
     node.remove(group(60));
     node.say(group(60), &["milk", "black tea"]);
     let indexer = node.start(NEVER);
-    finds(&indexer, "tea", &[(1, 3), (60, 2), (1, 2), (1, 1)]);
+    finds(&indexer, "tea", &[(60, 2), (1, 1), (1, 3), (1, 2)]);
     assert_eq!(indexer.status().messages, 5);
 }
 

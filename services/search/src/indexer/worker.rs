@@ -205,9 +205,9 @@ impl Worker {
         self.continue_purge()
     }
 
-    /// Opens the oldest index, or replaces it with an empty one if it is damaged. Deletes newer
-    /// indexes, which are left over from unfinished rebuilds. With `is_suspected`, verifies the
-    /// checksums even of a large index.
+    /// Opens the oldest index, or replaces it with an empty one if it is damaged or of another
+    /// version. Deletes newer indexes, which are left over from unfinished rebuilds. With
+    /// `is_suspected`, verifies the checksums even of a large index.
     fn open(&mut self, is_suspected: bool) -> tantivy::Result<Index> {
         let folders = match fs::read_dir(&self.options.folder) {
             Err(error) if error.kind() == ErrorKind::NotFound => Vec::new(),
@@ -231,7 +231,13 @@ impl Worker {
         });
         match opened {
             Err(error) if !numbers.is_empty() && is_damage(&error) => {
-                tracing::warn!(%error, "the search index is damaged: this node builds a new one from its logs");
+                if matches!(error, TantivyError::SchemaError(_)) {
+                    tracing::info!(
+                        "another version has written the search index: this node builds a new one from its logs"
+                    );
+                } else {
+                    tracing::warn!(%error, "the search index is damaged: this node builds a new one from its logs");
+                }
                 self.published.lock().coverage = None;
                 remove(&folder);
                 self.number = self.number.saturating_add(1);

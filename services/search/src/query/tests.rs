@@ -15,16 +15,16 @@ fn parse(query: &str) -> Result<Query, Fault> {
     Query::parse(&search, Some(me()))
 }
 
-fn word(text: &str) -> Part {
-    Part::Word(text.to_owned())
+fn words(text: &str) -> folkmoot_words::Query {
+    folkmoot_words::Query::parse(text)
 }
 
 #[test]
 fn filters_stand_between_the_words() {
     let query = "Tea from:“Ann Lée” in:#Lounge has:link from:me mentions:me before:1970-01-03 after:1970-01-01 ceremo";
     let expected = Query {
-        parts: vec![word("tea"), Part::Prefix("ceremo".into())],
-        name: vec![word("ann"), word("lee")],
+        words: words("tea ceremo"),
+        name: name_patterns("ann lee"),
         senders: vec![me()],
         groups: vec!["lounge".into()],
         holds: vec![holds::LINK],
@@ -38,22 +38,29 @@ fn filters_stand_between_the_words() {
 
 #[test]
 fn what_only_looks_like_a_filter_is_text() {
-    let parts = parse("before:lunch has:cat in: 10:30 ").unwrap().parts;
-    let expected = ["before", "lunch", "has", "cat", "in", "10", "30"];
-    assert_eq!(parts, expected.map(word));
+    let text = "before:lunch has:cat in: 10:30 \"from:me\"";
+    assert_eq!(parse(text).unwrap().words, words(text));
 }
 
 #[test]
-fn only_the_last_word_of_three_letters_is_unfinished() {
-    assert_eq!(parse("a").unwrap().parts, [word("a")]);
-    assert_eq!(parse("tea ").unwrap().parts, [word("tea")]);
-    assert_eq!(parse("tea has:link").unwrap().parts, [word("tea")]);
-    assert_eq!(parse("tea").unwrap().parts, [Part::Prefix("tea".into())]);
+fn a_node_finds_the_same_as_the_sdks() {
+    let vectors = include_str!("../../../../client-sdk/web/test/search_vectors.json");
+    let vectors: Vec<serde_json::Value> = serde_json::from_str(vectors).unwrap();
+    for vector in vectors {
+        let query = parse(vector["query"].as_str().unwrap()).unwrap();
+        let text = search_form(vector["text"].as_str().unwrap());
+        let found = query.words.find(&text, Rank::Part);
+        assert_eq!(vector["found"], found.is_some(), "{vector}");
+        if let Some((rank, words)) = found {
+            assert_eq!(vector["rank"], rank as u32, "{vector}");
+            assert_eq!(vector["words"], serde_json::json!(words), "{vector}");
+        }
+    }
 }
 
 #[test]
 fn a_query_without_a_condition_finds_nothing_and_a_huge_one_is_refused() {
-    for query in ["", "  ", "?!", "?! has:link"] {
+    for query in ["", "  ", "?!", "?! has:link", "\"\"", &"-".repeat(1_000)] {
         assert!(parse(query).unwrap().finds_nothing, "{query}");
     }
     for query in ["has:link", "🎉", "a"] {

@@ -9,17 +9,17 @@ import type { SearchHit } from "../sdk.ts";
 const BEFORE = 24;
 const AFTER = 400;
 
-/** The first place where a word of the line begins so, or else any place. */
+/** The first place where the line has this as a whole word, or else its first place. */
 function placeOf(line: string, word: string): readonly [number, number] | undefined {
-  for (let from = 0; ;) {
+  // Each attempt reads the rest of the line again, so they end soon.
+  for (let from = 0; from <= AFTER; ) {
     const found = findIn(line.slice(from), word);
-    if (found === undefined) return findIn(line, word);
+    if (found === undefined) break;
     const [start, end] = [from + found[0], from + found[1]];
-    if (!isInsideWord(line[start - 1], line[start])) return [start, end];
-    // Each attempt reads the rest of the line again.
-    if (end > AFTER) return [start, end];
+    if (!isInsideWord(line[start - 1], line[start]) && !isInsideWord(line[end - 1], line[end])) return [start, end];
     from = end;
   }
+  return findIn(line, word);
 }
 
 /** Where the excerpt begins: with a whole word, or at least not with half of an emoji. */

@@ -23,7 +23,6 @@ export function Hits({ text, group, onDevice = false, onText, onOpen }: {
   const { found, loadMore } = useFound(text, group, onDevice);
   const { hits, incompleteRegions } = found;
   const hasArchive = useConversations().some((one) => one.hasArchive && (group ?? one.group) === one.group);
-  const firstSimilar = hits.find((hit) => hit.similar);
   return (
     <div className="hits">
       {!onDevice && <Filters text={text} onText={onText} />}
@@ -34,9 +33,9 @@ export function Hits({ text, group, onDevice = false, onText, onOpen }: {
         {(hasArchive || found.archived === true) && !onDevice && text.trim() !== "" && <p>{words().archived}</p>}
       </div>
       <ul>
-        {hits.map((hit) => (
+        {hits.map((hit, at) => (
           <Fragment key={keyOf(hit)}>
-            {hit === firstSimilar && <li className="list-help">{words().similar}</li>}
+            <Heading hit={hit} previous={hits[at - 1]} />
             <li><Hit hit={hit} namesGroup={group === undefined} onOpen={() => onOpen(hit.group, hit.seq)} /></li>
           </Fragment>
         ))}
@@ -44,6 +43,12 @@ export function Hits({ text, group, onDevice = false, onText, onOpen }: {
       {found.next !== undefined && <button className="button is-quiet" aria-disabled={found.isBusy} onClick={loadMore}>{words().more}</button>}
     </div>
   );
+}
+
+/** Says why the times begin anew. Only typos need a word above the first hit. */
+function Heading({ hit, previous }: { hit: SearchHit; previous: SearchHit | undefined }) {
+  if (previous === undefined ? !hit.similar : hit.rank <= previous.rank) return null;
+  return <li className="list-help">{hit.similar ? words().similar : hit.rank === 1 ? words().otherForms : words().inLongerWords}</li>;
 }
 
 function summaryOf({ hits, next, isBusy, error }: Found): string {

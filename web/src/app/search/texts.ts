@@ -2,10 +2,12 @@
 import { translated } from "../preferences.ts";
 
 const en = {
-  help: "Type some words, or choose a filter. You can also write from:name, before:2026-01-31 and after:2026-01-31.",
+  help: "Type some words, or choose a filter. You can also write “a phrase” in quotes, from:name, before:2026-01-31 and after:2026-01-31.",
   searching: "Searching…",
   none: "No messages found",
   found: (count: number, hasMore: boolean) => (hasMore ? `At least ${count} messages` : count === 1 ? "1 message" : `${count} messages`),
+  otherForms: "With other forms of the words",
+  inLongerWords: "With the words inside of longer ones",
   similar: "With similar words",
   more: "Show more",
   onlyLocal: "The server did not answer. Older messages may be missing.",
@@ -27,10 +29,12 @@ const en = {
 };
 
 const zh: typeof en = {
-  help: "输入关键词或选择筛选条件。也可以输入 from:名字、before:2026-01-31 和 after:2026-01-31。",
+  help: "输入关键词或选择筛选条件。也可以用引号搜索“完整短语”，或输入 from:名字、before:2026-01-31 和 after:2026-01-31。",
   searching: "正在搜索…",
   none: "没有找到消息",
   found: (count, hasMore) => `${hasMore ? "至少 " : ""}${count} 条消息`,
+  otherForms: "含有关键词的其他形式",
+  inLongerWords: "关键词在更长的词中",
   similar: "含有相近的词",
   more: "显示更多",
   onlyLocal: "服务器没有响应，较早的消息可能未包含在内。",

@@ -28,11 +28,9 @@ use crate::store::{Claim, Identity, Record, Saved, SavedMessage, StoreError};
 
 /// Marks the file as a store of this client (`PRAGMA application_id`).
 const APPLICATION: i32 = 0x666d_6f74;
-/// The version of the tables (`PRAGMA user_version`).
-const VERSION: i32 = 2;
-/// The older version of the tables, whose search index has the texts as they were written, and no
-/// file names.
-const OLD_INDEX: i32 = 1;
+/// The version of the tables (`PRAGMA user_version`). Earlier versions differ only in what their
+/// search index has of a text.
+const VERSION: i32 = 3;
 /// The value of `PRAGMA auto_vacuum` with which a file can shrink.
 const INCREMENTAL: i32 = 2;
 /// The name under which the table `state` stores the list of groups.
@@ -48,7 +46,7 @@ const DRAFT: &str = "draft ";
 const NOTE_EDITS: &str = "note edits ";
 
 /// Creates the tables. `entries` holds the log. `words` is the search index: each row has the id of
-/// an entry and its searchable text.
+/// an entry and the words of its searchable text.
 const TABLES: &str = "
     CREATE TABLE state (name TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID;
     CREATE TABLE outbox (
@@ -177,7 +175,7 @@ impl Database {
             version("application_id").map_err(refuse)?,
             version("user_version").map_err(refuse)?,
         );
-        if ![(0, 0), (APPLICATION, OLD_INDEX), (APPLICATION, VERSION)].contains(&found) {
+        if !matches!(found, (0, 0) | (APPLICATION, 1..=VERSION)) {
             return Err(Refused::Unusable(StoreError::Foreign {
                 path: path.display().to_string(),
             }));
@@ -197,7 +195,7 @@ impl Database {
         database.saved = database.read_state().map_err(refuse)?;
         // The next two steps need disk space. If they fail, the store still works, and the next
         // client tries again.
-        if found.1 == OLD_INDEX
+        if (1..VERSION).contains(&found.1)
             && let Err(error) = database.upgrade_index()
         {
             warn!(%error, "the local store cannot rebuild its index: searches are slower");

@@ -1,26 +1,21 @@
-//! Stores and searches the log entries that the user has seen.
-
-use std::collections::{HashMap, HashSet};
+//! Stores and indexes the log entries that the user has seen.
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::entry::chain_from;
-use folkmoot_wire::hiding::is_hidden;
-use folkmoot_wire::proto::{EntryHeader, HiddenRange, Kind};
+use folkmoot_wire::proto::{EntryHeader, Kind};
+use folkmoot_words::Text;
 use prost::Message as _;
 use rusqlite::{OptionalExtension, Row, params};
 
 use super::database::Database;
-use super::search::searchable;
 use crate::core::messages::Message;
 use crate::entry::Entry;
+use crate::searchable::searchable;
 
 /// The limits on size and age are enforced each time this many entries have been stored.
 const CHECK_EVERY: usize = 1_000;
-/// The search index holds substrings of this many characters (trigrams), so it cannot find shorter
-/// texts.
-const INDEXED_CHARS: usize = 3;
 
 /// The stored form of an entry, in the column `entry` of the table `entries`.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -38,12 +33,6 @@ struct Kept {
 /// Returns the associated data that binds an encrypted entry to its group and seq.
 fn place(group: &GroupId, seq: u64) -> Vec<u8> {
     [&group.as_bytes()[..], &seq.to_be_bytes()].concat()
-}
-
-/// Whether the user has deleted this entry for themselves.
-fn is_deleted(hidden: &HashMap<Bytes, Vec<HiddenRange>>, entry: &Entry) -> bool {
-    let hidden = hidden.get(&entry.group.to_bytes());
-    hidden.is_some_and(|hidden| is_hidden(hidden, entry.seq()))
 }
 
 impl Database {
@@ -125,7 +114,7 @@ impl Database {
 
     /// Reads the columns `group_id`, `seq` and `entry`. `None` if the value is
     /// damaged.
-    fn read(&self, row: &Row<'_>) -> rusqlite::Result<Option<Entry>> {
+    pub(super) fn read(&self, row: &Row<'_>) -> rusqlite::Result<Option<Entry>> {
         let group: Vec<u8> = row.get(0)?;
         let seq = row.get::<_, i64>(1)?.cast_unsigned();
         let sealed: Vec<u8> = row.get(2)?;
@@ -236,7 +225,8 @@ impl Database {
         let insert = "INSERT INTO words (rowid, text)
             SELECT id, ?3 FROM entries WHERE group_id = ?1 AND seq = ?2";
         let group = &message.entry.group.as_bytes()[..];
-        let values = params![group, message.seq().cast_signed(), text];
+        let text = Text::new(&text);
+        let values = params![group, message.seq().cast_signed(), text.words()];
         self.db.prepare_cached(insert)?.execute(values).map(drop)
     }
 
@@ -327,81 +317,8 @@ impl Database {
         Ok(page)
     }
 
-    /// Returns the newest messages that contain `text`, which must already be normalized with
-    /// `search_form`.
-    pub(super) fn search(
-        &self,
-        text: &str,
-        group: Option<GroupId>,
-        limit: usize,
-    ) -> rusqlite::Result<Vec<Message>> {
-        if text.is_empty() || limit == 0 {
-            return Ok(Vec::new());
-        }
-        if self.seal.has_key() || self.has_old_index || text.chars().count() < INDEXED_CHARS {
-            return self.scan(text, group, limit);
-        }
-        let sql = "SELECT group_id, seq, entry FROM words JOIN entries ON id = words.rowid
-            WHERE words MATCH ?1 AND (?2 IS NULL OR group_id = ?2) ORDER BY time DESC";
-        let phrase = format!("\"{}\"", text.replace('"', "\"\""));
-        let group = group.map(|group| group.to_bytes().to_vec());
-        let hidden = self.hidden();
-        let mut select = self.db.prepare_cached(sql)?;
-        let found = select.query_map(params![phrase, group], |row| self.read(row))?;
-        found
-            .filter_map(Result::transpose)
-            .filter(|entry| !matches!(entry, Ok(entry) if is_deleted(&hidden, entry)))
-            .take(limit)
-            .map(|entry| self.message(entry?))
-            .collect()
-    }
-
-    /// Returns the ranges of entries that the user has deleted for themselves, by group.
-    fn hidden(&self) -> HashMap<Bytes, Vec<HiddenRange>> {
-        let groups = self.own().groups.into_iter();
-        let hidden = groups.map(|one| (one.group, one.value.unwrap_or_default().hidden));
-        hidden.collect()
-    }
-
-    /// Searches without the index.
-    fn scan(
-        &self,
-        text: &str,
-        group: Option<GroupId>,
-        limit: usize,
-    ) -> rusqlite::Result<Vec<Message>> {
-        let mut changed = self
-            .db
-            .prepare("SELECT DISTINCT group_id, target FROM entries WHERE target > 0")?;
-        let changed = changed.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;
-        let changed: HashSet<(Vec<u8>, i64)> = changed.collect::<rusqlite::Result<_>>()?;
-        let sql = "SELECT group_id, seq, entry FROM entries
-            WHERE target = 0 AND (?1 IS NULL OR group_id = ?1) ORDER BY time DESC";
-        let mut select = self.db.prepare_cached(sql)?;
-        let group = group.map(|group| group.to_bytes().to_vec());
-        let mut rows = select.query(params![group])?;
-        let (mut found, hidden) = (Vec::new(), self.hidden());
-        while let Some(row) = rows.next()? {
-            let Some(entry) = self.read(row)?.filter(|entry| !is_deleted(&hidden, entry)) else {
-                continue;
-            };
-            let place = (entry.group.to_bytes().to_vec(), entry.seq().cast_signed());
-            let message = match changed.contains(&place) {
-                true => self.message(entry)?,
-                false => Message::new(entry),
-            };
-            if searchable(&message).contains(text) {
-                found.push(message);
-                if found.len() == limit {
-                    break;
-                }
-            }
-        }
-        Ok(found)
-    }
-
     /// The message of an entry, with its edits.
-    fn message(&self, entry: Entry) -> rusqlite::Result<Message> {
+    pub(super) fn message(&self, entry: Entry) -> rusqlite::Result<Message> {
         let mut message = Message::new(entry);
         for change in self.changes(&message.entry.group, message.seq())? {
             message.change(&change);

@@ -1,0 +1,92 @@
+/** What a text must contain to match a query. */
+import { isConnector, isHan, isRun, JOINED, type Piece, type Text } from "./text.ts";
+
+/** Returns the parts of a text that match, or undefined if the text does not match. */
+export type Pattern = (text: Text) => string[] | undefined;
+
+/** Maximum number of places in a text that are tested for `linked` and `alone`. */
+const PLACES_MAX = 16;
+
+export const all = (parts: readonly Pattern[]): Pattern => (text) => {
+  const found: string[] = [];
+  for (const part of parts) {
+    const more = part(text);
+    if (more === undefined) return undefined;
+    found.push(...more);
+  }
+  return found;
+};
+
+export const any = (parts: readonly Pattern[]): Pattern => (text) => {
+  for (const part of parts) {
+    const found = part(text);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+};
+
+/** The text has a word that passes this test. */
+export const someWord = (test: (word: string) => boolean): Pattern => ({ source, pieces }) => {
+  const found = pieces.find(({ word }) => test(word));
+  return found && [source.slice(found.start, found.end)];
+};
+
+/** A place in `Text.words`. */
+interface Place {
+  /** The pieces that it touches, and the one after them. */
+  readonly pieces: readonly Piece[];
+  readonly next: Piece | undefined;
+  /** What the first piece has before the place, and the last one after it. */
+  readonly before: string;
+  readonly after: string;
+}
+
+function placeOf(text: Text, start: number, end: number): Place {
+  const pieces: Piece[] = [];
+  let [at, before, after] = [1, "", ""];
+  for (const piece of text.pieces) {
+    if (piece.word.endsWith(JOINED)) at++;
+    if (at >= end) return { pieces, next: piece, before, after };
+    if (at + piece.word.length > start) {
+      if (pieces.push(piece) === 1) before = text.words.slice(at, start);
+      after = piece.word.slice(end - at);
+    }
+    at += piece.word.length + 1;
+  }
+  return { pieces, next: undefined, before, after };
+}
+
+const placed = (wanted: string, accepts: (place: Place) => boolean): Pattern => (text) => {
+  for (let start = -1, count = 0; count < PLACES_MAX; count++) {
+    start = text.words.indexOf(wanted, start + 1);
+    if (start < 0) break;
+    const place = placeOf(text, start, start + wanted.length);
+    const [first, last] = [place.pieces[0], place.pieces.at(-1)];
+    if (!first || !last || !accepts(place)) continue;
+    // It names whole words, but the very characters of a run.
+    return [text.source.slice(first.start + (isRun(first.word) ? place.before.length : 0), last.end - (isRun(last.word) ? place.after.length : 0))];
+  }
+  return undefined;
+};
+
+const isLinked = ({ pieces }: Place): boolean => !pieces.slice(1).some(({ gap }) => /\s/.test(gap));
+
+/** `Text.words` contains this. A space at an end demands that a word begins or ends there. */
+export const words = (wanted: string): Pattern => placed(wanted, () => true);
+
+/** Like `words`, but without spaces between them, as in an address. */
+export const linked = (wanted: string): Pattern => placed(wanted, isLinked);
+
+/** Like `linked`, but they are not part of a longer address, or of a longer Japanese word. */
+export const alone = (wanted: string): Pattern => placed(wanted, (place) => {
+  const { pieces: [first], next, before, after } = place;
+  if (!isHan(wanted)) return isLinked(place) && ![first, next].some((piece) => isConnector(piece?.gap ?? ""));
+  const hasNeighbour = isHan([...before].at(-1) ?? "") || isHan([...after][0] ?? "");
+  return !(hasNeighbour && /[ぁ-ゖ]/.test(first?.word ?? ""));
+});
+
+/** These pieces as `Text.words` has them. A run at an end may continue there. */
+export function sequence(pieces: readonly Piece[]): string {
+  const space = (piece: Piece | undefined): string => (isRun(piece?.word ?? "") ? "" : " ");
+  return space(pieces[0]) + pieces.map(({ word }) => word).join(" ") + space(pieces.at(-1));
+}
