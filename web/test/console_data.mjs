@@ -118,6 +118,8 @@ export async function retentionHoldsAndBackup(t, { ada, node, group, bobId, insp
     await ada.reads("The backup works", ".notice");
     await readsFact(ada, "Place", place);
     await ada.reads("Every second from");
+    await ada.press("Check");
+    await ada.reads("found no damage", "main [role=status]");
     await inspectAtFullSize(ada, "backup");
   });
 

@@ -4,8 +4,11 @@ import { t } from "./texts/common.ts";
 
 /** A preview asks every node, and a change waits for a majority. Neither takes this long. */
 const DEADLINE_MS = 40_000;
-/** These calls read all groups or the whole backup, or wait for each node to try a bucket. They have no deadline. */
-const SLOW = /^(GET \S+\/v1\/(retention|backup\/periods)|POST \S+\/v1\/(retention|holds|backup|backup\/check))$/;
+/** These changes read all groups, or wait for each node to try a bucket. Their dialogs are locked meanwhile. */
+const SLOW = /^POST \S+\/v1\/(retention|holds|backup)$/;
+const SLOW_DEADLINE_MS = 10 * 60_000;
+/** These calls read all groups or the whole backup, and have no deadline. */
+const UNLIMITED = /^(GET \S+\/v1\/(retention|backup\/periods)|POST \S+\/v1\/backup\/check)$/;
 
 /** The body of a request. JSON leaves out what is `undefined`, and each change takes a reason for the audit log. */
 export type Body<T> = { [K in keyof T]: undefined extends T[K] ? T[K] | undefined : T[K] } & { reason?: string | undefined };
@@ -20,7 +23,8 @@ export class Refusal extends Error {
 /** Sends a GET, or a POST if there is a body. */
 export async function call<T>(path: string, body?: object): Promise<T> {
   const sent = body === undefined ? {} : { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body) };
-  const signal = SLOW.test(`${sent.method ?? "GET"} ${path}`) ? null : AbortSignal.timeout(DEADLINE_MS);
+  const request = `${sent.method ?? "GET"} ${path}`;
+  const signal = UNLIMITED.test(request) ? null : AbortSignal.timeout(SLOW.test(request) ? SLOW_DEADLINE_MS : DEADLINE_MS);
   let response: Response;
   try {
     response = await fetch(path, { ...sent, cache: "no-store", signal });

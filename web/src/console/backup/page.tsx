@@ -1,11 +1,12 @@
 /** Where the backup goes, whether it works, and which times it can restore. */
+import { useState } from "react";
 import type { BackupCheck, BackupPeriods, BackupStatus, NodeList } from "../answers.ts";
-import { change, useAnswer } from "../api.ts";
+import { change, useAnswer, useWork } from "../api.ts";
 import { bytes, moment } from "../format.ts";
 import { Paused } from "../parts/adoption.tsx";
-import { ActionButton, Copyable } from "../parts/controls.tsx";
+import { ActionButton, Button, Copyable } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
-import { Card, Facts, Loaded, Missing, Notice, Page, type Tone, When } from "../parts/page.tsx";
+import { Card, Facts, Failure, Loaded, Missing, Notice, Page, type Tone, When } from "../parts/page.tsx";
 import { Table } from "../parts/table.tsx";
 import { inConsoleWords } from "../refusals.ts";
 import { useMay } from "../session.ts";
@@ -56,20 +57,40 @@ function Verdict({ backup }: { backup: BackupStatus }) {
   );
 }
 
-function Buttons({ backup }: { backup: BackupStatus }) {
+/** A check can take hours, so the page shows its state, and no dialog waits for it. */
+function useCheck() {
+  const { isBusy, error, run } = useWork();
+  const [read, setRead] = useState<BackupCheck>();
+  const check = async (): Promise<void> => {
+    setRead(undefined);
+    setRead(await change<BackupCheck>("/backup/check"));
+  };
+  return { isBusy, error, read, start: () => run(check) };
+}
+type Check = ReturnType<typeof useCheck>;
+
+function CheckState({ check: { isBusy, error, read } }: { check: Check }) {
+  if (error !== undefined) return <Failure error={error} />;
+  if (!isBusy && read === undefined) return null;
+  return (
+    <p className="card" role="status">
+      {read === undefined ? words.checking : words.noDamage(read.objects, bytes(read.bytes))}
+    </p>
+  );
+}
+
+function Buttons({ backup, check }: { backup: BackupStatus; check: Check }) {
   const may = useMay();
   const saveNow = () => change("/backup/now").then(() => words.saving);
-  const check = async () => {
-    const read = await change<BackupCheck>("/backup/check");
-    return <p>{words.noDamage(read.objects, bytes(read.bytes))}</p>;
-  };
   const turnOff = () => change("/backup/off").then(() => words.turnedOff);
   if (backup.paused) return null;
   return (
     <>
       {backup.on && may("operate_cluster") && <ActionButton act={saveNow}>{words.saveNow}</ActionButton>}
       {backup.url !== null && may("operate_cluster") && (
-        <FormButton label={words.check} title={words.checkTitle} help={words.checkHelp} submit={check} />
+        <Button isBusy={check.isBusy} onClick={check.start}>
+          {words.check}
+        </Button>
       )}
       {may("manage_access") && <SetUpButton backup={backup} />}
       {backup.on && may("manage_access") && (
@@ -127,8 +148,11 @@ function Periods() {
 
 export function BackupPage() {
   const answer = useAnswer<BackupStatus>("/backup");
+  const check = useCheck();
+  const actions = answer.value && <Buttons backup={answer.value} check={check} />;
   return (
-    <Page title={t.pages.backup} help={words.help} actions={answer.value && <Buttons backup={answer.value} />}>
+    <Page title={t.pages.backup} help={words.help} actions={actions}>
+      <CheckState check={check} />
       <Loaded answer={answer}>
         {(backup) => (
           <>

@@ -53,10 +53,9 @@ export const backup = {
   saveNow: text("Save now", "立即保存"),
   saving: text("The nodes have begun to save what is new.", "节点已开始保存新的数据。"),
   check: text("Check", "检查"),
-  checkTitle: text("Check the backup", "检查备份"),
-  checkHelp: text(
-    "A node reads the whole backup, and looks for missing and damaged objects. This can take long.",
-    "节点会读取整个备份，查找缺失和损坏的对象。这可能需要较长时间。",
+  checking: text(
+    "A node reads the whole backup, and looks for missing and damaged objects. This can take long. If you leave this page, you find the result in the Log.",
+    "节点会读取整个备份，查找缺失和损坏的对象。这可能需要较长时间。如果离开此页面，可在日志中查看结果。",
   ),
   noDamage: text(
     (objects: number, size: string) =>
