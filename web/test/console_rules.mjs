@@ -17,6 +17,7 @@ test("a refusal gives advice that works in a dialog", async () => {
   for (const [message, expected] of [
     ["there is no hold a: see `folkmoot hold ls`", "there is no hold a"],
     ["Check the nodes, and repeat the command, or add --accept-loss", "Check the nodes, and try again"],
+    ["If it does, say so on the command line with --jurisdiction eu", "If it does, tick the box for eu"],
     ['An owner can adopt it: `folkmoot adopt --hook "3"`', "An owner can adopt it."],
     ["no backups before `folkmoot restore --go-live`", "no backups before `folkmoot restore --go-live`"],
   ]) {

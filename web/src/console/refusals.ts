@@ -26,6 +26,7 @@ export const PHRASES: readonly (readonly [string, string])[] = [
   ["leave out --new-key to change the access key or to continue the backup", "choose to keep the current recovery key"],
   ["name that key with --key, or choose another folder or prefix", "choose another folder or prefix"],
   ["set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", "enter its id and its secret"],
+  ["say so on the command line with --jurisdiction", "tick the box for"],
   ["begin one with `folkmoot backup URL`", "set one up first"],
   ["turn them on with `folkmoot backup URL`", "turn them on first"],
   ["begin a new backup with `folkmoot backup URL`", "set the backup up again"],

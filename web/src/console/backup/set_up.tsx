@@ -1,8 +1,8 @@
 /** The form that begins the backup, continues it, or changes its place or its access key. */
 import { useState } from "react";
 import { saveFile } from "../../app/save_file.ts";
-import type { BackupPlace, BackupStatus, NewBackup } from "../answers.ts";
-import { change, useWork } from "../api.ts";
+import type { BackupPlace, BackupStatus, NewBackup, RegionList } from "../answers.ts";
+import { change, useAnswer, useWork } from "../api.ts";
 import { type Body, messageOf, statusOf } from "../http.ts";
 import { Button, Choice, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
@@ -50,6 +50,25 @@ function NewKey({ url }: { url: string }) {
   );
 }
 
+/** The node cannot check where a place lies, so the owner states it. With several jurisdictions, it refuses every place. */
+function Residency({ url }: { url: string }) {
+  const regions = useAnswer<RegionList>("/regions", false).value?.regions ?? [];
+  const [name, ...others] = new Set(regions.flatMap(({ jurisdiction }) => jurisdiction ?? []));
+  if (name === undefined || others.length > 0) return null;
+  // Another place needs a new tick.
+  return (
+    <Choice
+      key={url}
+      type="checkbox"
+      name="jurisdiction"
+      value={name}
+      label={words.liesIn(name)}
+      help={words.liesInHelp}
+      required
+    />
+  );
+}
+
 function PlaceFields({ current }: { current: string | null }) {
   const [written, setWritten] = useState(current ?? "");
   const [keepsKey, setKeepsKey] = useState(false);
@@ -83,6 +102,7 @@ function PlaceFields({ current }: { current: string | null }) {
           />
         </>
       )}
+      <Residency url={url} />
       {isUnchanged && <p className="quiet">{words.keyStays}</p>}
       {!isUnchanged && current !== null && (
         <Choice
@@ -108,6 +128,7 @@ async function save(form: FormData) {
     key_id: textOf(form, "key_id"),
     secret: textOf(form, "secret"),
     public_key: publicKey,
+    jurisdiction: textOf(form, "jurisdiction") || undefined,
     // Another URL can lead to the existing backup, which the new key would not open. A retry finds its own backup.
     if_known: publicKey === undefined || form.has("is_current") ? undefined : "refuse",
   };

@@ -92,6 +92,14 @@ export const backup = {
     "A folder that all nodes share, such as /mnt/backups/chat, or s3://BUCKET/PREFIX?region=NAME. Outside AWS, add &endpoint=https://HOST.",
     "所有节点共享的目录（如 /mnt/backups/chat），或 s3://BUCKET/PREFIX?region=NAME。如果不使用 AWS，请加上 &endpoint=https://HOST。",
   ),
+  liesIn: text(
+    (name: string) => `This place lies in the jurisdiction ${name}`,
+    (name) => `此位置位于司法辖区 ${name} 内`,
+  ),
+  liesInHelp: text(
+    "The backup gets the data of all regions. Folkmoot cannot check where it is.",
+    "备份包含所有区域的数据。Folkmoot 无法核实它的所在地。",
+  ),
   keyId: text("Id of the access key", "访问密钥 ID"),
   secret: text("Secret of the access key", "访问密钥的机密"),
   secretHelp: text(
