@@ -147,7 +147,11 @@ test("the console answers an operator's questions", { timeout: 600_000 }, async 
     await bob.reads("Take out of service");
     await giveBob("auditor", { pausedKey: "backup" });
     await bob.lacks("main .button");
-    assert.deepEqual(await navigation(bob), ["Now", "Map", "Groups", "Connections", "Storage", "Backup", "Log"]);
+    const ofAuditor = ["Now", "Map", "Groups", "Connections", "Storage", "Retention", "Backup", "Log"];
+    assert.deepEqual(await navigation(bob), ofAuditor);
+    await open(bob, "#/retention");
+    await bob.reads("Expired, and about to be deleted");
+    await bob.lacks("main .button");
     await giveBob("moderator");
     await bob.reads("Not for your role", "h1");
     assert.deepEqual(await navigation(bob), ["Reports", "People", "Groups", "Filters", "Log"]);

@@ -21,7 +21,7 @@ export const SECTIONS: readonly Section[] = [
   { name: "filters", icon: "block", right: "moderate" },
   { name: "connections", icon: "plug", right: "see_cluster" },
   { name: "storage", icon: "disk", right: "see_cluster" },
-  { name: "retention", icon: "clock", right: "operate_cluster" },
+  { name: "retention", icon: "clock", right: "see_cluster" },
   { name: "holds", icon: "lock", right: "operate_cluster" },
   { name: "backup", icon: "history", right: "see_cluster" },
   { name: "log", icon: "list", right: "signed_in" },

@@ -13,7 +13,7 @@ use folkmoot_ports::LogRange;
 use folkmoot_wire::proto::LogSlice;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
-use super::roles::find_person;
+use super::roles::{find_person, name_of};
 use super::state::{Admin, Refusal};
 use crate::access::{Caller, Right};
 
@@ -42,6 +42,13 @@ pub(super) async fn list(
         redact_webhook_path(&mut action.entry);
     }
     page.names = names::of(running, &page.entries).await;
+    // A page can be empty although older ones have entries of this person.
+    if page.entries.is_empty()
+        && let Ok(user) = filter.person.parse::<UserId>()
+        && let Some(name) = name_of(running, user).await
+    {
+        page.names.insert(filter.person, name);
+    }
     Ok(Json(page))
 }
 

@@ -82,7 +82,7 @@ fn of_push_templates() -> Vec<Route> {
 #[rustfmt::skip]
 fn of_retention() -> Vec<Route> {
     vec![
-        Route::read("/retention", Right::OperateCluster, "Shows the limits for the age of messages, and what has expired under them", retention::show),
+        Route::read("/retention", Right::SeeCluster, "Shows the limits for the age of messages, and what has expired under them", retention::show),
         Route::change("/retention", Right::OperateCluster, "retention.propose", "Proposes limits, and shows what they would delete", retention::propose),
         Route::change("/retention/enforce", Right::OperateCluster, "retention.enforce", "Enforces the proposed limits: nodes delete what has expired", retention::enforce),
         Route::change("/retention/archive", Right::OperateCluster, "retention.archive", "Moves messages of this age into the bucket; 0: no further ones", retention::archive),

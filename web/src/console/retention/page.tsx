@@ -9,6 +9,7 @@ import { FormButton, FormDialog } from "../parts/dialog.tsx";
 import { Card, Facts, Loaded, Missing, Notice, Page } from "../parts/page.tsx";
 import { Table } from "../parts/table.tsx";
 import { addressOf } from "../route.ts";
+import { useMay } from "../session.ts";
 import { t } from "../texts/common.ts";
 import { erasure } from "../texts/erasure.ts";
 import { retention as words } from "../texts/retention.ts";
@@ -110,6 +111,7 @@ function Proposed({
   enforced: AgeLimits;
   onEnforce: () => void;
 }) {
+  const mayOperate = useMay()("operate_cluster");
   // Proposing the limits in force discards a proposal. They may have changed since the page has loaded.
   const discard = async (): Promise<string> => {
     const report = await change<RetentionReport>("/retention", enforced);
@@ -134,12 +136,14 @@ function Proposed({
         ]}
       />
       <Expired title={words.wouldDelete} expired={proposal.expired} />
-      <div className="row is-end">
-        <ActionButton act={discard}>{words.discard}</ActionButton>
-        <Button look="risky" aria-haspopup="dialog" onClick={onEnforce}>
-          {words.enforce}
-        </Button>
-      </div>
+      {mayOperate && (
+        <div className="row is-end">
+          <ActionButton act={discard}>{words.discard}</ActionButton>
+          <Button look="risky" aria-haspopup="dialog" onClick={onEnforce}>
+            {words.enforce}
+          </Button>
+        </div>
+      )}
     </Card>
   );
 }
@@ -149,7 +153,7 @@ function Archive({ seconds }: { seconds: number | null }) {
     change("/retention/archive", { archive_seconds: ageOf(form, "age") } satisfies ArchiveAge).then(
       () => words.archiveSaved,
     );
-  const edit = (
+  const edit = useMay()("operate_cluster") && (
     <FormButton
       label={words.changeArchive}
       title={words.archive}
@@ -169,6 +173,7 @@ export function RetentionPage() {
   const answer = useAnswer<RetentionReport>("/retention", false);
   // The dialog outlives the proposal: if a shard does not confirm the limits, it shows that and can try again.
   const [confirming, setConfirming] = useState<Proposal>();
+  const mayOperate = useMay()("operate_cluster");
   return (
     <Page title={t.pages.retention} help={words.help}>
       <Loaded answer={answer}>
@@ -184,16 +189,20 @@ export function RetentionPage() {
             <Card
               title={enforced.keep_seconds === 0 ? words.noLimit : words.deletes(ageText(enforced.keep_seconds))}
               help={words.inForceHelp}
-              actions={<ChangeLimits limits={proposed ?? enforced} />}
+              actions={mayOperate && <ChangeLimits limits={proposed ?? enforced} />}
             >
               <Facts
                 facts={[
                   ...factsOf(enforced),
                   [
                     t.pages.holds,
-                    <a key="holds" href={addressOf("holds")}>
-                      {words.holds(holds)}
-                    </a>,
+                    mayOperate ? (
+                      <a key="holds" href={addressOf("holds")}>
+                        {words.holds(holds)}
+                      </a>
+                    ) : (
+                      words.holds(holds)
+                    ),
                   ],
                 ]}
               />
