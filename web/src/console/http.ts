@@ -4,11 +4,11 @@ import { t } from "./texts/common.ts";
 
 /** A preview asks every node, and a change waits for a majority. Neither takes this long. */
 const DEADLINE_MS = 40_000;
-/** These changes read all groups, or wait for each node to try a bucket. Their dialogs are locked meanwhile. */
-const SLOW = /^POST \S+\/v1\/(retention|holds|backup)$/;
+/** These calls read all groups, or wait for each node to try a bucket. A locked dialog may wait for them. */
+const SLOW = /^(GET \S+\/v1\/retention|POST \S+\/v1\/(retention|holds|backup))$/;
 const SLOW_DEADLINE_MS = 10 * 60_000;
-/** These calls read all groups or the whole backup, and have no deadline. */
-const UNLIMITED = /^(GET \S+\/v1\/(retention|backup\/periods)|POST \S+\/v1\/backup\/check)$/;
+/** These calls read the whole backup, and have no deadline. */
+const UNLIMITED = /\/v1\/backup\/(periods|check)$/;
 
 /** The body of a request. JSON leaves out what is `undefined`, and each change takes a reason for the audit log. */
 export type Body<T> = { [K in keyof T]: undefined extends T[K] ? T[K] | undefined : T[K] } & { reason?: string | undefined };
