@@ -17,6 +17,7 @@ test("a refusal gives advice that works in a dialog", async () => {
   for (const [message, expected] of [
     ["there is no hold a: see `folkmoot hold ls`", "there is no hold a"],
     ["Check the nodes, and repeat the command, or add --accept-loss", "Check the nodes, and try again"],
+    ["If it does, say so on the command line with --jurisdiction eu", "If it does, tick the box for eu"],
     ['An owner can adopt it: `folkmoot adopt --hook "3"`', "An owner can adopt it."],
     ["no backups before `folkmoot restore --go-live`", "no backups before `folkmoot restore --go-live`"],
   ]) {
@@ -33,8 +34,10 @@ test("the node still uses each phrase that the console replaces", async () => {
     .map((file) => readFileSync(join(root, file), "utf8"))
     .join("")
     .replace(/\\\n\s*/g, "");
+  // The patterns in refusals.ts and backup/page.tsx rely on these.
+  const ofPatterns = [": see `folkmoot ", "An owner can adopt it: `folkmoot adopt ", "the {subject} is paused, because "];
   assert.deepEqual(
-    PHRASES.filter(([phrase]) => !source.includes(phrase)),
+    [...PHRASES.map(([phrase]) => phrase), ...ofPatterns].filter((phrase) => !source.includes(phrase)),
     [],
   );
 });

@@ -53,10 +53,9 @@ export const backup = {
   saveNow: text("Save now", "立即保存"),
   saving: text("The nodes have begun to save what is new.", "节点已开始保存新的数据。"),
   check: text("Check", "检查"),
-  checkTitle: text("Check the backup", "检查备份"),
-  checkHelp: text(
-    "A node reads the whole backup, and looks for missing and damaged objects. This can take long.",
-    "节点会读取整个备份，查找缺失和损坏的对象。这可能需要较长时间。",
+  checking: text(
+    "A node reads the whole backup, and looks for missing and damaged objects. This can take long. If you leave this page, you find the result in the Log.",
+    "节点会读取整个备份，查找缺失和损坏的对象。这可能需要较长时间。如果离开此页面，可在日志中查看结果。",
   ),
   noDamage: text(
     (objects: number, size: string) =>
@@ -92,6 +91,14 @@ export const backup = {
   placeHelp: text(
     "A folder that all nodes share, such as /mnt/backups/chat, or s3://BUCKET/PREFIX?region=NAME. Outside AWS, add &endpoint=https://HOST.",
     "所有节点共享的目录（如 /mnt/backups/chat），或 s3://BUCKET/PREFIX?region=NAME。如果不使用 AWS，请加上 &endpoint=https://HOST。",
+  ),
+  liesIn: text(
+    (name: string) => `This place lies in the jurisdiction ${name}`,
+    (name) => `此位置位于司法辖区 ${name} 内`,
+  ),
+  liesInHelp: text(
+    "The backup gets the data of all regions. Folkmoot cannot check where it is.",
+    "备份包含所有区域的数据。Folkmoot 无法核实它的所在地。",
   ),
   keyId: text("Id of the access key", "访问密钥 ID"),
   secret: text("Secret of the access key", "访问密钥的机密"),
