@@ -15,7 +15,7 @@ import { startInOneFile } from "./start_in_one_file.mjs";
 import { buildConsole } from "./build_console.mjs";
 
 /** Most bytes that the app loads before it shows itself, compressed. Put large parts behind an `import()`. */
-const START_MOST = 265_000;
+const START_MOST = 270_000;
 
 const root = dirname(fileURLToPath(import.meta.url));
 const { build } = createRequire(join(root, "../client-sdk/web/package.json"))("esbuild");

@@ -68,7 +68,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   #expiry: ReturnType<typeof setTimeout> | undefined;
 
   /** `Folkmoot` makes it. */
-  constructor(session: () => Session | undefined, store: Store | undefined, own: Own, logOf: (group: string) => OpenLog | undefined = () => undefined, mentions = new MentionMarks()) {
+  constructor(session: () => Session | undefined, store: Store | undefined, own: Own, logOf: (group: string) => OpenLog | undefined = () => undefined, mentions: MentionMarks = new MentionMarks()) {
     super();
     this.#mentions = mentions;
     this.#logOf = logOf;

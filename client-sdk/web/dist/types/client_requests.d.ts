@@ -10,6 +10,7 @@ import { type LinkPreview } from "./link_preview.js";
 import type { Media } from "./media.js";
 import type { Meeting, Place } from "./meetings.js";
 import { type MemberPage, type MemberQuery } from "./members.js";
+import type { JoinRefusal } from "./own_values.js";
 import type { FileData } from "./platform/platform.js";
 import type { SearchOptions, SearchPage } from "./search_pages.js";
 import type { Reply, ReplyCase, RequestShape } from "./session.js";
@@ -40,6 +41,10 @@ export declare abstract class ClientRequests extends Emitter<ClientEvents> {
      * `not_found` if the link is no longer valid.
      */
     preview(link: string): Promise<GroupPreview>;
+    /** This user's requests to join that admins have turned down. Each stays until the user dismisses it, asks again or joins. */
+    get joinRefusals(): readonly JoinRefusal[];
+    /** Removes a group from `joinRefusals`, on all devices. */
+    dismissJoinRefusal(group: string): Promise<void>;
     /**
      * Returns a ZIP archive with the user's profile, contacts, messages and files. It can take minutes. With
      * `encryption`, this device adds the messages and files of the user's encrypted conversations. `onSkipped` is called
@@ -70,7 +75,7 @@ export declare abstract class ClientRequests extends Emitter<ClientEvents> {
     groups(): Promise<readonly ListedGroup[]>;
     /**
      * Finds a page of messages that this user can read, on the server and in the store. `query` has at most 1,000
-     * characters: words that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`,
+     * characters: words and "phrases" that must all occur, and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`,
      * `has:poll`, `before:2026-01-31`, `after:2026-01-31` and `mentions:me`. Without a connection, only the store is
      * searched. With `encryption`, a search in all groups also uses only the store, unless `onDevice` is false.
      */

@@ -9,6 +9,7 @@ import type { Notes } from "./gen/folkmoot/v1/notes_pb.js";
 import type { Positions } from "./incoming/types.js";
 import type { Platform } from "./platform/platform.js";
 import type { SocketConstructor } from "./session.js";
+import type { JoinRefusal } from "./own_values.js";
 import type { Store } from "./store/store.js";
 export interface ConnectOptions {
     /**
@@ -77,7 +78,7 @@ export interface NewGroup {
     threadsApart?: boolean;
     /** Only the devices of its members can read it, for ever. It has at most 200 members. See `client.encryption`. */
     encrypted?: boolean;
-    /** Home region of the group. Default: the region of the connected node. */
+    /** Home region of the group. Default: the user's region if it has a jurisdiction, otherwise the connected node's. */
     region?: string;
 }
 /** `waiting`: the client reconnects soon, or when the app is in front again. `refused`: the server rejected this client, which has stopped. */
@@ -109,6 +110,8 @@ export type ClientEvents = {
     faces: ReadonlyMap<string, Face>;
     /** Notes of an open group have changed. `Notebook` listens to this. */
     notes: Notes;
+    /** The new value of `client.joinRefusals`. */
+    joinRefusals: readonly JoinRefusal[];
     /** The id of a group that has a new `Group`. One from before `closeGroup` or `leaveGroup` stays closed. */
     opened: string;
     /** A cancelled message may stay in its group, because its recall has failed. The group need not be open. */

@@ -1,5 +1,6 @@
 /** A row in the list of conversations. */
 import type { AppData } from "./app_data.js";
+import type { UnreadMention } from "./mention_marks.js";
 import type { Unreadable } from "./opened.js";
 import type { OwnSettings } from "./settings.js";
 export interface Conversation extends OwnSettings {
@@ -21,16 +22,18 @@ export interface Conversation extends OwnSettings {
     readonly memberCount?: number | undefined;
     /** Number of unread messages. `badge` formats it. */
     readonly unread: number;
-    /** Number of unread messages that mention this user by name, or answer one of theirs. An edit can add one to a read message. */
+    /**
+     * Number of unread mentions of this user by name, and of answers to them. Only a read mark ends one, so its message
+     * can be read: if the user has sent a message since, or an edit has added the mention.
+     */
     readonly mentions: number;
-    /** Number of unread messages that mention all members. */
+    /** Number of unread mentions of all members. */
     readonly mentionsAll?: number | undefined;
+    /** The unread mentions, oldest first: the last 100 by name, also in threads, and the last 20 of all members. */
+    readonly unreadMentions?: readonly UnreadMention[] | undefined;
     /** Number of followed threads with unread replies, if the group counts threads apart. `unread` leaves these replies out. */
     readonly threads?: number | undefined;
-    /**
-     * Number of followed threads in which an unread reply mentions or answers this user. `mentions` leaves these replies
-     * out.
-     */
+    /** Number of threads with an unread mention of this user, or an unread answer. `mentions` leaves these out. */
     readonly threadMentions?: number | undefined;
     /** Whether a message from any browser tab is waiting to be sent, or has failed. */
     readonly unsent?: Unsent;
@@ -90,6 +93,7 @@ export interface LastLine {
 }
 /** What the client knows of a group. The store keeps it as JSON, which browsers read much faster than Protobuf. */
 export interface Known {
+    /** Here, `mentions` and `mentionsAll` count only those that `unreadMentions` lacks, which are read with their messages. */
     readonly shown: Omit<Conversation, "draft" | "mutedUntil">;
     /**
      * When the last message was sent, or else when the user joined. It is an HLC in hex, so that the strings sort in the
@@ -100,10 +104,10 @@ export interface Known {
     readonly count: number;
     /** When the last message disappears, in milliseconds since 1970; 0: never. */
     readonly expires?: number;
-    /** Number of mentions that are in messages already read, because unread edits have added them. */
-    readonly editMentions?: number;
     /** The read position from which the counts begin. Undefined: the row is from the store, or the home was unreachable. */
     readonly readTo?: number | undefined;
+    /** Whether a server has counted every message after the read position as unread, and none as a mention. */
+    readonly isPlain?: boolean;
 }
 /**
  * A special value of `Known.readTo`: the messages that the user has deleted have changed since the counts were made.

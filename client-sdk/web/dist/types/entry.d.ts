@@ -57,6 +57,8 @@ export interface Entry {
     readonly settings?: SettingsChange | undefined;
     /** The view of the group has what was taken. */
     readonly packet: Packet | undefined;
+    /** In an entry of the kind "role": the new `Role` of the subject. */
+    readonly role?: number | undefined;
     /** In an entry of the kind "mute": the end of the mute, in milliseconds since 1970. If it has passed, the entry ended a mute. */
     readonly mutedUntil?: number | undefined;
     /** In an entry of the kind "ban": the end of the ban, if it has one. */

@@ -159,15 +159,23 @@ export declare class Group extends GroupLive {
     /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
     loadOlder(limit?: number): Promise<boolean>;
     /**
-     * Marks the entries up to `seq` as read, by default all of the timeline. `readTo`, `unread` and the conversations change at once.
+     * Marks the entries up to `seq` and their mentions as read, by default all of the timeline. `readTo`, `unread` and the conversations change at once.
      * Resolves when a server has accepted this, even if the client has to reconnect first. With a store, the mark survives a reload.
      */
     markRead(seq?: number): Promise<void>;
     /**
      * As `markRead`, for a screen that shows new messages. In a large group,
      * the server learns it some seconds later, or when the user turns away or the group is closed.
+     * With `keepMentions`, the mentions stay unread until `markMentionsSeen` names them.
      */
-    markSeen(seq?: number): void;
+    markSeen(seq?: number, { keepMentions }?: {
+        keepMentions?: boolean;
+    }): void;
+    /**
+     * Marks the mentions in these messages or replies as read, and moves no read position. Pass all that are on the screen:
+     * only unread mentions cause a request. It finds those of edits and of older messages in `client.conversations`.
+     */
+    markMentionsSeen(seqs: readonly number[]): void;
     /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
     refreshCursors(users?: readonly string[]): Promise<ReadonlyMap<string, Cursor>>;
     /** Reads the member list again, up to 2,000 members. */

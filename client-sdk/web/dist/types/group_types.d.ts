@@ -18,6 +18,8 @@ import type { NewPacket } from "./packets.js";
 import type { FileData } from "./platform/platform.js";
 import type { Upload } from "./upload.js";
 import type { Store } from "./store/store.js";
+import type { Conversation } from "./conversation_types.js";
+import type { MentionMarks } from "./mention_marks.js";
 import type { ThreadMarks } from "./thread_marks.js";
 /** The newest known entry of a group's log. */
 export interface GroupHead {
@@ -66,6 +68,8 @@ export type GroupEvents = {
     settings: GroupSettings;
     /** The user has written something else on another device. */
     draft: string;
+    /** This user's scheduled messages may have changed, also on another device: `Scheduled.list` reads them. */
+    scheduled: undefined;
     /** There are other private notices. */
     notices: readonly Notice[];
     /** The sums of `sendCount` since the last event, by name, with those of this user. At most four times a second. */
@@ -146,6 +150,9 @@ export interface GroupOptions {
     store?: Store | undefined;
     own: Own;
     threadMarks: ThreadMarks;
+    mentionMarks: MentionMarks;
+    /** The group's row in the list of conversations, if the client has one. */
+    row: () => Conversation | undefined;
     outbox: Outbox;
     /** The session of the client, or a stand-in before its first one. Throws while the client is disconnected. */
     need: () => Session;
@@ -158,6 +165,8 @@ export interface GroupOptions {
     advanced: () => void;
     /** Called with the position up to which the user has read. */
     read: (cursor: Cursor) => void;
+    /** Called when a server has accepted that position. */
+    accepted: () => void;
     isAway: () => boolean;
     /** Called with the user's settings of this group. */
     set: (own: OwnSettings) => void;

@@ -1,4 +1,5 @@
 import type { Conversations } from "./conversations.js";
+import { type MentionMarks } from "./mention_marks.js";
 import type { Own } from "./own.js";
 import type { Session } from "./session.js";
 import type { ThreadMarks } from "./thread_marks.js";
@@ -22,8 +23,8 @@ export interface InboxItem {
     /** The first message of the followed thread, unless it has expired or the user cannot see it. */
     readonly first: Message | undefined;
     /**
-     * For a followed thread, the number of unread replies. Otherwise 1 or 0: it is 1 until the user has read the group up
-     * to the message, and up to any edit that added the mention.
+     * For a thread, the number of unread replies, or of unread mentions if that is higher. Otherwise 1 while the mention
+     * is unread, and then 0.
      */
     readonly unread: number;
 }
@@ -35,7 +36,8 @@ export interface InboxPage {
 }
 interface Sources {
     readonly session: Session;
-    readonly marks: ThreadMarks;
+    readonly threadMarks: ThreadMarks;
+    readonly mentionMarks: MentionMarks;
     readonly own: Own;
     readonly conversations: Conversations;
     /** Whether a server has just said that the group has nothing for the user. */

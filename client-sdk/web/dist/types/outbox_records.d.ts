@@ -104,14 +104,24 @@ export type EntryChange = {
     readonly kind: "vote";
     readonly choices: readonly number[];
 }
-/** A read mark. `count` is the running count of the entry `seq`, if the client knows it. */
+/**
+ * A read mark. `count` is the running count of the entry `seq`, if the client knows it. It ends the mentions up to
+ * `mentionsTo`, by default up to `seq`.
+ */
  | {
     readonly kind: "mark";
     readonly count?: number | undefined;
+    readonly mentionsTo?: number;
 } | {
     readonly kind: "threadMark";
     readonly root: number;
     readonly follow?: boolean | undefined;
+    readonly keepsMentions?: boolean;
+}
+/** Ends the mentions in the messages `seqs`. `seq` is the latest entry that has made one of them. */
+ | {
+    readonly kind: "mentionMark";
+    readonly seqs: readonly number[];
 });
 /** What must happen before a message or an edit can leave. */
 export interface Preparations extends Pick<Outgoing, "files"> {
@@ -173,7 +183,7 @@ export declare const decode: <T>(text: string) => T;
  */
 export declare function subjectOf(action: Action): string | undefined;
 export declare const isMark: (record: Waiting) => record is Waiting & {
-    kind: "mark" | "threadMark";
+    kind: "mark" | "threadMark" | "mentionMark";
 };
 /** Compares two records by the order in which they are sent. All tabs agree on this order. */
 export declare const inOrder: (one: Waiting, other: Waiting) => number;

@@ -1,7 +1,8 @@
 import { type OwnStates } from "./gen/folkmoot/v1/own_pb.js";
-import { type Kept } from "./own_values.js";
+import { type JoinRefusal, type Kept } from "./own_values.js";
 import type { PushBody, Session } from "./session.js";
 import type { Store } from "./store/store.js";
+type Changed = (group: string, hidden: boolean, joinRefusal?: boolean) => void;
 export declare class Own {
     #private;
     /** Resolves when the client has what the store has. */
@@ -12,8 +13,9 @@ export declare class Own {
     /** The clock by which mutes and notices end: that of the last session. */
     now: () => number;
     /** `Folkmoot` makes it. */
-    constructor(store: Store | undefined, changed: (group: string, hidden: boolean) => void, open?: (body: PushBody) => Promise<void> | undefined);
+    constructor(store: Store | undefined, changed: Changed, open?: (body: PushBody) => Promise<void> | undefined);
     get(group: string): Kept;
+    get joinRefusals(): JoinRefusal[];
     draft(group: string): string;
     /** Keeps what the user is writing. Other devices get it after a pause, and learn at once that it was sent. */
     write(group: string, text: string): void;
@@ -36,3 +38,4 @@ export declare class Own {
     /** Sends the drafts without a pause, if there is a session. */
     saveNow(): Promise<void>;
 }
+export {};

@@ -16,6 +16,14 @@ export interface Notice {
     /** When it expires. */
     readonly until: number;
 }
+/** The admins of a group have turned down this user's request to join. */
+export interface JoinRefusal {
+    readonly group: string;
+    /** The name of the group. */
+    readonly name: string;
+    /** In milliseconds since 1970. */
+    readonly time: number;
+}
 /** Entries that the user has deleted: seqs, and running numbers of the entries that count as unread. */
 interface Range {
     readonly from: number;
@@ -37,6 +45,7 @@ export interface Kept {
     readonly folder?: string | undefined;
     readonly markedUnread?: boolean | undefined;
     readonly unreadFrom?: number | undefined;
+    readonly joinRefusal?: JoinRefusal;
 }
 export declare function keptOf({ group, value }: OwnState): [string, Kept];
 /** Whether the user has deleted this entry. */

@@ -36,10 +36,12 @@ export interface SearchHit extends Message {
     readonly group: string;
     /** The message has a word that differs by a letter or two. Such hits follow the others, if there are fewer than 10 of those. */
     readonly similar: boolean;
+    /** 0: it has the words as they were typed. 1: another form of a word. 2: a part of a longer word. 3: `similar`. */
+    readonly rank: number;
     /** What matched, in lower case and without accents. */
     readonly words: readonly string[];
 }
-/** Some hits, the newest one first. */
+/** Some hits: the best rank first, and in it the newest. */
 export interface SearchPage {
     /** May be fewer than `limit` although more follow. */
     readonly hits: readonly SearchHit[];

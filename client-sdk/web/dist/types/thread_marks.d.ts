@@ -17,11 +17,8 @@ export interface FollowedThread {
     readonly mention: number | undefined;
     readonly lastReply: number | undefined;
 }
-/** What the list of conversations shows of these threads. */
-export declare function threadCounts(followed: Iterable<FollowedThread>): {
-    threads: number;
-    threadMentions: number;
-};
+/** The number of threads with unread replies. */
+export declare const countUnreadThreads: (followed: Iterable<FollowedThread>) => number;
 /** The value of `root` that stands for all followed threads of a group. */
 export declare const ALL_THREADS = 0;
 export declare class ThreadMarks {

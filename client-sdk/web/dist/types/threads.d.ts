@@ -18,9 +18,12 @@ export declare class Threads extends Emitter<ThreadsEvents> {
     get loaded(): boolean;
     /**
      * Marks a thread as read up to `seq`, by default the newest entry of the group. This does not make the user follow
-     * the thread. Resolves when a server has accepted this, even if the client has to reconnect first.
+     * the thread. Resolves when a server has accepted this, even if the client has to reconnect first. The mentions up to
+     * `seq` are read too; with `keepMentions`, only once `group.markMentionsSeen` names them.
      */
-    markRead(root: number, seq?: number): Promise<void>;
+    markRead(root: number, seq?: number, { keepMentions }?: {
+        keepMentions?: boolean;
+    }): Promise<void>;
     /** As `markRead`, for all followed threads. */
     markAllRead(): Promise<void>;
     /**

@@ -6,6 +6,12 @@ export interface StoreLimits {
     /** Age in milliseconds above which the store deletes messages. Default: a year. */
     maxAge?: number;
 }
+/** A stored message that a search has found. `SearchHit` explains the fields. */
+type StoredHit = Message & {
+    readonly group: string;
+    readonly rank: number;
+    readonly words: readonly string[];
+};
 /** Encrypts and decrypts with the key of a store. */
 export interface Cipher {
     seal(bytes: Uint8Array): Promise<Uint8Array>;
@@ -40,8 +46,8 @@ export declare abstract class Store {
      */
     hasTaken(handoverId: string): Promise<boolean>;
     /**
-     * Returns the newest messages with this text, in one group or in all. It also looks into file names and polls, and
-     * ignores case and accents. Once `isEnough` returns true, it ends with what it has found so far. Once `isAnswered`
+     * Returns the messages with these words, in one group or in all. It finds what the server finds, in the same order,
+     * but knows no filters and no typos. Once `isEnough` returns true, it ends with what it has found so far. Once `isAnswered`
      * does, it looks only into encrypted conversations.
      */
     search(text: string, { group, limit, isEnough, isAnswered }?: {
@@ -49,9 +55,7 @@ export declare abstract class Store {
         limit?: number;
         isEnough?: () => boolean;
         isAnswered?: () => boolean;
-    }): Promise<(Message & {
-        readonly group: string;
-    })[]>;
+    }): Promise<StoredHit[]>;
     /** Finishes the writes and closes the database. Close the client first. When it resolves, you can delete the database. */
     close(): Promise<void>;
     /** Closes the database at once, and drops the queued writes: for data that you are about to delete. */
@@ -59,3 +63,4 @@ export declare abstract class Store {
     /** Closes the store and deletes all in it, also unsent messages and keys. Close the client first, or use `client.signOut`. */
     delete(): Promise<void>;
 }
+export {};

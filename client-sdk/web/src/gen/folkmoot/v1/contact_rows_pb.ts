@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/contact_rows.proto.
  */
 export const file_folkmoot_v1_contact_rows: GenFile = /*@__PURE__*/
-  fileDesc("Ch5mb2xrbW9vdC92MS9jb250YWN0X3Jvd3MucHJvdG8SC2ZvbGttb290LnYxIpUCCgxDb250YWN0VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhImCgRtaW5lGAIgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSKAoGdGhlaXJzGAMgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSEAoIYW5zd2VyZWQYBCABKAYSDgoGcmVtYXJrGAUgASgJEhIKCnJlbWFya19obGMYBiABKAYSDwoHYmxvY2tlZBgHIAEoCBITCgtibG9ja2VkX2hsYxgIIAEoBhITCgpibG9ja2VkX2J5GOwEIAEoDBIxCgtpbnZpdGF0aW9ucxgJIAMoCzIcLmZvbGttb290LnYxLkludml0YXRpb25WYWx1ZSJQCg9JbnZpdGF0aW9uVmFsdWUSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIQCgh1bnRpbF9tcxgDIAEoBBIOCgZjaGFuZ2UYBCABKAQiVAoLQ29udGFjdEhhbGYSCwoDaGxjGAEgASgGEg0KBXdhbnRzGAIgASgIEgwKBHRleHQYAyABKAkSDAoEbmFtZRgEIAEoCRINCgVlbmRlZBgFIAEoBiI1CglQYWlyVmFsdWUSEgoKc291cmNlX3NlcRgBIAEoBBIUCgxzb3VyY2VfcXVpZXQYAiABKARiBnByb3RvMw");
+  fileDesc("Ch5mb2xrbW9vdC92MS9jb250YWN0X3Jvd3MucHJvdG8SC2ZvbGttb290LnYxIpUCCgxDb250YWN0VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhImCgRtaW5lGAIgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSKAoGdGhlaXJzGAMgASgLMhguZm9sa21vb3QudjEuQ29udGFjdEhhbGYSEAoIYW5zd2VyZWQYBCABKAYSDgoGcmVtYXJrGAUgASgJEhIKCnJlbWFya19obGMYBiABKAYSDwoHYmxvY2tlZBgHIAEoCBITCgtibG9ja2VkX2hsYxgIIAEoBhITCgpibG9ja2VkX2J5GOwEIAEoDBIxCgtpbnZpdGF0aW9ucxgJIAMoCzIcLmZvbGttb290LnYxLkludml0YXRpb25WYWx1ZSJQCg9JbnZpdGF0aW9uVmFsdWUSDQoFZ3JvdXAYASABKAwSDAoEbmFtZRgCIAEoCRIQCgh1bnRpbF9tcxgDIAEoBBIOCgZjaGFuZ2UYBCABKAQiKgoLSm9pblJlZnVzYWwSDAoEbmFtZRgBIAEoCRINCgVhdF9tcxgCIAEoBCJUCgtDb250YWN0SGFsZhILCgNobGMYASABKAYSDQoFd2FudHMYAiABKAgSDAoEdGV4dBgDIAEoCRIMCgRuYW1lGAQgASgJEg0KBWVuZGVkGAUgASgGIjUKCVBhaXJWYWx1ZRISCgpzb3VyY2Vfc2VxGAEgASgEEhQKDHNvdXJjZV9xdWlldBgCIAEoBGIGcHJvdG8z");
 
 /**
  * A user's relation to another user, stored in the first user's self group. They are friends if
@@ -133,6 +133,34 @@ export const InvitationValueSchema: GenMessage<InvitationValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_contact_rows, 1);
 
 /**
+ * The admins of a group have turned down the user's request to join.
+ *
+ * @generated from message folkmoot.v1.JoinRefusal
+ */
+export type JoinRefusal = Message<"folkmoot.v1.JoinRefusal"> & {
+  /**
+   * of the group
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * milliseconds since 1970
+   *
+   * @generated from field: uint64 at_ms = 2;
+   */
+  atMs: bigint;
+};
+
+/**
+ * Describes the message folkmoot.v1.JoinRefusal.
+ * Use `create(JoinRefusalSchema)` to create a new message.
+ */
+export const JoinRefusalSchema: GenMessage<JoinRefusal> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_contact_rows, 2);
+
+/**
  * One user's side of a friendship or a friend request.
  *
  * @generated from message folkmoot.v1.ContactHalf
@@ -181,7 +209,7 @@ export type ContactHalf = Message<"folkmoot.v1.ContactHalf"> & {
  * Use `create(ContactHalfSchema)` to create a new message.
  */
 export const ContactHalfSchema: GenMessage<ContactHalf> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_contact_rows, 2);
+  messageDesc(file_folkmoot_v1_contact_rows, 3);
 
 /**
  * Indexes a `ListedValue` by its `peer`, so that a block finds the conversations of two users
@@ -206,5 +234,5 @@ export type PairValue = Message<"folkmoot.v1.PairValue"> & {
  * Use `create(PairValueSchema)` to create a new message.
  */
 export const PairValueSchema: GenMessage<PairValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_contact_rows, 3);
+  messageDesc(file_folkmoot_v1_contact_rows, 4);
 

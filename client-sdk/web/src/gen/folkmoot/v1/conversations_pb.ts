@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/conversations.proto.
  */
 export const file_folkmoot_v1_conversations: GenFile = /*@__PURE__*/
-  fileDesc("Ch9mb2xrbW9vdC92MS9jb252ZXJzYXRpb25zLnByb3RvEgtmb2xrbW9vdC52MSK7AQoKTGlzdEdyb3VwcxIMCgRwYWdlGAEgASgMEg0KBWxpbWl0GAIgASgNEhUKDWxhc3RfbWVzc2FnZXMYAyABKAgSDgoGZ3JvdXBzGAQgAygMEhUKDG9ubHlfZGVsZXRlZBj2BCABKAgSEAoHdGhyZWFkcxjwASABKAgSFQoMbmV3ZXN0X2ZpcnN0GNgEIAEoCBIpCgZmaWx0ZXIY2QQgASgLMhguZm9sa21vb3QudjEuR3JvdXBGaWx0ZXIiVAoJR2V0VW5yZWFkEgwKBHBhZ2UYASABKAwSDgoFdG90YWwY2AQgASgIEikKBmZpbHRlchjZBCABKAsyGC5mb2xrbW9vdC52MS5Hcm91cEZpbHRlciKZAQoLR3JvdXBGaWx0ZXISEwoGdW5yZWFkGAEgASgISACIAQESEgoFbXV0ZWQYAiABKAhIAYgBARITCgZoaWRkZW4YAyABKAhIAogBARITCgZwaW5uZWQYBSABKAhIA4gBARIMCgRkYXRhGAQgASgJQgkKB191bnJlYWRCCAoGX211dGVkQgkKB19oaWRkZW5CCQoHX3Bpbm5lZCIpCgtPdGhlck1lbWJlchIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkiLwoNTWlzc2luZ0dyb3VwcxINCgVjb3VudBgBIAEoDRIPCgdyZWdpb25zGAIgAygJInwKC1VucmVhZFRvdGFsEg4KBnVucmVhZBgBIAEoBBIQCghtZW50aW9ucxgCIAEoBBIOCgZhdF9hbGwYAyABKAQSDgoGZ3JvdXBzGAQgASgNEisKB21pc3NpbmcYBSABKAsyGi5mb2xrbW9vdC52MS5NaXNzaW5nR3JvdXBzYgZwcm90bzM");
+  fileDesc("Ch9mb2xrbW9vdC92MS9jb252ZXJzYXRpb25zLnByb3RvEgtmb2xrbW9vdC52MSLVAQoKTGlzdEdyb3VwcxIMCgRwYWdlGAEgASgMEg0KBWxpbWl0GAIgASgNEhUKDWxhc3RfbWVzc2FnZXMYAyABKAgSDgoGZ3JvdXBzGAQgAygMEhUKDG9ubHlfZGVsZXRlZBj2BCABKAgSEAoHdGhyZWFkcxjwASABKAgSGAoPdW5yZWFkX21lbnRpb25zGPgFIAEoCBIVCgxuZXdlc3RfZmlyc3QY2AQgASgIEikKBmZpbHRlchjZBCABKAsyGC5mb2xrbW9vdC52MS5Hcm91cEZpbHRlciJUCglHZXRVbnJlYWQSDAoEcGFnZRgBIAEoDBIOCgV0b3RhbBjYBCABKAgSKQoGZmlsdGVyGNkEIAEoCzIYLmZvbGttb290LnYxLkdyb3VwRmlsdGVyIpkBCgtHcm91cEZpbHRlchITCgZ1bnJlYWQYASABKAhIAIgBARISCgVtdXRlZBgCIAEoCEgBiAEBEhMKBmhpZGRlbhgDIAEoCEgCiAEBEhMKBnBpbm5lZBgFIAEoCEgDiAEBEgwKBGRhdGEYBCABKAlCCQoHX3VucmVhZEIICgZfbXV0ZWRCCQoHX2hpZGRlbkIJCgdfcGlubmVkIikKC090aGVyTWVtYmVyEgwKBHVzZXIYASABKAwSDAoEbmFtZRgCIAEoCSIvCg1NaXNzaW5nR3JvdXBzEg0KBWNvdW50GAEgASgNEg8KB3JlZ2lvbnMYAiADKAkifAoLVW5yZWFkVG90YWwSDgoGdW5yZWFkGAEgASgEEhAKCG1lbnRpb25zGAIgASgEEg4KBmF0X2FsbBgDIAEoBBIOCgZncm91cHMYBCABKA0SKwoHbWlzc2luZxgFIAEoCzIaLmZvbGttb290LnYxLk1pc3NpbmdHcm91cHNiBnByb3RvMw");
 
 /**
  * @generated from message folkmoot.v1.ListGroups
@@ -55,6 +55,14 @@ export type ListGroups = Message<"folkmoot.v1.ListGroups"> & {
    * @generated from field: bool threads = 240;
    */
   threads: boolean;
+
+  /**
+   * Implies `threads`. Lists the unread mentions, and counts these in `mentions`, `at_all` and
+   * `thread_mentions`. Without it, the three count the mentions after the read positions.
+   *
+   * @generated from field: bool unread_mentions = 760;
+   */
+  unreadMentions: boolean;
 
   /**
    * Orders the list by `GroupSummary.active_ms`, the highest first, and not by group id. Pinned and

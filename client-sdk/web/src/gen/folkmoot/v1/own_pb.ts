@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/own.proto.
  */
 export const file_folkmoot_v1_own: GenFile = /*@__PURE__*/
-  fileDesc("ChVmb2xrbW9vdC92MS9vd24ucHJvdG8SC2ZvbGttb290LnYxIvcBCglVcGRhdGVPd24SDQoFZ3JvdXAYASABKAwSEgoFZHJhZnQYAiABKAlIAIgBARINCgVhZnRlchgDIAEoBhIMCgRoaWRlGAQgAygEEhAKCGNsZWFyX3RvGAUgASgEEhgKC211dGVfZm9yX21zGAYgASgESAGIAQESFAoGZm9sZGVyGKoBIAEoCUgCiAEBEhsKDW1hcmtlZF91bnJlYWQYqwEgASgISAOIAQESFAoLdW5yZWFkX2Zyb20Y8AEgASgEQggKBl9kcmFmdEIOCgxfbXV0ZV9mb3JfbXNCCQoHX2ZvbGRlckIQCg5fbWFya2VkX3VucmVhZCIlCgZHZXRPd24SDQoFc2luY2UYASABKAYSDAoEcGFnZRgCIAEoDCJPCglPd25TdGF0ZXMSJQoGZ3JvdXBzGAEgAygLMhUuZm9sa21vb3QudjEuT3duU3RhdGUSDQoFc2luY2UYAiABKAYSDAoEbmV4dBgDIAEoDCI/CghPd25TdGF0ZRINCgVncm91cBgBIAEoDBIkCgV2YWx1ZRgCIAEoCzIVLmZvbGttb290LnYxLk93blZhbHVlIk4KClRlbGxNZW1iZXISDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIMCgR1c2VyGAMgASgMEgwKBHRleHQYBCABKAliBnByb3RvMw", [file_folkmoot_v1_entry]);
+  fileDesc("ChVmb2xrbW9vdC92MS9vd24ucHJvdG8SC2ZvbGttb290LnYxIpYCCglVcGRhdGVPd24SDQoFZ3JvdXAYASABKAwSEgoFZHJhZnQYAiABKAlIAIgBARINCgVhZnRlchgDIAEoBhIMCgRoaWRlGAQgAygEEhAKCGNsZWFyX3RvGAUgASgEEhgKC211dGVfZm9yX21zGAYgASgESAGIAQESFAoGZm9sZGVyGKoBIAEoCUgCiAEBEhsKDW1hcmtlZF91bnJlYWQYqwEgASgISAOIAQESFAoLdW5yZWFkX2Zyb20Y8AEgASgEEh0KFGRpc21pc3Nfam9pbl9yZWZ1c2FsGJ4FIAEoCEIICgZfZHJhZnRCDgoMX211dGVfZm9yX21zQgkKB19mb2xkZXJCEAoOX21hcmtlZF91bnJlYWQiJQoGR2V0T3duEg0KBXNpbmNlGAEgASgGEgwKBHBhZ2UYAiABKAwiTwoJT3duU3RhdGVzEiUKBmdyb3VwcxgBIAMoCzIVLmZvbGttb290LnYxLk93blN0YXRlEg0KBXNpbmNlGAIgASgGEgwKBG5leHQYAyABKAwiPwoIT3duU3RhdGUSDQoFZ3JvdXAYASABKAwSJAoFdmFsdWUYAiABKAsyFS5mb2xrbW9vdC52MS5Pd25WYWx1ZSJOCgpUZWxsTWVtYmVyEg0KBWdyb3VwGAEgASgMEhUKDWNsaWVudF9tc2dfaWQYAiABKAwSDAoEdXNlchgDIAEoDBIMCgR0ZXh0GAQgASgJYgZwcm90bzM", [file_folkmoot_v1_entry]);
 
 /**
  * Changes this user's private state about a group. Other members do not see it. Missing fields stay
@@ -83,6 +83,13 @@ export type UpdateOwn = Message<"folkmoot.v1.UpdateOwn"> & {
    * @generated from field: uint64 unread_from = 240;
    */
   unreadFrom: bigint;
+
+  /**
+   * Clears OwnValue.join_refusal. If no other change comes with it, the user need not be a member.
+   *
+   * @generated from field: bool dismiss_join_refusal = 670;
+   */
+  dismissJoinRefusal: boolean;
 };
 
 /**

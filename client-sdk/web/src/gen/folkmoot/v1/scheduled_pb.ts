@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/scheduled.proto.
  */
 export const file_folkmoot_v1_scheduled: GenFile = /*@__PURE__*/
-  fileDesc("Chtmb2xrbW9vdC92MS9zY2hlZHVsZWQucHJvdG8SC2ZvbGttb290LnYxImMKDlNjaGVkdWxlZFZhbHVlEg4KBmNoYW5nZRgBIAEoBBIvCghtZXNzYWdlcxgCIAMoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2USEAoIZmluaXNoZWQYAyADKAYi8gEKEFNjaGVkdWxlZE1lc3NhZ2USCgoCaWQYASABKAYSDQoFYXRfbXMYAiABKAQSDAoEYm9keRgDIAEoDBIQCghtZW50aW9ucxgEIAMoDBIUCgxtZW50aW9uc19hbGwYBSABKAgSDgoGdGhyZWFkGAYgASgEEhAKCHJlcGx5X3RvGAcgASgEEg8KB3JlZnVzZWQYCCABKA0SDQoFaG9sZHMYCSABKA0SDAoEc2FsdBgKIAEoDBITCgtzZW5kZXJfbmFtZRgLIAEoCRIQCgdtYWRlX21zGPABIAEoBBIWCg1hbHNvX2luX2dyb3VwGPEBIAEoCCIdCgxHZXRTY2hlZHVsZWQSDQoFZ3JvdXAYASABKAwiSQoIU2NoZWR1bGUSDQoFZ3JvdXAYASABKAwSLgoHbWVzc2FnZRgCIAEoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2UiTgoNRWRpdFNjaGVkdWxlZBINCgVncm91cBgBIAEoDBIuCgdtZXNzYWdlGAIgASgLMh0uZm9sa21vb3QudjEuU2NoZWR1bGVkTWVzc2FnZSJFCgpSZXNjaGVkdWxlEg0KBWdyb3VwGAEgASgMEgoKAmlkGAIgASgGEhIKBWF0X21zGAMgASgESACIAQFCCAoGX2F0X21zYgZwcm90bzM");
+  fileDesc("Chtmb2xrbW9vdC92MS9zY2hlZHVsZWQucHJvdG8SC2ZvbGttb290LnYxImMKDlNjaGVkdWxlZFZhbHVlEg4KBmNoYW5nZRgBIAEoBBIvCghtZXNzYWdlcxgCIAMoCzIdLmZvbGttb290LnYxLlNjaGVkdWxlZE1lc3NhZ2USEAoIZmluaXNoZWQYAyADKAYi8gEKEFNjaGVkdWxlZE1lc3NhZ2USCgoCaWQYASABKAYSDQoFYXRfbXMYAiABKAQSDAoEYm9keRgDIAEoDBIQCghtZW50aW9ucxgEIAMoDBIUCgxtZW50aW9uc19hbGwYBSABKAgSDgoGdGhyZWFkGAYgASgEEhAKCHJlcGx5X3RvGAcgASgEEg8KB3JlZnVzZWQYCCABKA0SDQoFaG9sZHMYCSABKA0SDAoEc2FsdBgKIAEoDBITCgtzZW5kZXJfbmFtZRgLIAEoCRIQCgdtYWRlX21zGPABIAEoBBIWCg1hbHNvX2luX2dyb3VwGPEBIAEoCCIdCgxHZXRTY2hlZHVsZWQSDQoFZ3JvdXAYASABKAwiIQoQU2NoZWR1bGVkQ2hhbmdlZBINCgVncm91cBgBIAEoDCJJCghTY2hlZHVsZRINCgVncm91cBgBIAEoDBIuCgdtZXNzYWdlGAIgASgLMh0uZm9sa21vb3QudjEuU2NoZWR1bGVkTWVzc2FnZSJOCg1FZGl0U2NoZWR1bGVkEg0KBWdyb3VwGAEgASgMEi4KB21lc3NhZ2UYAiABKAsyHS5mb2xrbW9vdC52MS5TY2hlZHVsZWRNZXNzYWdlIkUKClJlc2NoZWR1bGUSDQoFZ3JvdXAYASABKAwSCgoCaWQYAiABKAYSEgoFYXRfbXMYAyABKARIAIgBAUIICgZfYXRfbXNiBnByb3RvMw");
 
 /**
  * The row with one member's scheduled messages, and the answer to GetScheduled. The value with the
@@ -160,6 +160,25 @@ export const GetScheduledSchema: GenMessage<GetScheduled> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_scheduled, 2);
 
 /**
+ * A push: the user's scheduled messages in this group have changed, so ask GetScheduled again.
+ *
+ * @generated from message folkmoot.v1.ScheduledChanged
+ */
+export type ScheduledChanged = Message<"folkmoot.v1.ScheduledChanged"> & {
+  /**
+   * @generated from field: bytes group = 1;
+   */
+  group: Uint8Array;
+};
+
+/**
+ * Describes the message folkmoot.v1.ScheduledChanged.
+ * Use `create(ScheduledChangedSchema)` to create a new message.
+ */
+export const ScheduledChangedSchema: GenMessage<ScheduledChanged> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_scheduled, 3);
+
+/**
  * @generated from message folkmoot.v1.Schedule
  */
 export type Schedule = Message<"folkmoot.v1.Schedule"> & {
@@ -179,7 +198,7 @@ export type Schedule = Message<"folkmoot.v1.Schedule"> & {
  * Use `create(ScheduleSchema)` to create a new message.
  */
 export const ScheduleSchema: GenMessage<Schedule> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_scheduled, 3);
+  messageDesc(file_folkmoot_v1_scheduled, 4);
 
 /**
  * Replaces the pending or refused message that has the same `id`. Fails with `target_not_found` if
@@ -204,7 +223,7 @@ export type EditScheduled = Message<"folkmoot.v1.EditScheduled"> & {
  * Use `create(EditScheduledSchema)` to create a new message.
  */
 export const EditScheduledSchema: GenMessage<EditScheduled> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_scheduled, 4);
+  messageDesc(file_folkmoot_v1_scheduled, 5);
 
 /**
  * Changes the time of a pending or refused message. Fails with `target_not_found` if it was already
@@ -236,5 +255,5 @@ export type Reschedule = Message<"folkmoot.v1.Reschedule"> & {
  * Use `create(RescheduleSchema)` to create a new message.
  */
 export const RescheduleSchema: GenMessage<Reschedule> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_scheduled, 5);
+  messageDesc(file_folkmoot_v1_scheduled, 6);
 

@@ -14,18 +14,18 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/search.proto.
  */
 export const file_folkmoot_v1_search: GenFile = /*@__PURE__*/
-  fileDesc("Chhmb2xrbW9vdC92MS9zZWFyY2gucHJvdG8SC2ZvbGttb290LnYxIrgBCgZTZWFyY2gSDQoFcXVlcnkYASABKAkSDQoFZ3JvdXAYAiABKAwSDgoGc2VuZGVyGAMgASgMEg0KBWhvbGRzGAQgASgNEhEKCWJlZm9yZV9tcxgFIAEoBBIQCghhZnRlcl9tcxgGIAEoBBITCgttZW50aW9uc19tZRgHIAEoCBIMCgRwYWdlGAggASgMEg0KBWxpbWl0GAkgASgNEhoKEnV0Y19vZmZzZXRfbWludXRlcxgKIAEoESJyCg1TZWFyY2hSZXN1bHRzEiQKBGhpdHMYASADKAsyFi5mb2xrbW9vdC52MS5TZWFyY2hIaXQSDAoEbmV4dBgCIAEoDBIaChJpbmNvbXBsZXRlX3JlZ2lvbnMYAyADKAkSEQoIYXJjaGl2ZWQYygIgASgIIo0BCglTZWFyY2hIaXQSDQoFZ3JvdXAYASABKAwSJwoFZW50cnkYAiABKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIoCgZjaGFuZ2UYAyABKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIPCgdzaW1pbGFyGAQgASgIEg0KBXdvcmRzGAUgAygJYgZwcm90bzM", [file_folkmoot_v1_entry]);
+  fileDesc("Chhmb2xrbW9vdC92MS9zZWFyY2gucHJvdG8SC2ZvbGttb290LnYxIrgBCgZTZWFyY2gSDQoFcXVlcnkYASABKAkSDQoFZ3JvdXAYAiABKAwSDgoGc2VuZGVyGAMgASgMEg0KBWhvbGRzGAQgASgNEhEKCWJlZm9yZV9tcxgFIAEoBBIQCghhZnRlcl9tcxgGIAEoBBITCgttZW50aW9uc19tZRgHIAEoCBIMCgRwYWdlGAggASgMEg0KBWxpbWl0GAkgASgNEhoKEnV0Y19vZmZzZXRfbWludXRlcxgKIAEoESJyCg1TZWFyY2hSZXN1bHRzEiQKBGhpdHMYASADKAsyFi5mb2xrbW9vdC52MS5TZWFyY2hIaXQSDAoEbmV4dBgCIAEoDBIaChJpbmNvbXBsZXRlX3JlZ2lvbnMYAyADKAkSEQoIYXJjaGl2ZWQYygIgASgIIpsBCglTZWFyY2hIaXQSDQoFZ3JvdXAYASABKAwSJwoFZW50cnkYAiABKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIoCgZjaGFuZ2UYAyABKAsyGC5mb2xrbW9vdC52MS5TZWFsZWRFbnRyeRIPCgdzaW1pbGFyGAQgASgIEg0KBXdvcmRzGAUgAygJEgwKBHJhbmsYBiABKA1iBnByb3RvMw", [file_folkmoot_v1_entry]);
 
 /**
- * Finds messages that the user can read, the newest first. All conditions must hold. Without words,
- * the other conditions list messages.
+ * Finds messages that the user can read: the best rank first, and in it the newest. All conditions
+ * must hold. Without words, the other conditions list messages.
  *
  * @generated from message folkmoot.v1.Search
  */
 export type Search = Message<"folkmoot.v1.Search"> & {
   /**
-   * At most 1,000 characters: words, and the filters from:NAME, in:NAME, has:media, has:file,
-   * has:link, has:poll, before:2026-01-31, after:2026-01-31 and mentions:me.
+   * At most 1,000 characters: words, "phrases", and the filters from:NAME, in:NAME, has:media,
+   * has:file, has:link, has:poll, before:2026-01-31, after:2026-01-31 and mentions:me.
    *
    * @generated from field: string query = 1;
    */
@@ -166,7 +166,7 @@ export type SearchHit = Message<"folkmoot.v1.SearchHit"> & {
 
   /**
    * True for a fuzzy match: the message has a word that differs by a letter or two. Fuzzy hits
-   * follow the exact ones, if there are fewer than 10 exact ones.
+   * follow the others, if there are fewer than 10 of those.
    *
    * @generated from field: bool similar = 4;
    */
@@ -178,6 +178,14 @@ export type SearchHit = Message<"folkmoot.v1.SearchHit"> & {
    * @generated from field: repeated string words = 5;
    */
   words: string[];
+
+  /**
+   * 0: the words as they were typed. 1: another form of a word. 2: a part of a longer word.
+   * 3: `similar`.
+   *
+   * @generated from field: uint32 rank = 6;
+   */
+  rank: number;
 };
 
 /**

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/threads.proto.
  */
 export const file_folkmoot_v1_threads: GenFile = /*@__PURE__*/
-  fileDesc("Chlmb2xrbW9vdC92MS90aHJlYWRzLnByb3RvEgtmb2xrbW9vdC52MSJXCgpNYXJrVGhyZWFkEg0KBWdyb3VwGAEgASgMEgwKBHJvb3QYAiABKAQSDAoEcmVhZBgDIAEoBBITCgZmb2xsb3cYBCABKAhIAIgBAUIJCgdfZm9sbG93IhoKCEdldEluYm94Eg4KBmdyb3VwcxgBIAMoDCJBCgVJbmJveBInCgZncm91cHMYASADKAsyFy5mb2xrbW9vdC52MS5Hcm91cEluYm94Eg8KB3Vua25vd24YAiADKAwihwEKCkdyb3VwSW5ib3gSDQoFZ3JvdXAYASABKAwSEAoIbWVudGlvbnMYAiADKAQSFwoPdW5yZWFkX21lbnRpb25zGAMgASgNEikKB3RocmVhZHMYBCADKAsyGC5mb2xrbW9vdC52MS5UaHJlYWRTdGF0ZRIUCgx1bnJlYWRfZWRpdHMYBSADKAQiYwoLVGhyZWFkU3RhdGUSDAoEcm9vdBgBIAEoBBIMCgRyZWFkGAIgASgEEg0KBW5hbWVkGAMgASgEEgsKA29mZhgEIAEoCBIOCgZ1bnJlYWQYBSABKA0SDAoEbGFzdBgGIAEoBCIfCg5UaHJlYWRzQ2hhbmdlZBINCgVncm91cBgBIAEoDCKcAQoNRm9sbG93ZWRWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEiwKB3RocmVhZHMYAiADKAsyGy5mb2xrbW9vdC52MS5Gb2xsb3dlZFRocmVhZBIvCg1lZGl0X21lbnRpb25zGAQgAygLMhguZm9sa21vb3QudjEuRWRpdE1lbnRpb24SFQoNZHJvcHBlZF91cF90bxgFIAEoBEoECAMQBCJHCgtFZGl0TWVudGlvbhIPCgdtZXNzYWdlGAEgASgEEhMKC3VucmVhZF9lZGl0GAIgASgEEhIKCmlzX3JlbW92ZWQYAyABKAgiZgoORm9sbG93ZWRUaHJlYWQSDAoEcm9vdBgBIAEoBBIMCgRyZWFkGAIgASgEEg0KBW5hbWVkGAMgASgEEgsKA29mZhgEIAEoCBIPCgdkZWNpZGVkGAUgASgGEgsKA2VuZBgGIAEoBCJECg5Gb2xsb3dlcnNWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg0KBXVzZXJzGAIgAygMEhIKCmxhc3RfcmVwbHkYAyABKARiBnByb3RvMw");
+  fileDesc("Chlmb2xrbW9vdC92MS90aHJlYWRzLnByb3RvEgtmb2xrbW9vdC52MSJvCgpNYXJrVGhyZWFkEg0KBWdyb3VwGAEgASgMEgwKBHJvb3QYAiABKAQSDAoEcmVhZBgDIAEoBBITCgZmb2xsb3cYBCABKAhIAIgBARIWCg5rZWVwc19tZW50aW9ucxgFIAEoCEIJCgdfZm9sbG93IisKDE1hcmtNZW50aW9ucxINCgVncm91cBgBIAEoDBIMCgRzZXFzGAIgAygEIksKDVVucmVhZE1lbnRpb24SCwoDc2VxGAEgASgEEg0KBWVudHJ5GAIgASgEEg4KBnRocmVhZBgDIAEoBBIOCgZvZl9hbGwYBCABKAgiGgoIR2V0SW5ib3gSDgoGZ3JvdXBzGAEgAygMIkEKBUluYm94EicKBmdyb3VwcxgBIAMoCzIXLmZvbGttb290LnYxLkdyb3VwSW5ib3gSDwoHdW5rbm93bhgCIAMoDCLKAQoKR3JvdXBJbmJveBINCgVncm91cBgBIAEoDBIQCghtZW50aW9ucxgCIAMoBBIXCg91bnJlYWRfbWVudGlvbnMYAyABKA0SKQoHdGhyZWFkcxgEIAMoCzIYLmZvbGttb290LnYxLlRocmVhZFN0YXRlEhQKDHVucmVhZF9lZGl0cxgFIAMoBBIqCgZ1bnJlYWQYBiADKAsyGi5mb2xrbW9vdC52MS5VbnJlYWRNZW50aW9uEhUKDWxpc3RlZF9vZl9hbGwYByABKA0iYwoLVGhyZWFkU3RhdGUSDAoEcm9vdBgBIAEoBBIMCgRyZWFkGAIgASgEEg0KBW5hbWVkGAMgASgEEgsKA29mZhgEIAEoCBIOCgZ1bnJlYWQYBSABKA0SDAoEbGFzdBgGIAEoBCIfCg5UaHJlYWRzQ2hhbmdlZBINCgVncm91cBgBIAEoDCL9AQoNRm9sbG93ZWRWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEiwKB3RocmVhZHMYAiADKAsyGy5mb2xrbW9vdC52MS5Gb2xsb3dlZFRocmVhZBIvCg1lZGl0X21lbnRpb25zGAQgAygLMhguZm9sa21vb3QudjEuRWRpdE1lbnRpb24SFQoNZHJvcHBlZF91cF90bxgFIAEoBBIzCg91bnJlYWRfbWVudGlvbnMYBiADKAsyGi5mb2xrbW9vdC52MS5VbnJlYWRNZW50aW9uEhUKDWZpcnN0X21lbnRpb24YByABKAQSEwoLcmVhZF9vZl9hbGwYCCADKARKBAgDEAQiMwoSTWVudGlvbnNPZkFsbFZhbHVlEg8KB2NoYW5nZWQYASABKAYSDAoEc2VxcxgCIAMoBCJHCgtFZGl0TWVudGlvbhIPCgdtZXNzYWdlGAEgASgEEhMKC3VucmVhZF9lZGl0GAIgASgEEhIKCmlzX3JlbW92ZWQYAyABKAgiZgoORm9sbG93ZWRUaHJlYWQSDAoEcm9vdBgBIAEoBBIMCgRyZWFkGAIgASgEEg0KBW5hbWVkGAMgASgEEgsKA29mZhgEIAEoCBIPCgdkZWNpZGVkGAUgASgGEgsKA2VuZBgGIAEoBCJECg5Gb2xsb3dlcnNWYWx1ZRIPCgdjaGFuZ2VkGAEgASgGEg0KBXVzZXJzGAIgAygMEhIKCmxhc3RfcmVwbHkYAyABKARiBnByb3RvMw");
 
 /**
  * Moves this user's position in a thread, or decides whether the user follows it. Answered with Ok.
@@ -46,6 +46,13 @@ export type MarkThread = Message<"folkmoot.v1.MarkThread"> & {
    * @generated from field: optional bool follow = 4;
    */
   follow?: boolean | undefined;
+
+  /**
+   * the unread mentions up to `read` stay unread
+   *
+   * @generated from field: bool keeps_mentions = 5;
+   */
+  keepsMentions: boolean;
 };
 
 /**
@@ -54,6 +61,74 @@ export type MarkThread = Message<"folkmoot.v1.MarkThread"> & {
  */
 export const MarkThreadSchema: GenMessage<MarkThread> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_threads, 0);
+
+/**
+ * Marks the mentions in up to 100 messages or replies as read, and moves no read position. Ignores
+ * messages without an unread mention. Answered with Ok. From apply version 18 on.
+ *
+ * @generated from message folkmoot.v1.MarkMentions
+ */
+export type MarkMentions = Message<"folkmoot.v1.MarkMentions"> & {
+  /**
+   * @generated from field: bytes group = 1;
+   */
+  group: Uint8Array;
+
+  /**
+   * @generated from field: repeated uint64 seqs = 2;
+   */
+  seqs: bigint[];
+};
+
+/**
+ * Describes the message folkmoot.v1.MarkMentions.
+ * Use `create(MarkMentionsSchema)` to create a new message.
+ */
+export const MarkMentionsSchema: GenMessage<MarkMentions> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_threads, 1);
+
+/**
+ * A mention or an answer that the user has not seen. It can lie before or after the read position:
+ * only MarkMentions, MarkRead and MarkThread end it, and the user's own messages do not.
+ *
+ * @generated from message folkmoot.v1.UnreadMention
+ */
+export type UnreadMention = Message<"folkmoot.v1.UnreadMention"> & {
+  /**
+   * the message
+   *
+   * @generated from field: uint64 seq = 1;
+   */
+  seq: bigint;
+
+  /**
+   * the edit that added the mention, or else the message
+   *
+   * @generated from field: uint64 entry = 2;
+   */
+  entry: bigint;
+
+  /**
+   * for a reply with `in_thread`, the first message of its thread; otherwise 0
+   *
+   * @generated from field: uint64 thread = 3;
+   */
+  thread: bigint;
+
+  /**
+   * a mention of all members, and not by name
+   *
+   * @generated from field: bool of_all = 4;
+   */
+  ofAll: boolean;
+};
+
+/**
+ * Describes the message folkmoot.v1.UnreadMention.
+ * Use `create(UnreadMentionSchema)` to create a new message.
+ */
+export const UnreadMentionSchema: GenMessage<UnreadMention> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_threads, 2);
 
 /**
  * Asks for this user's mentions and followed threads in up to 50 groups.
@@ -72,7 +147,7 @@ export type GetInbox = Message<"folkmoot.v1.GetInbox"> & {
  * Use `create(GetInboxSchema)` to create a new message.
  */
 export const GetInboxSchema: GenMessage<GetInbox> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_threads, 1);
+  messageDesc(file_folkmoot_v1_threads, 3);
 
 /**
  * @generated from message folkmoot.v1.Inbox
@@ -98,7 +173,7 @@ export type Inbox = Message<"folkmoot.v1.Inbox"> & {
  * Use `create(InboxSchema)` to create a new message.
  */
 export const InboxSchema: GenMessage<Inbox> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_threads, 2);
+  messageDesc(file_folkmoot_v1_threads, 4);
 
 /**
  * @generated from message folkmoot.v1.GroupInbox
@@ -118,7 +193,7 @@ export type GroupInbox = Message<"folkmoot.v1.GroupInbox"> & {
   mentions: bigint[];
 
   /**
-   * so many at the end of `mentions` are unread
+   * so many at the end of `mentions` are in unread messages
    *
    * @generated from field: uint32 unread_mentions = 3;
    */
@@ -135,6 +210,21 @@ export type GroupInbox = Message<"folkmoot.v1.GroupInbox"> & {
    * @generated from field: repeated uint64 unread_edits = 5;
    */
   unreadEdits: bigint[];
+
+  /**
+   * ordered by seq
+   *
+   * @generated from field: repeated folkmoot.v1.UnreadMention unread = 6;
+   */
+  unread: UnreadMention[];
+
+  /**
+   * The mentions of all after the cursor that `unread` accounts for, whether read or not. The others
+   * are older, and are read together with their messages.
+   *
+   * @generated from field: uint32 listed_of_all = 7;
+   */
+  listedOfAll: number;
 };
 
 /**
@@ -142,7 +232,7 @@ export type GroupInbox = Message<"folkmoot.v1.GroupInbox"> & {
  * Use `create(GroupInboxSchema)` to create a new message.
  */
 export const GroupInboxSchema: GenMessage<GroupInbox> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_threads, 3);
+  messageDesc(file_folkmoot_v1_threads, 5);
 
 /**
  * @generated from message folkmoot.v1.ThreadState
@@ -196,10 +286,11 @@ export type ThreadState = Message<"folkmoot.v1.ThreadState"> & {
  * Use `create(ThreadStateSchema)` to create a new message.
  */
 export const ThreadStateSchema: GenMessage<ThreadState> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_threads, 4);
+  messageDesc(file_folkmoot_v1_threads, 6);
 
 /**
- * A push for sessions with the feature "threads": the user's threads in this group may have changed.
+ * A push for sessions with the feature "threads": the user's threads or unread mentions in this group
+ * may have changed.
  *
  * @generated from message folkmoot.v1.ThreadsChanged
  */
@@ -215,10 +306,11 @@ export type ThreadsChanged = Message<"folkmoot.v1.ThreadsChanged"> & {
  * Use `create(ThreadsChangedSchema)` to create a new message.
  */
 export const ThreadsChangedSchema: GenMessage<ThreadsChanged> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_threads, 5);
+  messageDesc(file_folkmoot_v1_threads, 7);
 
 /**
- * The threads of a group that one member follows. The value with the higher `changed` wins.
+ * The threads of a group that one member follows, and their unread mentions. The value with the
+ * higher `changed` wins.
  *
  * @generated from message folkmoot.v1.FollowedValue
  */
@@ -250,6 +342,29 @@ export type FollowedValue = Message<"folkmoot.v1.FollowedValue"> & {
    * @generated from field: uint64 dropped_up_to = 5;
    */
   droppedUpTo: bigint;
+
+  /**
+   * The following fields exist from apply version 18 on.
+   *
+   * by name; it can still have recalled and expired ones
+   *
+   * @generated from field: repeated folkmoot.v1.UnreadMention unread_mentions = 6;
+   */
+  unreadMentions: UnreadMention[];
+
+  /**
+   * the `entry` of the first one that was ever listed; 0: none was
+   *
+   * @generated from field: uint64 first_mention = 7;
+   */
+  firstMention: bigint;
+
+  /**
+   * those of MentionsOfAllValue.seqs that the member has read
+   *
+   * @generated from field: repeated uint64 read_of_all = 8;
+   */
+  readOfAll: bigint[];
 };
 
 /**
@@ -257,7 +372,36 @@ export type FollowedValue = Message<"folkmoot.v1.FollowedValue"> & {
  * Use `create(FollowedValueSchema)` to create a new message.
  */
 export const FollowedValueSchema: GenMessage<FollowedValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_threads, 6);
+  messageDesc(file_folkmoot_v1_threads, 8);
+
+/**
+ * The latest messages that mention all members. The value with the higher `changed` wins. From apply
+ * version 18 on.
+ *
+ * @generated from message folkmoot.v1.MentionsOfAllValue
+ */
+export type MentionsOfAllValue = Message<"folkmoot.v1.MentionsOfAllValue"> & {
+  /**
+   * timestamp of the home at the latest change
+   *
+   * @generated from field: fixed64 changed = 1;
+   */
+  changed: bigint;
+
+  /**
+   * ascending
+   *
+   * @generated from field: repeated uint64 seqs = 2;
+   */
+  seqs: bigint[];
+};
+
+/**
+ * Describes the message folkmoot.v1.MentionsOfAllValue.
+ * Use `create(MentionsOfAllValueSchema)` to create a new message.
+ */
+export const MentionsOfAllValueSchema: GenMessage<MentionsOfAllValue> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_threads, 9);
 
 /**
  * An edit has added a mention of the member to a message, or has removed one.
@@ -288,7 +432,7 @@ export type EditMention = Message<"folkmoot.v1.EditMention"> & {
  * Use `create(EditMentionSchema)` to create a new message.
  */
 export const EditMentionSchema: GenMessage<EditMention> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_threads, 7);
+  messageDesc(file_folkmoot_v1_threads, 10);
 
 /**
  * @generated from message folkmoot.v1.FollowedThread
@@ -342,7 +486,7 @@ export type FollowedThread = Message<"folkmoot.v1.FollowedThread"> & {
  * Use `create(FollowedThreadSchema)` to create a new message.
  */
 export const FollowedThreadSchema: GenMessage<FollowedThread> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_threads, 8);
+  messageDesc(file_folkmoot_v1_threads, 11);
 
 /**
  * The followers of a thread, as a hint about whom a reply may notify. The value with the higher
@@ -376,5 +520,5 @@ export type FollowersValue = Message<"folkmoot.v1.FollowersValue"> & {
  * Use `create(FollowersValueSchema)` to create a new message.
  */
 export const FollowersValueSchema: GenMessage<FollowersValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_threads, 9);
+  messageDesc(file_folkmoot_v1_threads, 12);
 

@@ -14,10 +14,10 @@ import type { AnswerNotice, SendReport } from "./reports_pb.js";
 import type { Balance, EndPoll, GetBalance, GetReactors, GetResponses, Reactors, ReactTo, Responses, SendPacket, TakeShare, VoteIn } from "./responses_pb.js";
 import type { Search, SearchResults } from "./search_pb.js";
 import type { DeleteNote, GetNote, GetNotes, Notes, WriteNote } from "./notes_pb.js";
-import type { EditScheduled, GetScheduled, Reschedule, Schedule, ScheduledValue } from "./scheduled_pb.js";
+import type { EditScheduled, GetScheduled, Reschedule, Schedule, ScheduledChanged, ScheduledValue } from "./scheduled_pb.js";
 import type { AddSticker, GetStickers, RemoveSticker, StickersValue } from "./stickers_pb.js";
 import type { Directory, GetDirectory, Rights, TeamInfo } from "./team_pb.js";
-import type { GetInbox, Inbox, MarkThread, ThreadsChanged } from "./threads_pb.js";
+import type { GetInbox, Inbox, MarkMentions, MarkThread, ThreadsChanged, UnreadMention } from "./threads_pb.js";
 import type { Presences, Typing, WatchPresence } from "./watch_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
@@ -482,6 +482,12 @@ export type ClientFrame = Message<"folkmoot.v1.ClientFrame"> & {
          */
         value: MarkThread;
         case: "markThread";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.MarkMentions mark_mentions = 760;
+         */
+        value: MarkMentions;
+        case: "markMentions";
     } | {
         /**
          * @generated from field: folkmoot.v1.GetInbox get_inbox = 241;
@@ -1079,6 +1085,14 @@ export type ServerFrame = Message<"folkmoot.v1.ServerFrame"> & {
          */
         value: OwnStates;
         case: "ownChanged";
+    } | {
+        /**
+         * for sessions with the feature "chat"
+         *
+         * @generated from field: folkmoot.v1.ScheduledChanged scheduled_changed = 670;
+         */
+        value: ScheduledChanged;
+        case: "scheduledChanged";
     } | {
         /**
          * for sessions with the feature "threads"
@@ -2006,6 +2020,12 @@ export type MarkRead = Message<"folkmoot.v1.MarkRead"> & {
      * @generated from field: uint64 seq = 2;
      */
     seq: bigint;
+    /**
+     * only the mentions up to this seq become read; missing: `seq`
+     *
+     * @generated from field: optional uint64 mentions_to = 3;
+     */
+    mentionsTo?: bigint | undefined;
 };
 /**
  * Describes the message folkmoot.v1.MarkRead.
@@ -2617,7 +2637,7 @@ export type CreateGroup = Message<"folkmoot.v1.CreateGroup"> & {
      */
     name: string;
     /**
-     * the home of the group; empty: the region of the edge
+     * the group's home; empty: the user's region if in a jurisdiction, else the edge's
      *
      * @generated from field: string region = 3;
      */
@@ -2922,6 +2942,12 @@ export type GroupSummary = Message<"folkmoot.v1.GroupSummary"> & {
      * @generated from field: uint32 edit_mentions = 242;
      */
     editMentions: number;
+    /**
+     * see ListGroups.unread_mentions
+     *
+     * @generated from field: repeated folkmoot.v1.UnreadMention unread_mentions = 760;
+     */
+    unreadMentions: UnreadMention[];
     /**
      * The seq of the last entry before the user became a member, or of the join entry. Missing if the
      * node cannot tell.

@@ -105,6 +105,30 @@ export type InvitationValue = Message<"folkmoot.v1.InvitationValue"> & {
  */
 export declare const InvitationValueSchema: GenMessage<InvitationValue>;
 /**
+ * The admins of a group have turned down the user's request to join.
+ *
+ * @generated from message folkmoot.v1.JoinRefusal
+ */
+export type JoinRefusal = Message<"folkmoot.v1.JoinRefusal"> & {
+    /**
+     * of the group
+     *
+     * @generated from field: string name = 1;
+     */
+    name: string;
+    /**
+     * milliseconds since 1970
+     *
+     * @generated from field: uint64 at_ms = 2;
+     */
+    atMs: bigint;
+};
+/**
+ * Describes the message folkmoot.v1.JoinRefusal.
+ * Use `create(JoinRefusalSchema)` to create a new message.
+ */
+export declare const JoinRefusalSchema: GenMessage<JoinRefusal>;
+/**
  * One user's side of a friendship or a friend request.
  *
  * @generated from message folkmoot.v1.ContactHalf

@@ -41,6 +41,13 @@ export type ListGroups = Message<"folkmoot.v1.ListGroups"> & {
      */
     threads: boolean;
     /**
+     * Implies `threads`. Lists the unread mentions, and counts these in `mentions`, `at_all` and
+     * `thread_mentions`. Without it, the three count the mentions after the read positions.
+     *
+     * @generated from field: bool unread_mentions = 760;
+     */
+    unreadMentions: boolean;
+    /**
      * Orders the list by `GroupSummary.active_ms`, the highest first, and not by group id. Pinned and
      * hidden conversations get no special place. Implies `last_messages`, and excludes `groups`.
      *

@@ -3,7 +3,7 @@ import type { CredentialsValue, SessionsValue } from "./accounts_pb.js";
 import type { LinksValue, PartValue, StalePartValue } from "./archive_pb.js";
 import type { AccountValue, PaymentValue } from "./balances_pb.js";
 import type { Callers, CallValue, RingAnswer, RunningCall, UnansweredCalls } from "./call_state_pb.js";
-import type { ContactValue, PairValue } from "./contact_rows_pb.js";
+import type { ContactValue, JoinRefusal, PairValue } from "./contact_rows_pb.js";
 import type { ForgottenValue, SweepValue, TraceValue } from "./erasure_pb.js";
 import type { ExpiredMark, LateImportValue, SentFileValue, TimerValue } from "./expiry_pb.js";
 import type { DevicesValue, GroupKeysValue, KeyCopiesValue, KeyTreeValue, OwnKeysValue } from "./keys_pb.js";
@@ -14,7 +14,7 @@ import type { AuthorCasesValue, AwaitedFileValue, CaseCountValue, CaseNotice, Ca
 import type { NoteValue, NoteVersionsValue } from "./notes_pb.js";
 import type { ScheduledValue } from "./scheduled_pb.js";
 import type { StickersValue } from "./stickers_pb.js";
-import type { FollowedValue, FollowersValue } from "./threads_pb.js";
+import type { FollowedValue, FollowersValue, MentionsOfAllValue } from "./threads_pb.js";
 import type { Message } from "@bufbuild/protobuf";
 /**
  * Describes the file folkmoot/v1/entry.proto.
@@ -1903,6 +1903,16 @@ export type ApplicantValue = Message<"folkmoot.v1.ApplicantValue"> & {
      * @generated from field: uint64 asked_ms = 6;
      */
     askedMs: bigint;
+    /**
+     * Those of the link with which the user has asked. From apply version 18 on.
+     *
+     * @generated from field: string account_kind = 670;
+     */
+    accountKind: string;
+    /**
+     * @generated from field: uint64 account_until_ms = 671;
+     */
+    accountUntilMs: bigint;
 };
 /**
  * Describes the message folkmoot.v1.ApplicantValue.
@@ -2248,6 +2258,12 @@ export type OwnValue = Message<"folkmoot.v1.OwnValue"> & {
      * @generated from field: uint64 unread_from = 240;
      */
     unreadFrom: bigint;
+    /**
+     * until the user dismisses it, asks again or joins
+     *
+     * @generated from field: folkmoot.v1.JoinRefusal join_refusal = 670;
+     */
+    joinRefusal?: JoinRefusal | undefined;
 };
 /**
  * Describes the message folkmoot.v1.OwnValue.
@@ -2798,6 +2814,12 @@ export type Row = Message<"folkmoot.v1.Row"> & {
          */
         value: FollowersValue;
         case: "followers";
+    } | {
+        /**
+         * @generated from field: folkmoot.v1.MentionsOfAllValue mentions_of_all = 760;
+         */
+        value: MentionsOfAllValue;
+        case: "mentionsOfAll";
     } | {
         /**
          * @generated from field: folkmoot.v1.CaseValue case = 400;

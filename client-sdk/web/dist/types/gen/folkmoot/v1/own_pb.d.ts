@@ -63,6 +63,12 @@ export type UpdateOwn = Message<"folkmoot.v1.UpdateOwn"> & {
      * @generated from field: uint64 unread_from = 240;
      */
     unreadFrom: bigint;
+    /**
+     * Clears OwnValue.join_refusal. If no other change comes with it, the user need not be a member.
+     *
+     * @generated from field: bool dismiss_join_refusal = 670;
+     */
+    dismissJoinRefusal: boolean;
 };
 /**
  * Describes the message folkmoot.v1.UpdateOwn.

@@ -127,6 +127,22 @@ export type GetScheduled = Message<"folkmoot.v1.GetScheduled"> & {
  */
 export declare const GetScheduledSchema: GenMessage<GetScheduled>;
 /**
+ * A push: the user's scheduled messages in this group have changed, so ask GetScheduled again.
+ *
+ * @generated from message folkmoot.v1.ScheduledChanged
+ */
+export type ScheduledChanged = Message<"folkmoot.v1.ScheduledChanged"> & {
+    /**
+     * @generated from field: bytes group = 1;
+     */
+    group: Uint8Array;
+};
+/**
+ * Describes the message folkmoot.v1.ScheduledChanged.
+ * Use `create(ScheduledChangedSchema)` to create a new message.
+ */
+export declare const ScheduledChangedSchema: GenMessage<ScheduledChanged>;
+/**
  * @generated from message folkmoot.v1.Schedule
  */
 export type Schedule = Message<"folkmoot.v1.Schedule"> & {

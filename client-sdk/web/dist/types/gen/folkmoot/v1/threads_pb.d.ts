@@ -33,12 +33,76 @@ export type MarkThread = Message<"folkmoot.v1.MarkThread"> & {
      * @generated from field: optional bool follow = 4;
      */
     follow?: boolean | undefined;
+    /**
+     * the unread mentions up to `read` stay unread
+     *
+     * @generated from field: bool keeps_mentions = 5;
+     */
+    keepsMentions: boolean;
 };
 /**
  * Describes the message folkmoot.v1.MarkThread.
  * Use `create(MarkThreadSchema)` to create a new message.
  */
 export declare const MarkThreadSchema: GenMessage<MarkThread>;
+/**
+ * Marks the mentions in up to 100 messages or replies as read, and moves no read position. Ignores
+ * messages without an unread mention. Answered with Ok. From apply version 18 on.
+ *
+ * @generated from message folkmoot.v1.MarkMentions
+ */
+export type MarkMentions = Message<"folkmoot.v1.MarkMentions"> & {
+    /**
+     * @generated from field: bytes group = 1;
+     */
+    group: Uint8Array;
+    /**
+     * @generated from field: repeated uint64 seqs = 2;
+     */
+    seqs: bigint[];
+};
+/**
+ * Describes the message folkmoot.v1.MarkMentions.
+ * Use `create(MarkMentionsSchema)` to create a new message.
+ */
+export declare const MarkMentionsSchema: GenMessage<MarkMentions>;
+/**
+ * A mention or an answer that the user has not seen. It can lie before or after the read position:
+ * only MarkMentions, MarkRead and MarkThread end it, and the user's own messages do not.
+ *
+ * @generated from message folkmoot.v1.UnreadMention
+ */
+export type UnreadMention = Message<"folkmoot.v1.UnreadMention"> & {
+    /**
+     * the message
+     *
+     * @generated from field: uint64 seq = 1;
+     */
+    seq: bigint;
+    /**
+     * the edit that added the mention, or else the message
+     *
+     * @generated from field: uint64 entry = 2;
+     */
+    entry: bigint;
+    /**
+     * for a reply with `in_thread`, the first message of its thread; otherwise 0
+     *
+     * @generated from field: uint64 thread = 3;
+     */
+    thread: bigint;
+    /**
+     * a mention of all members, and not by name
+     *
+     * @generated from field: bool of_all = 4;
+     */
+    ofAll: boolean;
+};
+/**
+ * Describes the message folkmoot.v1.UnreadMention.
+ * Use `create(UnreadMentionSchema)` to create a new message.
+ */
+export declare const UnreadMentionSchema: GenMessage<UnreadMention>;
 /**
  * Asks for this user's mentions and followed threads in up to 50 groups.
  *
@@ -93,7 +157,7 @@ export type GroupInbox = Message<"folkmoot.v1.GroupInbox"> & {
      */
     mentions: bigint[];
     /**
-     * so many at the end of `mentions` are unread
+     * so many at the end of `mentions` are in unread messages
      *
      * @generated from field: uint32 unread_mentions = 3;
      */
@@ -108,6 +172,19 @@ export type GroupInbox = Message<"folkmoot.v1.GroupInbox"> & {
      * @generated from field: repeated uint64 unread_edits = 5;
      */
     unreadEdits: bigint[];
+    /**
+     * ordered by seq
+     *
+     * @generated from field: repeated folkmoot.v1.UnreadMention unread = 6;
+     */
+    unread: UnreadMention[];
+    /**
+     * The mentions of all after the cursor that `unread` accounts for, whether read or not. The others
+     * are older, and are read together with their messages.
+     *
+     * @generated from field: uint32 listed_of_all = 7;
+     */
+    listedOfAll: number;
 };
 /**
  * Describes the message folkmoot.v1.GroupInbox.
@@ -161,7 +238,8 @@ export type ThreadState = Message<"folkmoot.v1.ThreadState"> & {
  */
 export declare const ThreadStateSchema: GenMessage<ThreadState>;
 /**
- * A push for sessions with the feature "threads": the user's threads in this group may have changed.
+ * A push for sessions with the feature "threads": the user's threads or unread mentions in this group
+ * may have changed.
  *
  * @generated from message folkmoot.v1.ThreadsChanged
  */
@@ -177,7 +255,8 @@ export type ThreadsChanged = Message<"folkmoot.v1.ThreadsChanged"> & {
  */
 export declare const ThreadsChangedSchema: GenMessage<ThreadsChanged>;
 /**
- * The threads of a group that one member follows. The value with the higher `changed` wins.
+ * The threads of a group that one member follows, and their unread mentions. The value with the
+ * higher `changed` wins.
  *
  * @generated from message folkmoot.v1.FollowedValue
  */
@@ -206,12 +285,57 @@ export type FollowedValue = Message<"folkmoot.v1.FollowedValue"> & {
      * @generated from field: uint64 dropped_up_to = 5;
      */
     droppedUpTo: bigint;
+    /**
+     * The following fields exist from apply version 18 on.
+     *
+     * by name; it can still have recalled and expired ones
+     *
+     * @generated from field: repeated folkmoot.v1.UnreadMention unread_mentions = 6;
+     */
+    unreadMentions: UnreadMention[];
+    /**
+     * the `entry` of the first one that was ever listed; 0: none was
+     *
+     * @generated from field: uint64 first_mention = 7;
+     */
+    firstMention: bigint;
+    /**
+     * those of MentionsOfAllValue.seqs that the member has read
+     *
+     * @generated from field: repeated uint64 read_of_all = 8;
+     */
+    readOfAll: bigint[];
 };
 /**
  * Describes the message folkmoot.v1.FollowedValue.
  * Use `create(FollowedValueSchema)` to create a new message.
  */
 export declare const FollowedValueSchema: GenMessage<FollowedValue>;
+/**
+ * The latest messages that mention all members. The value with the higher `changed` wins. From apply
+ * version 18 on.
+ *
+ * @generated from message folkmoot.v1.MentionsOfAllValue
+ */
+export type MentionsOfAllValue = Message<"folkmoot.v1.MentionsOfAllValue"> & {
+    /**
+     * timestamp of the home at the latest change
+     *
+     * @generated from field: fixed64 changed = 1;
+     */
+    changed: bigint;
+    /**
+     * ascending
+     *
+     * @generated from field: repeated uint64 seqs = 2;
+     */
+    seqs: bigint[];
+};
+/**
+ * Describes the message folkmoot.v1.MentionsOfAllValue.
+ * Use `create(MentionsOfAllValueSchema)` to create a new message.
+ */
+export declare const MentionsOfAllValueSchema: GenMessage<MentionsOfAllValue>;
 /**
  * An edit has added a mention of the member to a message, or has removed one.
  *

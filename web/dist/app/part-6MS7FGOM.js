@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-RY27V6QH.js";import"./part-OLUNS7WS.js";import"./part-35FLPPZY.js";import"./part-ZK76VZ72.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-5WL2YTZP.js";import"./part-5MPYKOUC.js";import"./part-IBFG44H7.js";import"./part-Y2XVYONK.js";import"./part-P76QPJAK.js";import"./part-OLUNS7WS.js";import"./part-35FLPPZY.js";import"./part-ZK76VZ72.js";export{o as Devices};

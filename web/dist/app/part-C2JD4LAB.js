@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-LDMMBRO6.js";import"./part-R5DCU5SH.js";import"./part-AGURXBWB.js";import"./part-OLUNS7WS.js";import"./part-35FLPPZY.js";import"./part-ZK76VZ72.js";export{o as Report,r as ReportMessage};

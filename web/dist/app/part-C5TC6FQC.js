@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-UZQZAHSE.js";import"./part-WGHC3U2P.js";import"./part-35FLPPZY.js";import"./part-ZK76VZ72.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-C4WJB7U5.js";import"./part-UZQZAHSE.js";import"./part-WGHC3U2P.js";import"./part-35FLPPZY.js";import"./part-ZK76VZ72.js";export{r as beginStream,o as ending,m as streamInGroup};

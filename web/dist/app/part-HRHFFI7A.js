@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-7I6CLWCV.js";import"./part-6VMIEN64.js";import"./part-3Y6K242W.js";import"./part-DP7K2X5X.js";import"./part-A54RT3AC.js";import"./part-OLUNS7WS.js";import"./part-35FLPPZY.js";import"./part-ZK76VZ72.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-4LNG7DD2.js";import"./part-R5DCU5SH.js";import"./part-AGURXBWB.js";import"./part-L3HWZFZZ.js";import"./part-OLUNS7WS.js";import"./part-35FLPPZY.js";import"./part-ZK76VZ72.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-QE3AA2JQ.js";import"./part-GT7XPCTV.js";import"./part-RKTKW5TY.js";import"./part-35FLPPZY.js";import"./part-ZK76VZ72.js";export{o as NAMED_MOST,r as membersFor,m as search};

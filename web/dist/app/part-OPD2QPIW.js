@@ -1,1 +1,0 @@
-import{a as o}from"./part-AXCWIRSR.js";import"./part-5MI55H33.js";import"./part-YVRMGEFI.js";import"./part-WB2ZHPNR.js";import"./part-TGAC4W3S.js";import"./part-7XEZXIDC.js";import"./part-6FQQT37X.js";import"./part-EF3D63MN.js";import"./part-HHWZLBB7.js";import"./part-INIDPLL5.js";import"./part-35FLPPZY.js";import"./part-ZK76VZ72.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-SABTETDX.js";import"./part-YAJ3UGH6.js";import"./part-3MSYEVN2.js";import"./part-IBFG44H7.js";import"./part-Y2XVYONK.js";import"./part-P76QPJAK.js";import"./part-OLUNS7WS.js";import"./part-35FLPPZY.js";import"./part-ZK76VZ72.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p,g as t}from"./part-QIX5NRTR.js";import"./part-OLUNS7WS.js";import"./part-35FLPPZY.js";import"./part-ZK76VZ72.js";export{p as PacketCard,t as UnsentPacket,o as useEnded,m as useIsDirect,r as useStateOf};
