@@ -193,8 +193,8 @@ async fn searches_find_current_texts() {
         assert_eq!(archive.search("tea", None, 9).await.len(), 3);
         assert_eq!(archive.search("tea", None, 1).await.len(), 1);
         assert_eq!(
-            texts(&archive.search("\"TEA\"", None, 9).await),
-            ["tea elsewhere", "black \"tea\"?", "white TEA"]
+            texts(&archive.search("\"TEA\"", here, 9).await),
+            ["black \"tea\"?", "white TEA"]
         );
         assert_eq!(archive.search("green", None, 9).await, []);
         assert_eq!(texts(&archive.search("茶", None, 9).await), ["喝茶吗"]);

@@ -12,7 +12,7 @@ const STEM_MIN: usize = 3;
 /// Maximum number of letters in a word that has forms.
 const WORD_MAX: usize = 30;
 /// The last letters of a stem that a form may replace, as in `luz` and `luces`.
-const CHANGING: &str = "eilmoyzкцйهה";
+const CHANGING: &str = "aeilmoyzкцйهה";
 
 /// How a language changes its words. The lists have rules with spaces between them: `a>b` replaces
 /// `a` with `b`, `a` removes it, and `>` leaves the word as it is.

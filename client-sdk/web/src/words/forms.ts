@@ -11,7 +11,7 @@ import { isLetters, JOINED } from "./text.ts";
 const STEM_MIN = 3;
 const WORD_MAX = 30;
 /** The last letters of a stem that a form may replace, as in `luz` and `luces`. */
-const CHANGING = "eilmoyzкцйهה";
+const CHANGING = "aeilmoyzкцйهה";
 
 /** What a rule replaces, and with what. */
 type Rules = readonly (readonly [string, string])[];

@@ -74,7 +74,7 @@ export function textOf(source: string): Text {
   const further = written.flatMap((second, at) => {
     const first = written[at - 1];
     const word = first && joined(first, second);
-    return word ? [{ word: word + JOINED, gap: " ", start: first.start, end: second.end }] : [];
+    return first && word ? [{ word: word + JOINED, gap: " ", start: first.start, end: second.end }] : [];
   });
   const words = ` ${written.map(({ word }) => `${word} `).join("")}${further.map(({ word }) => ` ${word} `).join("")}`;
   return { source, pieces: [...written, ...further], words };
