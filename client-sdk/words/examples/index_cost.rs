@@ -3,7 +3,6 @@
 //! `docs/design/search.md` has the command and the results.
 
 use std::error::Error;
-use std::time::Instant;
 
 use folkmoot_words::Text;
 use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
@@ -11,22 +10,24 @@ use tantivy::indexer::NoMergePolicy;
 use tantivy::schema::{FAST, INDEXED, IndexRecordOption, Schema, TextFieldIndexing, TextOptions};
 use tantivy::{Index, IndexWriter, doc};
 
-/// Number of runs. The fastest one counts, because other programs disturb it least.
-const RUNS: usize = 9;
+/// Number of runs whose times are added, because Linux counts processor time in steps of 10 ms.
+const RUNS: usize = 5;
 
 fn main() -> Result<(), Box<dyn Error>> {
-    println!("file: messages, bytes for each before and now, ratio of bytes, ratio of time");
+    println!(
+        "file: messages, bytes for each before and now, ratio of bytes, ratio of processor time"
+    );
     for path in std::env::args().skip(1) {
         let lines: Vec<String> = std::fs::read_to_string(&path)?
             .lines()
             .map(without_accents)
             .collect();
-        let [mut plain, mut full] = [(0.0, f64::MAX); 2];
+        let [mut plain, mut full] = [(0.0, 0.0); 2];
         for _ in 0..RUNS {
-            let (bytes, seconds) = index(&lines, whole_words)?;
-            plain = (bytes, seconds.min(plain.1));
-            let (bytes, seconds) = index(&lines, |line| Text::new(line).terms_with_ends())?;
-            full = (bytes, seconds.min(full.1));
+            let (bytes, ticks) = index(&lines, whole_words)?;
+            plain = (bytes, plain.1 + ticks);
+            let (bytes, ticks) = index(&lines, |line| Text::new(line).terms_with_ends())?;
+            full = (bytes, full.1 + ticks);
         }
         let (count, bytes, time) = (lines.len(), full.0 / plain.0, full.1 / plain.1);
         println!(
@@ -35,6 +36,13 @@ fn main() -> Result<(), Box<dyn Error>> {
         );
     }
     Ok(())
+}
+
+/// The processor time of all threads of this process, in clock ticks.
+fn processor_time() -> Result<f64, Box<dyn Error>> {
+    let stat = std::fs::read_to_string("/proc/self/stat")?;
+    let user_and_system = stat.split(' ').skip(13).take(2).map(str::parse::<f64>);
+    Ok(user_and_system.sum::<Result<f64, _>>()?)
 }
 
 fn without_accents(line: &str) -> String {
@@ -68,8 +76,8 @@ fn whole_words(line: &str) -> String {
 }
 
 /// Indexes the lines in memory, with the fields that a node has for each message. Returns the bytes
-/// for each line, and the seconds for all.
-fn index(lines: &[String], terms: fn(&str) -> String) -> tantivy::Result<(f64, f64)> {
+/// for each line, and the processor time for all.
+fn index(lines: &[String], terms: fn(&str) -> String) -> Result<(f64, f64), Box<dyn Error>> {
     let text = TextFieldIndexing::default()
         .set_tokenizer("whitespace")
         .set_index_option(IndexRecordOption::Basic)
@@ -82,7 +90,7 @@ fn index(lines: &[String], terms: fn(&str) -> String) -> tantivy::Result<(f64, f
     let index = Index::create_in_ram(schema.build());
     let mut writer: IndexWriter = index.writer_with_num_threads(1, 15_000_000)?;
     writer.set_merge_policy(Box::new(NoMergePolicy));
-    let began = Instant::now();
+    let began = processor_time()?;
     for (number, line) in (0_u64..).zip(lines) {
         writer.add_document(doc!(
             key => number.to_be_bytes().to_vec(),
@@ -93,7 +101,7 @@ fn index(lines: &[String], terms: fn(&str) -> String) -> tantivy::Result<(f64, f
         ))?;
     }
     writer.commit()?;
-    let seconds = began.elapsed().as_secs_f64();
+    let ticks = processor_time()? - began;
     let bytes = index.reader()?.searcher().space_usage()?.total();
-    Ok((bytes.get_bytes() as f64 / lines.len() as f64, seconds))
+    Ok((bytes.get_bytes() as f64 / lines.len() as f64, ticks))
 }

@@ -11,6 +11,8 @@ use crate::text::{JOINED, is_letters};
 const STEM_MIN: usize = 3;
 /// Maximum number of letters in a word that has forms.
 const WORD_MAX: usize = 30;
+/// Maximum number of letters in a short ending, such as that of a plural or a case.
+const ENDING_MAX: usize = 2;
 /// The last letters of a stem that a form may replace, as in `luz` and `luces`.
 const CHANGING: &str = "aeilmoyzкцйهה";
 
@@ -26,6 +28,9 @@ struct Language {
     /// word, whose first letter may look like a prefix.
     typed_prefixes: Option<&'static str>,
     endings: &'static str,
+    /// The forms that change inside, such as Arabic plurals. `a` to `d` stand for the letters of the
+    /// root, and each rule works in both directions.
+    templates: &'static str,
 }
 
 /// The endings restore the accents that the stemmer needs, and add the forms that it does not know.
@@ -36,6 +41,7 @@ const fn snowball(stemmer: Algorithm, endings: &'static str) -> Language {
         prefixes: ">",
         typed_prefixes: None,
         endings,
+        templates: "",
     }
 }
 
@@ -76,6 +82,7 @@ static LANGUAGES: [Language; 9] = [
         prefixes: "> ال وال بال فال كال لل ولل وبال و ب ل ف ك وب ول",
         typed_prefixes: Some("> ال وال بال لل"),
         endings: "> ات ات>ه ان ين ون وا ا ي ك ها نا كم هم ت ته>ه تي>ه تك>ه تها>ه تنا>ه تكم>ه تهم>ه تان>ه تين>ه يه>ي",
+        templates: "abc>اabاc abc>abوc abcd>abاcd abcdه>abاcd abcوd>abاcيd abcيd>abاcيd abcاءd>abاcيd aاbوcه>aواbيc aاbcه>aواbc abاcه>abايc abيcه>abايc abيc>abcاء",
     },
     Language {
         letters: 'א'..='ת',
@@ -83,12 +90,13 @@ static LANGUAGES: [Language; 9] = [
         prefixes: "> ה ו ב ל מ ש כ וה וב ול ומ וש מה שה שב של שמ כש כשה ומה",
         typed_prefixes: Some("> ה וה ב ל"),
         endings: "> ימ ימ>ה יימ ות ות>ה ות>ת יות>ית ת>ה י ו כ נו כמ תי תי>ה תו>ה תכ>ה תנו>ה",
+        templates: "להabיc>הabיc להabיc>הabc להabיc>מabיc לabוc>abc לabוc>aוbc לabc>aיbc",
     },
 ];
 
 /// The pairs of what a rule replaces, and with what.
 fn rules(list: &str) -> impl Iterator<Item = (&str, &str)> {
-    (list.split(' ')).map(|rule| rule.split_once('>').unwrap_or((rule, "")))
+    (list.split_whitespace()).map(|rule| rule.split_once('>').unwrap_or((rule, "")))
 }
 
 impl Language {
@@ -111,6 +119,15 @@ impl Language {
         }
         stems
     }
+}
+
+/// Puts the root of `word` into the template `to`. `None` if the word does not fit `from`.
+fn recast(word: &str, from: &str, to: &str) -> Option<String> {
+    let pairs = || from.chars().zip(word.chars());
+    let fits = from.chars().count() == word.chars().count()
+        && pairs().all(|(slot, letter)| slot.is_ascii() || slot == letter);
+    let fill = |slot| (pairs().find(|pair| pair.0 == slot)).map_or(slot, |(_, letter)| letter);
+    fits.then(|| to.chars().map(fill).collect())
 }
 
 /// Removes the accents that the rules have restored.
@@ -138,6 +155,8 @@ pub struct Forms {
     /// The stems of the word in each language that has some.
     stems: Vec<(&'static Language, Vec<String>)>,
     beginnings: Vec<String>,
+    /// Maximum number of letters in a form.
+    longest: usize,
 }
 
 impl Forms {
@@ -151,6 +170,11 @@ impl Forms {
                 .filter(|other| other.stemmer == language.stemmer)
                 .flat_map(|one| one.stems(word, one.typed_prefixes.unwrap_or(one.prefixes)))
                 .collect();
+            let changed: Vec<String> = rules(language.templates)
+                .flat_map(|(one, other)| [(one, other), (other, one)])
+                .flat_map(|(from, to)| stems.iter().filter_map(move |stem| recast(stem, from, to)))
+                .collect();
+            stems.extend(changed);
             // Arabic and Hebrew have nouns of two letters.
             let is_short_noun = |stem: &str| language.stemmer.is_none() && stem == word;
             stems.retain(|stem| stem.chars().count() >= STEM_MIN || is_short_noun(stem));
@@ -172,7 +196,17 @@ impl Forms {
         (!all.is_empty()).then_some(Self {
             stems: all,
             beginnings,
+            longest: WORD_MAX,
         })
+    }
+
+    /// Those of the forms of `word` that only add a short ending to it.
+    pub(crate) fn with_short_ending(&self, word: &str) -> Self {
+        Self {
+            stems: self.stems.clone(),
+            beginnings: vec![word.to_owned()],
+            longest: word.chars().count() + ENDING_MAX,
+        }
     }
 
     /// Each form begins with one of these, so an index need not test its other terms.
@@ -190,6 +224,7 @@ impl Forms {
             stems.iter().any(|stem| wanted.contains(stem))
         };
         self.beginnings.iter().any(|start| word.starts_with(start))
+            && word.chars().count() <= self.longest
             && can_have_forms(word)
             && self.stems.iter().any(shares_stem)
     }

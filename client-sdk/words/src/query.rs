@@ -24,6 +24,9 @@ const COMPOUND_ENDINGS: [&str; 8] = ["", "e", "en", "n", "s", "es", "er", "ern"]
 pub enum Rank {
     /// It has the words as they were typed.
     Exact,
+    /// It has a word with a short ending, such as that of a plural. A stemmer also joins words that
+    /// are only related, such as `Drucker` and `Druck`, and those come later.
+    Ending,
     /// It has another form or spelling of a word.
     Form,
     /// It has a word as a part of a longer one.
@@ -34,16 +37,24 @@ pub enum Rank {
 
 impl Rank {
     /// All ranks, the best one first. The index is the rank's number in the protocol.
-    pub const ALL: [Self; 4] = [Self::Exact, Self::Form, Self::Part, Self::Similar];
+    pub const ALL: [Self; 5] = [
+        Self::Exact,
+        Self::Ending,
+        Self::Form,
+        Self::Part,
+        Self::Similar,
+    ];
 }
 
 /// For each rank, the patterns with which a word, an address or a phrase of a query reaches it.
 #[derive(Debug, Default)]
-struct Alternatives([Vec<Pattern>; 4]);
+struct Alternatives([Vec<Pattern>; Rank::ALL.len()]);
 
 impl Alternatives {
     fn exactly(pattern: Pattern) -> Self {
-        Self([vec![pattern], Vec::new(), Vec::new(), Vec::new()])
+        let mut found = Self::default();
+        found.add(Rank::Exact, [pattern]);
+        found
     }
 
     fn add(&mut self, rank: Rank, patterns: impl IntoIterator<Item = Pattern>) {
@@ -241,7 +252,7 @@ fn linked(text: &Text<'_>, pieces: Range<usize>) -> Alternatives {
 fn word(word: &str) -> Alternatives {
     if word.starts_with(is_unspaced) {
         let [exact, forms, parts] = unspaced::patterns(word);
-        return Alternatives([exact, forms, parts, Vec::new()]);
+        return Alternatives([exact, Vec::new(), forms, parts, Vec::new()]);
     }
     let whole = |word: &str| Words(format!(" {word} "));
     if word.contains('.') {
@@ -254,7 +265,13 @@ fn word(word: &str) -> Alternatives {
         return found;
     }
     let (mut found, length) = (Alternatives::exactly(whole(word)), word.chars().count());
-    found.add(Rank::Form, Forms::of(word).map(Pattern::Forms));
+    if let Some(forms) = Forms::of(word) {
+        found.add(
+            Rank::Ending,
+            [Pattern::Forms(forms.with_short_ending(word))],
+        );
+        found.add(Rank::Form, [Pattern::Forms(forms)]);
+    }
     if length < PART_MIN {
         return found;
     }

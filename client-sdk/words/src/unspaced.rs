@@ -7,8 +7,12 @@ use crate::text::{LONG_VOWEL, is_han, is_hangul, is_hiragana};
 
 /// Minimum number of characters in a run that may consist of several words.
 const SEVERAL_WORDS_MIN: usize = 4;
-/// These stand between the words of a Chinese phrase, or inside a verb: 开会 becomes 开个会.
+/// These stand between the words of a Chinese phrase.
 const CHINESE_PARTICLES: &str = "的了个过";
+/// These may also stand inside a verb: 开会 becomes 开个会 or 开完会.
+const CHINESE_INFIXES: &str = "的了个过好完";
+/// Maximum number of characters before an infix.
+const BEFORE_INFIX_MAX: usize = 4;
 const JAPANESE_PARTICLES: &str = "はがをにのでともへや";
 /// The kana that alternate after the kanji of a verb or an adjective: 行く, 行きます, 行った.
 const CONJUGATIONS: [&str; 10] = [
@@ -30,6 +34,11 @@ const KOREAN_VERB_ENDINGS: &str =
     "다 요 어요 아요 었다 았다 었어요 았어요 습니다 었습니다 았습니다 세요";
 /// The syllables with which a particle or an ending may begin.
 const KOREAN_ENDING_STARTS: &str = "은는을를이가의에도만과와로랑들께으한까부입예였인하해했합할함되돼됐됩된될다요어아었았습세고지기게면서니네자겠죠";
+const KOREAN_VERB_ENDING_STARTS: &str = "다어아었았습";
+/// Unicode numbers the Korean syllables by their first consonant, their vowel and their last
+/// consonant.
+const VOWELS: u32 = 21;
+const FINALS: u32 = 28;
 
 /// The patterns for a run: as it is, for its other forms, and for it as a part of a longer word.
 pub(crate) fn patterns(run: &str) -> [Vec<Pattern>; 3] {
@@ -56,12 +65,15 @@ pub(crate) fn patterns(run: &str) -> [Vec<Pattern>; 3] {
 }
 
 fn chinese(run: &str) -> Vec<Pattern> {
-    let (verb, object) = run.split_at(run.ceil_char_boundary(1));
-    let particles = CHINESE_PARTICLES.chars().filter(|_| !object.is_empty());
-    (particles.map(|particle| Words(format!("{verb}{particle}{object}")))).collect()
+    let places = run.char_indices().skip(1).take(BEFORE_INFIX_MAX);
+    let each = places.flat_map(|(at, _)| {
+        let (before, after) = run.split_at(at);
+        (CHINESE_INFIXES.chars()).map(move |infix| Words(format!("{before}{infix}{after}")))
+    });
+    each.collect()
 }
 
-/// The pattern for a run whose words stand apart in the text: 会议时间 finds 会议的时间. Each character
+/// The pattern for a run whose words stand apart in the text: 会议时间 finds 会议改了时间. Each character
 /// must occur with one of its neighbours.
 fn several_words(run: &str) -> Option<Pattern> {
     let is_known = |c| is_han(c) || is_hangul(c) || matches!(c, 'ァ'..=LONG_VOWEL);
@@ -159,15 +171,28 @@ fn korean(word: &str) -> (Vec<Pattern>, Vec<Pattern>) {
         forms.extend(starts.map(|start| Words(format!(" {stem}{start}"))));
     }
     let parts = [word].into_iter().chain(noun.filter(is_long));
-    (forms, parts.map(|part| Words(part.to_owned())).collect())
+    let mut parts: Vec<Pattern> = parts.map(|part| Words(part.to_owned())).collect();
+    // Many other nouns end in ㅁ too, so these hits come late.
+    for stem in verb_of_noun(word).iter().flat_map(|verb| conjugated(verb)) {
+        let starts = KOREAN_VERB_ENDING_STARTS.chars();
+        parts.extend(starts.map(|start| Words(format!(" {stem}{start}"))));
+    }
+    (forms, parts)
+}
+
+/// The stem of the verb from which ㅁ may have made this noun: 바뀜 comes from 바뀌다.
+fn verb_of_noun(word: &str) -> Option<String> {
+    const FINAL_M: u32 = 16;
+    let mut chars = word.chars();
+    let last = u32::from(chars.next_back()?);
+    let is_noun = (last - u32::from('가')) % FINALS == FINAL_M && !chars.as_str().is_empty();
+    let open = char::from_u32(last - FINAL_M).filter(|_| is_noun)?;
+    Some(format!("{}{open}", chars.as_str()))
 }
 
 /// The stem of a Korean verb, and what it becomes when an ending merges with its last syllable:
 /// 보내, 보낼, 보냈.
 fn conjugated(stem: &str) -> Vec<String> {
-    // Unicode numbers the syllables by their first consonant, their vowel and their last consonant.
-    const VOWELS: u32 = 21;
-    const FINALS: u32 = 28;
     const PAST: u32 = 20;
     /// None, ㄴ, ㄹ, ㅂ and ㅆ.
     const MERGED_FINALS: [u32; 5] = [0, 4, 8, 17, PAST];

@@ -10,6 +10,7 @@ import { isLetters, JOINED } from "./text.ts";
 
 const STEM_MIN = 3;
 const WORD_MAX = 30;
+const ENDING_MAX = 2;
 /** The last letters of a stem that a form may replace, as in `luz` and `luces`. */
 const CHANGING = "aeilmoyzкцйهה";
 
@@ -24,6 +25,8 @@ interface Language {
   /** The prefixes that are removed from a query, if they are fewer. */
   readonly typedPrefixes?: Rules;
   readonly endings: Rules;
+  /** The forms that change inside. `a` to `d` stand for the letters of the root, and each rule works in both directions. */
+  readonly templates?: Rules;
 }
 
 /** `a>b` replaces `a` with `b`, `a` removes it, and `>` leaves the word as it is. */
@@ -47,12 +50,14 @@ const LANGUAGES: readonly Language[] = [
     prefixes: rules("> ال وال بال فال كال لل ولل وبال و ب ل ف ك وب ول"),
     typedPrefixes: rules("> ال وال بال لل"),
     endings: rules("> ات ات>ه ان ين ون وا ا ي ك ها نا كم هم ت ته>ه تي>ه تك>ه تها>ه تنا>ه تكم>ه تهم>ه تان>ه تين>ه يه>ي"),
+    templates: rules("abc>اabاc abc>abوc abcd>abاcd abcdه>abاcd abcوd>abاcيd abcيd>abاcيd abcاءd>abاcيd aاbوcه>aواbيc aاbcه>aواbc abاcه>abايc abيcه>abايc abيc>abcاء"),
   },
   {
     letters: /^[\u05d0-\u05ea]/,
     prefixes: rules("> ה ו ב ל מ ש כ וה וב ול ומ וש מה שה שב של שמ כש כשה ומה"),
     typedPrefixes: rules("> ה וה ב ל"),
     endings: rules("> ימ ימ>ה יימ ות ות>ה ות>ת יות>ית ת>ה י ו כ נו כמ תי תי>ה תו>ה תכ>ה תנו>ה"),
+    templates: rules("להabיc>הabיc להabיc>הabc להabיc>מabיc לabוc>abc לabוc>aוbc לabc>aיbc"),
   },
 ];
 
@@ -67,18 +72,25 @@ function stemsOf(word: string, { stemmer, endings }: Language, prefixes: Rules):
   });
 }
 
+/** Puts the root of a word into the template `to`, if the word fits `from`. */
+function recast(word: string, from: string, to: string): string[] {
+  const fits = from.length === word.length && [...from].every((slot, at) => /[a-d]/.test(slot) || slot === word[at]);
+  return fits ? [to.replace(/[a-d]/g, (slot) => word.charAt(from.indexOf(slot)))] : [];
+}
+
 const canHaveForms = (word: string): boolean => word.length >= 2 && word.length <= WORD_MAX && isLetters(word);
 
 /** The stem of a German word, which a compound has in place of the word. */
 export const germanStem = (word: string): string => german(word);
 
-/** The pattern for the forms of a word, such as its plural. */
-export function formsOf(word: string): Pattern {
+/** The patterns for the forms of a word that only add a short ending, and for all its forms. */
+export function formsOf(word: string): [Pattern, Pattern] {
   const languages = canHaveForms(word) ? LANGUAGES.filter(({ letters }) => letters.test(word)) : [];
   const known = languages.map((language) => {
     const stems = languages
       .filter(({ stemmer }) => stemmer === language.stemmer)
       .flatMap((one) => stemsOf(word, one, one.typedPrefixes ?? one.prefixes))
+      .flatMap((stem) => [stem, ...(language.templates ?? []).flatMap(([a, b]) => [...recast(stem, a, b), ...recast(stem, b, a)])])
       // Arabic and Hebrew have nouns of two letters.
       .filter((stem) => stem.length >= STEM_MIN || (!language.stemmer && stem === word));
     return { language, stems };
@@ -87,10 +99,10 @@ export function formsOf(word: string): Pattern {
     const stable = stem.length > 2 && CHANGING.includes(stem.slice(-1)) ? stem.slice(0, -1) : stem;
     return language.prefixes.filter(([, start]) => stable.startsWith(start)).map(([prefix, start]) => prefix + stable.slice(start.length));
   }));
-  const starts = [...new Set(beginnings)];
-  return someWord((written) => {
+  const among = (starts: readonly string[], longest: number): Pattern => someWord((written) => {
     const other = written.endsWith(JOINED) ? written.slice(0, -1) : written;
-    if (!starts.some((start) => other.startsWith(start)) || !canHaveForms(other)) return false;
+    if (!starts.some((start) => other.startsWith(start)) || other.length > longest || !canHaveForms(other)) return false;
     return known.some(({ language, stems }) => stemsOf(other, language, language.prefixes).some((stem) => stems.includes(stem)));
   });
+  return [among([word], word.length + ENDING_MAX), among([...new Set(beginnings)], WORD_MAX)];
 }

@@ -20,7 +20,7 @@ const QUOTE = /["“”„‟«»「」『』]/g;
 
 /** How a text matches. */
 export interface Found {
-  /** 0: it has the words as they were typed. 1: another form of a word. 2: a part of a longer word. */
+  /** 0: it has the words as they were typed. 1: a word with a short ending. 2: another form. 3: a part of a longer word. */
   readonly rank: number;
   /** Its parts that match. */
   readonly words: string[];
@@ -34,9 +34,9 @@ export interface Query {
 }
 
 /** For each rank, the patterns with which a word, an address or a phrase of a query reaches it. */
-type Alternatives = [exact: Pattern[], forms: Pattern[], parts: Pattern[]];
+type Alternatives = [exact: Pattern[], endings: Pattern[], forms: Pattern[], parts: Pattern[]];
 
-const exactly = (pieces: readonly Piece[]): Alternatives => [[words(sequence(pieces))], [], []];
+const exactly = (pieces: readonly Piece[]): Alternatives => [[words(sequence(pieces))], [], [], []];
 const upTo = (rank: number, alternatives: Alternatives): Pattern => any(alternatives.slice(0, rank + 1).flat());
 const anyRank = (alternatives: Alternatives): Pattern => any(alternatives.flat());
 const whole = (word: string): Pattern => words(` ${word} `);
@@ -49,7 +49,7 @@ export function parseQuery(query: string): Query {
     if (at % 2 === 1) return pieces.length === 0 ? [] : [exactly(pieces)];
     return divided(pieces, (gap) => gap === "" || isConnector(gap)).map(isShort ? ofLinked : exactly);
   });
-  const patterns = [0, 1, 2].map((rank) => all(each.map((alternatives) => upTo(rank, alternatives))));
+  const patterns = [0, 1, 2, 3].map((rank) => all(each.map((alternatives) => upTo(rank, alternatives))));
   const find = (source: string): Found | undefined => {
     const text = textOf(source);
     let found: Found | undefined;
@@ -94,12 +94,12 @@ function ofLinked(pieces: readonly Piece[]): Alternatives {
   if (chunks.length > 1) {
     // The script changes, so these may be separate words.
     const separate = chunks.filter(([start], at) => at === 0 || !isParticle(start?.word ?? ""));
-    return [[words(wanted)], [], [all(separate.map((chunk) => anyRank(ofLinked(chunk))))]];
+    return [[words(wanted)], [], [], [all(separate.map((chunk) => anyRank(ofLinked(chunk))))]];
   }
   // People write `wi-fi` and `plt-3699` with a space too, but no address.
   const isJoined = pieces.slice(1).every(({ gap }) => isJoiner(gap));
   const asOne = pieces.length === 2 ? joined(first, second) : undefined;
-  const forms = [(isJoined ? words : linked)(wanted), ...(asOne ? [upTo(1, ofWord(asOne))] : [])];
+  const forms = [(isJoined ? words : linked)(wanted), ...(asOne ? [upTo(2, ofWord(asOne))] : [])];
   // An unfinished number would find other tickets and addresses.
   const parts = /\p{Alphabetic} ?$/u.test(wanted) ? [linked(wanted.trimEnd())] : [];
   if (isJoined && pieces.every(({ word }) => isLetters(word))) {
@@ -108,7 +108,7 @@ function ofLinked(pieces: readonly Piece[]): Alternatives {
     const kept = pieces.filter((piece, at) => !isElided(piece, at));
     if (kept.length > 0) parts.push(all(kept.map(({ word }) => anyRank(ofWord(word)))));
   }
-  return [[alone(wanted)], forms, parts];
+  return [[alone(wanted)], [], forms, parts];
 }
 
 /** The alternatives for one word, run or emoji. */
@@ -117,13 +117,15 @@ function ofWord(word: string): Alternatives {
   if (word.includes(".")) {
     const number = word.replace(/^v/, "");
     const versions = [number, `v${number}`];
-    return [[alone(` ${word} `)], versions.map(whole), versions.map((version) => words(` ${version}.`))];
+    return [[alone(` ${word} `)], [], versions.map(whole), versions.map((version) => words(` ${version}.`))];
   }
-  if ([...word].length < PART_MIN) return [[whole(word)], [formsOf(word)], []];
+  const [endings, forms] = formsOf(word);
+  if ([...word].length < PART_MIN) return [[whole(word)], [endings], [forms], []];
   const isLatin = /^[a-z]+$/.test(word);
   return [
     [whole(word)],
-    [formsOf(word), whole(word + JOINED), ...(isLatin ? umlautSpellings(word).map(whole) : [])],
+    [endings],
+    [forms, whole(word + JOINED), ...(isLatin ? umlautSpellings(word).map(whole) : [])],
     [words(` ${word}`), ...(isLatin ? compounds(word) : [])],
   ];
 }

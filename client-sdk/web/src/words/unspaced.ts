@@ -4,6 +4,8 @@ import { isHan } from "./text.ts";
 
 const SEVERAL_WORDS_MIN = 4;
 const CHINESE_PARTICLES = "的了个过";
+const CHINESE_INFIXES = "的了个过好完";
+const BEFORE_INFIX_MAX = 4;
 const JAPANESE_PARTICLES = "はがをにのでともへや";
 /** The kana that alternate after the kanji of a verb or an adjective. */
 const CONJUGATIONS = ["わいうえおっ", "かきくけこいっ", "がぎぐげごい", "さしすせそ", "たちつてとっ", "ばびぶべぼん", "まみむめもん", "らりるれろっ", "るたてまなよ", "いかくけさそ"];
@@ -12,11 +14,14 @@ const KOREAN_NOUN_VERBS = "하다 하기 하는 한다 해요 했다 했어 했�
 const KOREAN_VERB_ENDINGS = "다 요 어요 아요 었다 았다 었어요 았어요 습니다 었습니다 았습니다 세요".split(" ");
 /** The syllables with which a particle or an ending may begin. */
 const KOREAN_ENDING_STARTS = "은는을를이가의에도만과와로랑들께으한까부입예였인하해했합할함되돼됐됩된될다요어아었았습세고지기게면서니네자겠죠";
+const KOREAN_VERB_ENDING_STARTS = "다어아었았습";
+/** Unicode numbers the Korean syllables by their first consonant, their vowel and their last consonant. */
+const [FIRST, VOWELS, FINALS, FINAL_M, PAST] = [0xac00, 21, 28, 16, 20];
 
 /** The patterns for a run: as it is, for its other forms, and for it as a part of a longer word. */
-export function patternsOfRun(run: string): [Pattern[], Pattern[], Pattern[]] {
+export function patternsOfRun(run: string): [Pattern[], [], Pattern[], Pattern[]] {
   const [exact, forms, parts] = byScript(run);
-  return [[exact], [...forms, ...inOtherKana(run)], [...parts, ...severalWords(run)]];
+  return [[exact], [], [...forms, ...inOtherKana(run)], [...parts, ...severalWords(run)]];
 }
 
 function byScript(run: string): [Pattern, Pattern[], Pattern[]] {
@@ -26,8 +31,9 @@ function byScript(run: string): [Pattern, Pattern[], Pattern[]] {
     return [words(` ${run} `), [words(` ${short} `), words(` ${short}ー `)], [words(run)]];
   }
   if (!isHan(run)) return [words(run), japanese(run), []];
-  const [verb, ...object] = run;
-  const split = object.length === 0 ? [] : [...CHINESE_PARTICLES].map((particle) => words(verb + particle + object.join("")));
+  const chars = [...run];
+  const places = [...chars.keys()].slice(1, BEFORE_INFIX_MAX + 1);
+  const split = places.flatMap((at) => [...CHINESE_INFIXES].map((infix) => words(chars.toSpliced(at, 0, infix).join(""))));
   return [alone(run), split, [words(run)]];
 }
 
@@ -75,13 +81,15 @@ function korean(word: string): [Pattern[], Pattern[]] {
   const verb = without(KOREAN_VERB_ENDINGS);
   const stems = [word, ...(noun ? [noun] : verb ? conjugated(verb) : [])];
   const forms = stems.flatMap((stem) => [...KOREAN_ENDING_STARTS].map((start) => words(` ${stem}${start}`)));
-  return [noun ? [words(` ${noun} `), ...forms] : forms, [word, ...(noun && noun.length > 1 ? [noun] : [])].map(words)];
+  // ㅁ makes a noun from a verb. Many other nouns end so too, so these hits come late.
+  const last = word.charCodeAt(word.length - 1);
+  const verbs = word.length > 1 && (last - FIRST) % FINALS === FINAL_M ? conjugated(word.slice(0, -1) + String.fromCharCode(last - FINAL_M)) : [];
+  const asVerb = verbs.flatMap((stem) => [...KOREAN_VERB_ENDING_STARTS].map((start) => ` ${stem}${start}`));
+  return [noun ? [words(` ${noun} `), ...forms] : forms, [word, ...(noun && noun.length > 1 ? [noun] : []), ...asVerb].map(words)];
 }
 
 /** The stem of a Korean verb, and what it becomes when an ending merges with its last syllable. */
 function conjugated(stem: string): string[] {
-  // Unicode numbers the syllables by their first consonant, their vowel and their last consonant.
-  const [FIRST, VOWELS, FINALS, PAST] = [0xac00, 21, 28, 20];
   const MERGED_VOWELS: Readonly<Record<number, number[]>> = { 20: [6], 8: [9], 13: [14], 18: [4, 0] };
   const number = stem.charCodeAt(stem.length - 1) - FIRST;
   if (![0, PAST].includes(number % FINALS)) return [stem];
