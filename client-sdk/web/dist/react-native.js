@@ -15122,7 +15122,7 @@ function textOf(source) {
   const further = written2.flatMap((second, at) => {
     const first = written2[at - 1];
     const word = first && joined2(first, second);
-    return word ? [{ word: word + JOINED, gap: " ", start: first.start, end: second.end }] : [];
+    return first && word ? [{ word: word + JOINED, gap: " ", start: first.start, end: second.end }] : [];
   });
   const words2 = ` ${written2.map(({ word }) => `${word} `).join("")}${further.map(({ word }) => ` ${word} `).join("")}`;
   return { source, pieces: [...written2, ...further], words: words2 };
@@ -15241,24 +15241,28 @@ function stemsOf(word, { stemmer: stemmer6, endings }, prefixes) {
     });
   });
 }
+function recast(word, from, to) {
+  const fits = from.length === word.length && [...from].every((slot, at) => /[a-d]/.test(slot) || slot === word[at]);
+  return fits ? [to.replace(/[a-d]/g, (slot) => word.charAt(from.indexOf(slot)))] : [];
+}
 function formsOf(word) {
   const languages = canHaveForms(word) ? LANGUAGES.filter(({ letters }) => letters.test(word)) : [];
   const known = languages.map((language) => {
-    const stems = languages.filter(({ stemmer: stemmer6 }) => stemmer6 === language.stemmer).flatMap((one) => stemsOf(word, one, one.typedPrefixes ?? one.prefixes)).filter((stem) => stem.length >= STEM_MIN || !language.stemmer && stem === word);
+    const stems = languages.filter(({ stemmer: stemmer6 }) => stemmer6 === language.stemmer).flatMap((one) => stemsOf(word, one, one.typedPrefixes ?? one.prefixes)).flatMap((stem) => [stem, ...(language.templates ?? []).flatMap(([a, b]) => [...recast(stem, a, b), ...recast(stem, b, a)])]).filter((stem) => stem.length >= STEM_MIN || !language.stemmer && stem === word);
     return { language, stems };
   });
   const beginnings = known.flatMap(({ language, stems }) => stems.flatMap((stem) => {
     const stable = stem.length > 2 && CHANGING.includes(stem.slice(-1)) ? stem.slice(0, -1) : stem;
     return language.prefixes.filter(([, start]) => stable.startsWith(start)).map(([prefix, start]) => prefix + stable.slice(start.length));
   }));
-  const starts = [...new Set(beginnings)];
-  return someWord((written2) => {
+  const among = (starts, longest) => someWord((written2) => {
     const other = written2.endsWith(JOINED) ? written2.slice(0, -1) : written2;
-    if (!starts.some((start) => other.startsWith(start)) || !canHaveForms(other)) return false;
+    if (!starts.some((start) => other.startsWith(start)) || other.length > longest || !canHaveForms(other)) return false;
     return known.some(({ language, stems }) => stemsOf(other, language, language.prefixes).some((stem) => stems.includes(stem)));
   });
+  return [among([word], word.length + ENDING_MAX), among([...new Set(beginnings)], WORD_MAX)];
 }
-var import_porter2, STEM_MIN, WORD_MAX, CHANGING, rules, snowball, LANGUAGES, canHaveForms, germanStem;
+var import_porter2, STEM_MIN, WORD_MAX, ENDING_MAX, CHANGING, rules, snowball, LANGUAGES, canHaveForms, germanStem;
 var init_forms = __esm({
   "src/words/forms.ts"() {
     "use strict";
@@ -15272,7 +15276,8 @@ var init_forms = __esm({
     init_text();
     STEM_MIN = 3;
     WORD_MAX = 30;
-    CHANGING = "eilmoyzкцйهה";
+    ENDING_MAX = 2;
+    CHANGING = "aeilmoyzкцйهה";
     rules = (list) => list.split(" ").map((rule) => [rule.split(">")[0] ?? "", rule.split(">")[1] ?? ""]);
     snowball = (stemmer6, endings) => ({ letters: /^[a-z]/, stemmer: stemmer6, prefixes: rules(">"), endings: rules(endings) });
     LANGUAGES = [
@@ -15290,13 +15295,15 @@ var init_forms = __esm({
         letters: /^[\u0621-\u064a]/,
         prefixes: rules("> ال وال بال فال كال لل ولل وبال و ب ل ف ك وب ول"),
         typedPrefixes: rules("> ال وال بال لل"),
-        endings: rules("> ات ات>ه ان ين ون وا ا ي ك ها نا كم هم ت ته>ه تي>ه تك>ه تها>ه تنا>ه تكم>ه تهم>ه تان>ه تين>ه يه>ي")
+        endings: rules("> ات ات>ه ان ين ون وا ا ي ك ها نا كم هم ت ته>ه تي>ه تك>ه تها>ه تنا>ه تكم>ه تهم>ه تان>ه تين>ه يه>ي"),
+        templates: rules("abc>اabاc abc>abوc abcd>abاcd abcdه>abاcd abcوd>abاcيd abcيd>abاcيd abcاءd>abاcيd aاbوcه>aواbيc aاbcه>aواbc abاcه>abايc abيcه>abايc abيc>abcاء")
       },
       {
         letters: /^[\u05d0-\u05ea]/,
         prefixes: rules("> ה ו ב ל מ ש כ וה וב ול ומ וש מה שה שב של שמ כש כשה ומה"),
         typedPrefixes: rules("> ה וה ב ל"),
-        endings: rules("> ימ ימ>ה יימ ות ות>ה ות>ת יות>ית ת>ה י ו כ נו כמ תי תי>ה תו>ה תכ>ה תנו>ה")
+        endings: rules("> ימ ימ>ה יימ ות ות>ה ות>ת יות>ית ת>ה י ו כ נו כמ תי תי>ה תו>ה תכ>ה תנו>ה"),
+        templates: rules("להabיc>הabיc להabיc>הabc להabיc>מabיc לabוc>abc לabוc>aוbc לabc>aיbc")
       }
     ];
     canHaveForms = (word) => word.length >= 2 && word.length <= WORD_MAX && isLetters(word);
@@ -15307,7 +15314,7 @@ var init_forms = __esm({
 // src/words/unspaced.ts
 function patternsOfRun(run) {
   const [exact, forms, parts] = byScript(run);
-  return [[exact], [...forms, ...inOtherKana(run)], [...parts, ...severalWords(run)]];
+  return [[exact], [], [...forms, ...inOtherKana(run)], [...parts, ...severalWords(run)]];
 }
 function byScript(run) {
   if (/^[가-힣]+$/.test(run)) return [words(` ${run} `), ...korean(run)];
@@ -15316,8 +15323,9 @@ function byScript(run) {
     return [words(` ${run} `), [words(` ${short} `), words(` ${short}ー `)], [words(run)]];
   }
   if (!isHan(run)) return [words(run), japanese(run), []];
-  const [verb, ...object] = run;
-  const split2 = object.length === 0 ? [] : [...CHINESE_PARTICLES].map((particle) => words(verb + particle + object.join("")));
+  const chars = [...run];
+  const places = [...chars.keys()].slice(1, BEFORE_INFIX_MAX + 1);
+  const split2 = places.flatMap((at) => [...CHINESE_INFIXES].map((infix) => words(chars.toSpliced(at, 0, infix).join(""))));
   return [alone(run), split2, [words(run)]];
 }
 function severalWords(run) {
@@ -15350,10 +15358,12 @@ function korean(word) {
   const verb = without(KOREAN_VERB_ENDINGS);
   const stems = [word, ...noun ? [noun] : verb ? conjugated(verb) : []];
   const forms = stems.flatMap((stem) => [...KOREAN_ENDING_STARTS].map((start) => words(` ${stem}${start}`)));
-  return [noun ? [words(` ${noun} `), ...forms] : forms, [word, ...noun && noun.length > 1 ? [noun] : []].map(words)];
+  const last = word.charCodeAt(word.length - 1);
+  const verbs = word.length > 1 && (last - FIRST) % FINALS === FINAL_M ? conjugated(word.slice(0, -1) + String.fromCharCode(last - FINAL_M)) : [];
+  const asVerb = verbs.flatMap((stem) => [...KOREAN_VERB_ENDING_STARTS].map((start) => ` ${stem}${start}`));
+  return [noun ? [words(` ${noun} `), ...forms] : forms, [word, ...noun && noun.length > 1 ? [noun] : [], ...asVerb].map(words)];
 }
 function conjugated(stem) {
-  const [FIRST, VOWELS, FINALS, PAST] = [44032, 21, 28, 20];
   const MERGED_VOWELS = { 20: [6], 8: [9], 13: [14], 18: [4, 0] };
   const number = stem.charCodeAt(stem.length - 1) - FIRST;
   if (![0, PAST].includes(number % FINALS)) return [stem];
@@ -15362,7 +15372,7 @@ function conjugated(stem) {
   const merged = (MERGED_VOWELS[vowel] ?? []).flatMap((other) => [syllable(other, 0), syllable(other, PAST)]);
   return [...[0, 4, 8, 17, PAST].map((final) => syllable(vowel, final)), ...merged];
 }
-var SEVERAL_WORDS_MIN, CHINESE_PARTICLES, JAPANESE_PARTICLES, CONJUGATIONS, KOREAN_PARTICLES, KOREAN_NOUN_VERBS, KOREAN_VERB_ENDINGS, KOREAN_ENDING_STARTS, isParticle;
+var SEVERAL_WORDS_MIN, CHINESE_PARTICLES, CHINESE_INFIXES, BEFORE_INFIX_MAX, JAPANESE_PARTICLES, CONJUGATIONS, KOREAN_PARTICLES, KOREAN_NOUN_VERBS, KOREAN_VERB_ENDINGS, KOREAN_ENDING_STARTS, KOREAN_VERB_ENDING_STARTS, FIRST, VOWELS, FINALS, FINAL_M, PAST, isParticle;
 var init_unspaced = __esm({
   "src/words/unspaced.ts"() {
     "use strict";
@@ -15370,12 +15380,16 @@ var init_unspaced = __esm({
     init_text();
     SEVERAL_WORDS_MIN = 4;
     CHINESE_PARTICLES = "的了个过";
+    CHINESE_INFIXES = "的了个过好完";
+    BEFORE_INFIX_MAX = 4;
     JAPANESE_PARTICLES = "はがをにのでともへや";
     CONJUGATIONS = ["わいうえおっ", "かきくけこいっ", "がぎぐげごい", "さしすせそ", "たちつてとっ", "ばびぶべぼん", "まみむめもん", "らりるれろっ", "るたてまなよ", "いかくけさそ"];
     KOREAN_PARTICLES = "은 는 을 를 이 가 의 에 도 만 과 와 로 랑 들 께 으로 에서 에게 한테 까지 부터 이랑 에는 에도 들이 들은 들을 입니다 이에요 예요".split(" ");
     KOREAN_NOUN_VERBS = "하다 하기 하는 한다 해요 했다 했어 했어요 합니다 했습니다 하세요 되다 됐어요 됩니다 되었습니다".split(" ");
     KOREAN_VERB_ENDINGS = "다 요 어요 아요 었다 았다 었어요 았어요 습니다 었습니다 았습니다 세요".split(" ");
     KOREAN_ENDING_STARTS = "은는을를이가의에도만과와로랑들께으한까부입예였인하해했합할함되돼됐됩된될다요어아었았습세고지기게면서니네자겠죠";
+    KOREAN_VERB_ENDING_STARTS = "다어아었았습";
+    [FIRST, VOWELS, FINALS, FINAL_M, PAST] = [44032, 21, 28, 16, 20];
     isParticle = (run) => KOREAN_PARTICLES.includes(run) || run.length === 1 && JAPANESE_PARTICLES.includes(run);
   }
 });
@@ -15388,7 +15402,7 @@ function parseQuery(query) {
     if (at % 2 === 1) return pieces.length === 0 ? [] : [exactly(pieces)];
     return divided(pieces, (gap) => gap === "" || isConnector(gap)).map(isShort ? ofLinked : exactly);
   });
-  const patterns = [0, 1, 2].map((rank) => all(each.map((alternatives) => upTo(rank, alternatives))));
+  const patterns = [0, 1, 2, 3].map((rank) => all(each.map((alternatives) => upTo(rank, alternatives))));
   const find3 = (source) => {
     const text = textOf(source);
     let found;
@@ -15422,31 +15436,33 @@ function ofLinked(pieces) {
   const chunks = divided(pieces, isConnector);
   if (chunks.length > 1) {
     const separate = chunks.filter(([start], at) => at === 0 || !isParticle(start?.word ?? ""));
-    return [[words(wanted)], [], [all(separate.map((chunk) => anyRank(ofLinked(chunk))))]];
+    return [[words(wanted)], [], [], [all(separate.map((chunk) => anyRank(ofLinked(chunk))))]];
   }
   const isJoined = pieces.slice(1).every(({ gap }) => isJoiner(gap));
   const asOne = pieces.length === 2 ? joined2(first, second) : void 0;
-  const forms = [(isJoined ? words : linked)(wanted), ...asOne ? [upTo(1, ofWord(asOne))] : []];
+  const forms = [(isJoined ? words : linked)(wanted), ...asOne ? [upTo(2, ofWord(asOne))] : []];
   const parts = /\p{Alphabetic} ?$/u.test(wanted) ? [linked(wanted.trimEnd())] : [];
   if (isJoined && pieces.every(({ word }) => isLetters(word))) {
     const isElided = ({ word, gap }, at) => word.length < PART_MIN && /['’]/.test((at > 0 ? gap : "") + (pieces[at + 1]?.gap ?? ""));
     const kept = pieces.filter((piece, at) => !isElided(piece, at));
     if (kept.length > 0) parts.push(all(kept.map(({ word }) => anyRank(ofWord(word)))));
   }
-  return [[alone(wanted)], forms, parts];
+  return [[alone(wanted)], [], forms, parts];
 }
 function ofWord(word) {
   if (isRun(word)) return patternsOfRun(word);
   if (word.includes(".")) {
     const number = word.replace(/^v/, "");
     const versions = [number, `v${number}`];
-    return [[alone(` ${word} `)], versions.map(whole), versions.map((version) => words(` ${version}.`))];
+    return [[alone(` ${word} `)], [], versions.map(whole), versions.map((version) => words(` ${version}.`))];
   }
-  if ([...word].length < PART_MIN) return [[whole(word)], [formsOf(word)], []];
+  const [endings, forms] = formsOf(word);
+  if ([...word].length < PART_MIN) return [[whole(word)], [endings], [forms], []];
   const isLatin = /^[a-z]+$/.test(word);
   return [
     [whole(word)],
-    [formsOf(word), whole(word + JOINED), ...isLatin ? umlautSpellings(word).map(whole) : []],
+    [endings],
+    [forms, whole(word + JOINED), ...isLatin ? umlautSpellings(word).map(whole) : []],
     [words(` ${word}`), ...isLatin ? compounds(word) : []]
   ];
 }
@@ -15476,7 +15492,7 @@ var init_query = __esm({
     HEAD_MIN = 3;
     COMPOUND_ENDINGS = ["", "e", "en", "n", "s", "es", "er", "ern"];
     QUOTE = /["“”„‟«»「」『』]/g;
-    exactly = (pieces) => [[words(sequence(pieces))], [], []];
+    exactly = (pieces) => [[words(sequence(pieces))], [], [], []];
     upTo = (rank, alternatives) => any(alternatives.slice(0, rank + 1).flat());
     anyRank = (alternatives) => any(alternatives.flat());
     whole = (word) => words(` ${word} `);
@@ -15581,7 +15597,7 @@ async function searchLog(context, opener, search2) {
       const [entry, change] = [originals, changes].map((bySeq2) => bySeq2.get(header.target || header.seq));
       const [message] = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
       const found = message && find3(message);
-      if (!found || (message.edited ?? message.seq) !== seq || context.host.hides(group, message.seq)) continue;
+      if (!message || !found || (message.edited ?? message.seq) !== seq || context.host.hides(group, message.seq)) continue;
       if (hits.push(create2(SearchHitSchema, { group: search2.group, entry, change, ...found })) < limit) continue;
       before = seq;
       break;

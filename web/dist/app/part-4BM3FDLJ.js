@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-HWN7F3AH.js";import"./part-GDSSVRQD.js";import"./part-R3KL7B7T.js";import"./part-EAURDCAZ.js";import"./part-T6EZR4IB.js";import"./part-ATR3LLMF.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-4Q22I5BN.js";import"./part-GDSSVRQD.js";import"./part-R3KL7B7T.js";import"./part-KNGJADED.js";import"./part-EAURDCAZ.js";import"./part-T6EZR4IB.js";import"./part-ATR3LLMF.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-3RQZKOW7.js";import"./part-XVMBTBRG.js";import"./part-BHNTV6XF.js";import"./part-T6EZR4IB.js";import"./part-ATR3LLMF.js";export{o as NAMED_MOST,r as membersFor,m as search};

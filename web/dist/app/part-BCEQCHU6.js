@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-IJWWETCH.js";import"./part-EAURDCAZ.js";import"./part-T6EZR4IB.js";import"./part-ATR3LLMF.js";export{r as setNotifications,o as showNotification,m as useNotifications};

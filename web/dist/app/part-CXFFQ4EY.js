@@ -1,1 +1,0 @@
-import{a as o}from"./part-4H2K64JX.js";import"./part-TFGMTTP6.js";import"./part-6R2WFW3H.js";import"./part-YETORRZX.js";import"./part-GZWRHMIO.js";import"./part-CO2UTLLW.js";import"./part-UK7X6B6D.js";import"./part-NZHXCSRU.js";import"./part-THET3KRL.js";import"./part-INIDPLL5.js";import"./part-T6EZR4IB.js";import"./part-ATR3LLMF.js";export{o as notebookOf};

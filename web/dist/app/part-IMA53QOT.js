@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-6LDUOBNP.js";import"./part-Y5JDW6VY.js";import"./part-T6EZR4IB.js";import"./part-ATR3LLMF.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

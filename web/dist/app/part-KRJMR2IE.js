@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p,g as t}from"./part-C456M43D.js";import"./part-EAURDCAZ.js";import"./part-T6EZR4IB.js";import"./part-ATR3LLMF.js";export{p as PacketCard,t as UnsentPacket,o as useEnded,m as useIsDirect,r as useStateOf};

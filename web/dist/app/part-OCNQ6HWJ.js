@@ -1,1 +1,0 @@
-import{a as o}from"./part-P4PPE27L.js";import"./part-4C6JFGSG.js";import"./part-NXCJ2QFO.js";import"./part-B5G6GPXI.js";import"./part-HC33FGR3.js";import"./part-EAURDCAZ.js";import"./part-T6EZR4IB.js";import"./part-ATR3LLMF.js";export{o as Devices};

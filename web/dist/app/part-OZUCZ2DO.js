@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-QKOHK6R7.js";import"./part-F4AWM6TU.js";import"./part-3MSYEVN2.js";import"./part-NXCJ2QFO.js";import"./part-B5G6GPXI.js";import"./part-HC33FGR3.js";import"./part-EAURDCAZ.js";import"./part-T6EZR4IB.js";import"./part-ATR3LLMF.js";export{r as ApproveLink,o as PasteLink};

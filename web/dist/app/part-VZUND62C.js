@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-6MD5X27I.js";import"./part-6LDUOBNP.js";import"./part-Y5JDW6VY.js";import"./part-T6EZR4IB.js";import"./part-ATR3LLMF.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-WW7DKZTX.js";import"./part-JH5SW4NX.js";import"./part-TWJK4N2P.js";import"./part-GBWCJGJQ.js";import"./part-JLQ72QHZ.js";import"./part-EAURDCAZ.js";import"./part-T6EZR4IB.js";import"./part-ATR3LLMF.js";export{r as EncryptionPanel,o as EncryptionSummary};
