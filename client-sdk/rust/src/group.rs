@@ -79,6 +79,7 @@ impl Client {
             client_msg_id: Bytes::new(),
             name: group.name,
             region: group.region,
+            first_region: String::new(),
             member_cap: group.member_cap,
             history_from_join: group.history_from_join,
             open: group.open,

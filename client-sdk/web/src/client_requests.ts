@@ -50,9 +50,8 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   /** Creates a group, with this user as its owner, and opens it. If the answer is lost, it asks again until it knows. */
   async createGroup(wanted: NewGroup): Promise<Group> {
     const session = await whenOpen(this.need());
-    // The group's id depends on its region, so a repetition at a node of another region must name the same one.
-    const region = wanted.region || session.welcome.region;
-    const value = create(CreateGroupSchema, { ...wanted, region, clientMsgId: newClientMsgId(session.stamp) });
+    // The group's id depends on its region, so a repetition at a node of another region names the first one.
+    const value = create(CreateGroupSchema, { ...wanted, firstRegion: session.welcome.region, clientMsgId: newClientMsgId(session.stamp) });
     const made = await untilAnswered(() => this.need().request({ case: "createGroup", value }, "groupCreated"));
     return this.group(groupIdText(made.group));
   }

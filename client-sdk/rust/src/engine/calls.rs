@@ -155,10 +155,10 @@ impl Engine {
             // The id of a new group depends on its region. Without this, a retry at an edge of
             // another region would create a second group.
             if let Request::CreateGroup(create) = &mut call.request
-                && create.region.is_empty()
+                && create.first_region.is_empty()
                 && let Some(greeting) = &self.greeting
             {
-                create.region.clone_from(&greeting.region);
+                create.first_region.clone_from(&greeting.region);
             }
             call.attempts_in_doubt += u32::from(creates(&call.request));
             let request = call.request.clone();

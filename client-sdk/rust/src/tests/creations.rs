@@ -115,7 +115,7 @@ async fn a_lost_answer_is_asked_for_with_the_same_request_in_any_region() {
         let second = call.connect("us");
         assert_eq!(second.request, first.request);
         if let Some(Request::CreateGroup(create)) = &second.request {
-            assert_eq!(create.region, "eu");
+            assert_eq!((&*create.region, &*create.first_region), ("", "eu"));
         }
         call.reply(&second, Body::Ok(proto::Ok {}));
         assert_matches!(call.result(), Some(Ok(_)));

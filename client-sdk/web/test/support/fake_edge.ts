@@ -250,7 +250,7 @@ export class FakeSession {
         return answer({ case: "group", value: infoOf(this.#log(request.value.group), this.#user) });
       case "createGroup": {
         if (request.value.clientMsgId.length !== 16) throw FolkmootError.of(Code.Invalid);
-        const key = (request.value.region || this.#region) + hex(request.value.clientMsgId);
+        const key = (request.value.region || request.value.firstRegion || this.#region) + hex(request.value.clientMsgId);
         const log = this.#cluster.logs.find(({ byClientMsgId }) => byClientMsgId.has(key))
           ?? this.#cluster.log(groupIdText(Uint8Array.of(0, 1, 0, 9, 1, ...new Uint8Array(10), this.#cluster.logs.length)));
         log.hidden = true;

@@ -42,7 +42,7 @@ pub(super) async fn create_group(
         history_from_join: request.history_from_join,
         open: request.open,
     })?;
-    let home = home(session, &request.region)?;
+    let home = home(session, &request.region, &request.first_region)?;
     let group = new_group_id(session, home, &request.client_msg_id, request.encrypted);
     create(session, group, request.client_msg_id, first).await
 }
@@ -103,14 +103,16 @@ fn charge(session: &Session, is_newcomer: bool) -> Result<(), Fault> {
 }
 
 /// Returns the id of the region with this name. Without a name, that is the user's own region if it
-/// has a jurisdiction, so that a traveller's group stays at home, and otherwise this node's.
-pub(super) fn home(session: &Session, region: &str) -> Result<RegionId, Fault> {
+/// has a jurisdiction, so that a traveller's group stays at home. Otherwise it is `first`, the
+/// region of the node that the client asked first, or else this node's.
+pub(super) fn home(session: &Session, region: &str, first: &str) -> Result<RegionId, Fault> {
     let cluster_port = &session.core.cluster_port;
     let placement = cluster_port.placement();
     placement.check_not_removed(region)?;
     let own = session.user.region();
     let name = match region {
         "" if placement.jurisdiction(own).is_some() => return Ok(own),
+        "" if !first.is_empty() && placement.check_not_removed(first).is_ok() => first.to_owned(),
         "" => cluster_port.region(),
         name => name.to_owned(),
     };

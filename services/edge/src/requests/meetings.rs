@@ -151,7 +151,7 @@ async fn visit(
     let mut secret = [0; limits::SECRET_LEN];
     session.core.cluster_port.random(&mut secret);
     let door = Door {
-        group: random_group_id(session, home(session, "")?).to_bytes(),
+        group: random_group_id(session, home(session, "", "")?).to_bytes(),
         secret: Bytes::copy_from_slice(&secret),
     };
     let visit = Visit {
