@@ -2643,6 +2643,12 @@ export type CreateGroup = Message<"folkmoot.v1.CreateGroup"> & {
      */
     region: string;
     /**
+     * counts as the edge's region, so that a repetition elsewhere is the same group
+     *
+     * @generated from field: string first_region = 430;
+     */
+    firstRegion: string;
+    /**
      * 0: the default
      *
      * @generated from field: uint32 member_cap = 4;
