@@ -361,6 +361,8 @@ export interface components {
             link: string;
         };
         ConsolePage: "now" | "map" | "region" | "node" | "storage" | "connections";
+        CopyContent: "replica" | "tentative_messages" | "files" | "search_index" | "reports" | "remains" | "everything";
+        CopyMedium: "disk" | "memory" | "bucket" | "backup";
         CountedWordList: components["schemas"]["WordList"] & {
             matches: number;
         };
@@ -383,6 +385,21 @@ export interface components {
         CurrentAuthor: components["schemas"]["CaseAuthor"] & {
             disabled: boolean | null;
             erased: boolean | null;
+        };
+        DataCopies: {
+            copies: components["schemas"]["DataCopy"][];
+            group: string;
+            jurisdiction: string | null;
+            region: string;
+            silent_nodes: components["schemas"]["NodeName"][];
+        };
+        DataCopy: {
+            content: components["schemas"]["CopyContent"];
+            detail: string;
+            medium: components["schemas"]["CopyMedium"];
+            place: string;
+            region: string | null;
+            rests_abroad: boolean;
         };
         DayFigures: {
             delivery_ms: components["schemas"]["Figure"];
@@ -749,6 +766,17 @@ export interface components {
             region?: string;
             seconds?: number | null;
         };
+        Jurisdiction: {
+            jurisdiction: string;
+            regions: string[];
+            unsettled_nodes: number[];
+        };
+        JurisdictionRequest: {
+            accept_fewer_voters?: boolean;
+            jurisdiction: string;
+            regions: string[];
+            yes?: boolean;
+        };
         KeyConnection: components["schemas"]["RecentRequests"] & {
             created_ms: number;
             name: string;
@@ -838,6 +866,7 @@ export interface components {
         };
         ListedRegion: {
             id: number;
+            jurisdiction: string | null;
             made: boolean;
             nodes: number;
             nodes_alive: number;
@@ -846,6 +875,7 @@ export interface components {
             state: components["schemas"]["RegionState"];
             survival_goal: components["schemas"]["Goal"];
             survives: components["schemas"]["Survives"];
+            unsettled_nodes: number[];
             voters: number;
         };
         ListedShard: {
@@ -960,6 +990,7 @@ export interface components {
         };
         NewBackup: {
             if_known?: components["schemas"]["IfBackupKnown"] | null;
+            jurisdiction?: string | null;
             key_id?: string;
             public_key?: string | null;
             secret?: string;
@@ -1516,6 +1547,7 @@ export interface components {
         };
         SharedConfigChange: {
             accept_loss?: boolean;
+            jurisdiction?: string | null;
             no_trial?: boolean;
             values: {
                 [key: string]: unknown;
@@ -1765,11 +1797,15 @@ export type ConfirmedLimits = components['schemas']['ConfirmedLimits'];
 export type Connections = components['schemas']['Connections'];
 export type ConsoleLink = components['schemas']['ConsoleLink'];
 export type ConsolePage = components['schemas']['ConsolePage'];
+export type CopyContent = components['schemas']['CopyContent'];
+export type CopyMedium = components['schemas']['CopyMedium'];
 export type CountedWordList = components['schemas']['CountedWordList'];
 export type CreatedGroup = components['schemas']['CreatedGroup'];
 export type CreatedKey = components['schemas']['CreatedKey'];
 export type CredentialNames = components['schemas']['CredentialNames'];
 export type CurrentAuthor = components['schemas']['CurrentAuthor'];
+export type DataCopies = components['schemas']['DataCopies'];
+export type DataCopy = components['schemas']['DataCopy'];
 export type DayFigures = components['schemas']['DayFigures'];
 export type DecidedCase = components['schemas']['DecidedCase'];
 export type Decision = components['schemas']['Decision'];
@@ -1838,6 +1874,8 @@ export type ImportedGroup = components['schemas']['ImportedGroup'];
 export type ImportedPerson = components['schemas']['ImportedPerson'];
 export type IndexList = components['schemas']['IndexList'];
 export type JoinTokenRequest = components['schemas']['JoinTokenRequest'];
+export type Jurisdiction = components['schemas']['Jurisdiction'];
+export type JurisdictionRequest = components['schemas']['JurisdictionRequest'];
 export type KeyConnection = components['schemas']['KeyConnection'];
 export type KeyDetails = components['schemas']['KeyDetails'];
 export type KeyList = components['schemas']['KeyList'];
