@@ -35,7 +35,11 @@ test("the node still uses each phrase that the console replaces", async () => {
     .join("")
     .replace(/\\\n\s*/g, "");
   // The patterns in refusals.ts and backup/page.tsx rely on these.
-  const ofPatterns = [": see `folkmoot ", "An owner can adopt it: `folkmoot adopt ", "the {subject} is paused, because "];
+  const ofPatterns = [
+    ": see `folkmoot ",
+    "An owner can adopt it: `folkmoot adopt ",
+    "the {subject} is paused, because ",
+  ];
   assert.deepEqual(
     [...PHRASES.map(([phrase]) => phrase), ...ofPatterns].filter((phrase) => !source.includes(phrase)),
     [],

@@ -75,7 +75,8 @@ export function outboxOf(store: Store | undefined, host: OutboxHost): Outbox {
       if (error.code === LocalCode.Closed) return;
       groups.get(group)?.report(error);
       host.emit("notRecalled", { group, error });
-    } else if (!isOwn && kind !== "message" && kind !== "threadMark" && kind !== "mentionMark") host.emit("notApplied", { group, kind, error });
+    } else if (!isOwn && kind !== "message" && kind !== "threadMark" && kind !== "mentionMark")
+      host.emit("notApplied", { group, kind, error });
   };
   const outbox: Outbox = new Outbox(store, {
     ...host,

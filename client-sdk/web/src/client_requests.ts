@@ -51,7 +51,11 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   async createGroup(wanted: NewGroup): Promise<Group> {
     const session = await whenOpen(this.need());
     // The group's id depends on its region, so a repetition at a node of another region names the first one.
-    const value = create(CreateGroupSchema, { ...wanted, firstRegion: session.welcome.region, clientMsgId: newClientMsgId(session.stamp) });
+    const value = create(CreateGroupSchema, {
+      ...wanted,
+      firstRegion: session.welcome.region,
+      clientMsgId: newClientMsgId(session.stamp),
+    });
     const made = await untilAnswered(() => this.need().request({ case: "createGroup", value }, "groupCreated"));
     return this.group(groupIdText(made.group));
   }

@@ -74,7 +74,15 @@ export async function queryConversations(
   query: ConversationQuery,
 ): Promise<ConversationPage> {
   const { limit = 0, page = new Uint8Array() } = query;
-  const value = { newestFirst: true, lastMessages: true, threads: true, unreadMentions: true, filter: filterOf(query), limit, page };
+  const value = {
+    newestFirst: true,
+    lastMessages: true,
+    threads: true,
+    unreadMentions: true,
+    filter: filterOf(query),
+    limit,
+    page,
+  };
   const { groups, next, missing, newestFirst } = await server.request({ case: "listGroups", value }, "groups");
   // An older server ignores the order and the filter.
   if (!newestFirst) throw FolkmootError.of(Code.UnknownRequest);

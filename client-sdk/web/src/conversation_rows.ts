@@ -102,7 +102,13 @@ export function withNames(known: Known, nameOf: (user: string) => string | undef
 export const readCount = ({ shown, count }: Known, cursor: Cursor | undefined): number =>
   cursor === undefined ? 0 : cursor.seq >= (shown.headSeq ?? Infinity) ? count : cursor.count;
 
-export function conversationOf(known: Known, own: Own, cursor: Cursor | undefined, unsent: Unsent, marks?: MentionMarks): Conversation {
+export function conversationOf(
+  known: Known,
+  own: Own,
+  cursor: Cursor | undefined,
+  unsent: Unsent,
+  marks?: MentionMarks,
+): Conversation {
   const { shown, count, time } = known;
   const { group, peer, picture, data, key, others = [], last, applicants = 0, notify = "default" } = shown; // JSON leaves out what is undefined
   const [kept, read] = [own.get(group), readCount(known, cursor)];

@@ -48,7 +48,8 @@ export class MentionMarks {
   take(record: Waiting): void {
     const { group } = record;
     if (record.kind === "mark") this.#raise(`${group} group`, record.mentionsTo ?? record.seq);
-    if (record.kind === "threadMark" && !record.keepsMentions) this.#raise(`${group} thread ${record.root}`, record.seq);
+    if (record.kind === "threadMark" && !record.keepsMentions)
+      this.#raise(`${group} thread ${record.root}`, record.seq);
     if (record.kind === "mentionMark") for (const seq of record.seqs) this.#raise(`${group} ${seq}`, record.seq);
   }
 

@@ -74,8 +74,11 @@ function mentionsOf(known: Known, { me, isBlocked }: OpenLog, readTo: number, ne
     const endsNamed = kind === "recall" || header.removedMentions.map(userIdText).includes(me);
     const endsForAll = kind === "recall" || header.removesMentionOfAll;
     // Only the server knows whether an edit has mentioned the user for the first time.
-    if ((header.addsMentions && entry.mentions.includes(me)) || (hasUnlisted && (endsNamed || endsForAll))) return undefined;
-    listed = listed.filter(({ seq, isForAll }) => seq !== Number(header.target) || !(isForAll ? endsForAll : endsNamed));
+    if ((header.addsMentions && entry.mentions.includes(me)) || (hasUnlisted && (endsNamed || endsForAll)))
+      return undefined;
+    listed = listed.filter(
+      ({ seq, isForAll }) => seq !== Number(header.target) || !(isForAll ? endsForAll : endsNamed),
+    );
     // A server reads the head first, so its list can be further.
     if (isBlocked(entry.sender) || listed.some(({ seq }) => seq === entry.seq)) continue;
     const added = mentionsBy(entry, me);

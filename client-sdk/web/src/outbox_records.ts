@@ -104,7 +104,12 @@ export type EntryChange = { readonly seq: number } /** With `body`, it replaces 
    * `mentionsTo`, by default up to `seq`.
    */
   | { readonly kind: "mark"; readonly count?: number | undefined; readonly mentionsTo?: number }
-  | { readonly kind: "threadMark"; readonly root: number; readonly follow?: boolean | undefined; readonly keepsMentions?: boolean }
+  | {
+      readonly kind: "threadMark";
+      readonly root: number;
+      readonly follow?: boolean | undefined;
+      readonly keepsMentions?: boolean;
+    }
   /** Ends the mentions in the messages `seqs`. `seq` is the latest entry that has made one of them. */
   | { readonly kind: "mentionMark"; readonly seqs: readonly number[] }
 );

@@ -57,7 +57,10 @@ export async function transmit(session: Session, record: Waiting, follows?: Uint
       return ask({ case: "voteIn", value: { group, seq, choices: [...record.choices] } });
     case "mark": {
       const { mentionsTo } = record;
-      return ask({ case: "markRead", value: { group, seq, ...(mentionsTo !== undefined && { mentionsTo: BigInt(mentionsTo) }) } });
+      return ask({
+        case: "markRead",
+        value: { group, seq, ...(mentionsTo !== undefined && { mentionsTo: BigInt(mentionsTo) }) },
+      });
     }
     case "mentionMark":
       return ask({ case: "markMentions", value: { group, seqs: record.seqs.map(BigInt) } });

@@ -40,7 +40,14 @@ export class ReadPosition {
   readonly #hooks: PositionHooks;
 
   /** Only `Group` calls this constructor. */
-  constructor(group: string, outbox: GroupOutbox, roster: Roster, timeline: Timeline, mentions: MentionMarks, hooks: PositionHooks) {
+  constructor(
+    group: string,
+    outbox: GroupOutbox,
+    roster: Roster,
+    timeline: Timeline,
+    mentions: MentionMarks,
+    hooks: PositionHooks,
+  ) {
     this.#group = group;
     this.#mentions = mentions;
     this.#outbox = outbox;
@@ -117,7 +124,12 @@ export class ReadPosition {
     if (seq > Math.max(this.cursor?.seq ?? 0, waiting) || (!keepsMentions && this.#endsMention(seq, canWait))) {
       // It replaces the mark that waits, so it must do all that this one would.
       const [to, mentionsTo] = [Math.max(seq, waiting), Math.max(keepsMentions ? 0 : seq, waitingMentions)];
-      mark = this.#outbox.add({ kind: "mark", seq: to, count: this.#entryAt(to)?.count, ...(mentionsTo < to && { mentionsTo }) });
+      mark = this.#outbox.add({
+        kind: "mark",
+        seq: to,
+        count: this.#entryAt(to)?.count,
+        ...(mentionsTo < to && { mentionsTo }),
+      });
     }
     if (mark === undefined || seq === 0) return;
     const isAway = this.#hooks.isAway(); // a hidden page may not outlive the pause

@@ -77,7 +77,11 @@ export class Threads extends Emitter<ThreadsEvents> {
    * the thread. Resolves when a server has accepted this, even if the client has to reconnect first. The mentions up to
    * `seq` are read too; with `keepMentions`, only once `group.markMentionsSeen` names them.
    */
-  markRead(root: number, seq: number = this.#tip(), { keepMentions = false }: { keepMentions?: boolean } = {}): Promise<void> {
+  markRead(
+    root: number,
+    seq: number = this.#tip(),
+    { keepMentions = false }: { keepMentions?: boolean } = {},
+  ): Promise<void> {
     return this.#mark(root, seq, undefined, keepMentions);
   }
 
@@ -100,7 +104,9 @@ export class Threads extends Emitter<ThreadsEvents> {
       throw new TypeError("a thread and a position in it are seqs of the group");
     }
     if (follow === undefined && this.#mayWatch()) return; // a watcher has no read position
-    await this.#outbox.add({ kind: "threadMark", root, seq: read, follow, keepsMentions }, true).done.catch(unlessOtherHistory);
+    await this.#outbox
+      .add({ kind: "threadMark", root, seq: read, follow, keepsMentions }, true)
+      .done.catch(unlessOtherHistory);
   }
 
   /** @internal Shows a new item of the outbox, from any tab. */

@@ -11,7 +11,8 @@ export const mentionsIn = ({ mentions, threadMentions = 0 }: Conversation): numb
 export const unreadIn = ({ unread, markedCount = 0 }: Conversation): number => Math.max(unread, markedCount);
 
 /** The threads with unread replies or an unread mention. */
-export const threadsIn = ({ threads = 0, threadMentions = 0 }: Conversation): number => Math.max(threads, threadMentions);
+export const threadsIn = ({ threads = 0, threadMentions = 0 }: Conversation): number =>
+  Math.max(threads, threadMentions);
 
 /** Whether an ordinary message does not notify. */
 const isQuiet = ({ muted, notify, memberCount = 0 }: Conversation): boolean =>

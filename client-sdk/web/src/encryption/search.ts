@@ -93,7 +93,8 @@ export async function searchLog(context: Context, opener: Opener, search: Search
       const [entry, change] = [originals, changes].map((bySeq) => bySeq.get(header.target || header.seq));
       const [message] = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
       const found = message && find(message);
-      if (!message || !found || (message.edited ?? message.seq) !== seq || context.host.hides(group, message.seq)) continue;
+      if (!message || !found || (message.edited ?? message.seq) !== seq || context.host.hides(group, message.seq))
+        continue;
       if (hits.push(create(SearchHitSchema, { group: search.group, entry, change, ...found })) < limit) continue;
       before = seq;
       break;

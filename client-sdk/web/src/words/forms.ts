@@ -30,16 +30,23 @@ interface Language {
 }
 
 /** `a>b` replaces `a` with `b`, `a` removes it, and `>` leaves the word as it is. */
-const rules = (list: string): Rules => list.split(" ").map((rule) => [rule.split(">")[0] ?? "", rule.split(">")[1] ?? ""]);
-const snowball = (stemmer: (word: string) => string, endings: string): Language =>
-  ({ letters: /^[a-z]/, stemmer, prefixes: rules(">"), endings: rules(endings) });
+const rules = (list: string): Rules =>
+  list.split(" ").map((rule) => [rule.split(">")[0] ?? "", rule.split(">")[1] ?? ""]);
+const snowball = (stemmer: (word: string) => string, endings: string): Language => ({
+  letters: /^[a-z]/,
+  stemmer,
+  prefixes: rules(">"),
+  endings: rules(endings),
+});
 
 const LANGUAGES: readonly Language[] = [
   snowball(english, ">"),
   snowball(german, "> innen>in nisse>nis nissen>nis iert>ieren"),
   {
     ...snowball(german, "t>en et>en te>en ten>en en>en"),
-    prefixes: rules("ge abge>ab ange>an aufge>auf ausge>aus einge>ein mitge>mit umge>um vorge>vor zuge>zu be>be ent>ent er>er uber>uber ver>ver"),
+    prefixes: rules(
+      "ge abge>ab ange>an aufge>auf ausge>aus einge>ein mitge>mit umge>um vorge>vor zuge>zu be>be ent>ent er>er uber>uber ver>ver",
+    ),
   },
   snowball(french, "> ee>ée ees>ées iere>ière ieres>ières eaux>eau eux>eu oux>ou"),
   snowball(spanish, "> ces>z acion>ación ucion>ución io>ió ia>ía ian>ían iamos>íamos"),
@@ -50,7 +57,9 @@ const LANGUAGES: readonly Language[] = [
     prefixes: rules("> ال وال بال فال كال لل ولل وبال و ب ل ف ك وب ول"),
     typedPrefixes: rules("> ال وال بال لل"),
     endings: rules("> ات ات>ه ان ين ون وا ا ي ك ها نا كم هم ت ته>ه تي>ه تك>ه تها>ه تنا>ه تكم>ه تهم>ه تان>ه تين>ه يه>ي"),
-    templates: rules("abc>اabاc abc>abوc abcd>abاcd abcdه>abاcd abcوd>abاcيd abcيd>abاcيd abcاءd>abاcيd aاbوcه>aواbيc aاbcه>aواbc abاcه>abايc abيcه>abايc abيc>abcاء"),
+    templates: rules(
+      "abc>اabاc abc>abوc abcd>abاcd abcdه>abاcd abcوd>abاcيd abcيd>abاcيd abcاءd>abاcيd aاbوcه>aواbيc aاbcه>aواbc abاcه>abايc abيcه>abايc abيc>abcاء",
+    ),
   },
   {
     letters: /^[\u05d0-\u05ea]/,
@@ -63,13 +72,21 @@ const LANGUAGES: readonly Language[] = [
 
 /** The stems that a word may have in a language, without the accents that the rules have restored. */
 function stemsOf(word: string, { stemmer, endings }: Language, prefixes: Rules): string[] {
-  return prefixes.filter(([prefix]) => word.startsWith(prefix)).flatMap(([prefix, newPrefix]) => {
-    const rest = word.slice(prefix.length);
-    return endings.filter(([ending]) => rest.endsWith(ending)).map(([ending, newEnding]) => {
-      const base = newPrefix + rest.slice(0, rest.length - ending.length) + newEnding;
-      return stemmer ? stemmer(base).normalize("NFD").replace(/[\u0300-\u036f]/g, "") : base;
+  return prefixes
+    .filter(([prefix]) => word.startsWith(prefix))
+    .flatMap(([prefix, newPrefix]) => {
+      const rest = word.slice(prefix.length);
+      return endings
+        .filter(([ending]) => rest.endsWith(ending))
+        .map(([ending, newEnding]) => {
+          const base = newPrefix + rest.slice(0, rest.length - ending.length) + newEnding;
+          return stemmer
+            ? stemmer(base)
+                .normalize("NFD")
+                .replace(/[\u0300-\u036f]/g, "")
+            : base;
+        });
     });
-  });
 }
 
 /** Puts the root of a word into the template `to`, if the word fits `from`. */
@@ -90,19 +107,30 @@ export function formsOf(word: string): [Pattern, Pattern] {
     const stems = languages
       .filter(({ stemmer }) => stemmer === language.stemmer)
       .flatMap((one) => stemsOf(word, one, one.typedPrefixes ?? one.prefixes))
-      .flatMap((stem) => [stem, ...(language.templates ?? []).flatMap(([a, b]) => [...recast(stem, a, b), ...recast(stem, b, a)])])
+      .flatMap((stem) => [
+        stem,
+        ...(language.templates ?? []).flatMap(([a, b]) => [...recast(stem, a, b), ...recast(stem, b, a)]),
+      ])
       // Arabic and Hebrew have nouns of two letters.
       .filter((stem) => stem.length >= STEM_MIN || (!language.stemmer && stem === word));
     return { language, stems };
   });
-  const beginnings = known.flatMap(({ language, stems }) => stems.flatMap((stem) => {
-    const stable = stem.length > 2 && CHANGING.includes(stem.slice(-1)) ? stem.slice(0, -1) : stem;
-    return language.prefixes.filter(([, start]) => stable.startsWith(start)).map(([prefix, start]) => prefix + stable.slice(start.length));
-  }));
-  const among = (starts: readonly string[], longest: number): Pattern => someWord((written) => {
-    const other = written.endsWith(JOINED) ? written.slice(0, -1) : written;
-    if (!starts.some((start) => other.startsWith(start)) || other.length > longest || !canHaveForms(other)) return false;
-    return known.some(({ language, stems }) => stemsOf(other, language, language.prefixes).some((stem) => stems.includes(stem)));
-  });
+  const beginnings = known.flatMap(({ language, stems }) =>
+    stems.flatMap((stem) => {
+      const stable = stem.length > 2 && CHANGING.includes(stem.slice(-1)) ? stem.slice(0, -1) : stem;
+      return language.prefixes
+        .filter(([, start]) => stable.startsWith(start))
+        .map(([prefix, start]) => prefix + stable.slice(start.length));
+    }),
+  );
+  const among = (starts: readonly string[], longest: number): Pattern =>
+    someWord((written) => {
+      const other = written.endsWith(JOINED) ? written.slice(0, -1) : written;
+      if (!starts.some((start) => other.startsWith(start)) || other.length > longest || !canHaveForms(other))
+        return false;
+      return known.some(({ language, stems }) =>
+        stemsOf(other, language, language.prefixes).some((stem) => stems.includes(stem)),
+      );
+    });
   return [among([word], word.length + ENDING_MAX), among([...new Set(beginnings)], WORD_MAX)];
 }

@@ -7,29 +7,35 @@ export type Pattern = (text: Text) => string[] | undefined;
 /** Maximum number of places in a text that are tested for `linked` and `alone`. */
 const PLACES_MAX = 16;
 
-export const all = (parts: readonly Pattern[]): Pattern => (text) => {
-  const found: string[] = [];
-  for (const part of parts) {
-    const more = part(text);
-    if (more === undefined) return undefined;
-    found.push(...more);
-  }
-  return found;
-};
+export const all =
+  (parts: readonly Pattern[]): Pattern =>
+  (text) => {
+    const found: string[] = [];
+    for (const part of parts) {
+      const more = part(text);
+      if (more === undefined) return undefined;
+      found.push(...more);
+    }
+    return found;
+  };
 
-export const any = (parts: readonly Pattern[]): Pattern => (text) => {
-  for (const part of parts) {
-    const found = part(text);
-    if (found !== undefined) return found;
-  }
-  return undefined;
-};
+export const any =
+  (parts: readonly Pattern[]): Pattern =>
+  (text) => {
+    for (const part of parts) {
+      const found = part(text);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  };
 
 /** The text has a word that passes this test. */
-export const someWord = (test: (word: string) => boolean): Pattern => ({ source, pieces }) => {
-  const found = pieces.find(({ word }) => test(word));
-  return found && [source.slice(found.start, found.end)];
-};
+export const someWord =
+  (test: (word: string) => boolean): Pattern =>
+  ({ source, pieces }) => {
+    const found = pieces.find(({ word }) => test(word));
+    return found && [source.slice(found.start, found.end)];
+  };
 
 /** A place in `Text.words`. */
 interface Place {
@@ -56,18 +62,25 @@ function placeOf(text: Text, start: number, end: number): Place {
   return { pieces, next: undefined, before, after };
 }
 
-const placed = (wanted: string, accepts: (place: Place) => boolean): Pattern => (text) => {
-  for (let start = -1, count = 0; count < PLACES_MAX; count++) {
-    start = text.words.indexOf(wanted, start + 1);
-    if (start < 0) break;
-    const place = placeOf(text, start, start + wanted.length);
-    const [first, last] = [place.pieces[0], place.pieces.at(-1)];
-    if (!first || !last || !accepts(place)) continue;
-    // It names whole words, but the very characters of a run.
-    return [text.source.slice(first.start + (isRun(first.word) ? place.before.length : 0), last.end - (isRun(last.word) ? place.after.length : 0))];
-  }
-  return undefined;
-};
+const placed =
+  (wanted: string, accepts: (place: Place) => boolean): Pattern =>
+  (text) => {
+    for (let start = -1, count = 0; count < PLACES_MAX; count++) {
+      start = text.words.indexOf(wanted, start + 1);
+      if (start < 0) break;
+      const place = placeOf(text, start, start + wanted.length);
+      const [first, last] = [place.pieces[0], place.pieces.at(-1)];
+      if (!first || !last || !accepts(place)) continue;
+      // It names whole words, but the very characters of a run.
+      return [
+        text.source.slice(
+          first.start + (isRun(first.word) ? place.before.length : 0),
+          last.end - (isRun(last.word) ? place.after.length : 0),
+        ),
+      ];
+    }
+    return undefined;
+  };
 
 const isLinked = ({ pieces }: Place): boolean => !pieces.slice(1).some(({ gap }) => /\s/.test(gap));
 
@@ -78,12 +91,18 @@ export const words = (wanted: string): Pattern => placed(wanted, () => true);
 export const linked = (wanted: string): Pattern => placed(wanted, isLinked);
 
 /** Like `linked`, but they are not part of a longer address, or of a longer Japanese word. */
-export const alone = (wanted: string): Pattern => placed(wanted, (place) => {
-  const { pieces: [first], next, before, after } = place;
-  if (!isHan(wanted)) return isLinked(place) && ![first, next].some((piece) => isConnector(piece?.gap ?? ""));
-  const hasNeighbour = isHan([...before].at(-1) ?? "") || isHan([...after][0] ?? "");
-  return !(hasNeighbour && /[ぁ-ゖ]/.test(first?.word ?? ""));
-});
+export const alone = (wanted: string): Pattern =>
+  placed(wanted, (place) => {
+    const {
+      pieces: [first],
+      next,
+      before,
+      after,
+    } = place;
+    if (!isHan(wanted)) return isLinked(place) && ![first, next].some((piece) => isConnector(piece?.gap ?? ""));
+    const hasNeighbour = isHan([...before].at(-1) ?? "") || isHan([...after][0] ?? "");
+    return !(hasNeighbour && /[ぁ-ゖ]/.test(first?.word ?? ""));
+  });
 
 /** These pieces as `Text.words` has them. A run at an end may continue there. */
 export function sequence(pieces: readonly Piece[]): string {

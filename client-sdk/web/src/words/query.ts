@@ -74,7 +74,10 @@ function quotedParts(query: string): string[] {
 /** Divides a query at the spaces that are not between quotes. Each token may be a filter. */
 export function tokens(query: string): string[] {
   const marked = quotedParts(query).map((part, at) => part.replace(/\s/g, at % 2 === 1 ? " " : "\n"));
-  return marked.join("").split("\n").filter((token) => token !== "");
+  return marked
+    .join("")
+    .split("\n")
+    .filter((token) => token !== "");
 }
 
 export const unquoted = (text: string): string => text.replace(QUOTE, "");
@@ -104,7 +107,8 @@ function ofLinked(pieces: readonly Piece[]): Alternatives {
   const parts = /\p{Alphabetic} ?$/u.test(wanted) ? [linked(wanted.trimEnd())] : [];
   if (isJoined && pieces.every(({ word }) => isLetters(word))) {
     // `l'hotel` finds `hotel`, and `anna's` finds `anna`.
-    const isElided = ({ word, gap }: Piece, at: number): boolean => word.length < PART_MIN && /['’]/.test((at > 0 ? gap : "") + (pieces[at + 1]?.gap ?? ""));
+    const isElided = ({ word, gap }: Piece, at: number): boolean =>
+      word.length < PART_MIN && /['’]/.test((at > 0 ? gap : "") + (pieces[at + 1]?.gap ?? ""));
     const kept = pieces.filter((piece, at) => !isElided(piece, at));
     if (kept.length > 0) parts.push(all(kept.map(({ word }) => anyRank(ofWord(word)))));
   }
@@ -132,7 +136,9 @@ function ofWord(word: string): Alternatives {
 
 /** The spellings of a German word with `ae`, `oe` and `ue` for its umlauts, or the reverse. */
 function umlautSpellings(word: string): string[] {
-  const single = [...word.matchAll(/[aou]/g)].map(({ index }) => `${word.slice(0, index + 1)}e${word.slice(index + 1)}`);
+  const single = [...word.matchAll(/[aou]/g)].map(
+    ({ index }) => `${word.slice(0, index + 1)}e${word.slice(index + 1)}`,
+  );
   const spellings = [...single, word.replaceAll("u", "ue"), word.replace(/([aou])e/g, "$1")];
   return spellings.filter((other) => other !== word && Math.min(other.length, word.length) > 4);
 }
@@ -142,6 +148,9 @@ function compounds(word: string): Pattern[] {
   const stem = germanStem(word);
   const ends = [word, ...(stem.length > PART_MIN ? COMPOUND_ENDINGS.map((ending) => stem + ending) : [])];
   const endsSo = (end: string): Pattern =>
-    someWord((other) => other.endsWith(end) && other.length >= Math.max(COMPOUND_MIN, HEAD_MIN + end.length) && /^[a-z]+$/.test(other));
+    someWord(
+      (other) =>
+        other.endsWith(end) && other.length >= Math.max(COMPOUND_MIN, HEAD_MIN + end.length) && /^[a-z]+$/.test(other),
+    );
   return [...ends.map(endsSo), ...(stem.length > PART_MIN + 1 && stem !== word ? [words(` ${stem}`)] : [])];
 }

@@ -27,11 +27,22 @@ export const isConnector = (gap: string): boolean => isJoiner(gap) || /^[._@/\\:
 
 /** The letters of Hebrew and Arabic that have another spelling. */
 const VARIANTS: Readonly<Record<string, string>> = {
-  "ך": "כ", "ם": "מ", "ן": "נ", "ף": "פ", "ץ": "צ", "ة": "ه", "ى": "ي", "ی": "ي", "ک": "ك", "ٱ": "ا", "ـ": "",
+  ך: "כ",
+  ם: "מ",
+  ן: "נ",
+  ף: "פ",
+  ץ: "צ",
+  ة: "ه",
+  ى: "ي",
+  ی: "ي",
+  ک: "ك",
+  ٱ: "ا",
+  ـ: "",
 };
 
 function folded(word: string): string {
-  const plain = (letter: string): string => VARIANTS[letter] ?? (/[٠-٩۰-۹]/.test(letter) ? `${letter.charCodeAt(0) % 16}` : letter);
+  const plain = (letter: string): string =>
+    VARIANTS[letter] ?? (/[٠-٩۰-۹]/.test(letter) ? `${letter.charCodeAt(0) % 16}` : letter);
   return word.replace(/[\u05d0-\u06ff]/g, plain) || word;
 }
 
@@ -59,14 +70,21 @@ export function piecesOf(source: string): Piece[] {
   const pieces: Piece[] = [];
   for (const { 0: written, index: start } of source.matchAll(PIECE)) {
     const before = pieces.at(-1);
-    pieces.push({ word: folded(written), gap: before ? source.slice(before.end, start) : " ", start, end: start + written.length });
+    pieces.push({
+      word: folded(written),
+      gap: before ? source.slice(before.end, start) : " ",
+      start,
+      end: start + written.length,
+    });
   }
   return pieces;
 }
 
 /** Two neighbours as one word, if people write them so too. */
 export function joined(first: Piece, { word, gap }: Piece): string | undefined {
-  return isJoiner(gap) && isLetters(first.word) && (isLetters(word) || /^\d+$/.test(word)) ? first.word + word : undefined;
+  return isJoiner(gap) && isLetters(first.word) && (isLetters(word) || /^\d+$/.test(word))
+    ? first.word + word
+    : undefined;
 }
 
 export function textOf(source: string): Text {

@@ -8,12 +8,28 @@ const CHINESE_INFIXES = "的了个过好完";
 const BEFORE_INFIX_MAX = 4;
 const JAPANESE_PARTICLES = "はがをにのでともへや";
 /** The kana that alternate after the kanji of a verb or an adjective. */
-const CONJUGATIONS = ["わいうえおっ", "かきくけこいっ", "がぎぐげごい", "さしすせそ", "たちつてとっ", "ばびぶべぼん", "まみむめもん", "らりるれろっ", "るたてまなよ", "いかくけさそ"];
-const KOREAN_PARTICLES = "은 는 을 를 이 가 의 에 도 만 과 와 로 랑 들 께 으로 에서 에게 한테 까지 부터 이랑 에는 에도 들이 들은 들을 입니다 이에요 예요".split(" ");
-const KOREAN_NOUN_VERBS = "하다 하기 하는 한다 해요 했다 했어 했어요 합니다 했습니다 하세요 되다 됐어요 됩니다 되었습니다".split(" ");
+const CONJUGATIONS = [
+  "わいうえおっ",
+  "かきくけこいっ",
+  "がぎぐげごい",
+  "さしすせそ",
+  "たちつてとっ",
+  "ばびぶべぼん",
+  "まみむめもん",
+  "らりるれろっ",
+  "るたてまなよ",
+  "いかくけさそ",
+];
+const KOREAN_PARTICLES =
+  "은 는 을 를 이 가 의 에 도 만 과 와 로 랑 들 께 으로 에서 에게 한테 까지 부터 이랑 에는 에도 들이 들은 들을 입니다 이에요 예요".split(
+    " ",
+  );
+const KOREAN_NOUN_VERBS =
+  "하다 하기 하는 한다 해요 했다 했어 했어요 합니다 했습니다 하세요 되다 됐어요 됩니다 되었습니다".split(" ");
 const KOREAN_VERB_ENDINGS = "다 요 어요 아요 었다 았다 었어요 았어요 습니다 었습니다 았습니다 세요".split(" ");
 /** The syllables with which a particle or an ending may begin. */
-const KOREAN_ENDING_STARTS = "은는을를이가의에도만과와로랑들께으한까부입예였인하해했합할함되돼됐됩된될다요어아었았습세고지기게면서니네자겠죠";
+const KOREAN_ENDING_STARTS =
+  "은는을를이가의에도만과와로랑들께으한까부입예였인하해했합할함되돼됐됩된될다요어아었았습세고지기게면서니네자겠죠";
 const KOREAN_VERB_ENDING_STARTS = "다어아었았습";
 /** Unicode numbers the Korean syllables by their first consonant, their vowel and their last consonant. */
 const [FIRST, VOWELS, FINALS, FINAL_M, PAST] = [0xac00, 21, 28, 16, 20];
@@ -33,7 +49,9 @@ function byScript(run: string): [Pattern, Pattern[], Pattern[]] {
   if (!isHan(run)) return [words(run), japanese(run), []];
   const chars = [...run];
   const places = [...chars.keys()].slice(1, BEFORE_INFIX_MAX + 1);
-  const split = places.flatMap((at) => [...CHINESE_INFIXES].map((infix) => words(chars.toSpliced(at, 0, infix).join(""))));
+  const split = places.flatMap((at) =>
+    [...CHINESE_INFIXES].map((infix) => words(chars.toSpliced(at, 0, infix).join(""))),
+  );
   return [alone(run), split, [words(run)]];
 }
 
@@ -74,7 +92,10 @@ export const isParticle = (run: string): boolean =>
 /** The patterns for a Korean word with any particle or ending, and for it inside of a longer word. */
 function korean(word: string): [Pattern[], Pattern[]] {
   const without = (endings: readonly string[]): string | undefined =>
-    endings.filter((ending) => word.endsWith(ending) && word !== ending).map((ending) => word.slice(0, -ending.length)).sort()[0];
+    endings
+      .filter((ending) => word.endsWith(ending) && word !== ending)
+      .map((ending) => word.slice(0, -ending.length))
+      .sort()[0];
   const bare = without(KOREAN_PARTICLES);
   // Many nouns of two syllables end like a particle.
   const noun = bare && (bare.length > 1 || /[은는을를에]$/.test(word)) ? bare : without(KOREAN_NOUN_VERBS);
@@ -83,9 +104,15 @@ function korean(word: string): [Pattern[], Pattern[]] {
   const forms = stems.flatMap((stem) => [...KOREAN_ENDING_STARTS].map((start) => words(` ${stem}${start}`)));
   // ㅁ makes a noun from a verb. Many other nouns end so too, so these hits come late.
   const last = word.charCodeAt(word.length - 1);
-  const verbs = word.length > 1 && (last - FIRST) % FINALS === FINAL_M ? conjugated(word.slice(0, -1) + String.fromCharCode(last - FINAL_M)) : [];
+  const verbs =
+    word.length > 1 && (last - FIRST) % FINALS === FINAL_M
+      ? conjugated(word.slice(0, -1) + String.fromCharCode(last - FINAL_M))
+      : [];
   const asVerb = verbs.flatMap((stem) => [...KOREAN_VERB_ENDING_STARTS].map((start) => ` ${stem}${start}`));
-  return [noun ? [words(` ${noun} `), ...forms] : forms, [word, ...(noun && noun.length > 1 ? [noun] : []), ...asVerb].map(words)];
+  return [
+    noun ? [words(` ${noun} `), ...forms] : forms,
+    [word, ...(noun && noun.length > 1 ? [noun] : []), ...asVerb].map(words),
+  ];
 }
 
 /** The stem of a Korean verb, and what it becomes when an ending merges with its last syllable. */
