@@ -61,6 +61,8 @@ export class Stage implements Scene {
   /** Starts a server on loopback, and returns its origin. */
   async serve(listener: RequestListener): Promise<string> {
     const server = createServer(listener).listen(0, "127.0.0.1");
+    // Closing an idle connection can cross a node's next request, and the node would report that as the error.
+    server.keepAliveTimeout = 0;
     await once(server, "listening");
     this.#endings.push(() => server.close().closeAllConnections());
     return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
