@@ -126,6 +126,7 @@ export async function retentionHoldsAndBackup(t, { ada, node, group, bobId, insp
   await fullSizeStep("a backup that fails says why", async () => {
     renameSync(place, `${place}-unmounted`);
     await ada.press("Save now");
+    await ada.reads("The backup fails, and the nodes keep trying", ".notes");
     await ada.reads("The backup fails", ".notice");
     await ada.reads(place, ".notice");
     await inspect(ada, "backup-fails");

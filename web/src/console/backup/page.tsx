@@ -1,7 +1,7 @@
 /** Where the backup goes, whether it works, and which times it can restore. */
 import { useState } from "react";
 import type { BackupCheck, BackupPeriods, BackupStatus, NodeList } from "../answers.ts";
-import { change, useAnswer, useWork } from "../api.ts";
+import { ask, change, useAnswer, useWork } from "../api.ts";
 import { bytes, moment } from "../format.ts";
 import { Paused } from "../parts/adoption.tsx";
 import { ActionButton, Button, Copyable } from "../parts/controls.tsx";
@@ -27,6 +27,20 @@ const TONES: Record<State, Tone> = {
 };
 /** The error of a backup whose creator is no longer an owner. */
 const PAUSED = /the backup is paused, because .*/;
+/** "Save now" waits for about ten seconds. The page shows the outcome of a longer round. */
+const ROUND_POLLS = 20;
+const ROUND_POLL_MS = 500;
+
+/** The node answers as soon as the round has begun, so its errors come later. */
+async function saveNow(): Promise<string> {
+  let status = await change<BackupStatus>("/backup/now");
+  for (let polls = 0; status.busy && polls < ROUND_POLLS; polls++) {
+    await new Promise((resolve) => setTimeout(resolve, ROUND_POLL_MS));
+    status = await ask<BackupStatus>("/backup");
+  }
+  const [error] = status.errors;
+  return error === undefined ? words.saving : words.notSaved(inConsoleWords(error));
+}
 
 function Verdict({ backup }: { backup: BackupStatus }) {
   const nodes = useAnswer<NodeList>("/nodes", false).value?.nodes;
@@ -81,7 +95,6 @@ function CheckState({ check: { isBusy, error, read } }: { check: Check }) {
 
 function Buttons({ backup, check }: { backup: BackupStatus; check: Check }) {
   const may = useMay();
-  const saveNow = () => change("/backup/now").then(() => words.saving);
   const turnOff = () => change("/backup/off").then(() => words.turnedOff);
   if (backup.paused) return null;
   return (

@@ -26,8 +26,7 @@ function NewKey({ url }: { url: string }) {
     saveFile(fileName(made.publicKey), new Blob([keyFile(made, url)], { type: "text/plain" }));
     setSaved({ key: made, url });
   };
-  // The file names the place, so another place needs another download.
-  const publicKey = saved?.url === url ? saved.key.publicKey : undefined;
+  const publicKey = saved?.key.publicKey;
   return (
     <>
       <p className="quiet">{words.keyHelp}</p>
@@ -37,6 +36,7 @@ function NewKey({ url }: { url: string }) {
         </Button>
       </div>
       <Failure error={error} />
+      {saved !== undefined && saved.url !== url && <p className="quiet">{words.otherPlace}</p>}
       {publicKey !== undefined && (
         <Choice
           type="checkbox"
@@ -85,6 +85,7 @@ function PlaceFields({ current }: { current: string | null }) {
         help={words.placeHelp}
         name="url"
         pattern="\s*(/|s3://).+"
+        title={words.placeFormat}
         required
         value={written}
         onChange={(event) => setWritten(event.target.value)}

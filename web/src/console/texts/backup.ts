@@ -52,6 +52,10 @@ export const backup = {
 
   saveNow: text("Save now", "立即保存"),
   saving: text("The nodes have begun to save what is new.", "节点已开始保存新的数据。"),
+  notSaved: text(
+    (error: string) => `The backup fails, and the nodes keep trying: ${error}`,
+    (error) => `备份失败，节点会持续重试：${error}`,
+  ),
   check: text("Check", "检查"),
   checking: text(
     "A node reads the whole backup, and looks for missing and damaged objects. This can take long. If you leave this page, you find the result in the Log.",
@@ -92,6 +96,10 @@ export const backup = {
     "A folder that all nodes share, such as /mnt/backups/chat, or s3://BUCKET/PREFIX?region=NAME. Outside AWS, add &endpoint=https://HOST.",
     "所有节点共享的目录（如 /mnt/backups/chat），或 s3://BUCKET/PREFIX?region=NAME。如果不使用 AWS，请加上 &endpoint=https://HOST。",
   ),
+  placeFormat: text(
+    "Enter a full path that begins with /, or an s3:// URL.",
+    "请输入以 / 开头的完整路径，或 s3:// 地址。",
+  ),
   liesIn: text(
     (name: string) => `This place lies in the jurisdiction ${name}`,
     (name) => `此位置位于司法辖区 ${name} 内`,
@@ -121,6 +129,10 @@ export const backup = {
   ),
   download: text("Download the recovery key", "下载恢复密钥"),
   downloadFirst: text("Download the recovery key first.", "请先下载恢复密钥。"),
+  otherPlace: text(
+    "Your file names the place that you entered before. Its key is still right. Download it again to get a file that names this place.",
+    "已下载的文件中记录的是之前输入的位置，其中的密钥仍然有效。如需记录当前位置，请重新下载。",
+  ),
   cannotMakeKey: text(
     "This browser cannot make a recovery key. Use a current browser, and HTTPS.",
     "此浏览器无法生成恢复密钥。请使用新版浏览器和 HTTPS。",
