@@ -42,6 +42,14 @@ test("the node still uses each phrase that the console replaces", async () => {
   );
 });
 
+test("a hook's address is recognised although the node hides its secrets", async () => {
+  const { isSameAddress } = await consoleModule("hook_address.ts");
+  assert.ok(isSameAddress("https://shop.example/", "https://Shop.example:443"));
+  assert.ok(isSameAddress("https://ada:...@shop.example/in?...", "https://ada:secret@shop.example/in?token=1"));
+  assert.ok(!isSameAddress("https://shop.example/in", "https://shop.example/out"));
+  assert.ok(!isSameAddress("...", "https://shop.example/"));
+});
+
 test("a backup works only if it can restore a recent time", async () => {
   const { stateOf } = await consoleModule("backup/state.ts");
   const now_ms = 3_600_000;

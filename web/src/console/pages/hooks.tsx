@@ -1,7 +1,8 @@
 /** The hooks, and the events that their receivers refuse. */
 import type { AddedHook, Connections, EventToSkip, NewHook, StuckDelivery } from "../answers.ts";
-import { change, path } from "../api.ts";
+import { ask, change, path } from "../api.ts";
 import { duration, itemsOf, number } from "../format.ts";
+import { isSameAddress } from "../hook_address.ts";
 import { Paused } from "../parts/adoption.tsx";
 import { GroupById } from "../parts/by_id.tsx";
 import { Copyable, Field, textOf } from "../parts/controls.tsx";
@@ -57,6 +58,12 @@ async function addHook(form: FormData) {
     groups: form.getAll("groups").map(String),
     unread_after_seconds: minutes === "" ? null : Number(minutes) * 60,
   };
+  // An earlier attempt may have added the hook although its answer was lost.
+  if (!form.has("consent")) {
+    const { hooks } = await ask<Connections>("/connections");
+    const twin = hooks.findLast(({ url }) => isSameAddress(url, hook.url));
+    if (twin !== undefined) throw new Error(`${hookWords.sameAddress(twin.hook)} ${t.tickToGoOn}`);
+  }
   const { secret } = await change<AddedHook>("/hooks", hook);
   return secret === null ? (
     words.hookAdded
@@ -81,12 +88,16 @@ function StuckEvents({ hook: { hook, stuck, stuck_groups: all } }: { hook: Hook 
     <FormButton
       label={hookWords.skip}
       look="risky"
-      title={hookWords.skipTitle(seq)}
+      title={hookWords.skipTitle(seq, hook)}
       help={hookWords.skipHelp}
       submit={() =>
         change(path`/hooks/${hook}/skip`, { group, seq } satisfies EventToSkip).then(() => hookWords.skipped)
       }
-    />
+    >
+      <p>
+        <GroupOfEvent id={group} />
+      </p>
+    </FormButton>
   );
   return (
     <Card title={hookWords.stuckTitle(hook)} help={hookWords.stuckHelp}>

@@ -1,8 +1,8 @@
 /** The keys of applications, scripts and laptops. */
 import { useState } from "react";
 import type { CreatedKey, KeyDetails, KeyList, KeyName, NewKey } from "../answers.ts";
-import { change, useAnswer } from "../api.ts";
-import type { Body } from "../http.ts";
+import { ask, change, useAnswer } from "../api.ts";
+import { type Body, statusOf } from "../http.ts";
 import { ROLES } from "../choices.ts";
 import { date } from "../format.ts";
 import { Paused } from "../parts/adoption.tsx";
@@ -21,7 +21,13 @@ async function create(form: FormData) {
   const [role, scopes] = [ROLES.find((name) => name === textOf(form, "role")), form.getAll("scopes").map(String)];
   if (role === undefined && scopes.length === 0) throw new Error(words.chooseScope);
   const rights = role === undefined ? { scopes, groups: form.getAll("groups").map(String) } : { role };
-  const { key } = await change<CreatedKey>("/keys", { name: textOf(form, "name"), seconds: Number(textOf(form, "days")) * 86_400 || undefined, ...rights } satisfies Body<NewKey>);
+  const name = textOf(form, "name");
+  // After a lost answer the key may exist, and nobody has seen it.
+  const explain = async (error: unknown): Promise<never> => {
+    const list = statusOf(error) === 0 || statusOf(error) === 409 ? await ask<KeyList>("/keys").catch(() => undefined) : undefined;
+    throw list?.keys.some((listed) => listed.name === name) ? new Error(t.keyExists(name)) : error;
+  };
+  const { key } = await change<CreatedKey>("/keys", { name, seconds: Number(textOf(form, "days")) * 86_400 || undefined, ...rights } satisfies Body<NewKey>).catch(explain);
   return <><p>{t.shownOnce}</p><Copyable value={key} /></>;
 }
 

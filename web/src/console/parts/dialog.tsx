@@ -64,7 +64,7 @@ export function FormDialog({ title, help, action, submit, children, isRisky, onC
           {help !== undefined && <p className="quiet">{help}</p>}
           {children}
           <Failure error={error} />
-          {asksForConsent(error) && <Choice type="checkbox" name="consent" label={t.consent} />}
+          {(asksForConsent(error) || error?.endsWith(t.tickToGoOn)) && <Choice type="checkbox" name="consent" label={t.consent} />}
           <div className="dialog-buttons">
             <Button disabled={isBusy} onClick={onClose}>{t.cancel}</Button>
             <Button type="submit" look={isRisky ? "danger" : "main"} isBusy={isBusy}>{action}</Button>

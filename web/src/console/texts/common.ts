@@ -65,7 +65,7 @@ export const t = {
   signInEnded: text("Your sign-in has ended. Sign in again.", "登录已过期，请重新登录。"),
   roleTaken: text("You no longer have a role here. Ask an owner if you need the console.", "你已不再拥有任何角色。如需使用控制台，请联系所有者。"),
 
-  noAnswer: text("The node that serves this console does not answer. Every other node serves it too.", "提供此控制台的节点没有响应。其他每个节点也都提供控制台。"),
+  noAnswer: text("The node that serves this console does not answer. If the cluster has other nodes, open the console on one of them.", "提供此控制台的节点没有响应。如果集群还有其他节点，请在其中一个节点上打开控制台。"),
   noAnswerToChange: text("The node did not answer. Check whether it has acted before you try again.", "节点没有响应。重试之前，请先确认操作是否已经生效。"),
   unexpectedAnswer: text((status: number) => `The node gave an unexpected answer (HTTP ${status}).`, (status) => `节点返回了意外的响应（HTTP ${status}）。`),
   outOfDate: text((time: string) => `This is the state of ${time}`, (time) => `以下是 ${time} 的状态`),
@@ -84,6 +84,8 @@ export const t = {
 
   cancel: text("Cancel", "取消"),
   close: text("Close", "关闭"),
+  tickToGoOn: text("To go on anyway, tick the box below.", "如需继续，请勾选下方的复选框。"),
+  keyExists: text((name: string) => `A key named ${name} exists. A key shows only once: if you have just created it and have not seen it, revoke it and create it again. Otherwise choose another name.`, (name) => `已存在名为 ${name} 的密钥。密钥只显示一次：如果你刚创建了它却没有看到，请撤销后重新创建；否则请换一个名称。`),
   consent: text("Go on anyway", "仍然继续"),
   done: text("Done", "完成"),
   save: text("Save", "保存"),

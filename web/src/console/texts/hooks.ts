@@ -1,4 +1,4 @@
-/** The texts about hooks whose events are stuck. */
+/** The texts about hooks and their stuck events. */
 import { text } from "../preferences.ts";
 import { counted } from "./common.ts";
 
@@ -6,6 +6,11 @@ export const hooks = {
   name: text(
     (hook: number) => `Hook ${hook}`,
     (hook) => `钩子 ${hook}`,
+  ),
+  sameAddress: text(
+    (hook: number) =>
+      `Hook ${hook} already has this address, so events may arrive twice. If you have not seen its secret, remove that hook and add it again.`,
+    (hook) => `钩子 ${hook} 已使用此地址，事件可能会重复送达。如果你没有看到它的密钥，请移除该钩子后重新添加。`,
   ),
   stuck: text("Stuck", "已卡住"),
   stuckTitle: text(
@@ -29,8 +34,8 @@ export const hooks = {
   ),
   skip: text("Skip", "跳过"),
   skipTitle: text(
-    (seq: number) => `Skip event ${seq}?`,
-    (seq) => `跳过事件 ${seq}？`,
+    (seq: number, hook: number) => `Skip event ${seq} for hook ${hook}?`,
+    (seq, hook) => `为钩子 ${hook} 跳过事件 ${seq}？`,
   ),
   skipHelp: text(
     "The receiver never gets this event. The later events of its group then follow.",
