@@ -122,9 +122,12 @@ test("a search needs each of its words, in the sentence, the reason, an id or th
     PILLS: ["ban"],
     "person.": ["disable", "enable"],
     [LOUNGE]: ["ban", "freeze"],
+    '"pills" “Bob”': ["ban"],
     "(*": [],
   })) {
     assert.deepEqual(find(english, search), found, search);
   }
   assert.deepEqual(find(chinese, "封禁 bob"), ["ban"]);
+  assert.ok(english.matches(entries.disable, { [BOB]: "José O’Neil" }, "jose o'neil"));
+  assert.ok(english.matches(entries.disable, { [BOB]: "Jose" }, "JOSÉ"));
 });

@@ -135,14 +135,20 @@ export function sentenceOf(entry: AuditEntry, names: Names): { parts: Part[]; ve
   return { parts: [...actor(entry, names), " ", ...fill(isDone ? done : words.triedTo + tried, entry, names)], verb };
 }
 
+/** A search ignores case, accents and quotation marks. */
+function fold(text: string): string {
+  const decomposed = text.normalize("NFKD").toLowerCase();
+  return decomposed.replace(/\p{Mark}|\p{Quotation_Mark}/gu, "");
+}
+
 /** Whether the entry has each word of `search`: in its sentence, reason or error, or as an id or the name of its action. */
 export function matches(entry: AuditEntry, names: Names, search: string): boolean {
   const { parts, verb } = sentenceOf(entry, names);
-  const text = [plainText(parts), verb, entry.reason, entry.error, entry.key, entry.address].join(" ").toLowerCase();
+  const text = fold([plainText(parts), verb, entry.reason, entry.error, entry.key, entry.address].join(" "));
   const ids = JSON.stringify([entry.person, entry.target, entry.new]);
   const has = (word: string): boolean =>
     text.includes(word) ||
     (word.includes(".") && entry.action.startsWith(word)) ||
     (ID.test(word) && ids.includes(word));
-  return search.toLowerCase().split(/\s+/).every(has);
+  return fold(search).split(/\s+/).every(has);
 }
