@@ -101,7 +101,10 @@ test("a sentence says who did what to whom", () => {
 
 test("a name stays text, and a person without one shows as the end of their id", () => {
   const names = { [ADA]: "[{0}|了]" };
-  assert.equal(say(english, entry("person.erase", BOB), names), "[{0}|了] erased person …000000 with their messages");
+  assert.equal(
+    say(english, entry("person.erase", BOB), names),
+    "[{0}|了] began to erase person …000000 with their messages",
+  );
 });
 
 test("a search needs each of its words, in the sentence, the reason, an id or the action's name", () => {

@@ -1,7 +1,7 @@
 /** Buttons that remove everything that a person wrote or erase the person, and the progress of that work. */
-import type { NewErasure, NewSweep, PersonName, PersonSweep, Sweep } from "../answers.ts";
+import type { HoldList, NewErasure, NewSweep, PersonName, PersonSweep, Sweep } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
-import { moment } from "../format.ts";
+import { list, moment } from "../format.ts";
 import type { Body } from "../http.ts";
 import { Choice, Field, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
@@ -38,6 +38,18 @@ export function SweepButton({ person }: { person: PersonName }) {
   );
 }
 
+/** Only the nodes know whether a hold of groups or of other people covers some of this person's messages. */
+function HoldWarning({ user }: { user: string }) {
+  const holds = useAnswer<HoldList>("/holds", false).value?.holds ?? [];
+  if (holds.length === 0) return null;
+  const names = holds.filter(({ users }) => users.includes(user)).map(({ hold }) => hold);
+  return (
+    <Notice tone="warning">
+      <p>{names.length > 0 ? words.held(list(names)) : words.mayBeHeld}</p>
+    </Notice>
+  );
+}
+
 export function EraseButton({ person }: { person: PersonName }) {
   const begin = async (form: FormData) => {
     const route = form.has("keep") ? path`/people/${person.id}/anonymize` : path`/people/${person.id}/erase`;
@@ -54,6 +66,7 @@ export function EraseButton({ person }: { person: PersonName }) {
       help={words.eraseHelp}
       submit={begin}
     >
+      <HoldWarning user={person.id} />
       {REASON}
       <Choice type="checkbox" name="keep" label={words.keepMessages} help={words.keepMessagesHelp} />
       <Choice type="checkbox" name="understood" label={words.understood} required />

@@ -1,13 +1,13 @@
 /** The legal holds, with the people and groups that they cover. */
 import { useState } from "react";
-import type { Hold, HoldList, NewHold } from "../answers.ts";
+import type { Hold, HoldList, NewHold, PersonSweep } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import { date } from "../format.ts";
 import type { Body } from "../http.ts";
 import { GroupById, PersonById } from "../parts/by_id.tsx";
 import { Button, Choice, Copyable, Field, textOf } from "../parts/controls.tsx";
 import { Dialog, DialogButton, FormButton } from "../parts/dialog.tsx";
-import { Card, Failure, Loaded, Page } from "../parts/page.tsx";
+import { Card, Failure, Loaded, Page, Tag } from "../parts/page.tsx";
 import { Picker } from "../parts/picker.tsx";
 import { Table } from "../parts/table.tsx";
 import { addressOf } from "../route.ts";
@@ -16,14 +16,25 @@ import { t } from "../texts/common.ts";
 import { erasure } from "../texts/erasure.ts";
 import { holds as words } from "../texts/retention.ts";
 
-/** Each name takes a request, and a hold can have 200. */
+/** Each name takes requests, and a hold can have 200. */
 const NAMES_AT_FIRST = 4;
+
+function HeldPerson({ id }: { id: string }) {
+  const route = useMay()("manage_people") ? path`/people/${id}/sweep` : undefined;
+  const sweep = useAnswer<PersonSweep>(route, false).value?.sweep;
+  return (
+    <>
+      <PersonById id={id} />
+      {sweep?.erases && sweep.waits_for === "hold" && <Tag tone="warning">{erasure.waitsForHold}</Tag>}
+    </>
+  );
+}
 
 function Covered({ hold }: { hold: Hold }) {
   const [showsAll, setShowsAll] = useState(false);
   if (hold.all_groups) return erasure.allGroups;
   const all = [
-    ...hold.users.map((id) => <PersonById key={id} id={id} />),
+    ...hold.users.map((id) => <HeldPerson key={id} id={id} />),
     ...hold.groups.map((id) => <GroupById key={id} id={id} />),
   ];
   const shown = showsAll ? all : all.slice(0, NAMES_AT_FIRST);

@@ -44,6 +44,15 @@ export const erasure = {
     "This permanently deletes the person's account and name. It also deletes their messages, unless you choose to keep them. Other members take over the person's groups. The person can sign up again. To prevent that, disable the account instead of erasing it.",
     "此操作会永久删除该用户的账号和名称。如果不选择保留消息，消息也会一并删除。该用户的群组将由其他成员接管。抹除后，该用户仍可重新注册。如果不想让其再次注册，请停用账号，不要抹除。",
   ),
+  held: text(
+    (holds: string) => `This person is under a legal hold (${holds}). The erasure waits until the hold ends.`,
+    (holds) => `该用户处于法律保全中（${holds}），保全结束后才会继续抹除。`,
+  ),
+  mayBeHeld: text(
+    "If a legal hold covers one of this person's conversations, the erasure waits until the hold ends.",
+    "如果该用户的某个会话处于法律保全中，保全结束后才会继续抹除。",
+  ),
+  waitsForHold: text("Erasure waits", "等待抹除"),
   keepMessages: text("Keep their messages", "保留其消息"),
   keepMessagesHelp: text(
     "Other members can still see the person's messages and files, but not the sender's name. Personal details in these messages are not removed.",

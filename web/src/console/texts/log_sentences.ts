@@ -210,14 +210,17 @@ export const SENTENCES: Readonly<Record<string, Sentence>> = {
     values["for"] === "owners"
       ? ["left|leave passwords to owners", "设置了仅所有者可使用密码"]
       : ["allowed|allow passwords for everybody", "设置了所有人均可使用密码"],
-  "person.anonymize": ["erased|erase {0}, keeping their messages without the name", "抹除了 {0}，并匿名保留其消息"],
+  "person.anonymize": [
+    "began|begin to erase {0}, keeping their messages without the name",
+    "发起了对 {0} 的抹除，并匿名保留其消息",
+  ],
   "person.block": ["made|make {0} block {1}", "代 {0} 屏蔽了 {1}"],
   "person.change": ({ disabled }) =>
     disabled === undefined ? ["changed|change the profile of {0}", "更改了 {0} 的资料"] : disabled ? DISABLED : ENABLED,
   "person.create": ["created or updated|create or update a user[: {0}]", "创建或更新了用户[ {0}]"],
   "person.disable": ({ disabled }) => (disabled === false ? ENABLED : DISABLED),
   "person.email": ["changed|change the e-mail address of {0}", "更改了 {0} 的电子邮件地址"],
-  "person.erase": ["erased|erase {0} with their messages", "抹除了 {0} 及其消息"],
+  "person.erase": ["began|begin to erase {0} with their messages", "发起了对 {0} 及其消息的抹除"],
   "person.erased": ["All nodes have finished erasing {0}", "所有节点均已完成对 {0} 的抹除"],
   "person.export": ["exported|export the data of {0}", "导出了 {0} 的数据"],
   "person.kind": ({ kind }) =>
