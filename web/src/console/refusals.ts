@@ -35,6 +35,10 @@ export const PHRASES: readonly (readonly [string, string])[] = [
   ["set one with `folkmoot check set --url URL`", "set one under Filters"],
   [" (`folkmoot user ls NAME` shows them)", ""],
   [". `folkmoot user ls TEXT` searches", ""],
+  [
+    "these are not the proposed limits",
+    "These are not the proposed limits any more. Close this dialog, and check the current limits on the page",
+  ],
   ["Repeat the command", "Try again"],
   ["repeat the command", "try again"],
 ];

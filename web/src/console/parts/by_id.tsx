@@ -1,7 +1,8 @@
-/** People and groups of which an answer has only the id. Each shows its id until its name has loaded, or if it cannot load. */
+/** People and groups of which an answer has only the id. Each shows its id only if its name cannot load. */
 import type { GroupDetails, PersonDetails } from "../answers.ts";
 import { path, useAnswer } from "../api.ts";
 import { useMay } from "../session.ts";
+import { t } from "../texts/common.ts";
 import { GroupLink, PersonLink } from "./names.tsx";
 
 export function useGroup(id: string | undefined): GroupDetails | undefined {
@@ -14,11 +15,14 @@ export function usePerson(id: string | undefined): PersonDetails | undefined {
 }
 
 export function GroupById({ id }: { id: string }) {
-  const group = useGroup(id);
-  return group === undefined ? <code>{id}</code> : <GroupLink group={group} />;
+  const { value: group, error } = useAnswer<GroupDetails>(path`/groups/${id}/details`, false);
+  if (group !== undefined) return <GroupLink group={group} />;
+  return error === undefined ? <span className="quiet">{t.loading}</span> : <code>{id}</code>;
 }
 
 export function PersonById({ id }: { id: string }) {
-  const person = usePerson(id);
-  return person === undefined ? <code>{id}</code> : <PersonLink person={person} />;
+  const isAllowed = useMay()("manage_people");
+  const { value: person, error } = useAnswer<PersonDetails>(isAllowed ? path`/people/${id}` : undefined, false);
+  if (person !== undefined) return <PersonLink person={person} />;
+  return isAllowed && error === undefined ? <span className="quiet">{t.loading}</span> : <code>{id}</code>;
 }

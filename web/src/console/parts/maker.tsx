@@ -1,9 +1,8 @@
 /** Who has made a key or a hook. */
-import type { AuditPage } from "../answers.ts";
+import type { AuditPage, PersonDetails } from "../answers.ts";
 import { path, useAnswer } from "../api.ts";
 import { useMay } from "../session.ts";
 import { people } from "../texts/people.ts";
-import { usePerson } from "./by_id.tsx";
 import { PersonLink } from "./names.tsx";
 
 const KEY = "key:";
@@ -11,12 +10,14 @@ const KEY = "key:";
 /** `id` is that of a person, or `key:NAME` for the key of a script. */
 export function Maker({ id }: { id: string | null }) {
   const user = id === null || id.startsWith(KEY) ? undefined : id;
-  const person = usePerson(user);
-  // An auditor may not look people up, but the audit log names those who have acted.
   const may = useMay();
+  const route = user !== undefined && may("manage_people") ? path`/people/${user}` : undefined;
+  const { value: person, error } = useAnswer<PersonDetails>(route, false);
+  // An auditor may not look people up, but the audit log names those who have acted.
   const asksLog = user !== undefined && !may("manage_people") && may("read_whole_audit");
   const names = useAnswer<AuditPage>(asksLog ? path`/audit?person=${user}&limit=1` : undefined, false).value?.names;
-  if (id === null) return null;
+  const isLoading = route !== undefined && person === undefined && error === undefined;
+  if (id === null || isLoading) return null;
   if (id.startsWith(KEY))
     return (
       <small>
