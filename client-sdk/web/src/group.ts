@@ -656,7 +656,11 @@ export class Group extends GroupLive {
         const { rows } = body.value as RowsChanged;
         const changed = this.#roster.rows(rows);
         this.#settings.rows(rows, this.me);
+        const applicants = this.#live.current.value?.applicants;
         this.#live.rows(rows);
+        // A request to join makes no entry, and an open group gets no bump.
+        const mayBeAdmin = (this.members.get(this.me ?? "")?.role ?? Role.ADMIN) >= Role.ADMIN;
+        if (mayBeAdmin && this.#live.current.value?.applicants !== applicants) this.#advanced();
         if (changed.cursors) this.emit("cursors", this.#roster.cursors);
         if (changed.members && this.#computesRow) this.#advanced();
         if (changed.members) this.emit("members", this.#roster.members);

@@ -78,6 +78,22 @@ test("the admins answer users who ask to join", async () => {
   await eventually(() => eve.conversations.list.some((one) => one.group === group.id), "the group in the list");
 });
 
+test("a list that is already loaded follows the requests to join an open group", async () => {
+  const [jan, kim] = await Promise.all([node.connect("jan"), node.connect("kim")]);
+  const group = await closed(jan, "club");
+  const link = await group.invites.link({ approval: true });
+  await group.settings();
+  const applicants = () => jan.conversations.list[0]?.applicants;
+  await eventually(() => applicants() === 0, "the group in the list");
+  // An update that is still due could bring one change by chance, but not all of them.
+  for (let round = 0; round < 2; round++) {
+    await kim.joinBy(link, "kim");
+    await eventually(() => applicants() === 1, "the request in the list");
+    await group.invites.answer(idOf(kim), false);
+    await eventually(() => applicants() === 0, "the answer in the list");
+  }
+});
+
 test("an invited user declines, or joins", async () => {
   const [fay, gus] = await Promise.all([node.connect("fay"), node.connect("gus")]);
   const group = await closed(fay, "books");
