@@ -8379,7 +8379,8 @@ var init_mention_marks = __esm({
       take(record) {
         const { group } = record;
         if (record.kind === "mark") this.#raise(`${group} group`, record.mentionsTo ?? record.seq);
-        if (record.kind === "threadMark" && !record.keepsMentions) this.#raise(`${group} thread ${record.root}`, record.seq);
+        if (record.kind === "threadMark" && !record.keepsMentions)
+          this.#raise(`${group} thread ${record.root}`, record.seq);
         if (record.kind === "mentionMark") for (const seq of record.seqs) this.#raise(`${group} ${seq}`, record.seq);
       }
       #raise(key, seq) {
@@ -8737,7 +8738,15 @@ __export(conversation_query_exports, {
 });
 async function queryConversations(server, own, query) {
   const { limit = 0, page = new Uint8Array() } = query;
-  const value = { newestFirst: true, lastMessages: true, threads: true, unreadMentions: true, filter: filterOf(query), limit, page };
+  const value = {
+    newestFirst: true,
+    lastMessages: true,
+    threads: true,
+    unreadMentions: true,
+    filter: filterOf(query),
+    limit,
+    page
+  };
   const { groups, next, missing, newestFirst } = await server.request({ case: "listGroups", value }, "groups");
   if (!newestFirst) throw FolkmootError.of(Code.UnknownRequest);
   const conversations = groups.map(knownOf).map((known) => {
@@ -8900,8 +8909,11 @@ function mentionsOf(known, { me, isBlocked }, readTo, news) {
     const { kind, header } = entry;
     const endsNamed = kind === "recall" || header.removedMentions.map(userIdText).includes(me);
     const endsForAll = kind === "recall" || header.removesMentionOfAll;
-    if (header.addsMentions && entry.mentions.includes(me) || hasUnlisted && (endsNamed || endsForAll)) return void 0;
-    listed = listed.filter(({ seq, isForAll }) => seq !== Number(header.target) || !(isForAll ? endsForAll : endsNamed));
+    if (header.addsMentions && entry.mentions.includes(me) || hasUnlisted && (endsNamed || endsForAll))
+      return void 0;
+    listed = listed.filter(
+      ({ seq, isForAll }) => seq !== Number(header.target) || !(isForAll ? endsForAll : endsNamed)
+    );
     if (isBlocked(entry.sender) || listed.some(({ seq }) => seq === entry.seq)) continue;
     const added = mentionsBy(entry, me);
     if (added.length > 0 && listed.length >= MENTIONS_MAX) return void 0;
@@ -14753,7 +14765,12 @@ function piecesOf(source) {
   const pieces = [];
   for (const { 0: written2, index: start } of source.matchAll(PIECE2)) {
     const before = pieces.at(-1);
-    pieces.push({ word: folded(written2), gap: before ? source.slice(before.end, start) : " ", start, end: start + written2.length });
+    pieces.push({
+      word: folded(written2),
+      gap: before ? source.slice(before.end, start) : " ",
+      start,
+      end: start + written2.length
+    });
   }
   return pieces;
 }
@@ -14791,17 +14808,17 @@ var init_text = __esm({
     isJoiner = (gap) => /^[-‐–־'’׳״"]$/.test(gap);
     isConnector = (gap) => isJoiner(gap) || /^[._@/\\:+=?&#~%]$/.test(gap);
     VARIANTS = {
-      "ך": "כ",
-      "ם": "מ",
-      "ן": "נ",
-      "ף": "פ",
-      "ץ": "צ",
-      "ة": "ه",
-      "ى": "ي",
-      "ی": "ي",
-      "ک": "ك",
-      "ٱ": "ا",
-      "ـ": ""
+      ך: "כ",
+      ם: "מ",
+      ן: "נ",
+      ף: "פ",
+      ץ: "צ",
+      ة: "ه",
+      ى: "ي",
+      ی: "ي",
+      ک: "ك",
+      ٱ: "ا",
+      ـ: ""
     };
   }
 });
@@ -14858,7 +14875,12 @@ var init_patterns = __esm({
         const place = placeOf2(text, start, start + wanted.length);
         const [first, last] = [place.pieces[0], place.pieces.at(-1)];
         if (!first || !last || !accepts(place)) continue;
-        return [text.source.slice(first.start + (isRun(first.word) ? place.before.length : 0), last.end - (isRun(last.word) ? place.after.length : 0))];
+        return [
+          text.source.slice(
+            first.start + (isRun(first.word) ? place.before.length : 0),
+            last.end - (isRun(last.word) ? place.after.length : 0)
+          )
+        ];
       }
       return void 0;
     };
@@ -14866,7 +14888,12 @@ var init_patterns = __esm({
     words = (wanted) => placed(wanted, () => true);
     linked = (wanted) => placed(wanted, isLinked);
     alone = (wanted) => placed(wanted, (place) => {
-      const { pieces: [first], next, before, after } = place;
+      const {
+        pieces: [first],
+        next,
+        before,
+        after
+      } = place;
       if (!isHan(wanted)) return isLinked(place) && ![first, next].some((piece) => isConnector(piece?.gap ?? ""));
       const hasNeighbour = isHan([...before].at(-1) ?? "") || isHan([...after][0] ?? "");
       return !(hasNeighbour && /[ぁ-ゖ]/.test(first?.word ?? ""));
@@ -14891,17 +14918,25 @@ function recast(word, from, to) {
 function formsOf(word) {
   const languages = canHaveForms(word) ? LANGUAGES.filter(({ letters }) => letters.test(word)) : [];
   const known = languages.map((language) => {
-    const stems = languages.filter(({ stemmer: stemmer6 }) => stemmer6 === language.stemmer).flatMap((one) => stemsOf(word, one, one.typedPrefixes ?? one.prefixes)).flatMap((stem) => [stem, ...(language.templates ?? []).flatMap(([a, b]) => [...recast(stem, a, b), ...recast(stem, b, a)])]).filter((stem) => stem.length >= STEM_MIN || !language.stemmer && stem === word);
+    const stems = languages.filter(({ stemmer: stemmer6 }) => stemmer6 === language.stemmer).flatMap((one) => stemsOf(word, one, one.typedPrefixes ?? one.prefixes)).flatMap((stem) => [
+      stem,
+      ...(language.templates ?? []).flatMap(([a, b]) => [...recast(stem, a, b), ...recast(stem, b, a)])
+    ]).filter((stem) => stem.length >= STEM_MIN || !language.stemmer && stem === word);
     return { language, stems };
   });
-  const beginnings = known.flatMap(({ language, stems }) => stems.flatMap((stem) => {
-    const stable = stem.length > 2 && CHANGING.includes(stem.slice(-1)) ? stem.slice(0, -1) : stem;
-    return language.prefixes.filter(([, start]) => stable.startsWith(start)).map(([prefix, start]) => prefix + stable.slice(start.length));
-  }));
+  const beginnings = known.flatMap(
+    ({ language, stems }) => stems.flatMap((stem) => {
+      const stable = stem.length > 2 && CHANGING.includes(stem.slice(-1)) ? stem.slice(0, -1) : stem;
+      return language.prefixes.filter(([, start]) => stable.startsWith(start)).map(([prefix, start]) => prefix + stable.slice(start.length));
+    })
+  );
   const among = (starts, longest) => someWord((written2) => {
     const other = written2.endsWith(JOINED) ? written2.slice(0, -1) : written2;
-    if (!starts.some((start) => other.startsWith(start)) || other.length > longest || !canHaveForms(other)) return false;
-    return known.some(({ language, stems }) => stemsOf(other, language, language.prefixes).some((stem) => stems.includes(stem)));
+    if (!starts.some((start) => other.startsWith(start)) || other.length > longest || !canHaveForms(other))
+      return false;
+    return known.some(
+      ({ language, stems }) => stemsOf(other, language, language.prefixes).some((stem) => stems.includes(stem))
+    );
   });
   return [among([word], word.length + ENDING_MAX), among([...new Set(beginnings)], WORD_MAX)];
 }
@@ -14922,13 +14957,20 @@ var init_forms = __esm({
     ENDING_MAX = 2;
     CHANGING = "aeilmoyzкцйهה";
     rules = (list) => list.split(" ").map((rule) => [rule.split(">")[0] ?? "", rule.split(">")[1] ?? ""]);
-    snowball = (stemmer6, endings) => ({ letters: /^[a-z]/, stemmer: stemmer6, prefixes: rules(">"), endings: rules(endings) });
+    snowball = (stemmer6, endings) => ({
+      letters: /^[a-z]/,
+      stemmer: stemmer6,
+      prefixes: rules(">"),
+      endings: rules(endings)
+    });
     LANGUAGES = [
       snowball(import_porter2.stem, ">"),
       snowball(stemmer2, "> innen>in nisse>nis nissen>nis iert>ieren"),
       {
         ...snowball(stemmer2, "t>en et>en te>en ten>en en>en"),
-        prefixes: rules("ge abge>ab ange>an aufge>auf ausge>aus einge>ein mitge>mit umge>um vorge>vor zuge>zu be>be ent>ent er>er uber>uber ver>ver")
+        prefixes: rules(
+          "ge abge>ab ange>an aufge>auf ausge>aus einge>ein mitge>mit umge>um vorge>vor zuge>zu be>be ent>ent er>er uber>uber ver>ver"
+        )
       },
       snowball(stemmer, "> ee>ée ees>ées iere>ière ieres>ières eaux>eau eux>eu oux>ou"),
       snowball(stemmer5, "> ces>z acion>ación ucion>ución io>ió ia>ía ian>ían iamos>íamos"),
@@ -14939,7 +14981,9 @@ var init_forms = __esm({
         prefixes: rules("> ال وال بال فال كال لل ولل وبال و ب ل ف ك وب ول"),
         typedPrefixes: rules("> ال وال بال لل"),
         endings: rules("> ات ات>ه ان ين ون وا ا ي ك ها نا كم هم ت ته>ه تي>ه تك>ه تها>ه تنا>ه تكم>ه تهم>ه تان>ه تين>ه يه>ي"),
-        templates: rules("abc>اabاc abc>abوc abcd>abاcd abcdه>abاcd abcوd>abاcيd abcيd>abاcيd abcاءd>abاcيd aاbوcه>aواbيc aاbcه>aواbc abاcه>abايc abيcه>abايc abيc>abcاء")
+        templates: rules(
+          "abc>اabاc abc>abوc abcd>abاcd abcdه>abاcd abcوd>abاcيd abcيd>abاcيd abcاءd>abاcيd aاbوcه>aواbيc aاbcه>aواbc abاcه>abايc abيcه>abايc abيc>abcاء"
+        )
       },
       {
         letters: /^[\u05d0-\u05ea]/,
@@ -14968,7 +15012,9 @@ function byScript(run) {
   if (!isHan(run)) return [words(run), japanese(run), []];
   const chars = [...run];
   const places = [...chars.keys()].slice(1, BEFORE_INFIX_MAX + 1);
-  const split2 = places.flatMap((at) => [...CHINESE_INFIXES].map((infix) => words(chars.toSpliced(at, 0, infix).join(""))));
+  const split2 = places.flatMap(
+    (at) => [...CHINESE_INFIXES].map((infix) => words(chars.toSpliced(at, 0, infix).join("")))
+  );
   return [alone(run), split2, [words(run)]];
 }
 function severalWords(run) {
@@ -15004,7 +15050,10 @@ function korean(word) {
   const last = word.charCodeAt(word.length - 1);
   const verbs = word.length > 1 && (last - FIRST) % FINALS === FINAL_M ? conjugated(word.slice(0, -1) + String.fromCharCode(last - FINAL_M)) : [];
   const asVerb = verbs.flatMap((stem) => [...KOREAN_VERB_ENDING_STARTS].map((start) => ` ${stem}${start}`));
-  return [noun ? [words(` ${noun} `), ...forms] : forms, [word, ...noun && noun.length > 1 ? [noun] : [], ...asVerb].map(words)];
+  return [
+    noun ? [words(` ${noun} `), ...forms] : forms,
+    [word, ...noun && noun.length > 1 ? [noun] : [], ...asVerb].map(words)
+  ];
 }
 function conjugated(stem) {
   const MERGED_VOWELS = { 20: [6], 8: [9], 13: [14], 18: [4, 0] };
@@ -15026,8 +15075,21 @@ var init_unspaced = __esm({
     CHINESE_INFIXES = "的了个过好完";
     BEFORE_INFIX_MAX = 4;
     JAPANESE_PARTICLES = "はがをにのでともへや";
-    CONJUGATIONS = ["わいうえおっ", "かきくけこいっ", "がぎぐげごい", "さしすせそ", "たちつてとっ", "ばびぶべぼん", "まみむめもん", "らりるれろっ", "るたてまなよ", "いかくけさそ"];
-    KOREAN_PARTICLES = "은 는 을 를 이 가 의 에 도 만 과 와 로 랑 들 께 으로 에서 에게 한테 까지 부터 이랑 에는 에도 들이 들은 들을 입니다 이에요 예요".split(" ");
+    CONJUGATIONS = [
+      "わいうえおっ",
+      "かきくけこいっ",
+      "がぎぐげごい",
+      "さしすせそ",
+      "たちつてとっ",
+      "ばびぶべぼん",
+      "まみむめもん",
+      "らりるれろっ",
+      "るたてまなよ",
+      "いかくけさそ"
+    ];
+    KOREAN_PARTICLES = "은 는 을 를 이 가 의 에 도 만 과 와 로 랑 들 께 으로 에서 에게 한테 까지 부터 이랑 에는 에도 들이 들은 들을 입니다 이에요 예요".split(
+      " "
+    );
     KOREAN_NOUN_VERBS = "하다 하기 하는 한다 해요 했다 했어 했어요 합니다 했습니다 하세요 되다 됐어요 됩니다 되었습니다".split(" ");
     KOREAN_VERB_ENDINGS = "다 요 어요 아요 었다 았다 었어요 았어요 습니다 었습니다 았습니다 세요".split(" ");
     KOREAN_ENDING_STARTS = "은는을를이가의에도만과와로랑들께으한까부입예였인하해했합할함되돼됐됩된될다요어아었았습세고지기게면서니네자겠죠";
@@ -15110,14 +15172,18 @@ function ofWord(word) {
   ];
 }
 function umlautSpellings(word) {
-  const single = [...word.matchAll(/[aou]/g)].map(({ index }) => `${word.slice(0, index + 1)}e${word.slice(index + 1)}`);
+  const single = [...word.matchAll(/[aou]/g)].map(
+    ({ index }) => `${word.slice(0, index + 1)}e${word.slice(index + 1)}`
+  );
   const spellings = [...single, word.replaceAll("u", "ue"), word.replace(/([aou])e/g, "$1")];
   return spellings.filter((other) => other !== word && Math.min(other.length, word.length) > 4);
 }
 function compounds(word) {
   const stem = germanStem(word);
   const ends = [word, ...stem.length > PART_MIN ? COMPOUND_ENDINGS.map((ending2) => stem + ending2) : []];
-  const endsSo = (end2) => someWord((other) => other.endsWith(end2) && other.length >= Math.max(COMPOUND_MIN, HEAD_MIN + end2.length) && /^[a-z]+$/.test(other));
+  const endsSo = (end2) => someWord(
+    (other) => other.endsWith(end2) && other.length >= Math.max(COMPOUND_MIN, HEAD_MIN + end2.length) && /^[a-z]+$/.test(other)
+  );
   return [...ends.map(endsSo), ...stem.length > PART_MIN + 1 && stem !== word ? [words(` ${stem}`)] : []];
 }
 var PART_MIN, WORDS_MAX, CHARS_MAX, COMPOUND_MIN, HEAD_MIN, COMPOUND_ENDINGS, QUOTE, exactly, upTo, anyRank, whole, unquoted;
@@ -15240,7 +15306,8 @@ async function searchLog(context, opener, search2) {
       const [entry, change] = [originals, changes].map((bySeq2) => bySeq2.get(header.target || header.seq));
       const [message] = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
       const found = message && find3(message);
-      if (!message || !found || (message.edited ?? message.seq) !== seq || context.host.hides(group, message.seq)) continue;
+      if (!message || !found || (message.edited ?? message.seq) !== seq || context.host.hides(group, message.seq))
+        continue;
       if (hits.push(create2(SearchHitSchema, { group: search2.group, entry, change, ...found })) < limit) continue;
       before = seq;
       break;
@@ -18656,7 +18723,10 @@ async function transmit(session, record, follows2) {
       return ask2({ case: "voteIn", value: { group, seq, choices: [...record.choices] } });
     case "mark": {
       const { mentionsTo } = record;
-      return ask2({ case: "markRead", value: { group, seq, ...mentionsTo !== void 0 && { mentionsTo: BigInt(mentionsTo) } } });
+      return ask2({
+        case: "markRead",
+        value: { group, seq, ...mentionsTo !== void 0 && { mentionsTo: BigInt(mentionsTo) } }
+      });
     }
     case "mentionMark":
       return ask2({ case: "markMentions", value: { group, seqs: record.seqs.map(BigInt) } });
@@ -18736,7 +18806,8 @@ function outboxOf(store, host) {
       if (error.code === LocalCode.Closed) return;
       groups.get(group)?.report(error);
       host.emit("notRecalled", { group, error });
-    } else if (!isOwn && kind !== "message" && kind !== "threadMark" && kind !== "mentionMark") host.emit("notApplied", { group, kind, error });
+    } else if (!isOwn && kind !== "message" && kind !== "threadMark" && kind !== "mentionMark")
+      host.emit("notApplied", { group, kind, error });
   };
   const outbox = new Outbox(store, {
     ...host,
@@ -18994,7 +19065,11 @@ var ClientRequests = class extends Emitter {
   /** Creates a group, with this user as its owner, and opens it. If the answer is lost, it asks again until it knows. */
   async createGroup(wanted) {
     const session = await whenOpen(this.need());
-    const value = create2(CreateGroupSchema, { ...wanted, firstRegion: session.welcome.region, clientMsgId: newClientMsgId(session.stamp) });
+    const value = create2(CreateGroupSchema, {
+      ...wanted,
+      firstRegion: session.welcome.region,
+      clientMsgId: newClientMsgId(session.stamp)
+    });
     const made = await untilAnswered(() => this.need().request({ case: "createGroup", value }, "groupCreated"));
     return this.group(groupIdText(made.group));
   }
@@ -21314,7 +21389,12 @@ var ReadPosition = class {
     const { seq: waiting = 0, mentionsTo: waitingMentions = waiting } = this.#outbox.mark?.record ?? {};
     if (seq > Math.max(this.cursor?.seq ?? 0, waiting) || !keepsMentions && this.#endsMention(seq, canWait)) {
       const [to, mentionsTo] = [Math.max(seq, waiting), Math.max(keepsMentions ? 0 : seq, waitingMentions)];
-      mark = this.#outbox.add({ kind: "mark", seq: to, count: this.#entryAt(to)?.count, ...mentionsTo < to && { mentionsTo } });
+      mark = this.#outbox.add({
+        kind: "mark",
+        seq: to,
+        count: this.#entryAt(to)?.count,
+        ...mentionsTo < to && { mentionsTo }
+      });
     }
     if (mark === void 0 || seq === 0) return;
     const isAway = this.#hooks.isAway();
@@ -22680,7 +22760,10 @@ var Group = class extends GroupLive {
         const { rows } = body.value;
         const changed3 = this.#roster.rows(rows);
         this.#settings.rows(rows, this.me);
+        const applicants = this.#live.current.value?.applicants;
         this.#live.rows(rows);
+        const mayBeAdmin = (this.members.get(this.me ?? "")?.role ?? 3 /* ADMIN */) >= 3 /* ADMIN */;
+        if (mayBeAdmin && this.#live.current.value?.applicants !== applicants) this.#advanced();
         if (changed3.cursors) this.emit("cursors", this.#roster.cursors);
         if (changed3.members && this.#computesRow) this.#advanced();
         if (changed3.members) this.emit("members", this.#roster.members);

@@ -1,1 +1,0 @@
-import{a as o}from"./part-SOZ57QLZ.js";import"./part-E7POIV3T.js";import"./part-XDCFBHUB.js";import"./part-SZPOEF6O.js";import"./part-3KFED7HZ.js";import"./part-C4KFUHJ7.js";import"./part-VPAL7TEC.js";import"./part-UAQAKYLM.js";import"./part-LPOYN7YB.js";import"./part-INIDPLL5.js";import"./part-YGQFHEMM.js";import"./part-77PAWBG3.js";export{o as notebookOf};

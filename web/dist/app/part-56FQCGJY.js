@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-KT3FISNG.js";import"./part-NRVFS3V3.js";import"./part-3MSYEVN2.js";import"./part-KDR25YLD.js";import"./part-6ZHXJY4B.js";import"./part-6PRLILSL.js";import"./part-IPKPXCSJ.js";import"./part-YGQFHEMM.js";import"./part-77PAWBG3.js";export{r as ApproveLink,o as PasteLink};

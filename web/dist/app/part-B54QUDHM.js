@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-OOLRD27T.js";import"./part-S7JZ4ENE.js";import"./part-YGQFHEMM.js";import"./part-77PAWBG3.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-2L3MQ45E.js";import"./part-DDG5TRGM.js";import"./part-MLYQGUNF.js";import"./part-YGQFHEMM.js";import"./part-77PAWBG3.js";export{o as NAMED_MOST,r as membersFor,m as search};

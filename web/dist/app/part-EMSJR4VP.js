@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-LD3K4VLD.js";import"./part-IPKPXCSJ.js";import"./part-YGQFHEMM.js";import"./part-77PAWBG3.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-O5TILPVY.js";import"./part-OOLRD27T.js";import"./part-S7JZ4ENE.js";import"./part-YGQFHEMM.js";import"./part-77PAWBG3.js";export{r as beginStream,o as ending,m as streamInGroup};

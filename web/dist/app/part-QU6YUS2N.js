@@ -1,1 +1,0 @@
-import{a as o}from"./part-ENGMWCM3.js";import"./part-VQ3EQRUE.js";import"./part-KDR25YLD.js";import"./part-6ZHXJY4B.js";import"./part-6PRLILSL.js";import"./part-IPKPXCSJ.js";import"./part-YGQFHEMM.js";import"./part-77PAWBG3.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-MJFFX47F.js";import"./part-CEZ4TBZA.js";import"./part-TOEZIHIA.js";import"./part-QAF7CZTD.js";import"./part-5KGTG5GD.js";import"./part-IPKPXCSJ.js";import"./part-YGQFHEMM.js";import"./part-77PAWBG3.js";export{r as EncryptionPanel,o as EncryptionSummary};

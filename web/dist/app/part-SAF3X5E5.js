@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-42SEQSMS.js";import"./part-6PDVQMWZ.js";import"./part-WV2DFA36.js";import"./part-IPKPXCSJ.js";import"./part-YGQFHEMM.js";import"./part-77PAWBG3.js";export{o as Report,r as ReportMessage};
