@@ -6,7 +6,7 @@ import { useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Dialog } from "../parts/popover.tsx";
 import { reason, short, t } from "../preferences.ts";
-import type { Group, Message, Packet, Reactor } from "../sdk.ts";
+import { FolkmootError, LocalCode, type Group, type Message, type Packet, type Reactor } from "../sdk.ts";
 import { money } from "./money.ts";
 import { useIsDirect, useStateOf } from "./packet.tsx";
 
@@ -34,7 +34,7 @@ function Opened({ group, seq, packet, from, isOwn }: {
 }) {
   const { isClosed, words } = useStateOf(packet);
   const [isTurning, setTurning] = useState(false);
-  const [isOpen, setOpen] = useState(isClosed || isOwn);
+  const [wasOpened, setOpen] = useState(isClosed || isOwn);
   /** The answer arrives before the news for all members. */
   const [got, setGot] = useState<number>();
   const [problem, setProblem] = useState("");
@@ -48,11 +48,14 @@ function Opened({ group, seq, packet, from, isOwn }: {
       setGot(share);
       setOpen(true);
     } catch (error) {
-      setProblem(t.somethingFailed(reason(error)));
+      // The server may have given the user a share before the connection ended.
+      const isUnknown = error instanceof FolkmootError && error.code === LocalCode.Disconnected;
+      setProblem(isUnknown ? t.packetUnanswered : t.somethingFailed(reason(error)));
     }
     setTurning(false);
   };
   const own = got ?? packet.own;
+  const isOpen = wasOpened || (problem !== "" && own !== undefined);
   return (
     <div className={isOpen ? "packet-opened is-open" : "packet-opened"}>
       <div className="packet-front">
@@ -70,7 +73,7 @@ function Opened({ group, seq, packet, from, isOwn }: {
             </button>
           )}
       </div>
-      {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+      {problem !== "" && !isOpen && <p className="problem" role="alert">{problem}</p>}
       {isOpen && <Shares group={group} seq={seq} packet={packet} />}
     </div>
   );

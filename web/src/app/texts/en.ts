@@ -296,6 +296,7 @@ export const en = {
   packetEmpty: "All shares are taken",
   packetEnded: "The time is over",
   packetUnpaid: "The payment failed",
+  packetUnanswered: "No answer has arrived. If you got a share, it shows when you are connected again.",
   packetWaits: "Not opened yet",
   packetFrom: (name: string) => `From ${name}`,
   inYourAccount: "is now yours",

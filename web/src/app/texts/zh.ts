@@ -275,6 +275,7 @@ export const zh: Texts = {
   packetEmpty: "已被领完",
   packetEnded: "已过期",
   packetUnpaid: "付款失败",
+  packetUnanswered: "尚未收到回应。如果已经领到，重新连接后会显示。",
   packetWaits: "等待对方领取",
   packetFrom: (name) => `${name} 的红包`,
   inYourAccount: "已存入余额",
