@@ -115,3 +115,11 @@ test("no sign of a mark shows while a text grows, and no word goes away", () => 
     before = words;
   }
 });
+
+test("a complete line has the end of a long text and the addresses of links, but no markup", () => {
+  const text = "A **very** good [page](https://example.org/tea) and https://example.org/milk";
+  assert.equal(plain(text), "A very good page and https://example.org/milk");
+  assert.equal(plain(text, true), "A very good page (https://example.org/tea) and https://example.org/milk");
+  const long = "word ".repeat(200);
+  assert.equal(plain(`${long}**end**`, true), `${long}end`);
+});

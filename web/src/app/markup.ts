@@ -23,8 +23,9 @@ export const useParser = (): Parser | undefined => useSyncExternalStore(follow, 
 /** Most texts need no parser. */
 export const mayHaveMarkup = (text: string): boolean => /[*_~`\[\]<>#|\\\n&]|^\s*(?:-|\d+\.)|:\/\/|\w\.\S|@\w/.test(text);
 
-/** The text without its markup, for one line. */
-export const plain = (text: string): string => (parser !== undefined && mayHaveMarkup(text) ? parser.plain(text) : text);
+/** The text without its markup, for one line. With `isComplete`, all of it, and the addresses of its links. */
+export const plain = (text: string, isComplete = false): string =>
+  parser !== undefined && mayHaveMarkup(text) ? parser.plain(text, isComplete) : text;
 
 /** The text with `*bold*` as Markdown; undefined while the parser that this needs is missing. */
 export const withBoldStars = (text: string, before: string): string | undefined =>

@@ -275,19 +275,25 @@ export function starsToBold(typed: string, before: string): string {
 /** Characters of a text that `plain` reads. */
 const LINE_MOST = 500;
 
-/** The text without its markup, for one line. Strikethrough keeps its marks: without them, the words would say the opposite. */
-export function plain(text: string): string {
+/**
+ * The text without its markup, for one line. Strikethrough keeps its marks: without them, the words would say the
+ * opposite. With `isComplete`, the line has the whole text, and the addresses of its links.
+ */
+export function plain(text: string, isComplete = false): string {
   const parts: string[] = [];
+  let address = "";
   const walk = (tokens: readonly Token[]): void => {
     for (const token of tokens) {
       if (token.children !== null && token.children.length > 0) walk(token.children);
       else if (token.type === "list_item_open") parts.push(`${token.info}${token.markup} `);
       else if (token.tag === "s") parts.push(token.markup);
+      else if (token.type === "link_open") address = isComplete && token.markup === "" ? ` (${token.attrGet("href")})` : "";
+      else if (token.type === "link_close") parts.push(address);
       else if (token.type.endsWith("break")) parts.push(" ");
       else if (token.content !== "") parts.push(token.content);
       if (token.block && token.nesting !== 1) parts.push(" ");
     }
   };
-  walk(parse(text.slice(0, LINE_MOST)));
+  walk(parse(isComplete ? text : text.slice(0, LINE_MOST)));
   return parts.join("").replace(/\s+/g, " ").trim();
 }

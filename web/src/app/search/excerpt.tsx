@@ -1,6 +1,6 @@
 /** The part of a message around the words that a search has found: in its text, or in the name of a file. */
 import type { ReactNode } from "react";
-import { plain } from "../markup.ts";
+import { plain, useParser } from "../markup.ts";
 import { contains, findIn, isInsideWord } from "../matching.ts";
 import { doubtSign, inWords } from "../media/files.ts";
 import type { SearchHit } from "../sdk.ts";
@@ -31,10 +31,12 @@ function startBefore(line: string, first: number): number {
 }
 
 export function Excerpt({ hit }: { hit: SearchHit }) {
+  useParser();
   const isIn = (text: string): boolean => hit.words.some((word) => contains(text, word));
   const whole = inWords({ ...hit, signer: "current" }); // the sign must not be cut off
-  // `plain` reads only the beginning of a long text.
-  const line = [plain(whole), whole, ...hit.attachments.map(({ name }) => name)].find(isIn) ?? plain(whole);
+  const short = plain(whole);
+  // The short line lacks the end of a long text, and the addresses of links.
+  const line = isIn(short) ? short : ([plain(whole, true), whole, ...hit.attachments.map(({ name }) => name)].find(isIn) ?? short);
   const places = hit.words.map((word) => placeOf(line, word)).filter((place) => place !== undefined).sort((a, b) => a[0] - b[0]);
   const first = places[0]?.[0] ?? 0;
   const from = startBefore(line, first);
