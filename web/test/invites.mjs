@@ -107,7 +107,9 @@ test("people enter a closed group", { timeout: 300_000 }, async (t) => {
     await ann.audit("an applicant");
     await ann.shot("invites-applicant");
     await ann.press("Turn down", INVITE);
-    for (const part of [".entrance", ".notes:not(.questions)"]) await cid.reads("have turned down your request", part);
+    await cid.reads("have turned down your request", ".entrance");
+    await cid.sees(`document.body.innerText.split("turned down").length === 2`, "the refusal only once");
+    await cid.sees(`!document.body.innerText.includes("You are invited")`, "no invitation above the refusal");
     await cid.shot("invites-turned-down-dark");
     await cid.press("Ask to join", ".entrance");
     await cid.sees(`!document.body.innerText.includes("turned down")`, "that the refusal is gone");

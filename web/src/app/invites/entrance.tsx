@@ -93,7 +93,7 @@ export function Entrance({ link, mayWatch = false, onName }: { link: string; may
   if (found === undefined || isMember) return <div className="empty"><p>{isOnline ? t.loading : t.notHere}</p></div>;
   return (
     <form className="empty entrance" onSubmit={(event) => void join(event)}>
-      {secret !== undefined && <p>{w.invitedTo}</p>}
+      {secret !== undefined && refusal === undefined && <p>{w.invitedTo}</p>}
       {found.picture === undefined ? <Avatar id={group} name={found.name} size={96} group />
         : <img className="avatar is-group" src={found.picture} alt="" width={96} height={96} style={{ objectFit: "cover" }} />}
       <h1 dir="auto">{found.name || t.noName}</h1>

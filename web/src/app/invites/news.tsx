@@ -6,7 +6,7 @@ import { isolated } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { retract, tell } from "../parts/toasts.tsx";
 import { preferencesNow, t } from "../preferences.ts";
-import { routeNow } from "../route.ts";
+import { routeNow, useRoute } from "../route.ts";
 import type { Conversation, JoinRefusal } from "../sdk.ts";
 import { words } from "./texts.ts";
 
@@ -26,7 +26,10 @@ export function JoinNews() {
       known = countsOf(list);
     });
   }, [client]);
-  return client.joinRefusals.map((refusal) => <Refusal key={refusal.group} refusal={refusal} />);
+  // The page of a group or of its link shows the refusal itself.
+  const { link, group: shown = link?.split(".")[0] } = useRoute();
+  const refusals = client.joinRefusals.filter(({ group }) => group !== shown);
+  return refusals.map((refusal) => <Refusal key={refusal.group} refusal={refusal} />);
 }
 
 /** Shows a toast until the user dismisses the refusal, on any device. */
