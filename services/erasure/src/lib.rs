@@ -6,6 +6,7 @@
 
 mod host;
 mod local;
+mod raft_logs;
 mod repeated;
 mod settling;
 
@@ -32,6 +33,7 @@ use serde_json::json;
 pub use host::{Host, Services};
 pub use local::Purged;
 use local::{LocalPurges, Question, reason};
+use raft_logs::{LOGS_PURGED, LogQuestion};
 pub use repeated::RepeatedRemovals;
 pub use settling::Settling;
 
@@ -98,13 +100,25 @@ impl Erasures {
             let erasures = weak.upgrade();
             async move { erasures.ok_or(Code::Unavailable)?.local.answer(&question) }
         });
+        let weak = Arc::downgrade(&erasures);
+        questions::serve(&node.cluster, LOGS_PURGED, move |question: LogQuestion| {
+            let erasures = weak.upgrade();
+            async move {
+                let erasures = erasures.ok_or(Code::Unavailable)?;
+                erasures.settling.logs.answer(&question)
+            }
+        });
         erasures
     }
 
     /// Purges the files of this node when an erasure or a jurisdiction needs it. Runs until it is
     /// dropped.
     pub async fn run(self: Arc<Self>) {
-        tokio::join!(self.local.run(), self.settling.run());
+        tokio::join!(
+            self.local.run(),
+            self.settling.run(),
+            self.settling.logs.run()
+        );
     }
 
     /// Schedules a purge of this node's files for these sweeps. Each is given as the person and the

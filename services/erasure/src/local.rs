@@ -92,17 +92,6 @@ impl LocalPurges {
         store.sync()
     }
 
-    /// Returns a hash that changes whenever a shard's replicas change. That requires another purge,
-    /// because a new replica can receive old commands from a leader that has not purged yet.
-    /// Another release may hash differently, which only costs a purge.
-    fn replicas_hash(&self) -> [u8; 8] {
-        let (placement, mut hasher) = (self.node.cluster.view.placement(), DefaultHasher::new());
-        for shard in placement.shards() {
-            (shard.id.0, shard.generation, shard.change, &shard.replicas).hash(&mut hasher);
-        }
-        hasher.finish().to_be_bytes()
-    }
-
     fn look_up(&self, erasure: Vec<u8>) -> Result<Purged, StoreError> {
         let store = &self.node.cluster.store;
         // Read the waiting key first, so that a purge that ends between the two reads causes no
@@ -110,7 +99,7 @@ impl LocalPurges {
         let waiting = keys::node::waiting_erasure(&erasure);
         let is_noted = store.get(Table::Node, &waiting)?.is_some();
         let purged = store.get(Table::Node, &keys::node::purged_erasure(&erasure))?;
-        if let Some(ms) = purged.and_then(|note| confirmed_ms(&note, self.replicas_hash())) {
+        if let Some(ms) = purged.and_then(|note| confirmed_ms(&note, replicas_hash(&self.node))) {
             return Ok(Purged {
                 purged_ms: Some(ms),
                 detail: String::new(),
@@ -156,7 +145,7 @@ impl LocalPurges {
             return Ok(0);
         }
         let users: BTreeSet<UserId> = waiting.iter().filter_map(user_of).collect();
-        let replicas = self.replicas_hash();
+        let replicas = replicas_hash(&self.node);
         self.insist(|| cluster.purges.purge_store()).await;
         let services = &self.node.services;
         self.insist(|| services.purge_search()).await;
@@ -179,6 +168,17 @@ impl LocalPurges {
         let longest = RETRY.max(self.node.cluster.purges.every / RETRIES);
         retry("an erasure", &self.detail, longest, step).await;
     }
+}
+
+/// Returns a hash that changes whenever a shard's replicas change. That requires another purge,
+/// because a new replica can receive old commands from a leader that has not purged yet.
+/// Another release may hash differently, which only costs a purge.
+pub(super) fn replicas_hash(node: &Host) -> [u8; 8] {
+    let (placement, mut hasher) = (node.cluster.view.placement(), DefaultHasher::new());
+    for shard in placement.shards() {
+        (shard.id.0, shard.generation, shard.change, &shard.replicas).hash(&mut hasher);
+    }
+    hasher.finish().to_be_bytes()
 }
 
 /// Repeats a step until it succeeds, with pauses of up to `longest`. Keeps the reason for the last

@@ -13,6 +13,7 @@ use tokio::time::sleep;
 
 use crate::host::Host;
 use crate::local::{retry, store_fault};
+use crate::raft_logs::RaftLogs;
 
 /// The longest pause after a failed step. A short `purge_every` shortens it.
 const RETRY_MAX: Duration = Duration::from_mins(1);
@@ -33,13 +34,14 @@ const TABLES: [Table; 7] = [
 /// This node's part in the settling of regions.
 pub struct Settling {
     node: Arc<Host>,
+    pub(crate) logs: RaftLogs,
     detail: Mutex<String>,
 }
 
 impl Settling {
     pub(crate) fn new(node: Arc<Host>) -> Self {
-        let detail = Mutex::default();
-        Self { node, detail }
+        let (logs, detail) = (RaftLogs::new(Arc::clone(&node)), Mutex::default());
+        Self { node, logs, detail }
     }
 
     /// What this node does or waits for while it has a region to settle, as a text for operators.
@@ -87,6 +89,9 @@ impl Settling {
         self.insist("it purges its store", || cluster.purges.purge_store())
             .await;
         self.insist("it purges its search index", || services.purge_search())
+            .await;
+        let all_purged = || self.logs.require_all_purged();
+        self.insist("all nodes purge their Raft logs", all_purged)
             .await;
         for region in regions {
             self.insist("it confirms", || self.confirm(*region)).await;

@@ -23,6 +23,7 @@ const US: usize = 0;
 const EU: usize = 1;
 const AP: usize = 4;
 const SET: [&str; 6] = ["region", "set", "eu", "--jurisdiction", "europe", "--yes"];
+const MOVED: &str = "a message from before a move";
 
 /// The node in Asia wants to store and index everything.
 fn start(more: &[String]) -> Cluster {
@@ -146,6 +147,21 @@ fn report_in_america(cluster: &Cluster, runtime: &Runtime) -> String {
     id
 }
 
+/// Moves an American group to Europe. Its message stays in the Raft log of the American shard.
+fn move_to_europe(cluster: &Cluster, runtime: &Runtime, markers: &Markers) {
+    let us = &cluster.nodes[US];
+    let (group, id) = make_group(us, "moved", "us");
+    let text = markers.mark(MOVED.to_owned());
+    runtime.block_on(async {
+        let bob = connect(us, "bob", Carrier::Quic).await;
+        let join = async || bob.group(group).join("Bob").await.ok();
+        people::until("a join before the move", join).await;
+        bob.group(group).send(text).await.expect("sent");
+        bob.close().await;
+    });
+    us.json(&["group", "rehome", &id, "eu"]);
+}
+
 /// Begins a backup, for which the operator must say where it lies.
 fn begin_backup(node: &Node) -> Backup {
     let folder = tempfile::tempdir().expect("a folder");
@@ -181,6 +197,7 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     let before = runtime.block_on(before);
     runtime.block_on(before.read_everywhere());
     let reported = report_in_america(&cluster, &runtime);
+    move_to_europe(&cluster, &runtime, &markers);
     // As voters, both nodes abroad have everything.
     for at in [US, AP] {
         markers.assert_found(&[&cluster.nodes[at].data], |_| true);
@@ -198,6 +215,8 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     cluster.nodes[AP].again();
     wait_until_settled(&cluster);
     markers.assert_none_in_files(&mut abroad(&mut cluster));
+    // A voter at home would replay its log to a new node abroad.
+    markers.assert_not_in_journals(&folders_at_home(&cluster), MOVED);
 
     let backup = begin_backup(&cluster.nodes[EU]);
     let after = Lounge::fill(continents(&cluster), &markers, "after", true);

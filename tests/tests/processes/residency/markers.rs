@@ -89,6 +89,15 @@ impl Markers {
         }
     }
 
+    /// Checks that no Raft log in these data folders has the marker with this name.
+    pub fn assert_not_in_journals(&self, folders: &[&Path], name: &str) {
+        let mut found = Found::new();
+        for folder in folders {
+            self.search_files(&folder.join("db/journal"), &mut found);
+        }
+        assert_eq!(found.get(name), None, "{name}");
+    }
+
     /// Checks the files of running nodes. A failure also names the keys.
     pub fn assert_none_in_files(&self, nodes: &mut [&mut Node]) {
         let mut found = Found::new();
