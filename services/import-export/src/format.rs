@@ -112,6 +112,8 @@ record! {
         /// The id of the person in the tokens of an application, or at the provider `issuer`.
         sub: String,
         issuer: String,
+        /// The region of a new user. Empty: that of the node that imports the pack.
+        region: String,
         disabled: bool,
         /// Whether the person is `disabled` only because they are a bot, or are missing from the
         /// source's list of people.
@@ -134,7 +136,8 @@ record! {
         id: String,
         /// The key by which an application finds the group.
         key: String,
-        /// The region that orders the messages. Empty: that of the node that imports the pack.
+        /// The region that orders the messages. Empty: the owner's if it has a jurisdiction,
+        /// otherwise that of the node that imports the pack.
         region: String,
         /// A chat of one or two people, which has no name and no settings.
         direct: bool,

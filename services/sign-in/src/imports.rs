@@ -26,6 +26,7 @@ impl SignIn {
     }
 
     /// Creates an account without a password. `imported_as` names the person in the source.
+    /// `region` is as for [`SignIn::resolve_in`].
     ///
     /// # Errors
     /// As [`SignIn::find_account`], and when somebody else has the name.
@@ -34,9 +35,10 @@ impl SignIn {
         name: &str,
         email: &str,
         imported_as: &str,
+        region: Option<&str>,
     ) -> Result<UserId, Fault> {
         let (_, name) = names::check(name)?;
-        let user = self.resolve(ACCOUNT_REALM, &name).await?;
+        let user = self.resolve_in(ACCOUNT_REALM, &name, region).await?;
         let create = Change::Create(CredentialsValue {
             name: name.clone(),
             email: email.to_owned(),

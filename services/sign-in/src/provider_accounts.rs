@@ -76,7 +76,8 @@ impl SignIn {
     }
 
     /// Finds or creates the account of the person whom the provider `issuer` calls `sub`. `nick`
-    /// becomes the name that others see, unless the person has chosen one.
+    /// becomes the name that others see, unless the person has chosen one. `region` is as for
+    /// [`SignIn::resolve_in`].
     ///
     /// # Errors
     /// When the directory or the home of the account is unreachable.
@@ -85,11 +86,12 @@ impl SignIn {
         issuer: &str,
         sub: &str,
         nick: &str,
+        region: Option<&str>,
     ) -> Result<UserId, Fault> {
         let realm = self.realm_of_issuer(issuer);
         let subject = holder(&*self.cluster_port, &realm, sub).await?.subject;
         let directory = providers::directory_realm(&realm);
-        let user = self.resolve(&directory, &subject).await?;
+        let user = self.resolve_in(&directory, &subject, region).await?;
         let account = self.account(user, Source::Home).await?;
         if !account.exists() {
             self.create_for_identity(user, &realm, sub).await?;

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use folkmoot_actions::access::{Credential, End, SessionClaim, judge, with_mark};
-use folkmoot_ports::ClusterPort;
+use folkmoot_ports::{ClusterPort, UserCreation};
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
     ChangeSignIn, CredentialsValue, MetaState, PersonValue, SessionsValue, command, row,
@@ -235,8 +235,27 @@ impl SignIn {
     /// # Errors
     /// When the directory or the home of the user is unreachable.
     pub async fn resolve(&self, realm: &str, subject: &str) -> Result<UserId, Fault> {
-        let user = self.cluster_port.resolve_user(realm, subject).await?;
-        self.when_ready(user).await
+        self.resolve_in(realm, subject, None).await
+    }
+
+    /// Like [`SignIn::resolve`], but creates a new user in `region`. `None`: in that of this node.
+    ///
+    /// # Errors
+    /// As [`SignIn::resolve`], and `unknown_region`.
+    pub async fn resolve_in(
+        &self,
+        realm: &str,
+        subject: &str,
+        region: Option<&str>,
+    ) -> Result<UserId, Fault> {
+        let creation = UserCreation {
+            token_ms: None,
+            region,
+        };
+        let resolved = self
+            .cluster_port
+            .resolve_user_with(realm, subject, creation);
+        self.when_ready(resolved.await?).await
     }
 
     /// Waits until the user's self group exists, and returns the user.

@@ -10,7 +10,7 @@ use folkmoot_wire::proto::{
     self, EntryHeader, Evidence, GroupValue, Kind, MemberStatus, SealedEntry, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Fault, GroupId, UserId, limits};
+use folkmoot_wire::{Fault, GroupId, RegionId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
 use super::messages::{Exporter, response};
@@ -99,6 +99,11 @@ impl<'a, 'z> Pack<'a, 'z> {
         // messages.
         let members = members(services, id, &log)?;
         self.groups.push(Group {
+            region: match id.is_direct() {
+                // The home of a direct chat follows from its people.
+                true => String::new(),
+                false => region_to_keep(services, services.cluster_port.home_region(&id)),
+            },
             created_ms: log.first_ms,
             picture: exporter.file(id, &value.picture)?,
             ..describe(id, value, &profile)
@@ -129,6 +134,15 @@ impl<'a, 'z> Pack<'a, 'z> {
             [Manifest::new(services.source(), skipped)],
         )
     }
+}
+
+/// The name of a region that has a jurisdiction, so that an import keeps its data at home. Empty
+/// for other regions, so that a cluster without them can import the pack.
+fn region_to_keep(services: &Services, region: RegionId) -> String {
+    let placement = services.cluster_port.placement();
+    let name = placement.region_name(region);
+    let kept = name.filter(|_| placement.jurisdiction(region).is_some());
+    kept.unwrap_or_default().to_owned()
 }
 
 /// Counts the group's notes and stickers as skipped, because the pack format has no place for them.
@@ -334,6 +348,7 @@ fn members(services: &Services, id: GroupId, log: &Log) -> Result<Vec<Member>, F
 async fn person(services: &Services, user: UserId) -> Result<Person, Fault> {
     let mut person = Person {
         id: user.to_string(),
+        region: region_to_keep(services, user.region()),
         ..Person::default()
     };
     if let Some(row::Value::Person(value)) =

@@ -8,7 +8,7 @@ use folkmoot_actions::team;
 use folkmoot_wire::proto::{
     Append, GroupDataBody, GroupRules, Kind, SetOff, SettingsChange, SlowBody, command,
 };
-use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, limits, text};
+use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId, limits, text};
 
 use super::access::{self, Members, Step, add_members, may_own, nick_of};
 use super::content::Contents;
@@ -42,7 +42,7 @@ pub(super) fn obstacle(
         let records: Vec<Member> = import.pack.read(&path, json::lines)?;
         return Ok((!(1..=2).contains(&records.len())).then_some(NO_PAIR));
     }
-    let id = id_of(import, group)?;
+    let id = id_of(import, group, None)?;
     Ok(match import.services.group(id)? {
         Some(value) if value.dissolved => Some(DISSOLVED),
         Some(value) if !value.imported => Some(TAKEN),
@@ -69,7 +69,10 @@ pub(super) fn import<'a>(
         .read(&format::members_path(position), json::lines)?;
     let mut members = members_of(import, group, &records);
     let id = match (group.direct, &members[..]) {
-        (false, _) => id_of(import, group)?,
+        (false, _) => {
+            let owner = members.iter().find(|pair| may_own(group, pair));
+            id_of(import, group, owner.map(|(_, resident)| resident.user))?
+        }
         (true, [(_, only)]) if records.len() == 1 => GroupId::direct(&only.user, &only.user),
         (true, [(_, first), (_, second)]) => GroupId::direct(&first.user, &second.user),
         (true, _) => {
@@ -197,7 +200,7 @@ pub(super) fn lost_rights(
     if group.direct {
         return Ok(Vec::new());
     }
-    let id = id_of(import, group)?;
+    let id = id_of(import, group, None)?;
     let value = import.services.group(id)?;
     let Some(value) = value.filter(|value| value.imported && !value.dissolved) else {
         return Ok(Vec::new());
@@ -237,8 +240,9 @@ fn note_owner(import: &Import, group: &Group, records: &[Member], members: &Memb
 }
 
 /// Returns the id of an imported group: a hash of its source and its id there, in the region that
-/// the first import has chosen.
-fn id_of(import: &Import, group: &Group) -> Result<GroupId, Fault> {
+/// the first import has chosen. `owner` matters only for a new group, which stays in their
+/// jurisdiction unless the pack names a region.
+fn id_of(import: &Import, group: &Group, owner: Option<UserId>) -> Result<GroupId, Fault> {
     let name = format!("{}\0{}", import.source, group.id);
     let hash = blake3::derive_key("folkmoot v1 imported group", name.as_bytes());
     let mut unique = [0; 11];
@@ -248,7 +252,10 @@ fn id_of(import: &Import, group: &Group) -> Result<GroupId, Fault> {
     let placement = port.placement();
     placement.check_not_removed(&group.region)?;
     let own = match group.region.as_str() {
-        "" => placement.region_id(&port.region()),
+        "" => owner
+            .map(|owner| owner.region())
+            .filter(|region| placement.jurisdiction(*region).is_some())
+            .or_else(|| placement.region_id(&port.region())),
         named => placement.region_id(named),
     };
     let own = own.ok_or_else(|| {

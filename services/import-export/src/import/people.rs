@@ -400,7 +400,16 @@ impl Plan {
         }
         plan.needs_password &= !plan.has_left;
         plan.is_new = plan.user.is_none();
+        if let Some(region) = plan.region().filter(|_| plan.is_new) {
+            // Users never move, so refuse an unknown region before anybody is created.
+            services.cluster_port.placement().home_for_users(region)?;
+        }
         Ok(plan)
+    }
+
+    /// The region in which the person's user is created. `None`: that of this node.
+    fn region(&self) -> Option<&str> {
+        Some(self.person.region.as_str()).filter(|name| !name.is_empty())
     }
 
     /// Whether the user that was found for a disabled person is theirs. Somebody else may have
@@ -463,24 +472,25 @@ impl Plan {
     async fn create(&self, services: &Services) -> Result<UserId, Fault> {
         let (sign_in, person) = (&services.sign_in, &self.person);
         let nick = nick(&person.name);
+        let region = self.region();
         let mut access = None;
         let user = match (&self.identity, self.user) {
             (Identity::User(user), _) => *user,
             (Identity::Account(_), Some(user)) | (Identity::Provider { .. }, Some(user)) => user,
             (Identity::Account(name), None) => {
                 sign_in
-                    .import_account(name, &person.email, &self.mark)
+                    .import_account(name, &person.email, &self.mark, region)
                     .await?
             }
             (Identity::Provider { issuer, sub }, None) => {
-                sign_in.provider_account(issuer, sub, &nick).await?
+                sign_in.provider_account(issuer, sub, &nick, region).await?
             }
             (Identity::Subject(sub), _) => {
                 access = Some(commands::set_sub(sub)?);
-                sign_in.resolve(&services.realm, sub).await?
+                sign_in.resolve_in(&services.realm, sub, region).await?
             }
             (Identity::Former, _) => {
-                let user = sign_in.resolve(FORMER_REALM, &self.mark).await?;
+                let user = sign_in.resolve_in(FORMER_REALM, &self.mark, region).await?;
                 services.disable(user).await?;
                 user
             }

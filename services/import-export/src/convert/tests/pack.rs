@@ -173,8 +173,8 @@ fn the_manual_and_its_example_have_every_field() {
     let pack = convert(Origin::Folkmoot, &example).unwrap();
     let groups = || pack.groups.iter().map(|(group, ..)| group);
     let messages = || pack.groups.iter().flat_map(|(_, _, messages)| messages);
-    assert_shown(pack.people.iter(), "");
     // A region depends on the cluster, and an import leaves out what the other fields mark.
+    assert_shown(pack.people.iter(), "region");
     assert_shown(groups(), "region encrypted");
     assert_shown(messages(), "recalled erase_at_ms");
     assert_shown::<Rules>(groups().map(|group| &group.rules), "");
