@@ -69,6 +69,7 @@ use gate::Gate;
 use route::Route;
 
 pub use crate::words::size;
+pub use outside_storage::check_new_place;
 pub use session::development_link;
 pub use state::{Admin, Refusal};
 

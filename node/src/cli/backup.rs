@@ -1,18 +1,19 @@
 //! `backup URL`, `backup ls`, `backup now` and `backup off`.
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, anyhow, bail, ensure};
 use clap::{Args, Subcommand};
 use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_backup::catalog::{Catalog, Period};
 use folkmoot_backup::keys::RecoveryKey;
 use folkmoot_backup::location::Location;
 use folkmoot_backup::repository::open_storage;
-use folkmoot_node_admin::admin::size;
+use folkmoot_node_admin::admin::{check_new_place, size};
 use folkmoot_node_core::config::expand_home;
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::backup::{
     BackupPeriods, BackupPlace, BackupStatus, IfBackupKnown, NewBackup, StoppedBackup,
 };
+use folkmoot_ops::api::nodes::RegionList;
 use serde_json::json;
 
 use super::backup_check::{self, location, recovery_key};
@@ -165,6 +166,7 @@ async fn begin(api: &AdminClient, flags: &Flags) -> anyhow::Result<()> {
         let key = new.as_ref().context(
             "this backup has its recovery key already, which stays valid: leave out --new-key to change the access key or to continue the backup",
         )?;
+        check_jurisdiction(api, flags.jurisdiction.as_deref()).await?;
         key.write(&expand_home(file), url)?;
     }
     let begun = api.submit::<BackupPlace>("/v1/backup", &request).await;
@@ -214,6 +216,15 @@ async fn begin(api: &AdminClient, flags: &Flags) -> anyhow::Result<()> {
         format_rfc3339(saved_ms)
     );
     Ok(())
+}
+
+/// Makes the node's check of `--jurisdiction` early, so that its refusal leaves no key file in the
+/// way of the corrected command.
+async fn check_jurisdiction(api: &AdminClient, stated: Option<&str>) -> anyhow::Result<()> {
+    let RegionList { regions } = api.read("/v1/regions", &[]).await?.body;
+    let names = regions.iter().filter_map(|row| row.jurisdiction.as_deref());
+    let checked = check_new_place("the backup", &names.collect(), stated);
+    checked.map_err(|fault| anyhow!("{}", fault.detail))
 }
 
 async fn list(api: &AdminClient, url: &str) -> anyhow::Result<()> {

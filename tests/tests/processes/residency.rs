@@ -153,6 +153,9 @@ fn begin_backup(node: &Node) -> Backup {
     assert_refused(&node.ask(&["backup", &url]), "--jurisdiction europe");
     let key = folder.path().join("recovery.txt");
     let new_key = format!("--new-key={}", key.display());
+    let unstated = node.ask(&["backup", &url, &new_key]);
+    assert_refused(&unstated, "--jurisdiction europe");
+    assert!(!key.exists(), "the refusal leaves no key file");
     node.json(&["backup", &url, &new_key, "--jurisdiction=europe"]);
     Backup { url, key, folder }
 }

@@ -65,7 +65,10 @@ pub(super) fn check_new_jurisdiction(
 
 /// Checks that the operator has `stated` that a new bucket or backup lies in the jurisdiction of a
 /// cluster with these `existing` ones.
-pub(super) fn check_new_place(
+///
+/// # Errors
+/// `invalid`, with what the operator must state.
+pub fn check_new_place(
     place: &str,
     existing: &BTreeSet<&str>,
     stated: Option<&str>,

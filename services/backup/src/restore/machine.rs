@@ -39,6 +39,11 @@ impl Machine<'_> {
             "the backup has data that must stay in jurisdiction {names}: say with --region where this machine is ({}). If it is abroad, also add --accept-abroad",
             regions_with_nodes(meta)
         );
+        ensure!(
+            placement.region_id(here).is_some(),
+            "the cluster had no region {here}: give --region one of {}",
+            regions_with_nodes(meta)
+        );
         bail!(
             "the backup has data that must stay in jurisdiction {names}, and region {here} is abroad: use a machine at home, or add --accept-abroad to store that data here"
         )

@@ -43,7 +43,11 @@ fn a_backup_is_unpacked_abroad_only_if_the_operator_accepts_that() {
             Some("us"),
             "europe, and region us is abroad",
         ),
-        (["", "europe"], Some("mars"), "region mars is abroad"),
+        (
+            ["", "europe"],
+            Some("europe"),
+            "no region europe: give --region one of eu, us",
+        ),
         (
             ["usa", "europe"],
             Some("eu"),
