@@ -125,7 +125,7 @@ pub(super) struct CreateFlags {
     /// Name of the group
     #[arg(value_name = None)]
     name: String,
-    /// Home region [default: the node's]
+    /// Home region [default: the owner's if it has a jurisdiction, otherwise the node's]
     #[arg(long, value_name = None, default_value = "")]
     region: String,
     /// The owner: an id, a sign-in name, mail:ADDRESS or sub:SUB. Without accounts, a plain name is

@@ -260,7 +260,10 @@ impl SignIn {
         name: String,
     ) -> Result<(GroupId, String), Fault> {
         let placement = self.cluster_port.placement();
-        let region = placement.region_id(&self.cluster_port.region());
+        let region = match placement.jurisdiction(owner.region()) {
+            Some(_) => Some(owner.region()),
+            None => placement.region_id(&self.cluster_port.region()),
+        };
         let slot = Slot(u16::from_be_bytes(self.random()));
         let group = GroupId::new(region.ok_or(Code::UnknownRegion)?, slot, self.random());
         let first = commands::create_group(NewGroup {

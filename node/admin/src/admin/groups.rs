@@ -164,6 +164,11 @@ pub(super) async fn create(
         "" => cluster_port.resolve_user(OPERATORS, "operator").await?,
         name => find_owner(running, name).await?,
     };
+    // A group stays in its owner's jurisdiction, unless the operator has named a region.
+    let stays_home = request.region.is_empty()
+        && !request.owner.is_empty()
+        && placement.jurisdiction(owner.region()).is_some();
+    let region = if stays_home { owner.region() } else { region };
     if new.nick.is_empty()
         && let Some(nick) = name_of(running, owner).await
     {

@@ -92,7 +92,7 @@ pub struct GroupHead {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupCreation {
     pub name: String,
-    /// The group's home region. Empty: the node's region.
+    /// The group's home region. Empty: the owner's if it has a jurisdiction, otherwise the node's.
     #[serde(default)]
     pub region: String,
     /// The owner's id or name. Empty: the operator.

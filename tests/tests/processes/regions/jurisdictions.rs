@@ -1,5 +1,7 @@
 //! Sets a jurisdiction, and chooses the regions of users and groups from abroad.
 
+use std::fs;
+
 use folkmoot_client::{Carrier, NewGroup};
 use folkmoot_wire::Code;
 use serde_json::{Value, json};
@@ -7,11 +9,64 @@ use serde_json::{Value, json};
 use super::refusal;
 use crate::api::{App, refused};
 use crate::directory::{SECRET, signed};
-use crate::node::{Cluster, until};
+use crate::node::{Cluster, Node, until};
 use crate::people::{self, builder, runtime};
 
 fn home(answer: &Value) -> Value {
     json!([answer["region"], answer["jurisdiction"]])
+}
+
+/// The home of a group that a command has created or imported.
+fn home_of(node: &Node, id: &Value) -> Value {
+    node.json(&["group", "show", id.as_str().expect("an id")])["home"].take()
+}
+
+/// `cat` is a user in `eu`, and `bob` in `us`.
+fn commands_abroad_keep_groups_and_people_at_home(us: &Node) {
+    let create = |flags: &[&str]| {
+        let args = [&["group", "create", "club", "--nick=Owner"][..], flags].concat();
+        us.json(&args)["group"].take()
+    };
+    assert_eq!(home_of(us, &create(&["--owner=sub:cat"])), "eu");
+    assert_eq!(home_of(us, &create(&["--owner=sub:bob"])), "us");
+    let chosen = create(&["--owner=sub:cat", "--region=us"]);
+    assert_eq!(home_of(us, &chosen), "us");
+
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = |name: &str| folder.path().join(name).display().to_string();
+    let import = |pack: &str| us.json(&["group", "import", pack])["groups"][0]["id"].take();
+    // The owner is abroad, so only the pack can keep this group at home.
+    let group = create(&["--owner=sub:bob", "--region=eu"]);
+    let exported = path("club.zip");
+    us.json(&["group", "export", group.as_str().expect("an id"), &exported]);
+    assert_eq!(home_of(us, &import(&exported)), "eu");
+
+    fs::create_dir_all(path("pack/groups/1")).expect("a folder");
+    let write = |name: &str, line: Value| {
+        fs::write(path(&format!("pack/{name}")), format!("{line}\n")).expect("a file");
+    };
+    write(
+        "pack.json",
+        json!({ "format": "folkmoot-pack", "version": 1, "source": "shop" }),
+    );
+    write(
+        "groups.jsonl",
+        json!({ "id": "tea", "name": "Tea", "owner": "eva" }),
+    );
+    let message = json!({ "id": "1", "time_ms": 1_700_000_000_000_u64, "text": "Hello" });
+    write("groups/1/messages.jsonl", message);
+    write(
+        "people.jsonl",
+        json!({ "sub": "eva", "name": "Eva", "region": "ue" }),
+    );
+    let misspelt = refusal(&us.ask(&["group", "import", &path("pack")]));
+    assert!(misspelt.contains("there is no region ue"), "{misspelt}");
+    write(
+        "people.jsonl",
+        json!({ "sub": "eva", "name": "Eva", "region": "eu" }),
+    );
+    // The group has no region, so it is at home only if its new owner is.
+    assert_eq!(home_of(us, &import(&path("pack"))), "eu");
 }
 
 #[test]
@@ -85,6 +140,8 @@ fn users_and_groups_of_a_jurisdiction_are_created_at_home_and_stay_there() {
         assert_eq!(home(&app.get("/v1/groups").await.1["groups"][0]), at_home);
         group
     });
+
+    commands_abroad_keep_groups_and_people_at_home(us);
 
     let rehome = refusal(&us.ask(&["group", "rehome", &group, "us"]));
     assert!(
