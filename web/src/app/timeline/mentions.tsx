@@ -5,12 +5,13 @@ import { badge, type UnreadMention } from "../sdk.ts";
 import { useActions } from "./actions.ts";
 import { words } from "./texts.ts";
 
-export function NextMention({ mentions }: { mentions: readonly UnreadMention[] }) {
+/** `onLeave` runs before each jump: a quick user presses again before the mention on the screen counts as seen. */
+export function NextMention({ mentions, onLeave }: { mentions: readonly UnreadMention[]; onLeave: () => void }) {
   const { jump } = useActions();
-  // A quick user presses again before the last mention counts as seen.
   const visited = useRef(0);
   const seqs = [...new Set(mentions.map(({ seq }) => seq))];
   const step = (): void => {
+    onLeave();
     visited.current = seqs.find((seq) => seq > visited.current) ?? Math.min(...seqs);
     jump(visited.current);
   };

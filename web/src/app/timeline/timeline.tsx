@@ -319,7 +319,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
         </RowList>
         <Suspense>
           {past !== undefined && held.messages === undefined && leap !== "moving" && <Past past={past} list={list} onJump={(seq) => void jump(seq, "near")} onEnd={toEnd} />}
-          {mentions.length > 0 && <NextMention mentions={mentions} />}
+          {mentions.length > 0 && <NextMention mentions={mentions} onLeave={() => group.markMentionsSeen(messagesOnScreen(list))} />}
         </Suspense>
         <Spoken group={group} messages={messages} isLive={!isReplay && isActive(group)} />
         {older.resume !== undefined && list.rowsAbove < 2 ? <button className="timeline-loading" onClick={older.resume}>{older.hasFailed ? t.earlierFailed : t.loadEarlier}</button>
