@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-FNLNGSYL.js";import"./part-2IEUVRXS.js";import"./part-IPKK23UR.js";import"./part-NNZYFQHB.js";import"./part-ASGEF2BY.js";export{r as beginStream,o as ending,m as streamInGroup};

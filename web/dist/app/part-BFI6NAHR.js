@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-2IEUVRXS.js";import"./part-IPKK23UR.js";import"./part-NNZYFQHB.js";import"./part-ASGEF2BY.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-F77O6FE4.js";import"./part-Q5AH6PW5.js";import"./part-EUMAHF77.js";import"./part-A4TT6LED.js";import"./part-QYSY3ZZF.js";import"./part-3OLOJYU5.js";import"./part-SM6PHQ2Q.js";import"./part-643G7C5T.js";import"./part-VY3UWVR7.js";import"./part-INIDPLL5.js";import"./part-NNZYFQHB.js";import"./part-ASGEF2BY.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-EKVNAHR7.js";import"./part-4NBUU62W.js";import"./part-3MSYEVN2.js";import"./part-I7BU4O2J.js";import"./part-ZIRLVQ35.js";import"./part-SURFMWGY.js";import"./part-WVQP6GT5.js";import"./part-NNZYFQHB.js";import"./part-ASGEF2BY.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-NVOPEEJR.js";import"./part-4X6PUCT4.js";import"./part-WFL2QE43.js";import"./part-BEORE54J.js";import"./part-WVQP6GT5.js";import"./part-NNZYFQHB.js";import"./part-ASGEF2BY.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

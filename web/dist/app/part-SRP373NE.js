@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p,g as t}from"./part-VCSXSJS5.js";import"./part-WVQP6GT5.js";import"./part-NNZYFQHB.js";import"./part-ASGEF2BY.js";export{p as PacketCard,t as UnsentPacket,o as useEnded,m as useIsDirect,r as useStateOf};

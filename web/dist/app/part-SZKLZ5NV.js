@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-CX7VVJGT.js";import"./part-UHHKAKRQ.js";import"./part-OQHY7AQB.js";import"./part-6BLSCRC5.js";import"./part-HIKEBLKJ.js";import"./part-WVQP6GT5.js";import"./part-NNZYFQHB.js";import"./part-ASGEF2BY.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-T2XXG5A6.js";import"./part-4X6PUCT4.js";import"./part-WFL2QE43.js";import"./part-WVQP6GT5.js";import"./part-NNZYFQHB.js";import"./part-ASGEF2BY.js";export{o as Report,r as ReportMessage};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-AI46GW5O.js";import"./part-27BZ3DBR.js";import"./part-I7BU4O2J.js";import"./part-ZIRLVQ35.js";import"./part-SURFMWGY.js";import"./part-WVQP6GT5.js";import"./part-NNZYFQHB.js";import"./part-ASGEF2BY.js";export{o as Devices};

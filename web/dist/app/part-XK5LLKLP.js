@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-C7ZQYS4V.js";import"./part-WVQP6GT5.js";import"./part-NNZYFQHB.js";import"./part-ASGEF2BY.js";export{r as setNotifications,o as showNotification,m as useNotifications};

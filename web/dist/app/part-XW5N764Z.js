@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-YL2S6KZR.js";import"./part-VLMEFSWV.js";import"./part-2EBWYUM7.js";import"./part-NNZYFQHB.js";import"./part-ASGEF2BY.js";export{o as NAMED_MOST,r as membersFor,m as search};
