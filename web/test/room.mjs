@@ -63,6 +63,12 @@ async function viewer(t, kind) {
       for (let turn = 0; turn < 600 && markedSeq < seq; turn++) await sleep(50);
       assert.ok(markedSeq >= seq, `the ${kind} has marked ${markedSeq} as read, and not ${seq}`);
     },
+    /** A new device reads both lists again when it makes its keys. A busy page does so long after its first read mark. */
+    async hasMadeKeys() {
+      const hasAsked = () => "GetOwn" in tally.requests && "GetContacts" in tally.requests;
+      for (let turn = 0; turn < 600 && !hasAsked(); turn++) await sleep(50);
+      assert.ok(hasAsked(), `the ${kind} has not read its lists again`);
+    },
     /** What it has sent and received since the last call. */
     async count() {
       for (lastTime = Date.now(); Date.now() < lastTime + QUIET_MS;) await sleep(50);
@@ -188,6 +194,7 @@ test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async
           await user.shows(".timeline", lastText);
           const { entries } = await api("GET", `groups/${room.id}/messages?limit=1`);
           await user.hasMarked(entries[0].seq);
+          if (user === app && phase === "arrival") await user.hasMadeKeys();
           const { requests, bytes } = await user.count();
           const allowed = ALLOWED[user.kind][members][phase];
           const where = `${user.kind}, ${phase}`;
