@@ -5,7 +5,7 @@
 import { readCurrent, readEditMentions, readNewestUnread } from "../../../../client-sdk/web/src/notify_messages.ts";
 import type { Chat } from "../chat.ts";
 import { inWords } from "../media/files.ts";
-import { hlcMillis, type LastLine, type Message } from "../sdk.ts";
+import { type Conversation, hlcMillis, type LastLine, type Message } from "../sdk.ts";
 import type { News } from "./news.ts";
 
 /** Maximum number of characters in a notification. Nobody reads more. */
@@ -106,20 +106,33 @@ export function onPossibleChange(chat: Chat, listener: (group: string) => void):
   };
 }
 
+/** The unread mentions that edits have added, each as a key with its group. */
+function editMentionsIn(list: readonly Conversation[]): Map<string, string> {
+  return new Map(
+    list.flatMap(({ group, unreadMentions = [] }) =>
+      unreadMentions.filter(({ seq, entry }) => entry !== seq).map(({ seq }) => [`${group} ${seq}`, group] as const),
+    ),
+  );
+}
+
 /**
  * Calls `onAlert` when an edit mentions the user, and `onOwnEdit` when an edit from this device adds a mention. Returns
  * a function that unsubscribes.
+ *
+ * An alert waits until the list of conversations has the mention. Otherwise the list could miss one that is read at
+ * once, and nothing would close its notification.
  */
 export function watchEditMentions(chat: Chat, onAlert: (alert: Alert) => void, onOwnEdit: () => void): () => void {
   const { client } = chat;
   let since = client.welcome && hlcMillis(client.welcome.stamp);
   let alerted: readonly string[] = [];
+  let unread = editMentionsIn(client.conversations.list);
   const find = async (group: string): Promise<void> => {
     if (since === undefined || chat.me === undefined) return;
     for (const message of await readEditMentions(client, group, chat.me, since)) {
       const key = `${group} ${message.seq}`;
       const conversation = client.conversations.list.find((one) => one.group === group);
-      if (conversation === undefined || alerted.includes(key)) continue;
+      if (conversation === undefined || !unread.has(key) || alerted.includes(key)) continue;
       alerted = [...alerted, key].slice(-EDITS_MOST);
       onAlert({ conversation, after: 0, message: toLine(message), isMention: true, isInThread: false, isEdit: true });
     }
@@ -129,10 +142,14 @@ export function watchEditMentions(chat: Chat, onAlert: (alert: Alert) => void, o
     client.on("welcome", ({ stamp }) => {
       since ??= hlcMillis(stamp);
     }),
-    client.on("bump", ({ group, mentioned }) => mentioned && look(group)),
-    chat.changes.on("entries", ({ group, entries }) => {
+    client.conversations.on("change", (list) => {
+      const before = unread;
+      unread = editMentionsIn(list);
+      const groups = [...unread].flatMap(([key, group]) => (before.has(key) ? [] : [group]));
+      for (const group of new Set(groups)) look(group);
+    }),
+    chat.changes.on("entries", ({ entries }) => {
       const edits = entries.filter(({ header, time }) => header.addsMentions && since !== undefined && time >= since);
-      if (edits.some(({ mentions }) => mentions.includes(chat.me ?? ""))) look(group);
       if (edits.some(({ sender, device }) => sender === chat.me && device === client.device)) onOwnEdit();
     }),
   ];
