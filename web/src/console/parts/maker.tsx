@@ -15,8 +15,8 @@ export function Maker({ id }: { id: string | null }) {
   const { value: person, error } = useAnswer<PersonDetails>(route, false);
   // An auditor may not look people up, but the audit log names those who have acted.
   const asksLog = user !== undefined && !may("manage_people") && may("read_whole_audit");
-  const names = useAnswer<AuditPage>(asksLog ? path`/audit?person=${user}&limit=1` : undefined, false).value?.names;
-  const isLoading = route !== undefined && person === undefined && error === undefined;
+  const log = useAnswer<AuditPage>(asksLog ? path`/audit?person=${user}&limit=1` : undefined, false);
+  const isLoading = (asksLog || route !== undefined) && (person ?? error ?? log.value ?? log.error) === undefined;
   if (id === null || isLoading) return null;
   if (id.startsWith(KEY))
     return (
@@ -26,7 +26,7 @@ export function Maker({ id }: { id: string | null }) {
     );
   return (
     <small className="maker">
-      {people.madeBy} <PersonLink person={person ?? { id, name: names?.[id] ?? null }} hasAvatar={false} />
+      {people.madeBy} <PersonLink person={person ?? { id, name: log.value?.names?.[id] ?? null }} hasAvatar={false} />
     </small>
   );
 }
