@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-52HEMASB.js";import"./part-QPJ7X3M7.js";import"./part-JG5SP35J.js";import"./part-TQKSUBRD.js";import"./part-L2KQFU2Z.js";import"./part-GCML7QV7.js";import"./part-O4KAI5OJ.js";import"./part-3P4FC3SY.js";export{r as EncryptionPanel,o as EncryptionSummary};

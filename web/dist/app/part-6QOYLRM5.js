@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-SJVOUCFA.js";import"./part-JAWCM4K5.js";import"./part-O4KAI5OJ.js";import"./part-3P4FC3SY.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-XJCAUDYQ.js";import"./part-SJVOUCFA.js";import"./part-JAWCM4K5.js";import"./part-O4KAI5OJ.js";import"./part-3P4FC3SY.js";export{r as beginStream,o as ending,m as streamInGroup};

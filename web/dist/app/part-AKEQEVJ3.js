@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-RLSGD7CW.js";import"./part-7KFK4CFT.js";import"./part-EW243QQ7.js";import"./part-GCML7QV7.js";import"./part-O4KAI5OJ.js";import"./part-3P4FC3SY.js";export{o as Report,r as ReportMessage};

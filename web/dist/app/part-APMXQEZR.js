@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p,g as t}from"./part-JKKQ274H.js";import"./part-GCML7QV7.js";import"./part-O4KAI5OJ.js";import"./part-3P4FC3SY.js";export{p as PacketCard,t as UnsentPacket,o as useEnded,m as useIsDirect,r as useStateOf};

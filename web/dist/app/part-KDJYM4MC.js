@@ -1,1 +1,0 @@
-import{a as o}from"./part-D4ZO6VE4.js";import"./part-AZWPFCMJ.js";import"./part-LEBY3KQG.js";import"./part-RNLZK3L7.js";import"./part-6WA2C6SK.js";import"./part-5DBPJGSV.js";import"./part-UORDANPA.js";import"./part-Y42S6IXI.js";import"./part-EHEQUJL2.js";import"./part-INIDPLL5.js";import"./part-O4KAI5OJ.js";import"./part-3P4FC3SY.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-J2DF2OR5.js";import"./part-7KFK4CFT.js";import"./part-EW243QQ7.js";import"./part-SXCVXE6H.js";import"./part-GCML7QV7.js";import"./part-O4KAI5OJ.js";import"./part-3P4FC3SY.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

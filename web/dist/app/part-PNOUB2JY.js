@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-SMKL5RQK.js";import"./part-BR26UYW6.js";import"./part-QWGXY5HW.js";import"./part-O4KAI5OJ.js";import"./part-3P4FC3SY.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-OYA46JRL.js";import"./part-M6S54ZZN.js";import"./part-3MSYEVN2.js";import"./part-4BBFHNSS.js";import"./part-O5NKQZ2G.js";import"./part-PM37XHT5.js";import"./part-GCML7QV7.js";import"./part-O4KAI5OJ.js";import"./part-3P4FC3SY.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-6ANFPSZI.js";import"./part-GJWC66YH.js";import"./part-4BBFHNSS.js";import"./part-O5NKQZ2G.js";import"./part-PM37XHT5.js";import"./part-GCML7QV7.js";import"./part-O4KAI5OJ.js";import"./part-3P4FC3SY.js";export{o as Devices};

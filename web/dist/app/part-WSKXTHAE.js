@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-WS3DUKGH.js";import"./part-GCML7QV7.js";import"./part-O4KAI5OJ.js";import"./part-3P4FC3SY.js";export{r as setNotifications,o as showNotification,m as useNotifications};
