@@ -582,6 +582,7 @@ fn the_stored_form_of_keys_stays() {
         &[&[82], &seq],
         &[&[90], &user],
         &[&[91], &seq],
+        &[&[92]],
     ];
     let written: Vec<Bytes> = keys().iter().map(RowKey::to_bytes).collect();
     assert_eq!(written, stored.map(|parts| parts.concat()));
