@@ -3,7 +3,7 @@
 
 use crate::text::{Text, is_unspaced};
 
-/// Raise this when [`Text::words`] or the terms change: nodes then build their index anew. The
+/// Raise this when [`Text::words`] or the terms change: nodes then rebuild their index. The
 /// store of the Rust SDK has a version of its own, which must rise too.
 pub const INDEX_VERSION: u32 = 2;
 

@@ -1,4 +1,4 @@
-//! What has its home in Europe rests on no disk abroad, whoever uses it where.
+//! No node abroad stores a European group or user on its disk, wherever the members connect.
 
 mod markers;
 mod members;

@@ -1,4 +1,4 @@
-//! Who may store the data of a region, and the commands that must not take it abroad.
+//! Tests which nodes may store a region's data, and that no command takes it abroad.
 
 use std::sync::Arc;
 
