@@ -106,13 +106,23 @@ test("people enter a closed group", { timeout: 300_000 }, async (t) => {
     await ann.reads("I know Bob from the market.", INVITE);
     await ann.audit("an applicant");
     await ann.shot("invites-applicant");
+    // As on a busy device, the answer and the new request reach ann's page within one frame (`beforeFrame`).
+    await ann.browser.value(`{
+      const [real, held] = [{ setTimeout, requestAnimationFrame }, []];
+      window.setTimeout = (work, ms) => (ms === 100 ? held.push(work) && 0 : real.setTimeout.call(window, work, ms));
+      window.requestAnimationFrame = (work) => held.push(work) && 0;
+      window.drawAgain = () => (Object.assign(window, real), held.forEach((work) => work()));
+    }; void 0`);
     await ann.press("Turn down", INVITE);
+    await ann.lacks(".applicants");
     await cid.reads("have turned down your request", ".entrance");
     await cid.sees(`document.body.innerText.split("turned down").length === 2`, "the refusal only once");
     await cid.sees(`!document.body.innerText.includes("You are invited")`, "no invitation above the refusal");
     await cid.shot("invites-turned-down-dark");
     await cid.press("Ask to join", ".entrance");
     await cid.sees(`!document.body.innerText.includes("turned down")`, "that the refusal is gone");
+    await cid.reads("You have asked to join.", ".entrance");
+    await ann.browser.value("drawAgain()");
     await ann.press("Let in", INVITE);
     await cid.reads("Tea house", ".conversation-head");
     await ann.sees("document.querySelector('.applicants') === null", "that nobody waits");

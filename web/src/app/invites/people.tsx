@@ -1,9 +1,9 @@
 /** Brings people into a group: those who ask, those who get a link, and friends. */
-import { Suspense, useEffect, useReducer, useState, type FormEvent } from "react";
+import { Suspense, useReducer, useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { attempt } from "../parts/attempt.ts";
 import { useRole, useSettings } from "../group/live.ts";
-import { useLoaded } from "../hooks.ts";
+import { useEvents, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
@@ -30,15 +30,17 @@ export function InvitePeople({ group }: { group: Group }) {
   const [turn, again] = useReducer((turn: number) => turn + 1, 0);
   const settings = useSettings(group);
   const role = useRole(group);
+  // The number of applicants is no key: an answer and a new request can arrive together, and leave it as it was.
+  const revision = `${useEvents(group, "settings")} ${group.memberCount}`;
   // Somebody who joins or asks may have used an invitation.
-  const { value: invitations, error } = useLoaded(() => group.invites.list(), `${turn} ${group.memberCount} ${settings?.applicants}`);
+  const { value: invitations, error } = useLoaded(() => group.invites.list(), `${turn} ${revision}`);
   const w = words();
   const isAdmin = role >= Role.ADMIN;
   const isOpen = settings?.open === true;
   const mayInvite = useRights().may("invite") && (isAdmin || isOpen || settings?.rules.membersAdd === true);
   return (
     <div className="group-settings">
-      {isAdmin && <Applicants group={group} count={settings?.applicants ?? 0} />}
+      {isAdmin && <Applicants group={group} revision={revision} />}
       {error !== undefined && mayInvite && <p className="problem" role="alert">{reason(error)}</p>}
       {!mayInvite ? <p className="quiet">{w.notAllowed}</p> : (
         <>
@@ -56,16 +58,18 @@ export function InvitePeople({ group }: { group: Group }) {
   );
 }
 
-function Applicants({ group, count }: { group: Group; count: number }) {
+/** Identifies a request, because a user who was turned down can ask again. */
+const requestOf = ({ user, askedAt }: Applicant): string => `${user} ${askedAt}`;
+
+function Applicants({ group, revision }: { group: Group; revision: string }) {
   const w = words();
   const [answered, setAnswered] = useState<ReadonlySet<string>>(new Set());
-  const { value: all } = useLoaded(() => group.invites.applicants(), `${count} ${group.memberCount}`);
-  useEffect(() => setAnswered(new Set()), [all]); // who was turned down can ask again
-  const waiting = all?.filter(({ user }) => !answered.has(user)) ?? [];
-  const answer = ({ user }: Applicant, add: boolean): void => {
+  const { value: all } = useLoaded(() => group.invites.applicants(), revision);
+  const waiting = all?.filter((one) => !answered.has(requestOf(one))) ?? [];
+  const answer = (one: Applicant, add: boolean): void => {
     attempt(async () => {
-      await group.invites.answer(user, add);
-      setAnswered((now) => new Set(now).add(user));
+      await group.invites.answer(one.user, add);
+      setAnswered((now) => new Set(now).add(requestOf(one)));
     });
   };
   if (waiting.length === 0) return null;
