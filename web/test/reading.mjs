@@ -153,9 +153,19 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await fill(hall, 30);
     await post("Far down", { mentions: [ids.ann] }, hall);
     await fill(hall, 30);
+    // As on a busy device, the scroll to the first unread message (`useMissed`) is not over when ann writes.
+    await browser.value(`{
+      const real = setInterval;
+      window.isBusy = true;
+      window.setInterval = (work, ms) => real(() => (isBusy && ms === 150) || work(), ms);
+    }; void 0`);
     await ann.choose(".entry", "Hall");
     await ann.reads("The plan", ".timeline-row:has(.unread-divider)");
+    server.cut = true;
     await ann.say("I am back");
+    await ann.reads("I am back", ".message.is-pending");
+    await browser.value("new Promise((resolve) => (isBusy = false, setTimeout(resolve, 300)))");
+    server.cut = false;
     await ann.reads("I am back", ".message:not(.is-pending)");
     await hasCounts([0, 1]);
     await ann.reload();

@@ -138,11 +138,14 @@ export function Thread({ group, root }: { group: Group; root: number }) {
   const isUnread = isLooking && seen > (unread?.read ?? root) && (unread !== undefined || mayBeUnread);
   const mayMark = isUnread && !hasUnopened(replies, unread?.read ?? root);
   useSeen(list.box, seen, mayMark, (seq) => markThreadRead(group, root, seq), { pauseMs: MARK_PAUSE_MS, glanceMs: 0 });
+  const toEnd = (): void => {
+    missed.stop();
+    list.toEnd();
+  };
   const down = (): void => {
     if (mayMark) markThreadRead(group, root, seen);
-    missed.stop();
     setLeap("moving");
-    list.toEnd();
+    toEnd();
     void list.landed().then(() => setLeap("landed"));
   };
 
@@ -179,7 +182,7 @@ export function Thread({ group, root }: { group: Group; root: number }) {
       {isEncrypted(group.id) && whyClosed === undefined && <Suspense><KeyBar group={group} /></Suspense>}
       {whyClosed !== undefined ? <p className="composer-gone">{whyClosed}</p> : (isOn("threads") || about?.kind === "edit") && (
         <Composer
-          ref={composer} group={group} about={about} onAbout={setAbout} thread={root} placeholder={t.writeReply} onSent={list.toEnd}
+          ref={composer} group={group} about={about} onAbout={setAbout} thread={root} placeholder={t.writeReply} onSent={toEnd}
           lastOwn={() => replies.findLast((message) => message.sender === me)}
         />
       )}

@@ -76,7 +76,7 @@ export function useList(rows: readonly Row[], isPast = false): List {
     scrollEndThreshold: END_PX,
     directDomUpdates: true,
   });
-  const { follows, toEnd } = useEnd(box, rows, isPast);
+  const { follows, toEnd: followEnd } = useEnd(box, rows, isPast);
   const keepInView = useResize(box, virtualizer, follows);
   const [marked, setMarked] = useState<number>();
   const moves = useMemo(() => {
@@ -111,13 +111,18 @@ export function useList(rows: readonly Row[], isPast = false): List {
         last = now;
       }
     };
-    return { show: (at: number) => scroll(at, "start"), mark, landed };
-  }, [follows, virtualizer, keepInView]);
+    const toEnd = (): void => {
+      // Until a scroll to a row has settled, the virtualizer would return to that row.
+      virtualizer.cancelScroll();
+      followEnd();
+    };
+    return { show: (at: number) => scroll(at, "start"), mark, landed, toEnd };
+  }, [follows, followEnd, virtualizer, keepInView]);
   virtualizer.getVirtualItems(); // this updates `range`
   const [top, bottom] = [rows[virtualizer.range?.startIndex ?? -1], rows[virtualizer.range?.endIndex ?? -1]];
   const isAtEnd = !isPast && (follows.current || virtualizer.isAtEnd(END_PX));
   const rowsAbove = rows.length === 0 ? 0 : (virtualizer.range?.startIndex ?? Infinity);
-  return { rows, box, virtualizer, isAtEnd, top, bottom, rowsAbove, marked, toEnd, ...moves };
+  return { rows, box, virtualizer, isAtEnd, top, bottom, rowsAbove, marked, ...moves };
 }
 
 /** Returns a function that says whether the row with a given key has just arrived at the end. */

@@ -32,6 +32,8 @@ export function useMissed(
   const { client, me } = useChat();
   const [line, setLine] = useState<string>();
   const [isMoving, setMoving] = useState(false);
+  /** Ends the timer of a scroll at once: it can fire before the next render. */
+  const cancel = useRef(() => {});
   // What was written before the list opened is missed, even if it arrives afterwards.
   const [openedTime] = useState(() => client.now());
   const latest = useRef({ list, readTo });
@@ -86,10 +88,15 @@ export function useMissed(
     move();
     const timer = setInterval(move, SETTLE_MS); // no event says that a panel has gone
     const end = client.on("away", move);
-    return () => {
+    cancel.current = () => {
       clearInterval(timer);
       end();
     };
+    return cancel.current;
   }, [isMoving, client, gap, me]);
-  return { line, isMoving, move: () => setMoving(true), stop: () => setMoving(false) };
+  const stop = (): void => {
+    cancel.current();
+    setMoving(false);
+  };
+  return { line, isMoving, move: () => setMoving(true), stop };
 }

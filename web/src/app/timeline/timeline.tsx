@@ -261,7 +261,10 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
     threadTargets.set({ group: group.id, root, seq });
     openThread(root);
   });
+  /** The user asks for the end, so nothing that is still on its way may take them elsewhere. */
   const toEnd = (): void => {
+    isPlaced.current = true;
+    missed.stop();
     held.note();
     setPast(undefined);
     list.toEnd();
@@ -285,7 +288,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
     setPast(undefined);
     void seek(before ?? 0, JUMP_PAGES);
   };
-  handle.current = { toEnd, jump };
+  handle.current = { toEnd: leap === "moving" ? () => void leapBy(toEnd) : toEnd, jump };
   useEffect(() => {
     if (returnTo !== undefined && !isPlaced.current) void jump(returnTo);
   }, [returnTo]);
