@@ -38,16 +38,18 @@ function bytesOf(view: View): Uint8Array {
 /** Shows the kept reactions of a group in its view, and then keeps the later ones. */
 export async function keepResponses(store: Store, group: string, view: View): Promise<void> {
   const kept = await store.responses(group);
-  if (kept !== undefined && view.moment === 0) { // otherwise a server has already answered
+  const hasAnswer = view.moment > 0; // a server was faster than the store
+  if (kept !== undefined && !hasAnswer) {
     const answer = fromBinary(ResponsesSchema, kept);
     view.respond(answer, { from: view.messages[0]?.seq ?? 1, to: Number(answer.countedTo), since: 0 });
   }
   let timer: ReturnType<typeof setTimeout> | undefined;
-  view.on("change", (changes) => {
-    if (!changes.some((one) => one.kind === "responses")) return;
+  const keepSoon = (): void => {
     timer ??= setTimeout(() => {
       timer = undefined;
       void store.keepResponses(group, bytesOf(view));
     }, KEEP_RESPONSES_MS);
-  });
+  };
+  if (hasAnswer) keepSoon();
+  view.on("change", (changes) => changes.some((one) => one.kind === "responses") && keepSoon());
 }

@@ -6,9 +6,13 @@ import { readEntry, type Entry } from "../src/entry.ts";
 import { seal } from "./support/seal.ts";
 import { ResponsesSchema } from "../src/gen/folkmoot/v1/responses_pb.ts";
 import { ContentSchema, EntryHeaderSchema, Kind } from "../src/gen/folkmoot/v1/entry_pb.ts";
+import { keepResponses } from "../src/kept_responses.ts";
+import { KEEP_RESPONSES_MS } from "../src/limits.ts";
 import type { NewPoll } from "../src/polls.ts";
+import type { Store } from "../src/store/store.ts";
 import { View } from "../src/view.ts";
 import { GROUP, until, world } from "./support/harness.ts";
+import { mockTime } from "./support/time.ts";
 
 const LUNCH: NewPoll = { question: "Lunch?", options: ["Soup", "Pizza"], closesAt: 1_900_000_000_000 };
 
@@ -40,6 +44,23 @@ test("a message shows its poll with the latest votes", () => {
   assert.equal(view.get(1)?.poll?.closed, true);
   view.append([{ ...asked(LUNCH, 0), seq: 2, kind: "recall", header: create(EntryHeaderSchema, { target: 1n }) }], 1);
   assert.equal(view.get(1)?.poll, undefined);
+});
+
+test("votes that arrive while the store is being read are kept for the next visit", async (t) => {
+  const pass = mockTime(t);
+  let kept: Uint8Array | undefined;
+  const store = {
+    responses: async () => kept,
+    keepResponses: async (_: string, bytes: Uint8Array) => void (kept = bytes),
+  } as unknown as Store;
+  const [first, next] = [new View(), new View()];
+  for (const view of [first, next]) view.append([asked(LUNCH, 8)], 1);
+  const reading = keepResponses(store, GROUP, first);
+  first.respond(answer(3n, [1n, 1n], [1]));
+  await reading;
+  await pass(KEEP_RESPONSES_MS);
+  await keepResponses(store, GROUP, next);
+  assert.equal(next.get(1)?.poll?.voters, 2);
 });
 
 test("a poll that no node counts is a text", () => {
