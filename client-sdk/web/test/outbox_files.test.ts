@@ -184,6 +184,14 @@ test("a group whose answer is lost is created once, also if the client returns i
   assert.deepEqual([w.cluster.logs.map((log) => log.id), w.edge.loseAnswers], [[GROUP, id], 0]);
 });
 
+test("`expired` is a refusal only if no earlier attempt may have succeeded", async (t) => {
+  const { w, open } = browser(t);
+  const { client } = await open();
+  w.edge.refuse = { createGroup: [Code.Expired, Code.Deadline, Code.Expired] };
+  await assert.rejects(client.createGroup({ name: "new", nick: "ann" }), { name: "expired" });
+  await assert.rejects(client.createGroup({ name: "new", nick: "ann" }), { name: "outcome_unknown", temporary: false });
+});
+
 test("a vote shows while it waits, also after a reload, and so does an edit without an answer", async (t) => {
   const { w, open, openTab } = browser(t);
   const first = await open();

@@ -12,6 +12,7 @@ export const errorsZh = byName([
   ["user_disabled", "你的账号已被停用。"],
   ["too_many_requests", "操作太频繁，请稍等。"],
   ["file_lost", "页面在此设备保存文件之前已关闭。请重新发送该文件。"],
+  ["outcome_unknown", "此操作可能已成功，请先确认再重试。"],
   ["queue_full", "等待发送的消息太多。"],
   ["not_found", "群组不存在，或你不是成员。"],
   ["forbidden", "你没有权限执行此操作。"],
