@@ -3,31 +3,15 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { require } from "./bundle.mjs";
+import { consoleIn } from "./bundle.mjs";
 
 const ROOT = join(import.meta.dirname, "../..");
 const [ADA, BOB, LOUNGE] = ["u1", "u2", "g3"].map((start) => start.padEnd(25, "0"));
 const NAMES = { [ADA]: "Ada", [BOB]: "Bob", [LOUNGE]: "Lounge" };
 const DAY = 86_400;
 
-/** The console chooses its language when it loads, so each language gets a bundle of its own. */
-async function consoleIn(language) {
-  const { outputFiles } = await require("esbuild").build({
-    stdin: {
-      contents: `export * from "./log/sentence.ts"; export * from "./texts/log_sentences.ts";`,
-      resolveDir: join(ROOT, "web/src/console"),
-    },
-    banner: {
-      js: `const navigator = { language: "${language}" }, localStorage = { getItem() {} };
-        const document = { documentElement: { dataset: {} } }, matchMedia = () => new EventTarget();`,
-    },
-    bundle: true,
-    format: "esm",
-    write: false,
-  });
-  return import(`data:text/javascript;base64,${Buffer.from(outputFiles[0].text).toString("base64")}`);
-}
-const [english, chinese] = [await consoleIn("en"), await consoleIn("zh")];
+const MODULES = ["log/sentence.ts", "texts/log_sentences.ts"];
+const [english, chinese] = [await consoleIn("en", MODULES), await consoleIn("zh", MODULES)];
 
 function entry(action, target = "", values = null, more = {}) {
   const usual = { person: ADA, key: null, way: "console", old: null, reason: "", error: "", result: "ok" };
@@ -78,8 +62,9 @@ test("a sentence says who did what to whom", () => {
       "Ada 试图停用 Bob",
     ],
     [
-      entry("retention.enforce", "", { keep_seconds: 365 * DAY, at_least_seconds: 0, dissolved_seconds: 1.5 * DAY }),
-      "Ada enforced a retention: messages are deleted after 365 days; dissolved groups are removed after 36 hours",
+      entry("retention.enforce", "", { keep_seconds: 730 * DAY, at_least_seconds: 0, dissolved_seconds: 1.5 * DAY }),
+      "Ada enforced a retention: messages are deleted after 2 years; dissolved groups are removed after 36 hours",
+      "Ada 执行了保留期限：消息在 2年后删除；已解散的群组在 36小时后移除",
     ],
     [entry("retention.propose", "", { keep_seconds: 0 }), "Ada proposed a retention: messages stay for ever"],
     [entry("role.set", BOB, { role: "none" }, { old: { role: "owner" } }), "Ada took the role Owner from Bob"],

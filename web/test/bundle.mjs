@@ -16,6 +16,24 @@ export const sdkModule = (name, plugins) => bundled(join(sdk, "src", name), plug
 let realNodeModule;
 export const realNode = () => (realNodeModule ??= bundled(join(sdk, "test/support/real_node.ts")));
 
+/** The console chooses its language when it loads, so each language gets a bundle of its own. */
+export async function consoleIn(language, modules) {
+  const { outputFiles } = await require("esbuild").build({
+    stdin: {
+      contents: modules.map((name) => `export * from "./${name}";`).join(""),
+      resolveDir: join(here, "../src/console"),
+    },
+    banner: {
+      js: `const navigator = { language: "${language}" }, localStorage = { getItem() {} };
+        const document = { documentElement: { dataset: {} } }, matchMedia = () => new EventTarget();`,
+    },
+    bundle: true,
+    format: "esm",
+    write: false,
+  });
+  return import(`data:text/javascript;base64,${Buffer.from(outputFiles[0].text).toString("base64")}`);
+}
+
 /** Returns a script for a page, as text. */
 export async function pageScript(name) {
   const { outputFiles } = await require("esbuild").build({

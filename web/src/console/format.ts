@@ -27,6 +27,16 @@ function roughly(ms: number): [number, "day" | "hour" | "minute" | "second"] {
 
 export const duration = ifKnown((ms) => withUnit(...roughly(ms), "long"));
 
+export const SECONDS = { year: 365 * 86_400, day: 86_400, hour: 3_600, minute: 60, second: 1 } as const;
+export type Unit = keyof typeof SECONDS;
+export const UNITS = Object.keys(SECONDS) as Unit[];
+
+/** The largest unit that gives a whole number. */
+export const unitOf = (seconds: number): Unit => UNITS.find((unit) => seconds % SECONDS[unit] === 0) ?? "second";
+
+/** A period that somebody has chosen. It is never rounded: 36 hours are not 2 days. */
+export const exactDuration = (seconds: number): string => withUnit(seconds / SECONDS[unitOf(seconds)], unitOf(seconds), "long");
+
 /** Such as "3 minutes ago" or "in 2 days". */
 export const relative = ifKnown((time) => {
   const ms = time - Date.now();

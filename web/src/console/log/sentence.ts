@@ -1,5 +1,6 @@
 /** Puts an entry of the audit log into a sentence, with names in place of ids. */
 import type { AuditEntry, AuditPage } from "../answers.ts";
+import { exactDuration } from "../format.ts";
 import { language, locale } from "../preferences.ts";
 import { t } from "../texts/common.ts";
 import { inSentences as words } from "../texts/log.ts";
@@ -19,23 +20,12 @@ const ID = /^[gedxsu][0-9a-z]{24}$/;
 const HIDDEN = "...";
 /** A longer list ends with the number of its other items. */
 const LISTED_MAX = 5;
-const UNITS = [
-  ["day", 86_400],
-  ["hour", 3_600],
-  ["minute", 60],
-] as const;
 
 const valuesOf = (json: unknown): Values => (typeof json === "object" && json !== null ? (json as Values) : {});
 const lookUp = <T>(table: Readonly<Record<string, T>>, name: string): T | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined;
 export const plainText = (parts: readonly Part[]): string =>
   parts.map((part) => (typeof part === "string" ? part : part.text)).join("");
-
-/** Never rounds: the log must tell 36 hours from 2 days. */
-function exactDuration(seconds: number): string {
-  const [unit, size] = UNITS.find(([, size]) => seconds % size === 0) ?? ["second", 1];
-  return (seconds / size).toLocaleString(locale, { style: "unit", unit, unitDisplay: "long" });
-}
 
 function named(text: string, names: Names): Value {
   if (text.startsWith("hash:")) return { text: words.unknownUser };

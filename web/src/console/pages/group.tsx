@@ -3,7 +3,7 @@ import { useState } from "react";
 import type { GroupDetails, GroupFreeze, GroupMember, GroupMemberList, NewGroupOwner, RegionList } from "../answers.ts";
 import { change, path, useAnswer } from "../api.ts";
 import type { Body } from "../http.ts";
-import { bytes, duration, list, number, UNKNOWN } from "../format.ts";
+import { bytes, exactDuration, list, number, UNKNOWN } from "../format.ts";
 import { ActionButton, Field, Select, textOf } from "../parts/controls.tsx";
 import { DialogButton, FormButton } from "../parts/dialog.tsx";
 import { Avatar, nameOf, PersonLink } from "../parts/names.tsx";
@@ -95,7 +95,7 @@ function About({ group }: { group: GroupDetails }) {
   const { traffic, settings } = group;
   const linked = (label: string, address: string) => (maySeeCluster ? <a href={address}>{label}</a> : label);
   const yesOrNo = (isSet: boolean): string => (isSet ? t.yes : t.no);
-  const limit = (seconds: number, otherwise: string): string => (seconds === 0 ? otherwise : duration(seconds * 1_000));
+  const limit = (seconds: number, otherwise: string): string => (seconds === 0 ? otherwise : exactDuration(seconds));
   return (
     <div className="stack">
       <Card title={words.traffic}>

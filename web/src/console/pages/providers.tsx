@@ -4,7 +4,7 @@ import type { PasswordRule, ProviderAttachment, ProviderChange, ProviderList, Pr
 import { change, path, useAnswer } from "../api.ts";
 import type { Body } from "../http.ts";
 import { ROLES } from "../choices.ts";
-import { duration, list } from "../format.ts";
+import { exactDuration, list } from "../format.ts";
 import { Choice, Copyable, Field, Lines, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Card, Loaded } from "../parts/page.tsx";
@@ -62,7 +62,7 @@ function ProviderFields({ provider }: { provider?: ProviderSettings }) {
   const noteChange = ({ currentTarget: { form } }: { currentTarget: HTMLInputElement }): void =>
     setAsksWho(provider !== undefined && form !== null && NAMING.some((name) => differs(new FormData(form), name, provider)));
   const times = [...new Set([...RECHECK_SECONDS, provider?.recheck_seconds ?? 0])].sort((a, b) => a - b);
-  const rechecks = times.map((seconds) => [String(seconds), seconds === 0 ? words.noRecheck : duration(seconds * 1_000)] as const);
+  const rechecks = times.map((seconds) => [String(seconds), seconds === 0 ? words.noRecheck : exactDuration(seconds)] as const);
   return (
     <>
       <Field label={t.name} help={words.nameHelp} {...field("name")} readOnly={provider !== undefined} pattern="[a-z0-9\-]{1,32}" placeholder="company" required />

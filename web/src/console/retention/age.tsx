@@ -1,19 +1,7 @@
-/** The age of messages: in words, and as a field. An age of 0 seconds means "no limit". */
+/** The age of messages as a field. An age of 0 seconds means "no limit". */
+import { SECONDS, UNITS, type Unit, unitOf } from "../format.ts";
 import { Field, Select, textOf } from "../parts/controls.tsx";
-import { locale } from "../preferences.ts";
 import { retention as words } from "../texts/retention.ts";
-
-const SECONDS = { year: 365 * 86_400, day: 86_400, hour: 3_600, minute: 60, second: 1 } as const;
-type Unit = keyof typeof SECONDS;
-const UNITS = Object.keys(SECONDS) as Unit[];
-
-/** The largest unit that gives a whole number. A limit is never shown rounded. */
-const unitOf = (seconds: number): Unit => UNITS.find((unit) => seconds % SECONDS[unit] === 0) ?? "second";
-
-export function ageText(seconds: number): string {
-  const unit = unitOf(seconds);
-  return (seconds / SECONDS[unit]).toLocaleString(locale, { style: "unit", unit, unitDisplay: "long" });
-}
 
 export function AgeField({
   label,

@@ -3,7 +3,7 @@ import { useState } from "react";
 import type { AgeLimits, ArchiveAge, BackupStatus, ExpiredData, RetentionReport } from "../answers.ts";
 import { ask, change, useAnswer } from "../api.ts";
 import { stateOf } from "../backup/state.ts";
-import { list, number } from "../format.ts";
+import { exactDuration, list, number } from "../format.ts";
 import { ActionButton, Button, Choice, Field, textOf } from "../parts/controls.tsx";
 import { FormButton, FormDialog } from "../parts/dialog.tsx";
 import { Card, Facts, Loaded, Missing, Notice, Page } from "../parts/page.tsx";
@@ -13,10 +13,10 @@ import { useMay } from "../session.ts";
 import { t } from "../texts/common.ts";
 import { erasure } from "../texts/erasure.ts";
 import { retention as words } from "../texts/retention.ts";
-import { AgeField, ageOf, ageText } from "./age.tsx";
+import { AgeField, ageOf } from "./age.tsx";
 import { isOutdated, LIMITS, type Proposal } from "./proposal.ts";
 
-const limitText = (seconds: number): string => (seconds === 0 ? words.off : ageText(seconds));
+const limitText = (seconds: number): string => (seconds === 0 ? words.off : exactDuration(seconds));
 const factsOf = (limits: AgeLimits) => LIMITS.map((name) => [words.limits[name], limitText(limits[name])] as const);
 
 function ChangeLimits({ limits }: { limits: AgeLimits }) {
@@ -165,7 +165,7 @@ function Archive({ seconds }: { seconds: number | null }) {
     </FormButton>
   );
   const ifOff = seconds === null ? words.archiveOff : words.archiveStopped;
-  return <Card title={words.archive} help={seconds ? words.archives(ageText(seconds)) : ifOff} actions={edit} />;
+  return <Card title={words.archive} help={seconds ? words.archives(exactDuration(seconds)) : ifOff} actions={edit} />;
 }
 
 export function RetentionPage() {
@@ -187,7 +187,7 @@ export function RetentionPage() {
               />
             )}
             <Card
-              title={enforced.keep_seconds === 0 ? words.noLimit : words.deletes(ageText(enforced.keep_seconds))}
+              title={enforced.keep_seconds === 0 ? words.noLimit : words.deletes(exactDuration(enforced.keep_seconds))}
               help={words.inForceHelp}
               actions={mayOperate && <ChangeLimits limits={proposed ?? enforced} />}
             >
