@@ -146,5 +146,7 @@ export function outage({ ada, others, inspect }) {
     await ada.reads("Not available during this outage", "h1");
     await ada.reads("Your role is unchanged", ".notice");
     await inspect(ada, "outage");
+    await open(ada, "#/map");
+    await ada.reads("Up, but without a majority", "main .tag");
   });
 }

@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import test from "node:test";
-import { consoleModule } from "./bundle.mjs";
+import { consoleIn, consoleModule } from "./bundle.mjs";
 
 const root = join(import.meta.dirname, "../..");
+const MODULES = ["format.ts", "pages/node_state.ts", "texts/common.ts", "texts/errors.ts"];
+const [english, chinese] = [await consoleIn("en", MODULES), await consoleIn("zh", MODULES)];
 
 test("a refusal gives advice that works in a dialog", async () => {
   const { inConsoleWords, asksForConsent } = await consoleModule("refusals.ts");
@@ -101,4 +103,61 @@ test("limits need a new confirmation if they may delete more than their preview 
   for (const proposed of [null, { ...limits, keep_seconds: 1 }]) {
     assert.ok(!isOutdated({ limits, expired }, { proposed, expired: { ...expired, messages: 2_000 } }));
   }
+});
+
+test("an error of the node is a sentence, and begins with its cause in Chinese", () => {
+  const folder = "cannot use the folder /b: Not a directory (os error 20)";
+  assert.equal(english.errorText(folder, 400), "Cannot use the folder /b: Not a directory");
+  assert.equal(english.errorText("eu-3 does not answer"), "eu-3 does not answer");
+  for (const [message, status, cause] of [
+    [folder, 400, "路径中有一部分不是目录。"],
+    ["it answered with 500 Internal Server Error", undefined, "对方返回了 HTTP 500。"],
+    ["there is no hold a", 404, "找不到所需的对象。"],
+    ["something new", undefined, "节点报告了问题。"],
+  ]) {
+    assert.equal(chinese.errorText(message, status), `${cause}英文详情：${english.errorText(message, status)}`);
+  }
+});
+
+test("a refusal that the user can overrule asks for the tick in both languages", () => {
+  const refusal = "Ban those, then run `folkmoot team add-group` with --yes";
+  for (const { errorText, t } of [english, chinese]) {
+    assert.ok(errorText(refusal, 409).endsWith(t.tickToGoOn));
+    assert.ok(!errorText("the name is taken", 409).endsWith(t.tickToGoOn));
+  }
+});
+
+test("a node does not work while its shards have no majority", () => {
+  const regions = [
+    { region: "eu", shards: [{ state: "no_majority", voters: [1, 2, 3] }] },
+    { region: "us", shards: [{ state: "working", voters: [5] }] },
+  ];
+  for (const [node, expected] of [
+    [{ node: 1, region: "eu" }, ["warning", "Up, but without a majority"]],
+    [{ node: 2, region: "eu", state: "unreachable", health: "critical" }, ["critical", "No answer"]],
+    [{ node: 3, region: "us" }, ["warning", "Up, but without a majority"]],
+    [{ node: 4, region: "eu", health: "critical" }, ["critical", "Up, but without a majority"]],
+    [{ node: 5, region: "us" }, ["good", "Working"]],
+    [{ node: 5, region: "us", health: "warning" }, ["warning", "Needs attention"]],
+  ]) {
+    assert.deepEqual(english.stateOfNode({ state: "up", health: "good", ...node }, { regions }), expected);
+  }
+});
+
+test("good news does not outlast its answer", async () => {
+  const { Loaded, Tag, createElement, renderToStaticMarkup } = await consoleIn("en", ["../../test/console_parts.ts"]);
+  const tags = () => ["good", "critical"].map((tone) => createElement(Tag, { key: tone, tone }, tone));
+  const shown = (answer) => renderToStaticMarkup(createElement(Loaded, { answer }, tags)).match(/(?<=tag is-)[^<]*/g);
+  assert.deepEqual(shown({ value: {} }), ['good">good', 'critical">critical']);
+  assert.deepEqual(shown({ value: {}, error: "No answer" }), ['plain">Not known', 'critical">critical']);
+});
+
+test("a chosen period shows in its largest whole unit, and is never rounded", () => {
+  const day = 86_400;
+  assert.deepEqual([730 * day, 731 * day, 1.5 * day, 90].map(english.exactDuration), [
+    "2 years",
+    "731 days",
+    "36 hours",
+    "90 seconds",
+  ]);
 });

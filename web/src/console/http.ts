@@ -1,6 +1,6 @@
 /** Calls to the node that serves the console. */
-import { inConsoleWords } from "./refusals.ts";
 import { t } from "./texts/common.ts";
+import { errorText } from "./texts/errors.ts";
 
 /** A preview asks every node, and a change waits for a majority. Neither takes this long. */
 const DEADLINE_MS = 40_000;
@@ -13,9 +13,9 @@ const UNLIMITED = /\/v1\/backup\/(periods|check)$/;
 /** The body of a request. JSON leaves out what is `undefined`, and each change takes a reason for the audit log. */
 export type Body<T> = { [K in keyof T]: undefined extends T[K] ? T[K] | undefined : T[K] } & { reason?: string | undefined };
 
-/** The node refused a call. The status is 0 if it did not answer. */
+/** The node refused a call. The status is 0 if it did not answer. `original` is its own message, for code that looks into it. */
 export class Refusal extends Error {
-  constructor(readonly status: number, message: string) {
+  constructor(readonly status: number, message: string, readonly original = "") {
     super(message);
   }
 }
@@ -34,7 +34,7 @@ export async function call<T>(path: string, body?: object): Promise<T> {
   const answer: unknown = await response.json().catch(() => undefined);
   if (response.ok && answer !== undefined) return answer as T;
   const message = (answer as { error?: { message?: string } } | undefined)?.error?.message;
-  throw new Refusal(response.status, message === undefined ? t.unexpectedAnswer(response.status) : inConsoleWords(message));
+  throw new Refusal(response.status, message === undefined ? t.unexpectedAnswer(response.status) : errorText(message, response.status), message);
 }
 
 export const statusOf = (error: unknown): number | undefined => (error instanceof Refusal ? error.status : undefined);

@@ -6,12 +6,13 @@ import { bytes, moment } from "../format.ts";
 import { Paused } from "../parts/adoption.tsx";
 import { ActionButton, Button, Copyable } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
-import { Card, Facts, Failure, Loaded, Missing, Notice, Page, type Tone, When } from "../parts/page.tsx";
+import { Card, Facts, Failure, Loaded, Missing, NodeError, Notice, Page, type Tone, When } from "../parts/page.tsx";
 import { Table } from "../parts/table.tsx";
 import { inConsoleWords } from "../refusals.ts";
 import { useMay } from "../session.ts";
 import { backup as words } from "../texts/backup.ts";
 import { t } from "../texts/common.ts";
+import { errorText } from "../texts/errors.ts";
 import { SetUpButton } from "./set_up.tsx";
 import { type State, stateOf } from "./state.ts";
 
@@ -39,17 +40,15 @@ async function saveNow(): Promise<string> {
     status = await ask<BackupStatus>("/backup");
   }
   const [error] = status.errors;
-  return error === undefined ? words.saving : words.notSaved(inConsoleWords(error));
+  return error === undefined ? words.saving : words.notSaved(errorText(error));
 }
 
 function Verdict({ backup }: { backup: BackupStatus }) {
   const nodes = useAnswer<NodeList>("/nodes", false).value?.nodes;
   const nameOf = (id: number): string => nodes?.find(({ node }) => node === id)?.name || String(id);
-  const errors = backup.errors.map((error) =>
-    inConsoleWords(error).replace(/^node (\d+)/, (_, id) => nameOf(Number(id))),
-  );
+  const errors = backup.errors.map((error) => error.replace(/^node (\d+)/, (_, id) => nameOf(Number(id))));
   const state = stateOf(backup);
-  const pause = PAUSED.exec(errors.join("\n"))?.[0];
+  const pause = PAUSED.exec(errors.map(inConsoleWords).join("\n"))?.[0];
   return (
     <>
       <Notice tone={TONES[state]} title={words.states[state]}>
@@ -59,7 +58,7 @@ function Verdict({ backup }: { backup: BackupStatus }) {
           pause === undefined &&
           errors.map((error) => (
             <p key={error}>
-              <code lang="en">{error}</code>
+              <NodeError error={error} />
             </p>
           ))}
         {state === "failing" && pause !== undefined && (
@@ -132,7 +131,9 @@ function Periods() {
           <>
             {problems.map((problem) => (
               <Notice key={problem} tone="critical" title={words.notUsable}>
-                <p lang="en">{problem}</p>
+                <p>
+                  <NodeError error={problem} />
+                </p>
               </Notice>
             ))}
             <Table

@@ -5,7 +5,7 @@ import { moment } from "../format.ts";
 import type { Body } from "../http.ts";
 import { Button } from "../parts/controls.tsx";
 import { Dialog, DialogButton } from "../parts/dialog.tsx";
-import { Facts, Failure, Missing, Tag } from "../parts/page.tsx";
+import { Facts, Failure, Missing, NodeError, Tag } from "../parts/page.tsx";
 import { addressOf, withQuery } from "../route.ts";
 import { useMay } from "../session.ts";
 import { log as words } from "../texts/access.ts";
@@ -32,7 +32,7 @@ function Details({ entry, title, onClose }: { entry: AuditEntry; title: string; 
     [words.after, asJson(entry.new)],
     [t.reason, entry.reason],
     [words.result, words.results[entry.result]],
-    [words.error, entry.error],
+    [words.error, entry.error && <NodeError error={entry.error} />],
     [words.recordedBy, `${entry.node} (${entry.region})`],
   ];
   return (

@@ -4,7 +4,7 @@ import type { Erasure } from "../answers.ts";
 import { path, useAnswer } from "../api.ts";
 import { moment } from "../format.ts";
 import { Button } from "../parts/controls.tsx";
-import { Card, Facts, Loaded, Notice } from "../parts/page.tsx";
+import { Card, Facts, Loaded, NodeError, Notice } from "../parts/page.tsx";
 import { erasure as words } from "../texts/erasure.ts";
 
 function Awaited({ erasure: { state, nodes, backup_error } }: { erasure: Erasure }) {
@@ -14,7 +14,9 @@ function Awaited({ erasure: { state, nodes, backup_error } }: { erasure: Erasure
       <Notice tone="plain" title={words.purging} />
       {backup_error && (
         <Notice tone="warning" title={words.backupLacks}>
-          <p lang="en">{backup_error}</p>
+          <p>
+            <NodeError error={backup_error} />
+          </p>
         </Notice>
       )}
       <Facts

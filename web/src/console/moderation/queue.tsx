@@ -23,7 +23,7 @@ export function Reasons({ of }: { of: CaseSummary }) {
   const reasons = Object.entries(of.reasons).sort(([, a], [, b]) => b - a);
   return (
     <>
-      {!of.open && of.decision && <Tag tone="good">{words.decided[of.decision]}</Tag>}
+      {!of.open && of.decision && <Tag>{words.decided[of.decision]}</Tag>}
       {of.open && of.answered && <Tag tone="warning">{words.objection}</Tag>}
       {reasons.map(([reason, count]) => (
         <Tag key={reason}>

@@ -3,7 +3,7 @@ import { useState } from "react";
 import type { WordFile, WordsOfFile } from "../answers.ts";
 import { ask, useWork } from "../api.ts";
 import { bytes } from "../format.ts";
-import { type Body, messageOf } from "../http.ts";
+import { type Body, Refusal } from "../http.ts";
 import { Button, Field } from "../parts/controls.tsx";
 import { Failure } from "../parts/page.tsx";
 import { filters as words } from "../texts/filters.ts";
@@ -38,7 +38,9 @@ export function WordImport({ onWords }: { onWords: (words: string[]) => void }) 
         setFound(answer);
         setUnclear(undefined);
       } catch (refusal) {
-        const question = QUESTIONS.find((name) => messageOf(refusal).startsWith(`${name}:`));
+        const question = QUESTIONS.find(
+          (name) => refusal instanceof Refusal && refusal.original.startsWith(`${name}:`),
+        );
         setUnclear({ file, hints: question === undefined ? hints : { [question]: "", ...hints } });
         throw refusal;
       }

@@ -3,14 +3,15 @@ import type { PushTest, RecentRequests, TestResult } from "../answers.ts";
 import { change, path } from "../api.ts";
 import { UNKNOWN } from "../format.ts";
 import { ActionButton } from "../parts/controls.tsx";
-import { Tag, When } from "../parts/page.tsx";
+import { NodeError, Tag, When } from "../parts/page.tsx";
 import type { Column } from "../parts/table.tsx";
 import { connections as words } from "../texts/cluster.ts";
 import { t } from "../texts/common.ts";
+import { errorText } from "../texts/errors.ts";
 
 export const CALL_COLUMNS: readonly Column<RecentRequests>[] = [
   { title: t.lastSuccess, cell: (calls) => <When time={calls.last_success_ms} /> },
-  { title: t.lastError, cell: (calls) => (calls.last_error === null ? UNKNOWN : <><When time={calls.last_error_ms} /><small lang="en">{calls.last_error}</small></>) },
+  { title: t.lastError, cell: (calls) => (calls.last_error === null ? UNKNOWN : <><When time={calls.last_error_ms} /><small><NodeError error={calls.last_error} /></small></>) },
 ];
 
 export function stateOf(calls: RecentRequests) {
@@ -18,7 +19,7 @@ export function stateOf(calls: RecentRequests) {
   return calls.last_success_ms === null ? <Tag>{words.unused}</Tag> : <Tag tone="good">{words.working}</Tag>;
 }
 
-const describeTest = ({ ok, error }: TestResult): string => (ok ? t.testArrived : t.testFailed(error ?? ""));
+const describeTest = ({ ok, error }: TestResult): string => (ok ? t.testArrived : t.testFailed(errorText(error ?? "")));
 
 export const TestButton = ({ route }: { route: string }) => <ActionButton act={() => change<TestResult>(route).then(describeTest)}>{t.sendTest}</ActionButton>;
 

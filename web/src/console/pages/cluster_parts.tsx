@@ -11,6 +11,7 @@ import { addressOf } from "../route.ts";
 import { useMay } from "../session.ts";
 import { cluster as words } from "../texts/cluster.ts";
 import { t } from "../texts/common.ts";
+import { stateOfNode } from "./node_state.ts";
 
 export const MAP: Crumb = [t.pages.map, addressOf("map")];
 export const crumbOf = (region: string): Crumb => [words.regionTitle(region), addressOf("regions", region)];
@@ -19,8 +20,9 @@ export const nodesOf = (cluster: ClusterMap): MapNode[] => cluster.regions.flatM
 const isSilent = (node: MapNode): boolean => node.troubles.some(({ kind }) => kind === "node_unreachable" || kind === "temporary_node_gone");
 export const nodesUp = ({ nodes }: MapRegion): string => words.nodesUp(nodes.filter((node) => !isSilent(node)).length, nodes.length);
 
-export function NodeTag({ node: { state, health } }: { node: MapNode }) {
-  return <Tag tone={health}>{state === "up" && health !== "good" ? words.troubled : words.nodeStates[state]}</Tag>;
+export function NodeTag({ cluster, node }: { cluster: ClusterMap; node: MapNode }) {
+  const [tone, label] = stateOfNode(node, cluster);
+  return <Tag tone={tone}>{label}</Tag>;
 }
 
 export function ShardTag({ shard: { state } }: { shard: MapShard }) {
@@ -42,11 +44,11 @@ export function NodeLinks({ cluster, ids }: { cluster: ClusterMap; ids: readonly
   );
 }
 
-export function NodeTable({ nodes, hasRegion = false }: { nodes: readonly MapNode[]; hasRegion?: boolean }) {
+export function NodeTable({ cluster, nodes, hasRegion = false }: { cluster: ClusterMap; nodes: readonly MapNode[]; hasRegion?: boolean }) {
   return (
     <Table rows={nodes} keyOf={(node) => node.node} empty={words.noNodes} columns={[
       { title: words.node, cell: (node) => <a className="named" href={addressOf("nodes", node.node)}><Icon name="server" />{node.name}</a> },
-      { title: t.state, cell: (node) => <NodeTag node={node} /> },
+      { title: t.state, cell: (node) => <NodeTag cluster={cluster} node={node} /> },
       hasRegion && { title: t.region, cell: (node) => <a href={addressOf("regions", node.region)}>{node.region}</a> },
       { title: words.shards, kind: "number", cell: (node) => number(node.shards.length) },
       { title: words.sessions, kind: "number", cell: (node) => number(node.sessions) },

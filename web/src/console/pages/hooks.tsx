@@ -8,7 +8,7 @@ import { GroupById } from "../parts/by_id.tsx";
 import { Copyable, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Maker } from "../parts/maker.tsx";
-import { Card, Tag } from "../parts/page.tsx";
+import { Card, NodeError, Tag } from "../parts/page.tsx";
 import { Picker } from "../parts/picker.tsx";
 import { Table } from "../parts/table.tsx";
 import { useMay } from "../session.ts";
@@ -36,7 +36,9 @@ function stateOfHook(hook: Hook) {
     return (
       <>
         <Tag tone="critical">{words.failing}</Tag>
-        <small lang="en">{hook.error}</small>
+        <small>
+          <NodeError error={hook.error} />
+        </small>
       </>
     );
   if (hook.state === "on") return stateOf(hook);
@@ -45,7 +47,9 @@ function stateOfHook(hook: Hook) {
   return (
     <>
       <Tag tone="critical">{words.off}</Tag>
-      <small lang="en">{hook.state.replace(/^off: /, "")}</small>
+      <small>
+        <NodeError error={hook.state.replace(/^off: /, "")} />
+      </small>
     </>
   );
 }
@@ -110,7 +114,7 @@ function StuckEvents({ hook: { hook, stuck, stuck_groups: all } }: { hook: Hook 
           { title: hookWords.event, kind: "number", cell: ({ seq }) => seq },
           { title: hookWords.attempts, kind: "number", cell: ({ attempts }) => number(attempts) },
           { title: words.waiting, kind: "number", cell: ({ waiting }) => number(waiting) },
-          { title: t.lastError, kind: "address", cell: ({ error }) => <span lang="en">{error}</span> },
+          { title: t.lastError, kind: "address", cell: ({ error }) => <NodeError error={error} /> },
           useMay()("operate_cluster") && { title: t.actions, kind: "buttons", cell: skip },
         ]}
       />

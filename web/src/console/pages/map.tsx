@@ -17,14 +17,14 @@ export function MapPage() {
       <Loaded answer={answer}>
         {(cluster) => (
           <>
-            {(isLocated(cluster.regions) || cluster.regions.length > 1) && <World cluster={cluster} />}
+            {answer.error === undefined && (isLocated(cluster.regions) || cluster.regions.length > 1) && <World cluster={cluster} />}
             <NotReached answer={cluster} />
             {cluster.regions.map((region) => (
               <Card
                 key={region.region} title={<a href={addressOf("regions", region.region)}>{words.regionTitle(region.region)}</a>}
                 help={words.survives[region.survives]} actions={<Tag tone={region.health}>{nodesUp(region)}</Tag>}
               >
-                <NodeTable nodes={region.nodes} />
+                <NodeTable cluster={cluster} nodes={region.nodes} />
               </Card>
             ))}
             {cluster.round_trips.length > 0 && (

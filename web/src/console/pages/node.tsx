@@ -7,7 +7,7 @@ import { ActionButton, Copyable } from "../parts/controls.tsx";
 import { DialogButton } from "../parts/dialog.tsx";
 import { ProblemNotice } from "../parts/findings.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { Card, Facts, Loaded, Notice, Page, Pending, Tag } from "../parts/page.tsx";
+import { Card, Facts, Loaded, Notice, OutOfDate, Page, Pending, Tag } from "../parts/page.tsx";
 import { addressOf, replaceAddress } from "../route.ts";
 import { useMay } from "../session.ts";
 import { cluster as words } from "../texts/cluster.ts";
@@ -70,11 +70,11 @@ export function NodePage({ id }: { id: string }) {
   const may = useMay();
   const answer = useAnswer<ClusterMap>("/map");
   const node = answer.value && nodesOf(answer.value).find((candidate) => String(candidate.node) === id);
-  if (node === undefined) return <Pending answer={answer} title={words.node} above={[MAP]} />;
-  const regions = answer.value?.regions.filter((region) => region.shards.some(({ shard }) => node.shards.includes(shard))) ?? [];
+  if (answer.value === undefined || node === undefined) return <Pending answer={answer} title={words.node} above={[MAP]} />;
+  const regions = answer.value.regions.filter((region) => region.shards.some(({ shard }) => node.shards.includes(shard)));
   const shards = regions.flatMap((region) => region.shards).filter(({ shard }) => node.shards.includes(shard));
   return (
-    <Page title={node.name} above={[MAP, crumbOf(node.region)]} tags={<><NodeTag node={node} />{node.is_this_node && <Tag>{words.servesConsole}</Tag>}</>}>
+    <Page title={node.name} above={[MAP, crumbOf(node.region)]} tags={<><OutOfDate value={answer.error !== undefined}><NodeTag cluster={answer.value} node={node} /></OutOfDate>{node.is_this_node && <Tag>{words.servesConsole}</Tag>}</>}>
       <Loaded answer={answer}>
         {(cluster) => (
           <>

@@ -6,7 +6,7 @@ import { Chart } from "../parts/chart.tsx";
 import { Copyable } from "../parts/controls.tsx";
 import { OF_BACKUP, ProblemNotice } from "../parts/findings.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { Card, Loaded, NotReached, Page } from "../parts/page.tsx";
+import { Card, Loaded, NotReached, OutOfDate, Page } from "../parts/page.tsx";
 import { addressOf } from "../route.ts";
 import { cluster as clusterWords, now as words } from "../texts/cluster.ts";
 import { t } from "../texts/common.ts";
@@ -39,7 +39,7 @@ function LackItem({ lack }: { lack: Problem }) {
 
 export function NowPage() {
   const answer = useAnswer<ClusterNow>("/now");
-  const cluster = useAnswer<ClusterMap>("/map").value;
+  const { value: cluster, error: mapError } = useAnswer<ClusterMap>("/map");
   const now = answer.value;
   if (now === undefined) return <Page title={t.pages.now}><Loaded answer={answer}>{() => null}</Loaded></Page>;
   const { problems, lacks, figures } = now;
@@ -61,9 +61,9 @@ export function NowPage() {
         <FigureCard title={words.delivery} page="map" figure={figures.delivery_ms} steps={figures} format={milliseconds} />
       </div>
       <NotReached answer={now} />
-      {nodes && (
+      {cluster && nodes && (
         <Card title={clusterWords.nodes} help={clusterWords.nodesHelp} actions={nodes.length > NODES_SHOWN && <a href={addressOf("map")}>{t.lookAt(t.pages.map)}</a>}>
-          <NodeTable nodes={nodes.slice(0, NODES_SHOWN)} hasRegion />
+          <OutOfDate value={isStale || mapError !== undefined}><NodeTable cluster={cluster} nodes={nodes.slice(0, NODES_SHOWN)} hasRegion /></OutOfDate>
         </Card>
       )}
       {lacks.length > 0 && <Card title={words.lacks}><ul className="items">{lacks.map((lack) => <LackItem key={lack.kind} lack={lack} />)}</ul></Card>}

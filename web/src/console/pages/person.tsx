@@ -10,7 +10,7 @@ import { useSettingNames } from "../parts/adoption.tsx";
 import { ActionButton, Choice, Copyable, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Avatar, GroupLink, nameOf } from "../parts/names.tsx";
-import { Card, Loaded, Notice, NotReached, Page, Pending, Tag, When, type Crumb } from "../parts/page.tsx";
+import { Card, Loaded, Notice, NotReached, OutOfDate, Page, Pending, Tag, When, type Crumb } from "../parts/page.tsx";
 import { Pages } from "../parts/search.tsx";
 import { Table } from "../parts/table.tsx";
 import { addressOf } from "../route.ts";
@@ -147,7 +147,7 @@ export function PersonPage({ id }: { id: string }) {
   const state = person.disabled ? <Tag tone="critical">{words.disabled}</Tag> : person.presence === "in_use" && <Tag tone="good">{words.inUse}</Tag>;
   return (
     <Page
-      title={nameOf(person)} above={[PEOPLE]} mark={<Avatar of={person} size={52} />} tags={<>{state}{role && <Tag>{t.roles[role]}</Tag>}<KindTag person={person} /></>}
+      title={nameOf(person)} above={[PEOPLE]} mark={<Avatar of={person} size={52} />} tags={<><OutOfDate value={answer.error !== undefined}>{state}</OutOfDate>{role && <Tag>{t.roles[role]}</Tag>}<KindTag person={person} /></>}
       help={<>{[person.sign_in_name, person.email, person.region].filter(Boolean).join(" · ")} · <code>{person.id}</code></>}
       actions={<>{may("manage_access") && <><ChangeRole person={person} role={role} /><ChangeKind person={person} /></>}{mayAct && <Actions person={person} />}</>}
     >

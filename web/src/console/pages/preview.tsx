@@ -7,10 +7,9 @@ import { messageOf, statusOf } from "../http.ts";
 import { Button } from "../parts/controls.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { showNote } from "../parts/notes.tsx";
-import { Failure, Loaded, Notice, NotReached, Tag } from "../parts/page.tsx";
+import { Failure, Loaded, NodeError, Notice, NotReached, Tag } from "../parts/page.tsx";
 import { Table } from "../parts/table.tsx";
 import { language } from "../preferences.ts";
-import { inConsoleWords } from "../refusals.ts";
 import { cluster, preview as words } from "../texts/cluster.ts";
 import { t } from "../texts/common.ts";
 
@@ -27,13 +26,13 @@ function sentences({ summary, moves, survival }: Preview): string[] {
 
 function Outcome({ preview, advice }: { preview: Preview; advice: ReactNode }) {
   if (!preview.allowed) {
-    return <><Notice tone="critical" title={words.refused}>{preview.refusals.map((refusal) => <p key={refusal} lang="en">{inConsoleWords(refusal)}</p>)}</Notice>{advice}</>;
+    return <><Notice tone="critical" title={words.refused}>{preview.refusals.map((refusal) => <p key={refusal}><NodeError error={refusal} /></p>)}</Notice>{advice}</>;
   }
   return (
     <>
       <p className="quiet">{words.intro}</p>
       <ul className="sentences">{sentences(preview).map((sentence) => <li key={sentence}>{sentence}</li>)}</ul>
-      {preview.warnings.map((warning) => <Notice key={warning} tone="warning"><p lang="en">{warning}</p></Notice>)}
+      {preview.warnings.map((warning) => <Notice key={warning} tone="warning"><p><NodeError error={warning} /></p></Notice>)}
       {preview.disks.length > 0 && (
         <Table rows={preview.disks} keyOf={(disk) => disk.node} empty="" isNarrow columns={[
           { title: cluster.node, cell: (disk) => <span className="row">{disk.name}{disk.has_room === false && <Tag tone="critical">{words.noRoom}</Tag>}</span> },

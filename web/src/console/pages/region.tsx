@@ -5,7 +5,7 @@ import { useAnswer } from "../api.ts";
 import { GOALS } from "../choices.ts";
 import { Choice } from "../parts/controls.tsx";
 import { DialogButton } from "../parts/dialog.tsx";
-import { Card, Loaded, NotReached, Page, Pending, Tag } from "../parts/page.tsx";
+import { Card, Loaded, NotReached, OutOfDate, Page, Pending, Tag } from "../parts/page.tsx";
 import { useMay } from "../session.ts";
 import { cluster as words } from "../texts/cluster.ts";
 import { AddNode, MAP, nodesUp, NodeTable, ShardsCard } from "./cluster_parts.tsx";
@@ -31,12 +31,12 @@ export function RegionPage({ name }: { name: string }) {
   if (region === undefined) return <Pending answer={answer} title={words.regionTitle(name)} above={[MAP]} />;
   const changeGoal = may("operate_cluster") && <DialogButton label={words.changeGoal}>{(close) => <GoalDialog region={region} onClose={close} />}</DialogButton>;
   return (
-    <Page title={words.regionTitle(name)} help={words.survives[region.survives]} above={[MAP]} tags={<Tag tone={region.health}>{nodesUp(region)}</Tag>}>
+    <Page title={words.regionTitle(name)} help={words.survives[region.survives]} above={[MAP]} tags={<OutOfDate value={answer.error !== undefined}><Tag tone={region.health}>{nodesUp(region)}</Tag></OutOfDate>}>
       <Loaded answer={answer}>
         {(cluster) => (
           <>
             <NotReached answer={cluster} />
-            <Card title={words.nodes} actions={<AddNode region={name} />}><NodeTable nodes={region.nodes} /></Card>
+            <Card title={words.nodes} actions={<AddNode region={name} />}><NodeTable cluster={cluster} nodes={region.nodes} /></Card>
             <Card title={`${words.goal} · ${words.goals[region.survival_goal]}`} help={words.goalHelp[region.survival_goal]} actions={changeGoal} />
             <ShardsCard cluster={cluster} shards={region.shards} />
           </>

@@ -4,7 +4,7 @@ import { path, useAnswer } from "../api.ts";
 import { bytes, number } from "../format.ts";
 import { DialogButton } from "../parts/dialog.tsx";
 import { GroupLink } from "../parts/names.tsx";
-import { Card, Facts, Loaded, NotReached, Page, Pending } from "../parts/page.tsx";
+import { Card, Facts, Loaded, NotReached, OutOfDate, Page, Pending } from "../parts/page.tsx";
 import { Table } from "../parts/table.tsx";
 import { useMay } from "../session.ts";
 import { cluster as words } from "../texts/cluster.ts";
@@ -44,7 +44,7 @@ export function ShardPage({ id }: { id: string }) {
     </DialogButton>
   );
   return (
-    <Page title={t.shard(id)} help={words.shardsHelp} above={[MAP, crumbOf(region.region)]} tags={<ShardTag shard={shard} />} actions={split}>
+    <Page title={t.shard(id)} help={words.shardsHelp} above={[MAP, crumbOf(region.region)]} tags={<OutOfDate value={answer.error !== undefined}><ShardTag shard={shard} /></OutOfDate>} actions={split}>
       <Loaded answer={answer}>
         {(cluster) => (
           <div className="columns">

@@ -5,7 +5,7 @@ import { useMay } from "../session.ts";
 import { adoption as words } from "../texts/access.ts";
 import { t } from "../texts/common.ts";
 import { FormButton } from "./dialog.tsx";
-import { Card, Tag } from "./page.tsx";
+import { Card, NodeError, Tag } from "./page.tsx";
 import { Table } from "./table.tsx";
 
 /** The name of a setting that is a person's role begins like this. The id of the person follows. */
@@ -76,7 +76,11 @@ export function Paused({ name, why, request }: { name: string; why: string | nul
   return (
     <div className="paused">
       <Tag tone="warning">{words.paused}</Tag>
-      <small lang="en">{why}</small>
+      {why && (
+        <small>
+          <NodeError error={why} />
+        </small>
+      )}
       <Adopt name={name} request={request} />
     </div>
   );

@@ -2,7 +2,6 @@
 import { useEffect, useRef, useState, type ReactNode } from "react";
 import { createPortal } from "react-dom";
 import { useWork } from "../api.ts";
-import { asksForConsent } from "../refusals.ts";
 import { t } from "../texts/common.ts";
 import { Button, Choice, type Look } from "./controls.tsx";
 import { Icon } from "./icon.tsx";
@@ -64,7 +63,7 @@ export function FormDialog({ title, help, action, submit, children, isRisky, onC
           {help !== undefined && <p className="quiet">{help}</p>}
           {children}
           <Failure error={error} />
-          {(asksForConsent(error) || error?.endsWith(t.tickToGoOn)) && <Choice type="checkbox" name="consent" label={t.consent} />}
+          {error?.endsWith(t.tickToGoOn) && <Choice type="checkbox" name="consent" label={t.consent} />}
           <div className="dialog-buttons">
             <Button disabled={isBusy} onClick={onClose}>{t.cancel}</Button>
             <Button type="submit" look={isRisky ? "danger" : "main"} isBusy={isBusy}>{action}</Button>

@@ -1,9 +1,10 @@
 /** What pages are made of. */
-import { useEffect, useId, type ReactNode } from "react";
+import { createContext, use, useEffect, useId, type ReactNode } from "react";
 import type { Severity, Unreached } from "../answers.ts";
 import type { Answer } from "../api.ts";
 import { clock, list, moment, relative, UNKNOWN } from "../format.ts";
 import { t } from "../texts/common.ts";
+import { errorParts } from "../texts/errors.ts";
 import { Icon } from "./icon.tsx";
 
 export type Tone = Severity | "plain";
@@ -45,7 +46,14 @@ export function Card({ title, help, actions, children }: { title: ReactNode; hel
   );
 }
 
-export const Tag = ({ tone = "plain", children }: { tone?: Tone; children: ReactNode }) => <span className={`tag is-${tone}`}>{children}</span>;
+/** Whether the parts inside show an answer that the node has failed to renew. */
+export const OutOfDate = createContext(false);
+
+/** An old "Working" would be a lie, so good news does not outlast its answer. */
+export function Tag({ tone = "plain", children }: { tone?: Tone; children: ReactNode }) {
+  if (tone === "good" && use(OutOfDate)) return <span className="tag is-plain">{t.notKnown}</span>;
+  return <span className={`tag is-${tone}`}>{children}</span>;
+}
 
 export function Notice({ tone, title, action, isAlert = false, children }: { tone: Tone; title?: ReactNode; action?: ReactNode; isAlert?: boolean; children?: ReactNode }) {
   return (
@@ -58,6 +66,12 @@ export function Notice({ tone, title, action, isAlert = false, children }: { ton
 }
 
 export const Failure = ({ error }: { error: string | undefined }) => error !== undefined && <p className="problem" role="alert">{error}</p>;
+
+/** An error that the node has recorded. */
+export function NodeError({ error }: { error: string }) {
+  const [cause, original] = errorParts(error);
+  return <>{cause}<span lang="en">{original}</span></>;
+}
 
 export function Facts({ facts }: { facts: readonly (readonly [string, ReactNode])[] }) {
   return <dl className="facts">{facts.map(([name, value]) => <div key={name}><dt>{name}</dt><dd>{value}</dd></div>)}</dl>;
@@ -84,7 +98,7 @@ export function Loaded<T>({ answer: { value, error, receivedAt = 0 }, children }
   return (
     <>
       {error !== undefined && <Notice tone="critical" title={t.outOfDate(clock(receivedAt))} isAlert><p>{error}</p></Notice>}
-      {children(value)}
+      <OutOfDate value={error !== undefined}>{children(value)}</OutOfDate>
     </>
   );
 }

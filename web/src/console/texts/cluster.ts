@@ -25,6 +25,7 @@ export const cluster = {
   nodesUp: text((up: number, all: number) => `${up} of ${all} up`, (up, all) => `${up}/${all} 在线`),
   nodeStates: { up: text("Working", "正常"), unreachable: text("No answer", "无响应"), draining: text("Draining", "排空中"), drained: text("Drained", "已排空") },
   troubled: text("Needs attention", "需要关注"),
+  withoutMajority: text("Up, but without a majority", "在线，但已失去多数"),
   servesConsole: text("Serves this console", "提供此控制台"),
   sessions: text("Connections", "连接数"),
   processor: text("Processor", "处理器"),

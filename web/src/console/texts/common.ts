@@ -69,6 +69,7 @@ export const t = {
   noAnswerToChange: text("The node did not answer. Check whether it has acted before you try again.", "节点没有响应。重试之前，请先确认操作是否已经生效。"),
   unexpectedAnswer: text((status: number) => `The node gave an unexpected answer (HTTP ${status}).`, (status) => `节点返回了意外的响应（HTTP ${status}）。`),
   outOfDate: text((time: string) => `This is the state of ${time}`, (time) => `以下是 ${time} 的状态`),
+  notKnown: text("Not known", "未知"),
   notReached: text((names: string) => `No answer from ${names}. This page may be incomplete.`, (names) => `${names} 没有响应，本页内容可能不完整。`),
   notFound: text("Not found", "未找到"),
   notFoundHelp: text("It was removed, or the address is wrong.", "它已被移除，或地址有误。"),
