@@ -63,8 +63,8 @@ pub struct Hit {
     pub similar: bool,
     /// The words that matched, in lower case and without accents.
     pub words: Vec<String>,
-    /// 0: the message has the words as they were typed. 1: a word with a short ending. 2: another
-    /// form. 3: a part of a longer word. 4: a similar word.
+    /// 0: the message has the words as they were typed. 1: these words, but apart. 2: a word with a
+    /// short ending. 3: another form. 4: a part of a longer word. 5: a similar word.
     pub rank: u32,
 }
 

@@ -199,7 +199,7 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
     await store.keep(GROUP, log.entries);
     const found = async (limit: number) => (await store.search("plan", { limit })).map(({ text }) => text);
     assert.deepEqual([await found(9), await found(2)], [["the plan", "plan", "plans", "planet"], ["the plan", "plan"]]);
-    const hits = [{ group: groupIdBytes(groupOf(2)), entry: logOf(["planned"], groupOf(2)).entries[0]!, rank: 2 }];
+    const hits = [{ group: groupIdBytes(groupOf(2)), entry: logOf(["planned"], groupOf(2)).entries[0]!, rank: 3 }];
     const request = async () => create(SearchResultsSchema, { hits, next: Uint8Array.of(1), incompleteRegions: ["eu"] });
     assert.deepEqual((await search({ store, request }, "plan", {})).hits.map(({ text }) => text), ["the plan", "plan", "plans", "planned"]);
   });
@@ -218,8 +218,8 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
         if (place !== 0) wrong.push(`${query}: ${place === 1 ? "second" : "missed"}`);
       }
     }
-    // Their decoys have the very same words. docs/design/search.md names these limits.
-    assert.deepEqual(wrong, ["note de frais: second", "年假: second"]);
+    // Only a dictionary shows that 今年假期 is 今年 and 假期. docs/design/search.md names this limit.
+    assert.deepEqual(wrong, ["年假: second"]);
   });
 
   test("is read to its end only while a search needs that", async (t) => {

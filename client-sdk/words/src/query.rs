@@ -22,8 +22,10 @@ const COMPOUND_ENDINGS: [&str; 8] = ["", "e", "en", "n", "s", "es", "er", "ern"]
 /// How well a text matches. The best rank is the lowest, and the word that matches worst decides.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Rank {
-    /// It has the words as they were typed.
+    /// It has the words as they were typed, one after the other.
     Exact,
+    /// It has these very words, but with others between them or in another order.
+    Apart,
     /// It has a word with a short ending, such as that of a plural. A stemmer also joins words that
     /// are only related, such as `Drucker` and `Druck`, and those come later.
     Ending,
@@ -37,8 +39,9 @@ pub enum Rank {
 
 impl Rank {
     /// All ranks, the best one first. The index is the rank's number in the protocol.
-    pub const ALL: [Self; 5] = [
+    pub const ALL: [Self; 6] = [
         Self::Exact,
+        Self::Apart,
         Self::Ending,
         Self::Form,
         Self::Part,
@@ -109,13 +112,20 @@ impl Query {
                 || (is_allowed && all.iter().any(|one| !one.0[*rank as usize].is_empty()))
         };
         let pattern = |rank| (rank, All(all.iter().map(|one| one.up_to(rank)).collect()));
-        Self {
-            patterns: Rank::ALL
-                .into_iter()
-                .filter(finds_more)
-                .map(pattern)
-                .collect(),
+        let ranks = Rank::ALL.into_iter().filter(finds_more);
+        let mut patterns: Vec<_> = ranks.map(pattern).collect();
+        if is_short && all.len() > 1 {
+            let apart = pattern(Rank::Apart);
+            patterns[0].1 = All(vec![together(query), apart.1.clone()]);
+            patterns.insert(1, apart);
         }
+        Self { patterns }
+    }
+
+    /// Whether a text can have this rank.
+    #[must_use]
+    pub fn has_rank(&self, rank: Rank) -> bool {
+        self.patterns.iter().any(|(other, _)| *other == rank)
     }
 
     /// Whether the query has no word, such as one of only punctuation.
@@ -141,9 +151,28 @@ impl Query {
             .rev()
             .map_while(|(rank, pattern)| Some((*rank, pattern.find(&text)?)));
         let (rank, mut words) = found.last()?;
+        if rank == Rank::Exact && self.has_rank(Rank::Apart) {
+            // The first part is the whole query, and its single words follow.
+            words.remove(0);
+        }
         words.dedup();
         Some((rank, words))
     }
+}
+
+/// The pattern for the words of a query one after the other. People type spaces between Chinese or
+/// Japanese words, which a text does not have.
+fn together(query: &str) -> Pattern {
+    let mut closed = String::new();
+    for token in query.split_whitespace() {
+        if !(closed.ends_with(is_unspaced) && token.starts_with(is_unspaced)) {
+            closed.push(' ');
+        }
+        closed.push_str(token);
+    }
+    let mut phrases = Vec::from_iter([query, &closed].into_iter().filter_map(Pattern::phrase));
+    phrases.dedup();
+    Any(phrases)
 }
 
 /// Whether a character is a double quote in some language. Phones substitute curly ones while
@@ -252,7 +281,11 @@ fn linked(text: &Text<'_>, pieces: Range<usize>) -> Alternatives {
 fn word(word: &str) -> Alternatives {
     if word.starts_with(is_unspaced) {
         let [exact, forms, parts] = unspaced::patterns(word);
-        return Alternatives([exact, Vec::new(), forms, parts, Vec::new()]);
+        let mut found = Alternatives::default();
+        found.add(Rank::Exact, exact);
+        found.add(Rank::Form, forms);
+        found.add(Rank::Part, parts);
+        return found;
     }
     let whole = |word: &str| Words(format!(" {word} "));
     if word.contains('.') {

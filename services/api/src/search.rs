@@ -53,8 +53,8 @@ pub(crate) struct Hit {
     similar: bool,
 }
 
-/// A page of hits. Those with the very words come first, then other forms of the words, then parts
-/// of longer words. Each kind begins with the newest.
+/// A page of hits. Those with the very words come first, together before apart, then other forms of
+/// the words, then parts of longer words. Each kind begins with the newest.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct HitList {
     /// May be fewer than `limit` although more follow.

@@ -12,12 +12,13 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits};
+use folkmoot_words::Rank;
 use prost::Message;
 use tokio::sync::Semaphore;
 
 use crate::document::{Document, find_in};
 use crate::feed::Coverage;
-use crate::index::{Searched, SearchedGroups};
+use crate::index::{Candidates, Searched, SearchedGroups};
 use crate::indexer::Indexer;
 use crate::nodes::Nodes;
 use crate::position::Position;
@@ -26,8 +27,8 @@ use crate::query::Query;
 /// Number of candidates that the node takes from the index for each hit of a page. Some candidates
 /// turn out not to be hits in the log, such as messages that have just expired.
 const CANDIDATES_PER_HIT: usize = 4;
-/// Number of candidates for a query with a phrase or an address. The index does not know the order
-/// of words, so most of them may not be hits.
+/// Number of candidates for a query with several words or an address. The index does not know the
+/// order of words, so most of them may not be hits.
 const CANDIDATES_FOR_PHRASES: usize = 1_000;
 /// Minimum number of candidates that are read from the log together.
 const READ_TOGETHER: usize = 10;
@@ -138,11 +139,11 @@ impl LocalSearch {
         wanted: &Wanted,
         groups: Vec<SearchedGroup>,
         coverage: &Coverage,
-    ) -> Result<(Vec<Position>, IndexHits), Fault> {
+    ) -> Result<(Candidates, IndexHits), Fault> {
         let mut answer = IndexHits::default();
         let groups = self.searched_groups(wanted, groups, coverage, &mut answer)?;
         if groups.is_empty() {
-            return Ok((Vec::new(), answer));
+            return Ok((Candidates::default(), answer));
         }
         let (mut first_seqs, mut failure) = (BTreeMap::new(), None);
         let may_read = |place: &Place, seq: u64| {
@@ -255,9 +256,10 @@ impl LocalSearch {
     /// Loads the candidates the way a history request does, and adds the hits to `answer` until the
     /// page is full. So even an outdated index shows nothing that was recalled, edited or has
     /// expired.
-    async fn read_hits(&self, wanted: &Wanted, candidates: &[Position], answer: &mut IndexHits) {
-        let (mut bytes, mut checked) = (0, 0);
-        'page: for chunk in candidates.chunks(wanted.limit.max(READ_TOGETHER)) {
+    async fn read_hits(&self, wanted: &Wanted, candidates: &Candidates, answer: &mut IndexHits) {
+        let positions = &candidates.positions;
+        let (mut bytes, mut checked, mut listed) = (0, 0, BTreeSet::new());
+        'page: for chunk in positions.chunks(wanted.limit.max(READ_TOGETHER)) {
             let messages = self.read_messages(chunk, answer).await;
             for position in chunk {
                 if answer.hits.len() == wanted.limit || bytes > limits::PAGE_BYTES {
@@ -265,17 +267,21 @@ impl LocalSearch {
                 }
                 checked += 1;
                 let found = messages.get(&position.group);
-                if let Some(hit) = found.and_then(|found| hit_of(wanted, position, found)) {
+                let best = candidates.best_rank(*position);
+                if let Some(hit) = found.and_then(|found| hit_of(wanted, position, best, found)) {
                     bytes += hit.encoded_len();
                     answer.hits.push(hit);
+                    listed.insert((position.group, position.seq));
                 }
             }
             if answer.hits.len() == wanted.limit {
                 break;
             }
         }
-        if checked < candidates.len() || checked == wanted.candidate_count() {
-            answer.until = Position::encode(candidates[..checked].last().copied());
+        // A hit may follow again as a candidate for a later rank, which is no reason for a next page.
+        let is_new = |position: &Position| !listed.contains(&(position.group, position.seq));
+        if positions[checked..].iter().any(is_new) || positions.len() == wanted.candidate_count() {
+            answer.until = Position::encode(positions[..checked].last().copied());
         }
     }
 
@@ -306,7 +312,7 @@ fn failed(error: StoreError) -> Fault {
 }
 
 /// Returns the hit for a candidate, or `None` if the message in the log no longer matches.
-fn hit_of(wanted: &Wanted, position: &Position, found: &Messages) -> Option<SearchHit> {
+fn hit_of(wanted: &Wanted, position: &Position, best: Rank, found: &Messages) -> Option<SearchHit> {
     let (entry, change) = find_in(found, position.seq)?;
     let document = Document::of(entry, change)?;
     // After a repair of the cluster, the log may have another message at this seq.
@@ -315,7 +321,7 @@ fn hit_of(wanted: &Wanted, position: &Position, found: &Messages) -> Option<Sear
     }
     let rank = position.rank.0;
     Some(SearchHit {
-        words: wanted.query.words_in(&document, rank)?,
+        words: wanted.query.words_in(&document, rank, best)?,
         rank: rank as u32,
         group: position.group.to_bytes(),
         entry: Some(entry.clone()),

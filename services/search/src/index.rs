@@ -28,7 +28,7 @@ use tantivy::{
     TantivyDocument, TantivyError, Term,
 };
 
-pub(crate) use find::{Searched, SearchedGroups};
+pub(crate) use find::{Candidates, Searched, SearchedGroups};
 use folder::Folder;
 pub(crate) use writer::Writer;
 

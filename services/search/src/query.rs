@@ -114,7 +114,7 @@ impl Query {
 
     /// Whether a search for similar words can find more.
     pub(crate) fn has_similar(&self) -> bool {
-        (self.words.patterns().iter()).any(|(rank, _)| *rank == Rank::Similar)
+        self.words.has_rank(Rank::Similar)
     }
 
     /// Whether the filters `in:` allow a group with this name.
@@ -125,13 +125,19 @@ impl Query {
     }
 
     /// Returns the words of a message that match the query, or `None` if the message is not a hit
-    /// of this very rank. Checks only the conditions that an edit can affect.
-    pub(crate) fn words_in(&self, document: &Document, rank: Rank) -> Option<Vec<String>> {
+    /// of this very rank. A text that matches better than `best` has the rank `best`. Checks only
+    /// the conditions that an edit can affect.
+    pub(crate) fn words_in(
+        &self,
+        document: &Document,
+        rank: Rank,
+        best: Rank,
+    ) -> Option<Vec<String>> {
         if self.holds.iter().any(|bits| bits & document.holds == 0) {
             return None;
         }
-        let (best, words) = self.words.find(&document.text, rank)?;
-        (best == rank).then(|| words.into_iter().map(str::to_owned).collect())
+        let (reached, words) = self.words.find(&document.text, rank)?;
+        (reached.max(best) == rank).then(|| words.into_iter().map(str::to_owned).collect())
     }
 }
 

@@ -107,8 +107,12 @@ async fn assert_same_as_scan(client: &Client, history: &[Message]) {
         scanned.sort_by(|a, b| b.cmp(a));
         let hits = until("all regions", || all_hits(client, query)).await;
         assert!(hits.is_sorted_by_key(|hit| hit.rank), "{query}");
-        let exact = hits.iter().filter(|hit| hit.rank == 0);
-        let found: Vec<_> = exact.map(|hit| place(&hit.message)).collect();
+        // The ranks 0 and 1 have the very words, together or apart.
+        let exact = hits.iter().filter(|hit| hit.rank <= 1);
+        let mut found: Vec<_> = exact.map(|hit| place(&hit.message)).collect();
+        if query.contains(' ') {
+            found.sort_by(|a, b| b.cmp(a));
+        }
         assert_eq!(found, scanned, "{query}");
         total += found.len();
     }

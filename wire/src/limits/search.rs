@@ -10,6 +10,9 @@ pub const HITS: usize = 50;
 pub const HITS_MAX: usize = 100;
 /// With fewer hits than this, a search also finds similar words.
 pub const FEW_HITS: usize = 10;
+/// Number of the newest messages with all words of a query that a node reads to find those in which
+/// the words stand together. Older ones rank as if the words stood apart.
+pub const CHECKED_FOR_ORDER: usize = 200;
 /// Number of a user's groups that a search covers. It leaves out further ones.
 pub const GROUPS_MAX: usize = 10_000;
 /// Number of searches per second of one user, and the size of a burst. Beyond them:

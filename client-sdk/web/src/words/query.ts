@@ -20,7 +20,10 @@ const QUOTE = /["“”„‟«»「」『』]/g;
 
 /** How a text matches. */
 export interface Found {
-  /** 0: it has the words as they were typed. 1: a word with a short ending. 2: another form. 3: a part of a longer word. */
+  /**
+   * 0: it has the words as they were typed. 1: these words, but apart. 2: a word with a short ending. 3: another form.
+   * 4: a part of a longer word.
+   */
   readonly rank: number;
   /** Its parts that match. */
   readonly words: string[];
@@ -33,11 +36,11 @@ export interface Query {
   find(text: string): Found | undefined;
 }
 
-/** For each rank, the patterns with which a word, an address or a phrase of a query reaches it. */
+/** The patterns for a word, an address or a phrase of a query, the best ones first. */
 type Alternatives = [exact: Pattern[], endings: Pattern[], forms: Pattern[], parts: Pattern[]];
 
 const exactly = (pieces: readonly Piece[]): Alternatives => [[words(sequence(pieces))], [], [], []];
-const upTo = (rank: number, alternatives: Alternatives): Pattern => any(alternatives.slice(0, rank + 1).flat());
+const upTo = (last: number, alternatives: Alternatives): Pattern => any(alternatives.slice(0, last + 1).flat());
 const anyRank = (alternatives: Alternatives): Pattern => any(alternatives.flat());
 const whole = (word: string): Pattern => words(` ${word} `);
 
@@ -49,18 +52,28 @@ export function parseQuery(query: string): Query {
     if (at % 2 === 1) return pieces.length === 0 ? [] : [exactly(pieces)];
     return divided(pieces, (gap) => gap === "" || isConnector(gap)).map(isShort ? ofLinked : exactly);
   });
-  const patterns = [0, 1, 2, 3].map((rank) => all(each.map((alternatives) => upTo(rank, alternatives))));
+  // These are the patterns of the ranks 1 to 4.
+  const patterns = [0, 1, 2, 3].map((last) => all(each.map((alternatives) => upTo(last, alternatives))));
+  const inOrder = isShort && each.length > 1 ? together(query) : all([]);
   const find = (source: string): Found | undefined => {
     const text = textOf(source);
     let found: Found | undefined;
-    for (let rank = patterns.length - 1; rank >= 0; rank--) {
-      const parts = patterns[rank]?.(text);
+    for (let rank = patterns.length; rank > 0; rank--) {
+      const parts = patterns[rank - 1]?.(text);
       if (parts === undefined) break;
       found = { rank, words: parts.filter((part, at) => part !== parts[at - 1]) };
     }
-    return found;
+    return found?.rank === 1 && inOrder(text) ? { ...found, rank: 0 } : found;
   };
   return { isEmpty: each.length === 0, find };
+}
+
+/** The pattern for the words of a query one after the other, also without the spaces between Chinese or Japanese words. */
+function together(query: string): Pattern {
+  const closed = query.replace(/(?<=(\S))\s+(?=(\S))/gu, (space, before: string, after: string) =>
+    isRun(before) && isRun(after) ? "" : space,
+  );
+  return any([...new Set([query, closed])].map((phrase) => words(sequence(piecesOf(phrase)))));
 }
 
 /** Divides a query before each quote that encloses a phrase, so every second part is a phrase. */

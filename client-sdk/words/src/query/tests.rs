@@ -29,6 +29,18 @@ fn a_long_query_has_only_exact_hits() {
 }
 
 #[test]
+fn only_several_words_can_stand_apart() {
+    for query in ["tea", "\"green tea\"", "ann@example.org", "会议时间"] {
+        assert!(!Query::parse(query).has_rank(Rank::Apart), "{query}");
+    }
+    let query = Query::parse("green tea");
+    let words = vec!["green", "tea"];
+    for (text, rank) in [("green tea", Rank::Exact), ("tea, green", Rank::Apart)] {
+        assert_eq!(query.find(text, Rank::Part), Some((rank, words.clone())));
+    }
+}
+
+#[test]
 fn only_long_words_without_digits_have_similar_ones() {
     let rank = |query, text| Some(Query::parse(query).find(text, Rank::Similar)?.0);
     assert_eq!(rank("kuberntes", "kubernetes"), Some(Rank::Similar));

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BinaryHeap};
 use folkmoot_storage::Place;
 use folkmoot_wire::GroupId;
 use folkmoot_wire::hiding::is_hidden;
+use folkmoot_wire::limits::search::CHECKED_FOR_ORDER;
 use folkmoot_wire::proto::HiddenRange;
 use folkmoot_words::Rank;
 use tantivy::query::{
@@ -34,6 +35,27 @@ pub(crate) struct Searched {
 
 pub(crate) type SearchedGroups = BTreeMap<GroupId, Searched>;
 
+/// The messages that may match a query.
+#[derive(Debug, Default)]
+pub(crate) struct Candidates {
+    /// The highest position comes first.
+    pub(crate) positions: Vec<Position>,
+    /// The last candidate for [`Rank::Exact`], if [`CHECKED_FOR_ORDER`] has ended that rank.
+    last_exact: Option<Position>,
+}
+
+impl Candidates {
+    /// The best rank that the message at this position can have, whatever its text is.
+    pub(crate) fn best_rank(&self, position: Position) -> Rank {
+        let rank = Reverse(Rank::Exact);
+        let as_exact = Position { rank, ..position };
+        match self.last_exact {
+            Some(last) if as_exact < last => Rank::Apart,
+            _ => Rank::Exact,
+        }
+    }
+}
+
 /// What a search wants of one rank.
 struct OneRank {
     rank: Rank,
@@ -54,12 +76,17 @@ impl Index {
         mut may_read: impl FnMut(&Place, u64) -> bool,
         below: Option<Position>,
         count: usize,
-    ) -> tantivy::Result<Vec<Position>> {
+    ) -> tantivy::Result<Candidates> {
         let searcher = self.reader.searcher();
         let mut words = Conditions::new(&searcher, self.fields.words);
         let (patterns, mut found) = (query.words.patterns(), Vec::new());
+        let mut last_exact = None;
         for (index, (rank, pattern)) in patterns.iter().enumerate() {
-            let is_past = below.is_some_and(|below| *rank < below.rank.0);
+            // Only the texts show whether words stand together. Without a bound, common words that
+            // never do would yield many empty pages. The next rank must know where this one ended.
+            let is_bounded = *rank == Rank::Exact && query.words.has_rank(Rank::Apart);
+            let needed_until = if is_bounded { Rank::Apart } else { *rank };
+            let is_past = below.is_some_and(|below| needed_until < below.rank.0);
             if is_past || (*rank == Rank::Similar) != is_similar || found.len() == count {
                 continue;
             }
@@ -74,12 +101,24 @@ impl Index {
             let wanted = OneRank {
                 rank: *rank,
                 condition: BooleanQuery::new(clauses),
-                below: below.filter(|below| below.rank.0 == *rank),
-                count: count - found.len(),
+                below: below.filter(|below| below.rank.0 == *rank && !is_bounded),
+                count: match is_bounded {
+                    true => CHECKED_FOR_ORDER,
+                    false => count - found.len(),
+                },
             };
-            found.extend(self.find_newest(&searcher, query, &wanted, groups, &mut may_read)?);
+            let mut newest = self.find_newest(&searcher, query, &wanted, groups, &mut may_read)?;
+            if is_bounded {
+                last_exact = newest.get(CHECKED_FOR_ORDER - 1).copied();
+                newest.retain(|position| below.is_none_or(|below| *position < below));
+                newest.truncate(count);
+            }
+            found.extend(newest);
         }
-        Ok(found)
+        Ok(Candidates {
+            positions: found,
+            last_exact,
+        })
     }
 
     /// Returns the highest positions of one rank, highest first.

@@ -229,7 +229,7 @@ fn found_in(
     let coverage = indexer.coverage()?;
     let (query, groups) = (parse(query), searched(slots));
     let found = (coverage.index).find((&query, is_similar), &groups, may_read, None, 100);
-    let found = found.unwrap().into_iter();
+    let found = found.unwrap().positions.into_iter();
     let is_complete = coverage.has_all_of(&Place::of_origin(group(1)));
     is_complete.then(|| found.map(|at| (at.group.slot().0, at.seq)).collect())
 }
@@ -328,7 +328,7 @@ fn exact_hits_come_first_on_all_pages() {
     let (coverage, query) = (indexer.coverage().unwrap(), parse("plan"));
     let page = |below| {
         let page = (coverage.index).find((&query, false), &searched(&[1]), |_, _| true, below, 1);
-        page.unwrap().pop()
+        page.unwrap().positions.pop()
     };
     let pages = std::iter::successors(page(None), |last| page(Some(*last)));
     assert_eq!(Vec::from_iter(pages.map(|at| at.seq)), expected);

@@ -47,8 +47,9 @@ export function Hits({ text, group, onDevice = false, onText, onOpen }: {
 
 /** Says why the times begin anew. Only typos need a word above the first hit, and both ranks of forms share one. */
 function Heading({ hit, previous }: { hit: SearchHit; previous: SearchHit | undefined }) {
-  if (previous === undefined ? !hit.similar : hit.rank <= previous.rank || (previous.rank === 1 && hit.rank === 2)) return null;
-  return <li className="list-help">{hit.similar ? words().similar : hit.rank <= 2 ? words().otherForms : words().inLongerWords}</li>;
+  if (previous === undefined ? !hit.similar : hit.rank <= previous.rank || (previous.rank === 2 && hit.rank === 3)) return null;
+  const { sameWords, otherForms, inLongerWords, similar } = words();
+  return <li className="list-help">{hit.similar ? similar : hit.rank === 1 ? sameWords : hit.rank <= 3 ? otherForms : inLongerWords}</li>;
 }
 
 function summaryOf({ hits, next, isBusy, error }: Found): string {

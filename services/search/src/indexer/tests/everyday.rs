@@ -1,6 +1,7 @@
 //! What people search for in eleven languages. The searches are model-labelled, and the TypeScript
 //! SDK is tested with the same ones.
 
+use folkmoot_wire::limits::search::CHECKED_FOR_ORDER;
 use folkmoot_wire::words::search_form;
 use serde::Deserialize;
 
@@ -16,30 +17,47 @@ struct Case {
     decoy: String,
 }
 
-/// The hits in a group that has these texts: the candidates that their texts confirm.
+/// The hits in a group that has these texts: the candidates that their texts confirm. It takes the
+/// candidates from the index in pages.
 fn hits<'a>(indexer: &Indexer, slot: u16, texts: &[&'a str], query: &str) -> Vec<&'a str> {
-    let query = parse(query);
-    let index = &indexer.coverage().unwrap().index;
-    let candidates = [false, true].into_iter().flat_map(|is_similar| {
-        let found = index.find(
-            (&query, is_similar),
-            &searched(&[slot]),
-            |_, _| true,
-            None,
-            100,
-        );
-        found.unwrap()
+    let (query, groups) = (parse(query), searched(&[slot]));
+    let (coverage, mut hits) = (indexer.coverage().unwrap(), Vec::new());
+    for is_similar in [false, true] {
+        let mut below = None;
+        loop {
+            let page = (coverage.index).find((&query, is_similar), &groups, |_, _| true, below, 70);
+            let page = page.unwrap();
+            for position in &page.positions {
+                let text = texts[position.seq as usize - 1];
+                let document = Document {
+                    header: EntryHeader::default(),
+                    text: search_form(text),
+                    holds: 0,
+                };
+                let words = query.words_in(&document, position.rank.0, page.best_rank(*position));
+                hits.extend(words.map(|_| text));
+            }
+            below = page.positions.last().copied();
+            if below.is_none() {
+                break;
+            }
+        }
+    }
+    hits
+}
+
+#[test]
+fn words_that_stand_together_come_first_among_the_newest_messages() {
+    let mut texts = vec!["old green tea", "new green tea"];
+    texts.resize(CHECKED_FOR_ORDER + 1, "tea is green");
+    let node = Node::new();
+    node.say(group(1), &texts);
+    let indexer = node.start(NEVER);
+    until("the index", || {
+        indexer.status().messages == texts.len() as u64
     });
-    let confirmed = candidates.filter_map(|position| {
-        let text = texts[position.seq as usize - 1];
-        let document = Document {
-            header: EntryHeader::default(),
-            text: search_form(text),
-            holds: 0,
-        };
-        query.words_in(&document, position.rank.0).map(|_| text)
-    });
-    confirmed.collect()
+    let expected = [&texts[1..], &texts[..1]].concat();
+    assert_eq!(hits(&indexer, 1, &texts, "green tea"), expected);
 }
 
 #[test]
@@ -71,6 +89,6 @@ fn everyday_searches_find_their_message_first() {
             }
         }
     }
-    // Their decoys have the very same words. `docs/design/search.md` names these limits.
-    assert_eq!(wrong, [("note de frais", Some(1)), ("年假", Some(1))]);
+    // Only a dictionary shows that 今年假期 is 今年 and 假期. `docs/design/search.md` names this limit.
+    assert_eq!(wrong, [("年假", Some(1))]);
 }
