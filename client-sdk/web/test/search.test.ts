@@ -28,6 +28,13 @@ test("punctuation is no word, and a long query has only exact hits", () => {
   assert.deepEqual([find({ text: "meeting" }, long)?.rank, find({ text: "meetings" }, long)], [0, undefined]);
 });
 
+test("an engine without a dictionary finds the same, but cannot rank by it", (t) => {
+  const rank = () => find({ text: "今年假期" }, "年假")?.rank;
+  assert.equal(rank(), 4);
+  t.mock.property(Intl as { Segmenter: unknown }, "Segmenter", undefined);
+  assert.equal(rank(), 0);
+});
+
 test("spaces between quotes divide no tokens", () => {
   assert.deepEqual(tokens('a  from:“b c” 27" screen'), ["a", "from:“b c”", '27"', "screen"]);
 });

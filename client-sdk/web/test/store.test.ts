@@ -218,8 +218,7 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
         if (place !== 0) wrong.push(`${query}: ${place === 1 ? "second" : "missed"}`);
       }
     }
-    // Only a dictionary shows that 今年假期 is 今年 and 假期. docs/design/search.md names this limit.
-    assert.deepEqual(wrong, ["年假: second"]);
+    assert.deepEqual([cases.length, wrong], [110, []]);
   });
 
   test("is read to its end only while a search needs that", async (t) => {

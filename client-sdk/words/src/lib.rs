@@ -9,10 +9,12 @@
 //! - `query`: turns a query into a pattern for each rank
 //! - `unspaced`: the word forms of Chinese, Japanese and Korean
 //! - `pattern`: what a text must contain
+//! - `dictionary`: the boundaries of Chinese and Japanese words
 //! - `forms`: the word forms of languages with spaces
 //! - `terms`: what an index has of a text
 //! - `text`: divides a text into words
 
+mod dictionary;
 mod forms;
 mod pattern;
 mod query;

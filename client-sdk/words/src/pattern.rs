@@ -2,9 +2,10 @@
 
 use std::ops::Range;
 
+use crate::dictionary::is_whole_words;
 use crate::forms::Forms;
 use crate::terms::{self, Lookup, TERM_MAX};
-use crate::text::{Text, is_connector, is_han, is_hiragana, is_unspaced};
+use crate::text::{Text, is_connector, is_unspaced, needs_dictionary};
 
 /// Maximum number of places in a text that are tested for [`Pattern::Linked`] and
 /// [`Pattern::Alone`].
@@ -22,7 +23,8 @@ pub enum Pattern {
     Words(String),
     /// Like `Words`, but without spaces between them, as in an address.
     Linked(String),
-    /// Like `Linked`, but they are not part of a longer address, or of a longer Japanese word.
+    /// Like `Linked`, but they are not part of a longer address, and cut through no Chinese or
+    /// Japanese word.
     Alone(String),
     /// A compound ends so.
     End(String),
@@ -120,12 +122,10 @@ fn is_linked(text: &Text<'_>, found: &Range<usize>) -> bool {
 
 fn is_alone(text: &Text<'_>, found: &Range<usize>) -> bool {
     let (first, last) = text.pieces_in(found);
-    if !text.words[found.clone()].chars().all(is_han) {
+    if !needs_dictionary(&text.words[found.clone()]) {
         let gaps = [text.gap_before(first), text.gap_before(last + 1)];
         return is_linked(text, found) && !gaps.into_iter().any(is_connector);
     }
-    // In Japanese, kana separate the words: 京都 is no word of 東京都に. Chinese has no such sign.
-    let has_neighbour =
-        text.words[..found.start].ends_with(is_han) || text.words[found.end..].starts_with(is_han);
-    !(has_neighbour && text.word(first).contains(is_hiragana))
+    let start = text.pieces[first].at.start;
+    is_whole_words(text.word(first), found.start - start..found.end - start)
 }

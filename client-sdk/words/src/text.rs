@@ -58,6 +58,12 @@ pub(crate) fn is_hiragana(c: char) -> bool {
     matches!(c, 'ぁ'..='ゖ')
 }
 
+/// Whether a dictionary must show where this text begins and ends as a word. Katakana needs none,
+/// because it forms its own runs.
+pub(crate) fn needs_dictionary(text: &str) -> bool {
+    (text.chars()).all(|c| is_han(c) || is_hiragana(c) || matches!(c, '々'..='〇' | LONG_VOWEL))
+}
+
 /// Whether `c` belongs to a script without spaces. A sequence of such characters is called a run.
 pub(crate) fn is_unspaced(c: char) -> bool {
     c >= '\u{e00}' && matches!(class_of(c), Class::Unspaced | Class::Katakana)

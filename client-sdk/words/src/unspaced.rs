@@ -1,9 +1,9 @@
-//! The word forms of Chinese, Japanese and Korean. The rules need no dictionary, because browsers
-//! and phones must find the same as a node.
+//! The word forms of Chinese, Japanese and Korean. A dictionary decides only the rank, because
+//! browsers have their own, and must find the same as a node.
 
 use crate::pattern::Pattern::{self, All, Alone, Any, Words};
 use crate::terms::bigrams;
-use crate::text::{LONG_VOWEL, is_han, is_hangul, is_hiragana};
+use crate::text::{LONG_VOWEL, is_han, is_hangul, is_hiragana, needs_dictionary};
 
 /// Minimum number of characters in a run that may consist of several words.
 const SEVERAL_WORDS_MIN: usize = 4;
@@ -56,6 +56,9 @@ pub(crate) fn patterns(run: &str) -> [Vec<Pattern>; 3] {
         (Words(format!(" {run} ")), forms, vec![anywhere])
     } else if run.chars().all(is_han) {
         (Alone(run.to_owned()), chinese(run), vec![anywhere])
+    } else if needs_dictionary(run) {
+        let forms = Vec::from_iter(japanese(run));
+        (Alone(run.to_owned()), forms, vec![anywhere])
     } else {
         (anywhere, Vec::from_iter(japanese(run)), Vec::new())
     };

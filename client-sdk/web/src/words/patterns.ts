@@ -1,11 +1,13 @@
 /** What a text must contain to match a query. */
-import { isConnector, isHan, isRun, JOINED, type Piece, type Text } from "./text.ts";
+import { isConnector, isRun, JOINED, needsDictionary, type Piece, type Text } from "./text.ts";
 
 /** Returns the parts of a text that match, or undefined if the text does not match. */
 export type Pattern = (text: Text) => string[] | undefined;
 
 /** Maximum number of places in a text that are tested for `linked` and `alone`. */
 const PLACES_MAX = 16;
+/** Number of characters before and after a part of a run that are segmented with it. */
+const CONTEXT = 16;
 
 export const all =
   (parts: readonly Pattern[]): Pattern =>
@@ -90,19 +92,24 @@ export const words = (wanted: string): Pattern => placed(wanted, () => true);
 /** Like `words`, but without spaces between them, as in an address. */
 export const linked = (wanted: string): Pattern => placed(wanted, isLinked);
 
-/** Like `linked`, but they are not part of a longer address, or of a longer Japanese word. */
+let segmenter: Intl.Segmenter | undefined;
+
+/** Whether a part of a run begins and ends at boundaries of words. Some engines, such as Hermes, cannot tell. */
+function isWholeWords(part: string, { before, after }: Place): boolean {
+  if (Intl.Segmenter === undefined) return true;
+  segmenter ??= new Intl.Segmenter("zh", { granularity: "word" });
+  const head = before.slice(-CONTEXT);
+  const segments = segmenter.segment(head + part + after.slice(0, CONTEXT));
+  return [head.length, head.length + part.length].every((at) => (segments.containing(at)?.index ?? at) === at);
+}
+
+/** Like `linked`, but they are not part of a longer address, and cut through no Chinese or Japanese word. */
 export const alone = (wanted: string): Pattern =>
-  placed(wanted, (place) => {
-    const {
-      pieces: [first],
-      next,
-      before,
-      after,
-    } = place;
-    if (!isHan(wanted)) return isLinked(place) && ![first, next].some((piece) => isConnector(piece?.gap ?? ""));
-    const hasNeighbour = isHan([...before].at(-1) ?? "") || isHan([...after][0] ?? "");
-    return !(hasNeighbour && /[ぁ-ゖ]/.test(first?.word ?? ""));
-  });
+  placed(wanted, (place) =>
+    needsDictionary(wanted)
+      ? isWholeWords(wanted, place)
+      : isLinked(place) && ![place.pieces[0], place.next].some((piece) => isConnector(piece?.gap ?? "")),
+  );
 
 /** These pieces as `Text.words` has them. A run at an end may continue there. */
 export function sequence(pieces: readonly Piece[]): string {

@@ -14,10 +14,13 @@ const RUN = `[${KATAKANA}]+|[${OTHER_UNSPACED}][${OTHER_UNSPACED}ー]*`;
 const PIECE = new RegExp(`${WORD}|${RUN}|[\\u{1f1e6}-\\u{1f1ff}]{1,2}|[${EMOJI}]`, "gu");
 const UNSPACED = new RegExp(`^[${OTHER_UNSPACED}${KATAKANA}]`, "u");
 const ONLY_HAN = new RegExp(`^[${HAN}]+$`, "u");
+const IN_DICTIONARY = new RegExp(`^[${HAN}ぁ-ゖ々-〇ー]+$`, "u");
 
 /** Whether a piece is a run: a sequence of characters of a script without spaces. */
 export const isRun = (piece: string): boolean => UNSPACED.test(piece);
 export const isHan = (text: string): boolean => ONLY_HAN.test(text);
+/** Whether a dictionary must show where this text begins and ends as a word. */
+export const needsDictionary = (text: string): boolean => IN_DICTIONARY.test(text);
 /** Whether a piece has only letters of scripts with spaces. */
 export const isLetters = (piece: string): boolean => /^\p{Alphabetic}+$/u.test(piece) && !isRun(piece);
 /** Whether a gap is a hyphen or an apostrophe, which people often leave out. */

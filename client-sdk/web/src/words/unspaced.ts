@@ -1,6 +1,6 @@
-/** The word forms of Chinese, Japanese and Korean. The rules need no dictionary. */
+/** The word forms of Chinese, Japanese and Korean. A dictionary decides only the rank. */
 import { all, alone, any, type Pattern, words } from "./patterns.ts";
-import { isHan } from "./text.ts";
+import { isHan, needsDictionary } from "./text.ts";
 
 const SEVERAL_WORDS_MIN = 4;
 const CHINESE_PARTICLES = "的了个过";
@@ -46,7 +46,8 @@ function byScript(run: string): [Pattern, Pattern[], Pattern[]] {
     const short = run.replace(/ー+$/, "");
     return [words(` ${run} `), [words(` ${short} `), words(` ${short}ー `)], [words(run)]];
   }
-  if (!isHan(run)) return [words(run), japanese(run), []];
+  if (!needsDictionary(run)) return [words(run), japanese(run), []];
+  if (!isHan(run)) return [alone(run), japanese(run), [words(run)]];
   const chars = [...run];
   const places = [...chars.keys()].slice(1, BEFORE_INFIX_MAX + 1);
   const split = places.flatMap((at) =>

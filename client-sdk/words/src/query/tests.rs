@@ -41,6 +41,15 @@ fn only_several_words_can_stand_apart() {
 }
 
 #[test]
+fn the_dictionary_ranks_a_hit_in_the_middle_of_a_long_run() {
+    let (query, filler) = (Query::parse("年假"), "我们𠮷".repeat(2_000));
+    for (part, rank) in [("的年假可以", Rank::Exact), ("今年假期", Rank::Part)] {
+        let text = format!("{filler}{part}{filler}");
+        assert_eq!(query.find(&text, Rank::Part), Some((rank, vec!["年假"])));
+    }
+}
+
+#[test]
 fn only_long_words_without_digits_have_similar_ones() {
     let rank = |query, text| Some(Query::parse(query).find(text, Rank::Similar)?.0);
     assert_eq!(rank("kuberntes", "kubernetes"), Some(Rank::Similar));

@@ -89,6 +89,5 @@ fn everyday_searches_find_their_message_first() {
             }
         }
     }
-    // Only a dictionary shows that 今年假期 is 今年 and 假期. `docs/design/search.md` names this limit.
-    assert_eq!(wrong, [("年假", Some(1))]);
+    assert_eq!((cases.len(), wrong), (110, Vec::new()));
 }
