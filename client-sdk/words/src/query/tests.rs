@@ -29,6 +29,27 @@ fn a_long_query_has_only_exact_hits() {
 }
 
 #[test]
+fn only_several_words_can_stand_apart() {
+    for query in ["tea", "\"green tea\"", "ann@example.org", "会议时间"] {
+        assert!(!Query::parse(query).has_rank(Rank::Apart), "{query}");
+    }
+    let query = Query::parse("green tea");
+    let words = vec!["green", "tea"];
+    for (text, rank) in [("green tea", Rank::Exact), ("tea, green", Rank::Apart)] {
+        assert_eq!(query.find(text, Rank::Part), Some((rank, words.clone())));
+    }
+}
+
+#[test]
+fn the_dictionary_ranks_a_hit_in_the_middle_of_a_long_run() {
+    let (query, filler) = (Query::parse("年假"), "我们𠮷".repeat(2_000));
+    for (part, rank) in [("的年假可以", Rank::Exact), ("今年假期", Rank::Part)] {
+        let text = format!("{filler}{part}{filler}");
+        assert_eq!(query.find(&text, Rank::Part), Some((rank, vec!["年假"])));
+    }
+}
+
+#[test]
 fn only_long_words_without_digits_have_similar_ones() {
     let rank = |query, text| Some(Query::parse(query).find(text, Rank::Similar)?.0);
     assert_eq!(rank("kuberntes", "kubernetes"), Some(Rank::Similar));
