@@ -4,12 +4,12 @@ use bytes::Bytes;
 use folkmoot_actions::team;
 use folkmoot_wire::entry::{APPEND_PACKET, holds};
 use folkmoot_wire::proto::{
-    Append, Balance, Content, Packet, PacketRules, Payment, PaymentStep, SendPacket, Take,
+    Append, Balance, Content, Packet, PacketRules, Payment, PaymentStep, Refuse, SendPacket, Take,
     TakeShare, command, outcome, server_frame,
 };
 use folkmoot_wire::row::PAYMENT_ID_LEN;
 use folkmoot_wire::text::check_length;
-use folkmoot_wire::{Code, Fault, limits};
+use folkmoot_wire::{Code, Fault, GroupId, limits};
 use prost::Message;
 
 use super::arguments::{check_count, group_id, invalid};
@@ -25,9 +25,9 @@ pub(super) async fn send(
     let group = group_id(&request.group)?;
     check_id(&request.client_msg_id)?;
     check(&request)?;
-    team::require_on(session.core.cluster_port.placement().state(), team::PACKETS)?;
-    // Fails for users who are not members.
-    session.visible_from(group).await?;
+    if let Err(refusal) = admit(session, group).await {
+        return refuse_unless_sent(session, group, &request, refusal).await;
+    }
     let payment = payment(session, &request);
     let append = append(session, &request, &payment)?;
     let ledger = &session.core.ledger;
@@ -50,6 +50,44 @@ pub(super) async fn send(
         }
     }
     reply
+}
+
+/// Fails if red packets are turned off, or the user is not a member.
+async fn admit(session: &Session, group: GroupId) -> Result<(), Fault> {
+    team::require_on(session.core.cluster_port.placement().state(), team::PACKETS)?;
+    session.visible_from(group).await.map(drop)
+}
+
+/// Answers a packet that is not admitted now. An earlier attempt may have been paid, and only the
+/// home knows that. The home also refuses an attempt that is still in transit.
+async fn refuse_unless_sent(
+    session: &Session,
+    group: GroupId,
+    request: &SendPacket,
+    refusal: Fault,
+) -> Result<server_frame::Body, Fault> {
+    if refusal.code.temporary() || session.recipient.is_visitor {
+        return Err(refusal);
+    }
+    let op = command::Op::Refuse(Refuse {
+        sender: session.user.to_bytes(),
+        device: session.device.0,
+        client_msg_id: request.client_msg_id.clone(),
+        ..Refuse::default()
+    });
+    let outcome = session.core.cluster_port.propose(group, op).await;
+    match outcome.and_then(reply_to) {
+        // No attempt was committed, there is no such group, or its shard does not know the command.
+        Err(fault)
+            if matches!(
+                fault.code,
+                Code::Forbidden | Code::NotFound | Code::UnknownRequest
+            ) =>
+        {
+            Err(refusal)
+        }
+        reply => reply,
+    }
 }
 
 fn check(request: &SendPacket) -> Result<(), Fault> {

@@ -138,6 +138,27 @@ async fn invalid_packets_are_refused_and_cost_nothing() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_paid_packet_is_not_refused_after_its_sender_was_removed() {
+    for (kind, code) in [(Kind::Leave, Code::NotFound), (Kind::Ban, Code::Banned)] {
+        let (_world, mut ann, mut bob, group, _) = chatting().await;
+        let paid = Request::SendPacket(packet(&mut bob, group, 500, 2));
+        let Body::Sent(first) = bob.call(paid.clone()).await else {
+            panic!("not sent");
+        };
+        let mut removal = ann.entry(group, kind, Bytes::new());
+        removal.subject = bob.user();
+        ann.send(removal).await;
+        match bob.call(paid).await {
+            Body::Sent(second) => assert_eq!((second.seq, second.duplicate), (first.seq, true)),
+            other => panic!("refused: {other:?}"),
+        }
+        let another = Request::SendPacket(packet(&mut bob, group, 100, 1));
+        assert_eq!(error(bob.call(another).await).0, code);
+        assert_eq!(balance(&mut bob).await, limits::OPENING_CENTS - 500);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_message_alone_makes_no_packet() {
     let (_world, mut ann, _, group, _) = chatting().await;
     let content = Content {
