@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Arc;
 
-use folkmoot_client::{Client, ClientError, Event, Events, GroupId, UserId};
+use folkmoot_client::{Client, ClientError, Code, Event, Events, GroupId, UserId};
 use futures_util::future::{Fuse, FusedFuture, FutureExt};
 use tokio::sync::{Mutex, broadcast, watch};
 
@@ -278,7 +278,11 @@ impl Session {
             } => self.report_refusal(RefusalRow {
                 group: group.to_string(),
                 text: None,
-                failure: fault.into(),
+                // The cluster has forgotten the id, so an earlier attempt may have succeeded.
+                failure: match fault.code {
+                    Code::Expired => ClientError::OutcomeUnknown.into(),
+                    _ => fault.into(),
+                },
             }),
             _ => {}
         }

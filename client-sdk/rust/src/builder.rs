@@ -404,9 +404,9 @@ impl ClientBuilder {
         self
     }
 
-    /// Sets how long a request can take in total, with all its retries. Messages have no such
-    /// limit. Neither has a request that creates something, such as a red packet, once an edge may
-    /// have received it.
+    /// Sets how long a request can take in total, with all its retries. Messages and red
+    /// packets have no such limit. Neither has a request that creates something, such as a group,
+    /// once an edge may have received it.
     #[must_use]
     pub fn call_deadline(mut self, deadline: Duration) -> Self {
         self.call_deadline = deadline;

@@ -31,7 +31,7 @@ use tokio::sync::{broadcast, oneshot};
 use crate::commands::Command;
 use crate::core::backoff::Backoff;
 use crate::core::guard;
-use crate::core::outbox::{LocalId, Outbox, OutboxOptions};
+use crate::core::outbox::{LocalId, Outbox, OutboxOptions, is_wrapped};
 use crate::core::session::Session;
 use crate::core::timeline::Point;
 use crate::error::ClientError;
@@ -427,8 +427,13 @@ impl Engine {
 
     /// Ends the client: all pending calls get `reason`.
     pub(crate) fn shut(&mut self, reason: &ClientError) {
-        for (_, reply) in std::mem::take(&mut self.receipts) {
-            let _ = reply.send(Outcome::new(Err(reason.clone())));
+        for (local, reply) in std::mem::take(&mut self.receipts) {
+            // A red packet may be paid already, or by the next client with this store.
+            let error = match self.outbox.get_mut(local) {
+                Some(item) if is_wrapped(&item.send) => ClientError::OutcomeUnknown,
+                _ => reason.clone(),
+            };
+            let _ = reply.send(Outcome::new(Err(error)));
         }
         self.actions.shut(reason);
         self.calls.shut(reason);

@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
-use bytes::Bytes;
+use folkmoot_wire::Code;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{Balance, GetBalance, SendPacket, Sent, TakeShare, Taken};
+use folkmoot_wire::proto::{Balance, GetBalance, SendPacket, TakeShare, Taken};
 
 use crate::client::Client;
-use crate::error::Result;
+use crate::core::guard;
+use crate::core::outbox::wrap;
+use crate::error::{ClientError, Result};
 use crate::group::Group;
 
 /// Money for the members of a group, for [`Group::send_packet`]. Each member can
@@ -54,22 +56,27 @@ impl Group {
     /// Sends a red packet, and returns the seq of its message. The money comes
     /// from the account of this user.
     ///
-    /// If the answer is lost, the client asks again until it knows, and the packet is paid once.
-    /// Do not drop this future and call again: each call is another packet.
+    /// The packet waits in the outbox like a message, shows in
+    /// [`View::unsent`](crate::View::unsent), and is paid once. It is still sent if you drop this
+    /// future, and with a durable store also after a restart. Each call is another packet.
     ///
     /// # Errors
-    /// `too_large` when the account contains less. Also when a share would have
-    /// less than one cent, this user is not allowed to send messages, or no edge
-    /// was reachable in time. After [`OutcomeUnknown`](crate::ClientError::OutcomeUnknown), the
-    /// packet may have been sent.
+    /// `too_large` when the account contains less. Also when a share would have less than one cent,
+    /// or this user is not allowed to send messages. [`ClientError::OutcomeUnknown`] is not a
+    /// refusal: the client has ended, and the next one with its store continues, or the cluster has
+    /// forgotten the packet's id after 7 days.
     pub async fn send_packet(&self, packet: Packet) -> Result<u64> {
         let request = Request::SendPacket(SendPacket {
             group: self.id.to_bytes(),
-            client_msg_id: Bytes::new(), // the client assigns it
             ..packet.request
         });
-        let sent: Sent = self.client.request(request).await?;
-        Ok(sent.seq)
+        guard::check(&request)?;
+        match self.queue(wrap(self.id, request)).await?.await {
+            Ok(sent) => Ok(sent.seq),
+            Err(ClientError::Closed) => Err(ClientError::OutcomeUnknown),
+            Err(error) if error.code() == Some(Code::Expired) => Err(ClientError::OutcomeUnknown),
+            Err(error) => Err(error),
+        }
     }
 
     /// Takes a share of the red packet in a message. Returns the share's amount in cents, or `None`

@@ -100,8 +100,8 @@ pub enum Record {
         local: LocalId,
         /// The group.
         group: GroupId,
-        /// The request, without an id. Store every field unchanged: a reaction or a read mark uses
-        /// a `kind` that the schema does not define.
+        /// The request, without an id. Store every field unchanged: a red packet, a reaction or a
+        /// read mark uses a `kind` that the schema does not define.
         send: Box<SendRequest>,
     },
     /// A message got its id, just before it is sent for the first time.

@@ -4,12 +4,13 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{Content, Kind, Send};
 use folkmoot_wire::{ClientMsgId, GroupId};
 use prost::Message;
 use tokio::sync::watch;
 
-use crate::core::outbox::LocalId;
+use crate::core::outbox::{LocalId, wrapped};
 use crate::entry::Entry;
 
 /// A message that is not in the log yet. The client sends it as soon as it can.
@@ -18,7 +19,7 @@ use crate::entry::Entry;
 pub struct Unsent {
     /// The message's number in this device's outbox.
     pub local: LocalId,
-    /// The text.
+    /// The text. For a red packet, it is 🧧 and the greeting.
     pub text: String,
     /// The seq of the message that this one answers.
     pub reply_to: Option<u64>,
@@ -65,13 +66,16 @@ impl Unsents {
     /// is already ciphertext. A message for an encrypted conversation is queued in plain text, so
     /// it is added.
     pub(crate) fn queued(&self, group: GroupId, local: LocalId, send: &Send) {
-        if !matches!(send.kind(), Kind::Message | Kind::Action) || send.cipher != 0 {
+        let text = if let Some(Request::SendPacket(packet)) = wrapped(send) {
+            format!("🧧 {}", packet.greeting).trim().to_owned()
+        } else if matches!(send.kind(), Kind::Message | Kind::Action) && send.cipher == 0 {
+            Content::decode(send.body.clone()).unwrap_or_default().text
+        } else {
             return;
-        }
-        let content = Content::decode(send.body.clone()).unwrap_or_default();
+        };
         let unsent = Unsent {
             local,
-            text: content.text,
+            text,
             reply_to: Some(send.reply_to).filter(|seq| *seq > 0),
             id: None,
             seq: None,

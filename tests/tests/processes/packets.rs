@@ -3,11 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_client::proto::PacketState;
-use folkmoot_client::{Carrier, Client, ClientError, Code, Group, Packet, RedPacket};
+use folkmoot_client::proto::{Kind, PacketState};
+use folkmoot_client::{
+    Carrier, Client, ClientError, Code, Entry, Group, Packet, RedPacket, SqliteStore, View,
+};
+use futures_util::FutureExt;
 use futures_util::future::join_all;
 use parking_lot::Mutex;
 use serde_json::Value;
@@ -15,10 +19,11 @@ use tokio::time::{sleep, timeout};
 
 use super::http_server::serve;
 use super::node::{Cluster, Node};
-use super::people::{connect, make_group, runtime};
+use super::people::{builder, connect, make_group, runtime};
 use super::sdk::open_group;
 use super::survival::spread;
 use super::tentative::PATIENCE;
+use super::weak_networks::Counter;
 
 /// Users who open one packet at the same moment.
 const CROWD: usize = 300;
@@ -121,6 +126,86 @@ fn members_open_a_red_packet() {
         has(&ann, OPENING - first).await;
         cats.join("cat").await.expect("the group is open");
         assert_eq!(cats.take(seq).await.expect("a member"), None);
+    });
+}
+
+/// Reads changes until the last message has this text. Returns the texts of all messages.
+async fn texts_up_to(view: &mut View, last: &str) -> Vec<String> {
+    let reading = async {
+        loop {
+            let entries = view.messages().map(|message| &message.entry);
+            let messages = entries.filter(|entry| entry.kind() == Kind::Message);
+            let texts: Vec<String> = messages.filter_map(Entry::text).collect();
+            if texts.last().is_some_and(|text| text == last) {
+                return texts;
+            }
+            view.next().await.expect("the view has not ended");
+        }
+    };
+    timeout(PATIENCE, reading).await.expect(last)
+}
+
+#[test]
+fn a_packet_is_paid_once_after_a_lost_answer_and_a_killed_app() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let node = Node::start(&folder.path().join("node"), &[], &[]);
+    let store = || SqliteStore::new(folder.path().join("store"));
+    let online = || {
+        builder(&node, "bob", Carrier::Quic)
+            .store(store())
+            .connect()
+    };
+    let packet = |cents, greeting: &str| Packet::equal(cents, 1).greeting(greeting);
+    let (world, app) = (runtime(), runtime());
+    let (network, anns, mut anns_view) = world.block_on(async {
+        let anns = open_group(&connect(&node, "ann", Carrier::Quic).await).await;
+        let bob = online().await.expect("a session");
+        let bobs = bob.group(anns.id());
+        bobs.join("bob").await.expect("the group is open");
+        send(&bobs, packet(100, "first")).await;
+        texts_up_to(&mut bobs.view().await.expect("a member"), "🧧 first").await;
+        bob.close().await;
+        let view = anns.view().await.expect("a member");
+        (Counter::before(&node).await, anns, view)
+    });
+    let on_weak_network = || network.client(&node).store(store()).connect();
+
+    // The packet is paid, but its answer is lost, and the app has dropped the future.
+    let killed = app.block_on(async {
+        let bob = on_weak_network().await.expect("a session");
+        let bobs = bob.group(anns.id());
+        has(&bob, OPENING - 100).await;
+        network.loses_answers.store(true, Relaxed);
+        let sending = bobs.send_packet(packet(200, "lost"));
+        assert!(sending.now_or_never().is_none());
+        drop(bobs.submit("between").await.expect("queued"));
+        bob.stored().await.expect("stored");
+        bob
+    });
+    world.block_on(texts_up_to(&mut anns_view, "🧧 lost"));
+    // Without its runtime, the client can neither send nor store anything more.
+    drop(app);
+    drop(killed);
+
+    world.block_on(async {
+        let bob = on_weak_network().await.expect("the store knows the user");
+        let bobs = bob.group(anns.id());
+        let view = bobs.view().await.expect("from the store");
+        let (unknown, ()) = tokio::join!(biased; bobs.send_packet(packet(400, "offline")), async {
+            bob.stored().await.expect("stored");
+            let unsent: Vec<String> = view.unsent().into_iter().map(|one| one.text).collect();
+            assert_eq!(unsent, ["🧧 lost", "between", "🧧 offline"]);
+            bob.close().await;
+        });
+        assert_eq!(unknown, Err(ClientError::OutcomeUnknown));
+
+        let bob = online().await.expect("known");
+        bob.group(anns.id()).send("last").await.expect("committed");
+        assert_eq!(
+            texts_up_to(&mut anns_view, "last").await,
+            ["🧧 first", "🧧 lost", "between", "🧧 offline", "last"]
+        );
+        has(&bob, OPENING - 700).await;
     });
 }
 

@@ -4,7 +4,7 @@ use std::assert_matches;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::Relaxed};
 use std::time::Duration;
 
 use folkmoot_client::{
@@ -25,20 +25,23 @@ const HEADER_BYTES: u64 = 28;
 const IDLE_BYTES: u64 = 5 * 3 * 100;
 
 /// Forwards the packets of one device, and counts those of both directions.
-struct Counter {
+pub struct Counter {
     address: SocketAddr,
     packets: AtomicU64,
     bytes: AtomicU64,
+    /// Whether the packets of the node get lost.
+    pub loses_answers: AtomicBool,
 }
 
 impl Counter {
-    async fn before(node: &Node) -> Arc<Self> {
+    pub async fn before(node: &Node) -> Arc<Self> {
         let socket = UdpSocket::bind("127.0.0.1:0").await.expect("a socket");
         let edge: SocketAddr = node.at.listen.parse().expect("an address");
         let counter = Arc::new(Self {
             address: socket.local_addr().expect("an address"),
             packets: AtomicU64::new(0),
             bytes: AtomicU64::new(0),
+            loses_answers: AtomicBool::new(false),
         });
         tokio::spawn(Arc::clone(&counter).forward(socket, edge));
         counter
@@ -49,6 +52,8 @@ impl Counter {
         while let Ok((len, from)) = socket.recv_from(&mut packet).await {
             if from != edge {
                 device = from;
+            } else if self.loses_answers.load(Relaxed) {
+                continue;
             }
             self.packets.fetch_add(1, Relaxed);
             self.bytes.fetch_add(len as u64 + HEADER_BYTES, Relaxed);
@@ -59,7 +64,7 @@ impl Counter {
     }
 
     /// Configures a client of Bob that connects through this counter.
-    fn client(&self, node: &Node) -> ClientBuilder {
+    pub fn client(&self, node: &Node) -> ClientBuilder {
         let status = node.at.get("/v1/status").expect("a status");
         Client::builder()
             .edge(self.address.to_string())

@@ -2,7 +2,7 @@
 //! Committed and failed messages leave the queue.
 //!
 //! An accepted message is durable in the region of the edge, whose nodes hand
-//! it over to the home. It blocks no other message. The client sends it again
+//! it over to the home. It blocks only red packets. The client sends it again
 //! only in the next session, or after a long time without a report. The edge
 //! then reports the result, and the repetition is harmless.
 //!
@@ -16,11 +16,16 @@
 //! them in order. If n fails temporarily, the edge refuses the later ones in
 //! flight until n arrives again, and the client sends no further messages until
 //! n is done.
+//!
+//! A red packet waits in the same queue, as a wrapped request. The edge does not
+//! keep its order among messages, so it is sent alone: after all earlier messages
+//! are committed or refused, and before any later one.
 
 mod accepted;
 mod lane;
 #[cfg(test)]
 mod tests;
+mod wrapped;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -33,6 +38,7 @@ use rand::Rng;
 use super::backoff::Backoff;
 use accepted::Accepted;
 use lane::Lane;
+pub(crate) use wrapped::{is_wrapped, wrap, wrapped};
 
 /// The number of a message in the queue of this device. Each new message gets a higher one.
 pub type LocalId = u64;
@@ -419,10 +425,12 @@ impl Outbox {
     /// Updates whether the group is in `ready`.
     fn refresh(&mut self, group: GroupId) {
         let window = self.window(group);
-        let is_ready = self
+        let next = self
             .lanes
             .get_mut(&group)
-            .is_some_and(|lane| lane.next(window).is_some());
+            .and_then(|lane| lane.next(window));
+        let is_ready =
+            next.is_some_and(|item| !is_wrapped(&item.send) || !self.accepted.has(group));
         if is_ready {
             self.ready.insert(group);
         } else {

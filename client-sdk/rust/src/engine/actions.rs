@@ -7,21 +7,16 @@ use std::time::Duration;
 
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{self, ClientFrame, Kind, Send as SendRequest};
+use folkmoot_wire::proto::{self, Kind, Send as SendRequest};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
-use prost::Message;
 use tokio::sync::oneshot;
 
 use super::{Engine, Open};
-use crate::core::outbox::{Full, Item, LocalId, Outbox, OutboxOptions, Verdict};
+use crate::core::outbox::{Full, Item, LocalId, Outbox, OutboxOptions, Verdict, wrap, wrapped};
 use crate::error::{ClientError, Result};
 use crate::event::Event;
 use crate::store::{Record, SavedMessage};
 
-/// The `kind` of a stored `Send` that wraps another request: its body is a `ClientFrame`. Every
-/// implementation of the local store can keep a request in this form. If an older SDK sends it as a
-/// message, the edge refuses it.
-const WRAPPED: i32 = -1;
 /// Maximum number of actions in flight, over all groups. Together with messages and calls, this
 /// stays below `limits::SESSION_REQUESTS`.
 const IN_FLIGHT: usize = 16;
@@ -79,42 +74,22 @@ pub(super) fn group_of(request: &Request) -> Option<GroupId> {
     }
 }
 
-/// Wraps a request in a `Send`, so that the local store can keep it like a message.
-pub(super) fn wrap(group: GroupId, request: Request) -> SendRequest {
-    let frame = ClientFrame {
-        id: 0,
-        request: Some(request),
-    };
-    SendRequest {
-        group: group.to_bytes(),
-        kind: WRAPPED,
-        body: frame.encode_to_vec().into(),
-        ..SendRequest::default()
-    }
-}
-
-/// Unwraps a request that [`wrap`] has wrapped. `None` for a real message.
-fn wrapped(send: &SendRequest) -> Option<Request> {
-    let body = (send.kind == WRAPPED).then(|| send.body.clone())?;
-    ClientFrame::decode(body).ok()?.request
-}
-
 impl Engine {
-    /// Restores a message, action or read mark from the stored outbox after a restart. Call this in
-    /// the order of `local`.
+    /// Restores a message, red packet, action or read mark from the stored outbox after a restart.
+    /// Call this in the order of `local`.
     pub(super) fn restore(&mut self, local: LocalId, saved: SavedMessage) {
         let SavedMessage { group, id, send } = saved;
         self.outbox.reserve_from(local);
         match wrapped(&send) {
             Some(Request::MarkRead(mark)) => self.restore_mark(group, local, mark.seq),
-            Some(_) => self.actions.queue.restore(local, group, None, send),
-            None => {
+            Some(Request::SendPacket(_)) | None => {
                 self.shared.unsents.queued(group, local, &send);
                 if let Some(id) = id {
                     self.shared.unsents.assigned(group, local, id);
                 }
                 self.outbox.restore(local, group, id, send);
             }
+            Some(_) => self.actions.queue.restore(local, group, None, send),
         }
     }
 

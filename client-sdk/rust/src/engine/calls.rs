@@ -257,7 +257,6 @@ fn creates(request: &Request) -> bool {
         Request::CreateGroup(_)
         | Request::CreateWebhook(_)
         | Request::Schedule(_)
-        | Request::SendPacket(_)
         | Request::TellMember(_) => true,
         _ => false,
     }
@@ -281,7 +280,6 @@ fn msg_id(request: &mut Request) -> Option<&mut Bytes> {
         Request::UpdateProfile(update) => Some(&mut update.client_msg_id),
         Request::ChangeSettings(change) => Some(&mut change.client_msg_id),
         Request::SetGroupData(set) => Some(&mut set.client_msg_id),
-        Request::SendPacket(send) => Some(&mut send.client_msg_id),
         Request::StartCall(start) => Some(&mut start.client_msg_id),
         Request::Rekey(rekey) => Some(&mut rekey.client_msg_id),
         Request::TellMember(tell) => Some(&mut tell.client_msg_id),

@@ -10,8 +10,8 @@ use folkmoot_wire::proto::MarkRead;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::{Fault, GroupId};
 
-use super::{Engine, Open, actions};
-use crate::core::outbox::LocalId;
+use super::{Engine, Open};
+use crate::core::outbox::{LocalId, wrap};
 use crate::open_groups::RowChange;
 use crate::store::Record;
 
@@ -104,7 +104,7 @@ impl Engine {
         let unstored = marks.filter(|(_, mark)| mark.is_only_in_memory());
         let unstored: Vec<_> = unstored.map(|(group, mark)| (*group, mark.seq)).collect();
         for (group, seq) in unstored {
-            let local = self.store_request(group, actions::wrap(group, mark_read(group, seq)));
+            let local = self.store_request(group, wrap(group, mark_read(group, seq)));
             self.restore_mark(group, local, seq);
         }
     }

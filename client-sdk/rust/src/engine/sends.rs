@@ -14,7 +14,7 @@ use tokio::sync::oneshot;
 use super::{End, Engine, Open};
 use crate::core::encrypted_send::is_about_the_key;
 use crate::core::guard;
-use crate::core::outbox::{Item, LocalId, Verdict};
+use crate::core::outbox::{Item, LocalId, Verdict, wrapped};
 use crate::error::{ClientError, fault_of};
 use crate::event::{Event, TentativeEntry};
 use crate::keys::KeyNews;
@@ -79,7 +79,10 @@ impl Engine {
             }
             match self.outbox.turn().filter(GroupId::is_encrypted) {
                 Some(group) => self.send_encrypted(group, attempt, now),
-                None => self.request(Request::Send(attempt.send), Open::Send(attempt.local), now),
+                None => {
+                    let request = wrapped(&attempt.send).unwrap_or(Request::Send(attempt.send));
+                    self.request(request, Open::Send(attempt.local), now);
+                }
             }
         }
     }

@@ -9,8 +9,8 @@ use folkmoot_transport::ClusterId;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    self, ChangeInvite, ClientFrame, CreateGroup, CreateWebhook, GetBalance, Schedule, SendPacket,
-    ServerFrame, TellMember, Welcome,
+    self, ChangeInvite, ClientFrame, CreateGroup, CreateWebhook, GetBalance, Schedule, ServerFrame,
+    TellMember, Welcome,
 };
 use folkmoot_wire::{Code, Fault};
 use prost::Message as _;
@@ -46,8 +46,8 @@ impl Call {
         }
     }
 
-    fn packet() -> Self {
-        Self::new(Request::SendPacket(SendPacket::default()))
+    fn notice() -> Self {
+        Self::new(Request::TellMember(TellMember::default()))
     }
 
     /// Begins a session in `region`, and returns the attempt that follows.
@@ -101,7 +101,6 @@ impl Call {
 #[tokio::test]
 async fn a_lost_answer_is_asked_for_with_the_same_request_in_any_region() {
     for request in [
-        Request::SendPacket(SendPacket::default()),
         Request::CreateGroup(CreateGroup::default()),
         Request::ChangeInvite(ChangeInvite::default()),
         Request::CreateWebhook(CreateWebhook::default()),
@@ -125,7 +124,7 @@ async fn a_lost_answer_is_asked_for_with_the_same_request_in_any_region() {
 #[tokio::test]
 async fn only_a_final_refusal_ends_a_call_that_may_have_succeeded() {
     for refusal in [Code::TooLarge, Code::Muted] {
-        let mut call = Call::packet();
+        let mut call = Call::notice();
         for code in [
             Code::Unavailable,
             Code::Busy,
@@ -145,7 +144,7 @@ async fn only_a_final_refusal_ends_a_call_that_may_have_succeeded() {
 
 #[tokio::test]
 async fn a_repetition_that_is_too_old_to_recognise_has_an_unknown_outcome() {
-    let mut call = Call::packet();
+    let mut call = Call::notice();
     call.connect("eu");
     call.stay_offline_for_an_hour();
     let attempt = call.connect("eu");
@@ -155,11 +154,11 @@ async fn a_repetition_that_is_too_old_to_recognise_has_an_unknown_outcome() {
 
 #[tokio::test]
 async fn a_call_that_has_created_nothing_fails_in_time() {
-    let mut never_sent = Call::packet();
+    let mut never_sent = Call::notice();
     never_sent.stay_offline_for_an_hour();
     assert_eq!(never_sent.code(), Some(Code::Deadline));
 
-    let mut at_a_daily_limit = Call::packet();
+    let mut at_a_daily_limit = Call::notice();
     let attempt = at_a_daily_limit.connect("eu");
     at_a_daily_limit.refuse(&attempt, Code::TooManyRequests, HOUR_MS);
     assert_eq!(at_a_daily_limit.code(), Some(Code::TooManyRequests));
@@ -172,7 +171,7 @@ async fn a_call_that_has_created_nothing_fails_in_time() {
 
 #[tokio::test]
 async fn a_client_that_ends_says_whether_the_call_may_have_succeeded() {
-    let (mut sent, mut never_sent) = (Call::packet(), Call::packet());
+    let (mut sent, mut never_sent) = (Call::notice(), Call::notice());
     sent.connect("eu");
     sent.engine.shut(&ClientError::Closed);
     never_sent.engine.shut(&ClientError::Closed);

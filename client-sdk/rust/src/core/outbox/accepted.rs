@@ -33,6 +33,10 @@ impl Accepted {
         kept.items.push_back(item);
     }
 
+    pub(super) fn has(&self, group: GroupId) -> bool {
+        self.0.contains_key(&group)
+    }
+
     pub(super) fn take(&mut self, group: GroupId, id: ClientMsgId) -> Option<Item> {
         let kept = self.0.get_mut(&group)?;
         let at = kept.items.iter().position(|item| item.id == Some(id))?;
@@ -96,8 +100,9 @@ impl Outbox {
     pub fn settled(&mut self, group: GroupId, id: ClientMsgId) -> Option<Item> {
         let item = self.accepted.take(group, id)?;
         self.groups.remove(&item.local);
-        if !self.accepted.0.contains_key(&group) {
+        if !self.accepted.has(group) {
             self.resume_after_outage(group);
+            self.refresh(group);
         }
         Some(item)
     }
@@ -129,7 +134,6 @@ impl Outbox {
         if let Some(until) = lane.held_until.take() {
             self.held.remove(&(until, group));
         }
-        self.refresh(group);
     }
 
     /// Queues accepted messages again if their result has not been reported for a long time.

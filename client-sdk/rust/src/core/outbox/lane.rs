@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-use super::{Item, LocalId, State};
+use super::{Item, LocalId, State, is_wrapped};
 
 /// The send queue of one group, in the order in which the messages were queued.
 #[derive(Debug, Default)]
@@ -21,9 +21,13 @@ pub(super) struct Lane {
 
 impl Lane {
     /// Returns the next message to send: the first queued one within the window. A message with a
-    /// failed attempt blocks all later ones.
+    /// failed attempt blocks all later ones, and a wrapped request is sent alone.
     pub(super) fn next(&mut self, window: usize) -> Option<&mut Item> {
         let at = self.next_at(window)?;
+        let goes_alone = |at: usize| is_wrapped(&self.items[at].send);
+        if at > 0 && (goes_alone(0) || goes_alone(at)) {
+            return None;
+        }
         self.items.get_mut(at)
     }
 
