@@ -34,12 +34,7 @@ pub(super) async fn send(
     ledger.pay(&payment).await?;
     let outcome = session.post(group, append).await;
     let reply = outcome.and_then(reply_to);
-    // Release the money only after a final refusal. After other errors, the message may still be
-    // committed.
-    if reply
-        .as_ref()
-        .is_err_and(|fault| (fault.code as u32) < Code::Busy as u32)
-    {
+    if reply.as_ref().is_err_and(|fault| frees_money(fault.code)) {
         let release = Payment {
             step: PaymentStep::Release as i32,
             ..payment
@@ -50,6 +45,16 @@ pub(super) async fn send(
         }
     }
     reply
+}
+
+/// Whether this error proves that no attempt of the packet is committed, now or later.
+fn frees_money(code: Code) -> bool {
+    match code {
+        Code::Muted => true,
+        // After `expired`, nobody knows whether an earlier attempt was paid.
+        Code::Expired => false,
+        code => !code.temporary() && (code as u32) < Code::Busy as u32,
+    }
 }
 
 /// Fails if red packets are turned off, or the user is not a member.

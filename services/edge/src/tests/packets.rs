@@ -159,6 +159,19 @@ async fn a_paid_packet_is_not_refused_after_its_sender_was_removed() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_packet_with_a_forgotten_id_releases_no_money() {
+    let (_world, _, mut bob, group, _) = chatting().await;
+    let request = SendPacket {
+        client_msg_id: Bytes::from_static(&[0; 16]),
+        ..packet(&mut bob, group, 500, 2)
+    };
+    let answer = bob.call(Request::SendPacket(request)).await;
+    assert_eq!(error(answer).0, Code::Expired);
+    // The reservation ends by itself.
+    assert_eq!(balance(&mut bob).await, limits::OPENING_CENTS - 500);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_message_alone_makes_no_packet() {
     let (_world, mut ann, _, group, _) = chatting().await;
     let content = Content {
