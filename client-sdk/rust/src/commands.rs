@@ -23,6 +23,12 @@ pub(crate) enum Command {
         send: Box<SendRequest>,
         reply: oneshot::Sender<Outcome>,
     },
+    /// Removes a message from the outbox.
+    Cancel {
+        group: GroupId,
+        local: LocalId,
+        reply: oneshot::Sender<Result<bool>>,
+    },
     /// Sends a request that is not a message, and replies with the edge's response.
     Call {
         request: Box<Request>,

@@ -262,6 +262,11 @@ impl Engine {
     pub(crate) fn command(&mut self, command: Command, now: Duration) {
         match command {
             Command::Submit { group, send, reply } => self.submit(group, *send, reply),
+            Command::Cancel {
+                group,
+                local,
+                reply,
+            } => drop(reply.send(self.cancel(group, local))),
             Command::Call { request, reply } => match guard::check(&request) {
                 Ok(()) => self.call(*request, reply, now),
                 Err(fault) => drop(reply.send(Err(fault.into()))),

@@ -235,6 +235,25 @@ impl Group {
         Ok(Receipt(receipt))
     }
 
+    /// Removes a message or red packet from the outbox, so that later ones no longer wait for it.
+    /// `local` is its [`Unsent::local`](crate::Unsent::local). Returns true if it was never sent:
+    /// its receipt then fails with [`ClientError::Closed`]. Returns false, and changes nothing, if
+    /// a node has confirmed it or it is not in the outbox.
+    ///
+    /// # Errors
+    /// [`ClientError::OutcomeUnknown`], also for its receipt, if it is removed but an earlier
+    /// attempt may have arrived. The message may then still appear, and the packet may be paid.
+    pub async fn cancel(&self, local: u64) -> Result<bool> {
+        let cancel = |reply| Command::Cancel {
+            group: self.id,
+            local,
+            reply,
+        };
+        let result = self.client.ask(cancel).await?;
+        self.client.stored().await?;
+        result
+    }
+
     /// Joins the group with a nick. Changes nothing if this user is already a
     /// member.
     ///

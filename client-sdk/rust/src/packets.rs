@@ -64,16 +64,17 @@ impl Group {
     /// `too_large` when the account contains less. Also when a share would have less than one cent,
     /// or this user is not allowed to send messages. [`ClientError::OutcomeUnknown`] is not a
     /// refusal: the client has ended, and the next one with its store continues, or the cluster has
-    /// forgotten the packet's id after 7 days.
+    /// forgotten the packet's id after 7 days, or [`Group::cancel`] came after an attempt.
     pub async fn send_packet(&self, packet: Packet) -> Result<u64> {
         let request = Request::SendPacket(SendPacket {
             group: self.id.to_bytes(),
             ..packet.request
         });
         guard::check(&request)?;
-        match self.queue(wrap(self.id, request)).await?.await {
+        let receipt = self.queue(wrap(self.id, request)).await?;
+        let outcome = receipt.0.await.map_err(|_| ClientError::OutcomeUnknown)?;
+        match outcome.read() {
             Ok(sent) => Ok(sent.seq),
-            Err(ClientError::Closed) => Err(ClientError::OutcomeUnknown),
             Err(error) if error.code() == Some(Code::Expired) => Err(ClientError::OutcomeUnknown),
             Err(error) => Err(error),
         }

@@ -116,7 +116,7 @@ pub enum Record {
         /// The number of the message.
         local: LocalId,
     },
-    /// A message was refused permanently. It must not be sent again, because it
+    /// A message was refused permanently or cancelled. It must not be sent again, because it
     /// might succeed now.
     Refused {
         /// The number of the message.

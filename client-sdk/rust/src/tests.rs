@@ -1,7 +1,8 @@
 //! The cases that all SDKs share, in `client-sdk/web/test/view_vectors.json`.
-//! That file explains its format. `creations`, `late_answers` and `room` have cases for this SDK
-//! alone.
+//! That file explains its format. `cancel`, `creations`, `late_answers` and `room` have cases for
+//! this SDK alone.
 
+mod cancel;
 mod creations;
 mod fields;
 mod late_answers;

@@ -116,6 +116,11 @@ lines! { shared;
     }
 
     on group: Group, needs Client {
+        /// Removes a message or red packet in the timeline's `unsent`, so that later ones no longer wait for
+        /// it. Returns true if it was never sent, and false if a node has confirmed it or it no longer
+        /// waits. Fails with `outcome_unknown` if it is removed but an earlier attempt may have arrived:
+        /// the message may then still appear, and the packet may be paid.
+        cancel(id: u64) -> bool = group.cancel(id).await?;
         /// Keeps what the user is writing, for all devices.
         set_draft(text: String) = group.set_draft(text);
         /// What the user has written here and not sent, on any device.

@@ -258,6 +258,24 @@ impl Outbox {
         self.take(local)
     }
 
+    /// Removes a message that waits or is in flight. `None` if an edge has accepted it, or if the
+    /// group has no such message.
+    pub(crate) fn cancel(&mut self, group: GroupId, local: LocalId) -> Option<Item> {
+        if self.group(local) != Some(group) {
+            return None;
+        }
+        let item = self.take(local)?;
+        // Later messages do not wait for the backoff of a cancelled one.
+        if let Some(lane) = self.lanes.get_mut(&group)
+            && lane.failed == 0
+            && let Some(until) = lane.held_until.take()
+        {
+            self.held.remove(&(until, group));
+            self.refresh(group);
+        }
+        Some(item)
+    }
+
     /// The group of a message in the queue.
     #[must_use]
     pub fn group(&self, local: LocalId) -> Option<GroupId> {

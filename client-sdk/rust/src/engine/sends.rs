@@ -64,6 +64,24 @@ impl Engine {
         }
     }
 
+    /// Stops sending a message. It counts as cancelled only if no attempt can have left the device.
+    pub(super) fn cancel(&mut self, group: GroupId, local: LocalId) -> Result<bool, ClientError> {
+        let Some(item) = self.outbox.cancel(group, local) else {
+            return Ok(false);
+        };
+        self.forget_message(&item, None);
+        // The id is set by the first attempt, or by a bot, which may have used it before a restart.
+        let result = match item.send.client_msg_id.is_empty() && item.id.is_none() {
+            true => Ok(true),
+            false => Err(ClientError::OutcomeUnknown),
+        };
+        if let Some(reply) = self.receipts.remove(&local) {
+            let error = result.clone().err().unwrap_or(ClientError::Closed);
+            self.output.receipts.push((reply, Outcome::new(Err(error))));
+        }
+        result
+    }
+
     pub(super) fn pump_sends(&mut self, now: Duration) {
         while let Some(attempt) = self.outbox.next(now, self.stamp, &mut *self.rng) {
             if attempt.first {
@@ -200,25 +218,29 @@ impl Engine {
         }
     }
 
-    /// Records the final result of a message, and reports it to its receipt or as an event.
-    fn settled(&mut self, item: &Item, result: Result<Sent, Fault>) {
+    /// Removes what remains of a message that has left the queue. `seq` is set if it was committed.
+    fn forget_message(&mut self, item: &Item, seq: Option<u64>) {
         let local = item.local;
         if item.group.is_encrypted() {
             self.encrypted_settled(item);
         }
-        if result.is_ok() && item.send.kind() == Kind::Join {
-            self.joined(item.group);
-        }
         self.settled_early.remove(&local);
-        let seq = result.as_ref().ok().map(|sent| sent.seq);
         self.shared
             .unsents
             .settled(item.group, local, seq.filter(|seq| *seq > 0));
-        let record = match &result {
-            Ok(_) => Record::Settled { local },
-            Err(_) => Record::Refused { local },
-        };
-        self.output.records.push(record);
+        self.output.records.push(match seq {
+            Some(_) => Record::Settled { local },
+            None => Record::Refused { local },
+        });
+    }
+
+    /// Records the final result of a message, and reports it to its receipt or as an event.
+    fn settled(&mut self, item: &Item, result: Result<Sent, Fault>) {
+        let local = item.local;
+        if result.is_ok() && item.send.kind() == Kind::Join {
+            self.joined(item.group);
+        }
+        self.forget_message(item, result.as_ref().ok().map(|sent| sent.seq));
         let event = Event::Settled {
             group: item.group,
             local,
