@@ -73,6 +73,7 @@ impl From<ClientError> for Failure {
             ClientError::Protocol(_) => "protocol",
             ClientError::Inactive => "access_lost",
             ClientError::OutcomeUnknown => "outcome_unknown",
+            ClientError::Cancelled => "cancelled",
             ClientError::Closed => "closed",
         };
         let is_full = matches!(

@@ -1,7 +1,7 @@
 //! Makes messages of the arguments of calls, and stores them in their order.
 
 use folkmoot_client::proto::{Attachment, Content, LinkPreview};
-use folkmoot_client::{GroupId, Post, SendOptions, UserId};
+use folkmoot_client::{ClientError, GroupId, Post, SendOptions, UserId};
 use folkmoot_wire::app_data;
 use futures_util::FutureExt;
 
@@ -97,6 +97,7 @@ pub(crate) async fn send(
     tokio::spawn(async move {
         // If the client ends instead, the next one sends the message.
         if let Err(error) = receipt.await
+            && error != ClientError::Cancelled
             && client.stored().await.is_ok()
         {
             session.report_refusal(RefusalRow {

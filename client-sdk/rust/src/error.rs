@@ -68,6 +68,9 @@ pub enum ClientError {
     /// has ended, or was offline for so long that the cluster has forgotten the request.
     #[error("the answer is lost, and the request may have succeeded: check before you repeat it")]
     OutcomeUnknown,
+    /// [`Group::cancel`](crate::Group::cancel) removed the message before it was sent.
+    #[error("the message was cancelled before it was sent")]
+    Cancelled,
     /// The client was closed.
     #[error("the client is closed")]
     Closed,

@@ -237,8 +237,8 @@ impl Group {
 
     /// Removes a message or red packet from the outbox, so that later ones no longer wait for it.
     /// `local` is its [`Unsent::local`](crate::Unsent::local). Returns true if it was never sent:
-    /// its receipt then fails with [`ClientError::Closed`]. Returns false, and changes nothing, if
-    /// a node has confirmed it or it is not in the outbox.
+    /// its receipt then fails with [`ClientError::Cancelled`]. Returns false, and changes nothing,
+    /// if a node has confirmed it or it is not in the outbox.
     ///
     /// # Errors
     /// [`ClientError::OutcomeUnknown`], also for its receipt, if it is removed but an earlier

@@ -71,10 +71,9 @@ impl Group {
             ..packet.request
         });
         guard::check(&request)?;
-        let receipt = self.queue(wrap(self.id, request)).await?;
-        let outcome = receipt.0.await.map_err(|_| ClientError::OutcomeUnknown)?;
-        match outcome.read() {
+        match self.queue(wrap(self.id, request)).await?.await {
             Ok(sent) => Ok(sent.seq),
+            Err(ClientError::Closed) => Err(ClientError::OutcomeUnknown),
             Err(error) if error.code() == Some(Code::Expired) => Err(ClientError::OutcomeUnknown),
             Err(error) => Err(error),
         }

@@ -76,7 +76,7 @@ impl Engine {
             false => Err(ClientError::OutcomeUnknown),
         };
         if let Some(reply) = self.receipts.remove(&local) {
-            let error = result.clone().err().unwrap_or(ClientError::Closed);
+            let error = result.clone().err().unwrap_or(ClientError::Cancelled);
             self.output.receipts.push((reply, Outcome::new(Err(error))));
         }
         result

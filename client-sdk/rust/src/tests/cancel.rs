@@ -111,7 +111,8 @@ async fn a_packet_that_was_never_sent_is_cancelled() {
     assert_eq!(cancel(&mut engine, group(1), PACKET), Ok(true));
     assert_eq!(cancel(&mut engine, group(1), PACKET), Ok(false));
     assert_eq!(run(&mut engine).removed, [PACKET]);
-    assert_eq!(receipt.try_recv().unwrap().read(), Err(ClientError::Closed));
+    let outcome = receipt.try_recv().unwrap();
+    assert_eq!(outcome.read(), Err(ClientError::Cancelled));
     connect(&mut engine);
     let done = run(&mut engine);
     assert_eq!((done.packets.len(), done.messages.len()), (0, 1));
