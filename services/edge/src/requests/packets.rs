@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::PAYMENT_ID_LEN;
 use folkmoot_wire::text::check_length;
-use folkmoot_wire::{Code, Fault, GroupId, limits};
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, limits};
 use prost::Message;
 
 use super::arguments::{check_count, group_id, invalid};
@@ -89,7 +89,14 @@ async fn refuse_unless_sent(
                 Code::Forbidden | Code::NotFound | Code::UnknownRequest
             ) =>
         {
-            Err(refusal)
+            // The home does not tell a sender whom it no longer knows that the id has expired.
+            let now_ms = session.core.cluster_port.wall_ms();
+            let is_expired = ClientMsgId::from_slice(&request.client_msg_id)
+                .is_ok_and(|id| id.stamp().millis() + limits::DEDUP_WINDOW_MS < now_ms);
+            match is_expired {
+                true => Err(Code::Expired.into()),
+                false => Err(refusal),
+            }
         }
         reply => reply,
     }

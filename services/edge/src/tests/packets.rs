@@ -165,8 +165,15 @@ async fn a_packet_with_a_forgotten_id_releases_no_money() {
         client_msg_id: Bytes::from_static(&[0; 16]),
         ..packet(&mut bob, group, 500, 2)
     };
-    let answer = bob.call(Request::SendPacket(request)).await;
-    assert_eq!(error(answer).0, Code::Expired);
+    // The answer is the same where the home does not know the sender.
+    let elsewhere = SendPacket {
+        group: GroupId::new(RegionId(1), Slot(9), [9; 11]).to_bytes(),
+        ..request.clone()
+    };
+    for request in [request, elsewhere] {
+        let answer = bob.call(Request::SendPacket(request)).await;
+        assert_eq!(error(answer).0, Code::Expired);
+    }
     // The reservation ends by itself.
     assert_eq!(balance(&mut bob).await, limits::OPENING_CENTS - 500);
 }
