@@ -5,7 +5,7 @@ import type { Error as WireError } from "./gen/folkmoot/v1/client_pb.ts";
 export { Code } from "./gen/codes.ts";
 
 /** Codes of errors that this client makes itself. They are below 100; no server sends them. */
-export const LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5, Encryption: 6, FileLost: 7 } as const;
+export const LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5, Encryption: 6, FileLost: 7, OutcomeUnknown: 8 } as const;
 
 /** A case of an error code, which an application can show in its own words. */
 export interface ErrorReason {

@@ -347,7 +347,10 @@ export class Group extends GroupLive {
   discard(outgoing: Outgoing): void {
     this.outbox.with("discard", outgoing);
   }
-  /** Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has confirmed it. */
+  /**
+   * Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has
+   * confirmed it. Also returns false for a red packet that may be paid: that is removed, and fails with `outcome_unknown`.
+   */
   cancel(outgoing: Outgoing): boolean {
     return this.outbox.with("cancel", outgoing);
   }

@@ -63,6 +63,9 @@ export function unlessOtherHistory(error: FolkmootError): void {
   if (error.message !== OTHER_HISTORY.message) throw error;
 }
 
+const mayBePaid = (): FolkmootError =>
+  new FolkmootError(LocalCode.OutcomeUnknown, "outcome_unknown", "the red packet may have been sent and paid", false);
+const isPacket = (record: Waiting): boolean => record.kind === "message" && record.packet !== undefined;
 const cancelId = (clientMsgId: Uint8Array): string => `${CHANGE}cancel ${clientMsgIdText(clientMsgId)}`;
 const isWatch = (record: Waiting): record is Waiting & { kind: "cancel" } => record.kind === "cancel" && record.seq === 0;
 const makesEntry = ({ kind }: Waiting): boolean => ["message", "edit", "recall", "cancel", "join", "leave"].includes(kind);
@@ -159,10 +162,17 @@ export class Outbox extends OutboxItems {
     if (item.error !== undefined) this.end(item, item.error);
   }
 
-  /** Removes a message that waits or has failed, and recalls it if it shows up in the log. False: a server has confirmed it. */
+  /** As `Group.cancel`. */
   cancel(item: Item): boolean {
-    const { id, isAccepted } = item.record;
+    const { id, group, isAccepted } = item.record;
     if (this.waiting.get(id) !== item || (isAccepted && item.state !== "failed")) return false;
+    // Later messages do not wait for the backoff of this one.
+    if (item.delayedBy !== undefined) this.#pause(`${group} message`, group, 0);
+    // The home does not recall a red packet that holds money.
+    if (isPacket(item.record) && this.#mayArrive(item)) {
+      this.end(item, mayBePaid());
+      return false;
+    }
     if (this.#cancelled.size >= OUTBOX_MAX) this.#cancelled.clear();
     this.#cancelled.add(id);
     this.#watchCancelled(item.record);
@@ -296,6 +306,12 @@ export class Outbox extends OutboxItems {
     this.insert(item);
     void this.update(item, {});
     this.kick(item.record.group);
+  }
+
+  /** Whether an attempt that no server has refused may have left the device, also from the tab that leads. */
+  #mayArrive({ clientMsgId, error }: Item): boolean {
+    if (clientMsgId === undefined) return error === undefined && (this.#isLoading || !this.#hooks.leads());
+    return error === undefined || error.code === LocalCode.OutcomeUnknown || this.closed !== undefined;
   }
 
   #watchCancelled({ id, group, clientMsgId }: Waiting): void {
@@ -433,7 +449,8 @@ export class Outbox extends OutboxItems {
       return;
     }
     this.#failures.delete(key);
-    if (isMessage) this.#refuse(item, error);
+    // The home has forgotten the id, so it cannot tell whether an earlier attempt was paid.
+    if (isMessage) this.#refuse(item, isPacket(item.record) && error.code === Code.Expired ? mayBePaid() : error);
     else this.end(item, error);
   }
 

@@ -175,6 +175,36 @@ test("a red packet whose answer is lost waits through a reload and is sent once"
   assert.deepEqual(added(), ["luck"]);
 });
 
+test("a red packet counts as cancelled only if it cannot be paid, and later messages pass it", async (t) => {
+  const { w, open, added } = browser(t);
+  const { client, group } = await open();
+  const post = (greeting: string) => group.post({ packet: { cents: 100, shares: 1, greeting } });
+  w.edge.refuseSends = [Code.TooLarge, Code.Expired];
+  const [refused, forgotten] = [post("refused"), post("forgotten")];
+  await assert.rejects(forgotten.done, { name: "outcome_unknown" });
+  assert.deepEqual([group.cancel(refused), group.cancel(forgotten)], [true, false]);
+
+  w.edge.loseAnswers = 1;
+  w.network.down.add("ws://a");
+  const paid = post("paid");
+  await eventually(() => added().length === 1 && client.state !== "online", "the lost answer");
+  const [unsent, later] = [post("unsent"), group.send("later")];
+  assert.deepEqual([group.cancel(paid), group.cancel(unsent)], [false, true]);
+  await assert.rejects(paid.done, { name: "outcome_unknown" });
+  assert.deepEqual(group.outgoing, [later]);
+  w.network.down.clear();
+  await client.flush();
+  assert.deepEqual(added(), ["paid", "later"]);
+});
+
+test("a tab that does not lead cannot know that a red packet is unsent", async (t) => {
+  const { open } = browser(t);
+  await open();
+  const { group } = await open();
+  const packet = group.post({ packet: { cents: 100, shares: 1 } });
+  assert.deepEqual([group.cancel(packet), packet.error?.name], [false, "outcome_unknown"]);
+});
+
 test("a group whose answer is lost is created once, also if the client returns in another region", async (t) => {
   const { w, open } = browser(t);
   const { client } = await open();

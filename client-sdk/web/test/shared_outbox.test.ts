@@ -35,6 +35,8 @@ class Deeds {
   /** What a message has beside its text, by its text. */
   readonly extras = new Map<string, "file" | "mention" | "packet">();
   readonly cancelled = new Set<string>();
+  /** The red packets that were removed, but may be paid. */
+  readonly uncertain = new Set<string>();
   readonly edits = new Map<number, string>();
   readonly recalls = new Set<number>();
   readonly reactions = new Map<number, boolean>();
@@ -56,12 +58,14 @@ function checkLog(log: FakeLog, device: string, deeds: Deeds, media: FakeMedia):
   const own = (wanted: string) => entries.filter(({ kind, text }) => kind === wanted && text.startsWith(device));
   const isKept = (text: string): boolean => !deeds.cancelled.has(text);
   const texts = own("message").map(({ text }) => text);
-  assert.deepEqual(texts.filter(isKept), deeds.sent.filter(isKept));
+  const isCertain = (text: string): boolean => isKept(text) && !deeds.uncertain.has(text);
+  assert.deepEqual(texts.filter(isCertain), deeds.sent.filter(isCertain));
   for (const { seq, text } of own("message")) {
     assert.equal(view.get(seq)?.recalled, !isKept(text) || deeds.recalls.has(seq), `the recall of ${text}`);
   }
   for (const { text, attachments, mentions, packet } of own("message")) {
     const extra = deeds.extras.get(text);
+    assert.ok(packet === undefined || isKept(text), `the cancelled packet ${text} is paid`);
     assert.deepEqual(
       [attachments.map(({ object }) => media.files.get(object)?.content), mentions, packet?.cents],
       [extra === "file" ? [text] : [], extra === "mention" ? [BOB] : [], extra === "packet" ? 100 : undefined],
@@ -131,8 +135,9 @@ async function run(t: TestContext, seed: number): Promise<void> {
   await Promise.all(screens.map(({ tab }) => tab.client.ready));
   const failures: unknown[] = [];
   // A call of a tab that is reloaded meanwhile fails, but what it has done stays.
+  const expected = ["closed", "target_not_found", "outcome_unknown"];
   const call = (done: Promise<unknown>): void =>
-    void done.catch((error) => ["closed", "target_not_found"].includes(error.name) || failures.push(error));
+    void done.catch((error) => expected.includes(error.name) || failures.push(error));
 
   let previous: (typeof screens)[number] | undefined;
   for (const step of range(1, STEPS)) {
@@ -192,6 +197,7 @@ async function run(t: TestContext, seed: number): Promise<void> {
         const outgoing = pickOf(group().outgoing);
         if (outgoing !== undefined && group().cancel(outgoing))
           deeds.cancelled.add(outgoing.packet?.greeting ?? outgoing.text);
+        else if (outgoing?.error?.name === "outcome_unknown") deeds.uncertain.add(outgoing.packet?.greeting ?? "");
       },
       () => {
         deeds.read = Math.max(deeds.read, group().tip?.seq ?? 0);

@@ -23,6 +23,7 @@ export const errorsEn = byName([
   ["user_disabled", "Your account is disabled."],
   ["too_many_requests", "That was too much at once. Wait a moment."],
   ["file_lost", "The page was closed before this device had stored the file. Please send the file again."],
+  ["outcome_unknown", "The red packet may have been paid. Check the chat before you send another."],
   ["queue_full", "Too many messages are waiting to be sent."],
   ["not_found", "There is no such group, or you are not a member."],
   ["forbidden", "You are not allowed to do this."],

@@ -11,6 +11,7 @@ export const errorsZh = byName([
   ["token_not_yet_valid clock_drift", "服务器时间有误，请稍后再试。"],
   ["user_disabled", "你的账号已被停用。"],
   ["too_many_requests", "操作太频繁，请稍等。"],
+  ["outcome_unknown", "红包可能已经付款。再次发送前请先查看聊天。"],
   ["file_lost", "页面在此设备保存文件之前已关闭。请重新发送该文件。"],
   ["queue_full", "等待发送的消息太多。"],
   ["not_found", "群组不存在，或你不是成员。"],

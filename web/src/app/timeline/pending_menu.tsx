@@ -2,7 +2,7 @@
 import { useChat } from "../chat.ts";
 import { hasComposer } from "../composer/returned.ts";
 import { type Anchor, copy, Menu, tell } from "../parts/popover.tsx";
-import { t } from "../preferences.ts";
+import { reason, t } from "../preferences.ts";
 import type { Group, Outgoing } from "../sdk.ts";
 import { words } from "./texts.ts";
 import { fitsComposer, takeBack } from "./unsent.ts";
@@ -20,11 +20,11 @@ export function PendingMenu({
 }) {
   const chat = useChat();
   const { text, thread } = unsent;
-  /** Cancels the message. Returns false if it was sent while the menu was open. */
+  /** Cancels the message. Returns false if it was sent while the menu was open, or is a red packet that may be paid. */
   const remove = (): boolean => {
     const wasAttempted = unsent.state === "sending" && unsent.clientMsgId !== undefined;
     const isRemoved = group.cancel(unsent);
-    if (!isRemoved) tell(words().alreadySent);
+    if (!isRemoved) tell(unsent.error ? reason(unsent.error) : words().alreadySent, undefined, unsent.error && t.close);
     else if (wasAttempted) tell(words().maybeSent);
     return isRemoved;
   };
