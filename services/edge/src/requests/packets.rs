@@ -4,12 +4,12 @@ use bytes::Bytes;
 use folkmoot_actions::team;
 use folkmoot_wire::entry::{APPEND_PACKET, holds};
 use folkmoot_wire::proto::{
-    Append, Balance, Content, Packet, PacketRules, Payment, PaymentStep, SendPacket, Take,
+    Append, Balance, Content, Packet, PacketRules, Payment, PaymentStep, Refuse, SendPacket, Take,
     TakeShare, command, outcome, server_frame,
 };
 use folkmoot_wire::row::PAYMENT_ID_LEN;
 use folkmoot_wire::text::check_length;
-use folkmoot_wire::{Code, Fault, limits};
+use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, limits};
 use prost::Message;
 
 use super::arguments::{check_count, group_id, invalid};
@@ -25,21 +25,16 @@ pub(super) async fn send(
     let group = group_id(&request.group)?;
     check_id(&request.client_msg_id)?;
     check(&request)?;
-    team::require_on(session.core.cluster_port.placement().state(), team::PACKETS)?;
-    // Fails for users who are not members.
-    session.visible_from(group).await?;
+    if let Err(refusal) = admit(session, group).await {
+        return refuse_unless_sent(session, group, &request, refusal).await;
+    }
     let payment = payment(session, &request);
     let append = append(session, &request, &payment)?;
     let ledger = &session.core.ledger;
     ledger.pay(&payment).await?;
     let outcome = session.post(group, append).await;
     let reply = outcome.and_then(reply_to);
-    // Release the money only after a final refusal. After other errors, the message may still be
-    // committed.
-    if reply
-        .as_ref()
-        .is_err_and(|fault| (fault.code as u32) < Code::Busy as u32)
-    {
+    if reply.as_ref().is_err_and(|fault| frees_money(fault.code)) {
         let release = Payment {
             step: PaymentStep::Release as i32,
             ..payment
@@ -50,6 +45,61 @@ pub(super) async fn send(
         }
     }
     reply
+}
+
+/// Whether this error proves that no attempt of the packet is committed, now or later.
+fn frees_money(code: Code) -> bool {
+    match code {
+        Code::Muted => true,
+        // After `expired`, nobody knows whether an earlier attempt was paid.
+        Code::Expired => false,
+        code => !code.temporary() && (code as u32) < Code::Busy as u32,
+    }
+}
+
+/// Fails if red packets are turned off, or the user is not a member.
+async fn admit(session: &Session, group: GroupId) -> Result<(), Fault> {
+    team::require_on(session.core.cluster_port.placement().state(), team::PACKETS)?;
+    session.visible_from(group).await.map(drop)
+}
+
+/// Answers a packet that is not admitted now. An earlier attempt may have been paid, and only the
+/// home knows that. The home also refuses an attempt that is still in transit.
+async fn refuse_unless_sent(
+    session: &Session,
+    group: GroupId,
+    request: &SendPacket,
+    refusal: Fault,
+) -> Result<server_frame::Body, Fault> {
+    if refusal.code.temporary() || session.recipient.is_visitor {
+        return Err(refusal);
+    }
+    let op = command::Op::Refuse(Refuse {
+        sender: session.user.to_bytes(),
+        device: session.device.0,
+        client_msg_id: request.client_msg_id.clone(),
+        ..Refuse::default()
+    });
+    let outcome = session.core.cluster_port.propose(group, op).await;
+    match outcome.and_then(reply_to) {
+        // No attempt was committed, there is no such group, or its shard does not know the command.
+        Err(fault)
+            if matches!(
+                fault.code,
+                Code::Forbidden | Code::NotFound | Code::UnknownRequest
+            ) =>
+        {
+            // The home does not tell a sender whom it no longer knows that the id has expired.
+            let now_ms = session.core.cluster_port.wall_ms();
+            let is_expired = ClientMsgId::from_slice(&request.client_msg_id)
+                .is_ok_and(|id| id.stamp().millis() + limits::DEDUP_WINDOW_MS < now_ms);
+            match is_expired {
+                true => Err(Code::Expired.into()),
+                false => Err(refusal),
+            }
+        }
+        reply => reply,
+    }
 }
 
 fn check(request: &SendPacket) -> Result<(), Fault> {
