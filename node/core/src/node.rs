@@ -23,7 +23,7 @@ use folkmoot_push::{Push, PushOptions};
 use folkmoot_search::{NodeSearch, SearchOptions};
 use folkmoot_storage::StoreError;
 use folkmoot_transport::{Listener, PeerKind};
-use folkmoot_wire::{Code, Fault, NodeId, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, UserId};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::{AbortOnDropHandle, TaskTracker};
 
@@ -261,6 +261,18 @@ impl Serving for Node {
 
 #[async_trait]
 impl folkmoot_erasure::Services for Node {
+    fn media(&self) -> Option<&dyn MediaService> {
+        let (media, _) = self.media.as_ref()?;
+        Some(&**media)
+    }
+
+    async fn delete_files_of_erased_copies(&self, record: GroupId) -> Result<(), Fault> {
+        match &self.media {
+            Some((media, _)) => media.delete_files_of_erased_copies(record).await,
+            None => Ok(()),
+        }
+    }
+
     async fn purge_search(&self) -> Result<(), Fault> {
         match &self.search {
             Some(search) => search.purge().await,

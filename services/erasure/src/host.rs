@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use folkmoot_cluster::{Cluster, Opaque};
-use folkmoot_wire::{Fault, UserId};
+use folkmoot_ports::MediaService;
+use folkmoot_wire::{Fault, GroupId, UserId};
 
 /// The parts of a node that hold personal data.
 pub struct Host {
@@ -16,6 +17,13 @@ pub struct Host {
 /// The services that keep data outside the store. A node without one has nothing to delete there.
 #[async_trait]
 pub trait Services: Send + Sync {
+    /// The service for files, if this node has one.
+    fn media(&self) -> Option<&dyn MediaService>;
+
+    /// Deletes this node's files of the copies that were erased from a record. Fails while one is
+    /// left.
+    async fn delete_files_of_erased_copies(&self, record: GroupId) -> Result<(), Fault>;
+
     /// Removes the words of deleted messages from the files of the search index.
     async fn purge_search(&self) -> Result<(), Fault>;
 

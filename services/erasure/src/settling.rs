@@ -11,6 +11,7 @@ use folkmoot_wire::{Code, Fault, RegionId};
 use parking_lot::Mutex;
 use tokio::time::sleep;
 
+use crate::held_copies;
 use crate::host::Host;
 use crate::local::{retry, store_fault};
 use crate::raft_logs::RaftLogs;
@@ -81,6 +82,9 @@ impl Settling {
         while !regions.iter().all(|region| cluster.memory.keeps(*region)) {
             sleep(CHECK_EVERY).await;
         }
+        let move_copies = || held_copies::move_home(&self.node, regions);
+        self.insist("the copies for legal holds move home", move_copies)
+            .await;
         self.insist("it hands its files over", || services.delete_files_abroad())
             .await;
         self.insist("it rewrites its store", || self.rewrite(regions))

@@ -47,7 +47,7 @@ pub(crate) fn adopted_nodes(
 }
 
 /// The time before which a file must have been uploaded to be deleted for lack of a message.
-fn unused_before(now_ms: u64) -> u64 {
+pub(crate) fn unused_before(now_ms: u64) -> u64 {
     now_ms.saturating_sub(limits::MEDIA_UNUSED.as_millis() as u64)
 }
 

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use folkmoot_wire::proto::StoredObject;
 use folkmoot_wire::{Code, Fault, GroupId, ObjectId, UserId};
 use futures_util::future::join_all;
 
@@ -10,6 +11,7 @@ use crate::Media;
 use crate::inventory::Condition;
 use crate::lookup::group_of;
 use crate::objects::disk;
+use crate::search::unused_before;
 
 /// Number of groups whose homes are looked up concurrently.
 const LOOKUPS_AT_ONCE: usize = 32;
@@ -49,6 +51,39 @@ impl Media {
         self.look_up_homes().await?;
         self.delete_known_files_abroad().await?;
         self.parts.clear().await.map_err(disk)
+    }
+
+    /// Deletes this node's replicas of those files of `record` whose entries are erased. It skips
+    /// the grace period, because no message can name such a file again.
+    ///
+    /// # Errors
+    /// While such a file may be left.
+    pub async fn delete_files_of_erased_copies(&self, record: GroupId) -> Result<(), Fault> {
+        let mut files = Vec::new();
+        for Stored { file, group, .. } in self.list_stored().await? {
+            if group == Some(record)
+                && let Ok(found) = self.records.read(&file).await
+            {
+                files.push((file, found));
+            }
+        }
+        if files.is_empty() {
+            return Ok(());
+        }
+        let before_ms = unused_before(self.cluster_port.wall_ms());
+        Box::pin(self.search_group(record, files.clone(), before_ms)).await?;
+        for (file, _) in files {
+            let is_needed = |found: &mut StoredObject| found.unneeded_ms == 0;
+            match self.records.change(&file, is_needed).await {
+                Err(fault) if fault.code == Code::NotFound => continue,
+                changed => changed?,
+            }
+            let left = self.records.read(&file).await;
+            if left.is_ok_and(|found| found.withdrawn_ms > 0) {
+                return not_yet(format!("the file {file} is not deleted yet"));
+            }
+        }
+        Ok(())
     }
 
     /// Counts the files of a group of which this node's disk has a replica, an unfinished upload, a

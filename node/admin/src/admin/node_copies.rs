@@ -3,11 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_actions::evidence::evidence_of;
+use folkmoot_actions::holds;
 use folkmoot_cluster::questions;
 use folkmoot_cluster::read::local_reads::storage;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::residency::{CopyContent, CopyMedium};
-use folkmoot_storage::{Direction, Table, keys, log};
+use folkmoot_storage::{Direction, Store, Table, keys, log};
 use folkmoot_wire::row::RowKind;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId};
 use serde::{Deserialize, Serialize};
@@ -18,6 +20,9 @@ use crate::words::counted;
 const TOPIC: &str = "data_copies";
 /// How long a node may take for its answer, because it may have to list its files.
 const WAIT: Duration = Duration::from_secs(20);
+/// Maximum number of entries, and of their bytes, that a search of a record reads at once.
+const PAGE_ENTRIES: usize = 256;
+const PAGE_BYTES: usize = 1 << 20;
 
 /// What one node has of a group.
 #[derive(Default, Serialize, Deserialize)]
@@ -74,6 +79,13 @@ async fn copies_here(running: &Running, group: GroupId) -> Result<NodeCopies, Fa
             copies.push((CopyContent::Reports, medium(record.region()), detail));
         }
     }
+    for record in holds::records(&placement) {
+        if has_held_copy(store, record, group).await? {
+            let region = placement.region_name(record.region()).unwrap_or_default();
+            let detail = format!("kept in region {region}");
+            copies.push((CopyContent::HeldCopies, medium(record.region()), detail));
+        }
+    }
     let (from, to) = keys::node::tentatives_of(&group);
     let tentative = store.scan(Table::Node, &from, &to, 1, Direction::Forward);
     if !tentative.map_err(storage)?.is_empty() {
@@ -92,4 +104,21 @@ async fn copies_here(running: &Running, group: GroupId) -> Result<NodeCopies, Fa
     }
     let settling = running.erasures.settling.detail();
     Ok(NodeCopies { copies, settling })
+}
+
+/// Whether this node's replica of `record` has a copy of a message of `group`.
+async fn has_held_copy(store: &dyn Store, record: GroupId, group: GroupId) -> Result<bool, Fault> {
+    let (id, mut after) = (group.to_bytes(), 0);
+    loop {
+        let page = log::read_entries(store, &record, after, u64::MAX, PAGE_ENTRIES, PAGE_BYTES);
+        let page = page.map_err(storage)?;
+        if (page.iter()).any(|(_, entry)| evidence_of(entry).is_some_and(|copy| copy.group == id)) {
+            return Ok(true);
+        }
+        match page.last() {
+            Some((seq, _)) => after = *seq,
+            None => return Ok(false),
+        }
+        tokio::task::yield_now().await;
+    }
 }

@@ -48,6 +48,8 @@ pub enum CopyContent {
     SearchIndex,
     /// Moderators' cases, with their copies of what was reported.
     Reports,
+    /// Recalled messages that a legal hold keeps.
+    HeldCopies,
     /// What may be left on a node abroad until it confirms that it has settled.
     Remains,
     Everything,
