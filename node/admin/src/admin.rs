@@ -40,6 +40,7 @@ mod reference;
 mod region_removal;
 mod regions;
 mod remote_metrics;
+mod reports_abroad;
 mod retention;
 mod roles;
 mod route;

@@ -182,7 +182,7 @@ async fn set_jurisdiction(api: &AdminClient, request: JurisdictionRequest) -> an
     let (name, regions) = (text(&set.jurisdiction), text(&set.regions));
     match set.unsettled_nodes.is_empty() {
         true => out!(
-            "jurisdiction {name} has settled; its regions: {regions}. Earlier reports can still rest abroad: `folkmoot where GROUP` finds them"
+            "jurisdiction {name} has settled; its regions: {regions}. `folkmoot where GROUP` lists the copies of a group"
         ),
         false => out!(
             "jurisdiction {name} is settling; its regions: {regions}. `folkmoot region ls` shows the nodes abroad that may still store its data"

@@ -7,13 +7,15 @@ use std::path::Path;
 use std::process::Output;
 
 use folkmoot_client::proto::ReportReason;
-use folkmoot_client::{Carrier, Report};
+use folkmoot_client::{Carrier, Post, Report, Upload};
 use serde_json::Value;
 use tokio::runtime::Runtime;
 
 use super::backups::Backup;
 use super::node::{Cluster, Node, Running, json, until};
+use super::packs::unzip;
 use super::people::{self, connect, make_group, runtime};
+use super::traces::unique;
 use markers::Markers;
 use members::Lounge;
 
@@ -24,6 +26,8 @@ const EU: usize = 1;
 const AP: usize = 4;
 const SET: [&str; 6] = ["region", "set", "eu", "--jurisdiction", "europe", "--yes"];
 const MOVED: &str = "a message from before a move";
+const HELD: &str = "a held message from before a move";
+const HELD_FILE: &str = "a held file from before a move";
 
 /// The node in Asia wants to store and index everything.
 fn start(more: &[String]) -> Cluster {
@@ -66,11 +70,11 @@ fn europe_when(node: &Node, what: &str, fits: impl Fn(&Value) -> bool) {
     });
 }
 
-fn set_jurisdiction(node: &Node) {
+fn set_jurisdiction(node: &Node, flags: &[&str]) {
     let mut last = Vec::new();
     // A new cluster needs a moment to learn the versions of its nodes.
     until("the jurisdiction", || {
-        let set = node.ask(&SET);
+        let set = node.ask(&[&SET[..], flags].concat());
         if set.stderr != last {
             eprintln!("{}", String::from_utf8_lossy(&set.stderr));
             last = set.stderr;
@@ -147,19 +151,55 @@ fn report_in_america(cluster: &Cluster, runtime: &Runtime) -> String {
     id
 }
 
-/// Moves an American group to Europe. Its message stays in the Raft log of the American shard.
-fn move_to_europe(cluster: &Cluster, runtime: &Runtime, markers: &Markers) {
+/// Moves an American group to Europe. Its message stays in the Raft log of the American shard,
+/// and the copy of a message that was recalled under a hold in the American record. Returns its id.
+fn move_to_europe(cluster: &Cluster, runtime: &Runtime, markers: &Markers) -> String {
     let us = &cluster.nodes[US];
     let (group, id) = make_group(us, "moved", "us");
-    let text = markers.mark(MOVED.to_owned());
+    let [text, held, bytes] = [MOVED, HELD, HELD_FILE].map(|name| markers.mark(name.to_owned()));
+    until("the hold", || {
+        let added = us.ask(&["hold", "add", "case", "--group", &id]);
+        added.status.success().then_some(())
+    });
     runtime.block_on(async {
         let bob = connect(us, "bob", Carrier::Quic).await;
         let join = async || bob.group(group).join("Bob").await.ok();
         people::until("a join before the move", join).await;
         bob.group(group).send(text).await.expect("sent");
+        let (here, path) = (bob.group(group), tempfile::NamedTempFile::new());
+        let path = path.expect("a file");
+        std::fs::write(&path, bytes).expect("written");
+        let mut upload = Upload::open(&path).await.expect("a file");
+        let file = here.upload(&mut upload).await.expect("uploaded");
+        let post = Post::text(held).attach(file);
+        let seq = here.post(post).await.expect("sent").seq;
+        here.recall(seq).await.expect("recalled");
         bob.close().await;
     });
     us.json(&["group", "rehome", &id, "eu"]);
+    id
+}
+
+/// The lines of `where` about the copies for holds on disks.
+fn held_copies(node: &Node, group: &str) -> Vec<String> {
+    let mut lines = copies(&node.json(&["where", group]));
+    lines.retain(|line| line.ends_with("held_copies on disk"));
+    lines
+}
+
+/// The copy for the hold has moved home, and an export still has its text and its file.
+fn check_hold(node: &Node, group: &str) {
+    let lines = held_copies(node, group);
+    assert!(lines.len() >= 2, "{lines:?}");
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = folder.path().join("hold.zip");
+    node.json(&["hold", "export", "case", path.to_str().expect("a path")]);
+    let pack = unzip(&std::fs::read(path).expect("a pack"));
+    for name in [HELD, HELD_FILE] {
+        let text = unique(name);
+        let has_text = |bytes: &Vec<u8>| String::from_utf8_lossy(bytes).contains(&text);
+        assert!(pack.values().any(has_text), "the export lacks {name}");
+    }
 }
 
 /// Begins a backup, for which the operator must say where it lies.
@@ -200,13 +240,26 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     let before = runtime.block_on(before);
     runtime.block_on(before.read_everywhere());
     let reported = report_in_america(&cluster, &runtime);
-    move_to_europe(&cluster, &runtime, &markers);
+    let moved = move_to_europe(&cluster, &runtime, &markers);
+    let lines = held_copies(eu, &moved);
+    assert!(
+        lines.iter().any(|line| line.starts_with("us: ")),
+        "{lines:?}"
+    );
     // As voters, both nodes abroad have everything.
     for at in [US, AP] {
-        markers.assert_found(&[&cluster.nodes[at].data], |_| true);
+        let is_expected = |name: &str| at == US || name != HELD_FILE;
+        markers.assert_found(&[&cluster.nodes[at].data], is_expected);
     }
 
-    set_jurisdiction(eu);
+    until("a refusal that names the report", || {
+        let set = eu.ask(&SET);
+        assert!(!set.status.success(), "{set:?}");
+        let case = format!("Region us has 1 case: {reported}/0.");
+        let said = String::from_utf8_lossy(&set.stderr);
+        said.contains(&case).then_some(())
+    });
+    set_jurisdiction(eu, &["--accept-reports-abroad"]);
     // A node that is down keeps the region settling, and nobody can say what it has.
     cluster.nodes[AP].kill();
     let (eu, group) = (&cluster.nodes[EU], before.id.to_string());
@@ -220,6 +273,7 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     markers.assert_none_in_files(&mut abroad(&mut cluster));
     // A voter at home would replay its log to a new node abroad.
     markers.assert_not_in_journals(&folders_at_home(&cluster), MOVED);
+    check_hold(&cluster.nodes[EU], &moved);
 
     let backup = begin_backup(&cluster.nodes[EU]);
     let after = Lounge::fill(continents(&cluster), &markers, "after", true);
@@ -230,7 +284,7 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     markers.assert_found(&folders_at_home(&cluster), |_| true);
     check_where(&cluster.nodes[US], &after);
     cluster.nodes[EU].json(&["where", &group]);
-    // Settling leaves an earlier report where it was filed.
+    // The report stays where it was filed, as the operator has accepted.
     let answer = cluster.nodes[EU].ask(&["where", &reported]);
     assert_refused(&answer, "copies rest abroad");
     cluster.nodes[EU].json(&["backup", "now"]);
@@ -258,7 +312,7 @@ mod full_size {
         let eu = &cluster.nodes[EU];
         let backup = Backup::begin(eu);
         europe_when(eu, "three voters", |row| row["survives"] == "node");
-        set_jurisdiction(eu);
+        set_jurisdiction(eu, &[]);
         let second = ["region", "set", "us", "--jurisdiction", "usa", "--yes"];
         assert_refused(&eu.ask(&second), "only one jurisdiction");
         wait_until_settled(&cluster);
