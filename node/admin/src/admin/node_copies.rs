@@ -23,7 +23,8 @@ const WAIT: Duration = Duration::from_secs(20);
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct NodeCopies {
-    /// Each with its detail.
+    /// For each copy: what it consists of, where it is kept, and a text for operators, such as the
+    /// number of files.
     pub(super) copies: Vec<(CopyContent, CopyMedium, String)>,
     /// What the node does or waits for, if it has a region to settle.
     pub(super) settling: String,

@@ -48,7 +48,8 @@ pub enum CopyContent {
     SearchIndex,
     /// Moderators' cases, with their copies of what was reported.
     Reports,
-    /// What may be left on a node abroad until it confirms that it has settled.
+    /// Deleted data that may still lie in the files of the store or in a Raft log. It is listed for
+    /// each node that has yet to confirm that the region has settled.
     Remains,
     Everything,
 }
