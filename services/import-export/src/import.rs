@@ -67,6 +67,24 @@ pub(crate) fn kept_since_ms(services: &Services, keep_ms: u64) -> u64 {
     })
 }
 
+/// Refuses to take exported data out of a jurisdiction. An export names only regions that have one.
+fn check_jurisdictions(
+    services: &Services,
+    people: &[Person],
+    groups: &[Group],
+) -> anyhow::Result<()> {
+    let placement = services.cluster_port.placement();
+    let names = people.iter().map(|person| &person.region);
+    for name in names.chain(groups.iter().map(|group| &group.region)) {
+        let region = placement.region_id(name);
+        anyhow::ensure!(
+            region.is_none_or(|region| placement.jurisdiction(region).is_some()),
+            "the pack comes from a jurisdiction, but region {name} has none in this cluster: run `folkmoot region set {name} --jurisdiction NAME` first. If the data may rest anywhere, remove `region` from groups.jsonl and people.jsonl in the pack"
+        );
+    }
+    Ok(())
+}
+
 /// Imports `pack`. With `is_trial`, it changes nothing and only reports what it would do.
 pub(crate) fn run(
     services: &Services,
@@ -84,6 +102,9 @@ pub(crate) fn run(
     } = Manifest::read(&mut pack)?;
     let people: Vec<Person> = pack.read(format::PEOPLE, json::lines)?;
     let groups: Vec<Group> = pack.read(format::GROUPS, json::lines)?;
+    if source.starts_with(format::EXPORTED) {
+        check_jurisdictions(services, &people, &groups)?;
+    }
     let mut plans = wait(people::plan(services, &source, people))?;
     let mut import = Import {
         services,

@@ -67,6 +67,18 @@ fn commands_abroad_keep_groups_and_people_at_home(us: &Node) {
     );
     // The group has no region, so it is at home only if its new owner is.
     assert_eq!(home_of(us, &import(&path("pack"))), "eu");
+
+    // In the cluster that has exported this pack, `us` has a jurisdiction.
+    write(
+        "pack.json",
+        json!({ "format": "folkmoot-pack", "version": 1, "source": "folkmoot:other" }),
+    );
+    write(
+        "people.jsonl",
+        json!({ "sub": "eva", "name": "Eva", "region": "us" }),
+    );
+    let unconfined = refusal(&us.ask(&["group", "import", &path("pack")]));
+    assert!(unconfined.contains("region us has none"), "{unconfined}");
 }
 
 #[test]
