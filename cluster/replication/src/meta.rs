@@ -48,7 +48,7 @@ pub use console_passkeys::console_passkeys;
 pub use creator_roles::{has_token_ended, role_of_creator};
 pub use creators::OWNER;
 pub use hooks::{check_hook_supported, is_held_for_hook};
-pub use jurisdictions::settle_again;
+pub use jurisdictions::{confine_as_in, settle_again};
 pub use lost_users::{id_in_lost_directory, lose_in_restore, loss_of, new_user_id};
 pub use restored::{end_credentials_as_in, removed_creator};
 pub use retention::PAUSED;

@@ -185,7 +185,7 @@ async fn set_jurisdiction(api: &AdminClient, request: JurisdictionRequest) -> an
             "jurisdiction {name} has settled; its regions: {regions}. Earlier reports can still rest abroad: `folkmoot where GROUP` finds them"
         ),
         false => out!(
-            "jurisdiction {name} is settling; its regions: {regions}. `folkmoot region ls` shows the nodes abroad that may still store its data"
+            "jurisdiction {name} is settling; its regions: {regions}. `folkmoot region ls` shows the nodes that it waits for"
         ),
     }
 }

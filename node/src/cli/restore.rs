@@ -410,7 +410,7 @@ fn note_ended_access(ended: &EndedAccess) {
     }
     for problem in &ended.problems {
         note!(
-            "A later part of the backup is unreadable, so check who has access, and which passwords, keys, hooks, bots and providers work: {problem}"
+            "A later part of the backup is unreadable, so check the jurisdictions, who has access, and which passwords, keys, hooks, bots and providers work: {problem}"
         );
     }
 }

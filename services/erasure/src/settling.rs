@@ -55,7 +55,15 @@ impl Settling {
         let (view, me) = (&self.node.cluster.view, self.node.cluster.me());
         let mut changes = view.watch();
         loop {
-            let regions: Vec<RegionId> = view.placement().regions_to_settle(me).collect();
+            let placement = view.placement();
+            let (at_home, regions): (Vec<RegionId>, Vec<RegionId>) = placement
+                .regions_to_settle(me)
+                .partition(|region| placement.may_store(me, *region));
+            if !at_home.is_empty() {
+                // No node abroad is left to do this.
+                self.purge_logs_and_confirm(&at_home).await;
+                continue;
+            }
             if regions.is_empty() {
                 match changes.changed().await {
                     Ok(()) => continue,
@@ -90,13 +98,17 @@ impl Settling {
             .await;
         self.insist("it purges its search index", || services.purge_search())
             .await;
+        self.purge_logs_and_confirm(regions).await;
+        tracing::info!(?regions, "this node has removed what may not rest here");
+    }
+
+    async fn purge_logs_and_confirm(&self, regions: &[RegionId]) {
         let all_purged = || self.logs.require_all_purged();
         self.insist("all nodes purge their Raft logs", all_purged)
             .await;
         for region in regions {
             self.insist("it confirms", || self.confirm(*region)).await;
         }
-        tracing::info!(?regions, "this node has removed what may not rest here");
     }
 
     fn begin(&self, step: &str) {

@@ -5,13 +5,14 @@ mod members;
 
 use std::path::Path;
 use std::process::Output;
+use std::time::Duration;
 
 use folkmoot_client::proto::ReportReason;
 use folkmoot_client::{Carrier, Report};
 use serde_json::Value;
 use tokio::runtime::Runtime;
 
-use super::backups::Backup;
+use super::backups::{Backup, moment};
 use super::node::{Cluster, Node, Running, json, until};
 use super::people::{self, connect, make_group, runtime};
 use markers::Markers;
@@ -239,9 +240,34 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     check_restore(&backup, &markers);
 }
 
-mod full_size {
-    use std::time::Duration;
+#[test]
+fn a_node_at_home_ends_the_settling_and_a_restore_to_an_earlier_time_keeps_the_jurisdiction() {
+    let cluster = Cluster::start(&["eu", "us"], &["--shards=1", "--purge-every=4"]);
+    let eu = &cluster.nodes[0];
+    let backup = Backup::begin(eu);
+    eu.json(&["backup", "now"]);
+    // A restore needs a saved state that is a second older than its time.
+    std::thread::sleep(Duration::from_millis(1_100));
+    let before = moment();
+    set_jurisdiction(eu);
+    // The only node abroad comes home before it has settled.
+    eu.json(&["region", "set", "us", "--jurisdiction", "europe", "--yes"]);
+    europe_when(eu, "the end of the settling", |row| {
+        row["unsettled_nodes"].as_array().is_some_and(Vec::is_empty)
+    });
+    assert!(eu.log().contains("all nodes purge their Raft logs"));
+    eu.json(&["backup", "now"]);
+    drop(cluster);
 
+    assert_refused(&backup.restore("new", &[&before]), "say with --region");
+    json(&backup.restore("new", &[&before, "--region=eu"]));
+    let node = backup.start("new", Running::anywhere(), &[]);
+    europe_when(&node, "the restored jurisdiction", |row| {
+        row["jurisdiction"] == "europe"
+    });
+}
+
+mod full_size {
     use super::members::IN_FILE;
     use super::*;
     use crate::s3::S3;

@@ -6,12 +6,13 @@
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use folkmoot_wire::proto::{ConfirmSettled, MetaState, NodeRecord, SetJurisdiction};
-use folkmoot_wire::{Code, Fault, RegionId, limits, version};
+use folkmoot_wire::{Code, Fault, RegionId, ShardId, limits, version};
 
 use super::checks::{check_supported, invalid, may_vote};
+use super::providers;
 use crate::placement::residency::{of_data, of_nodes_in, permits};
 
 /// Gives the regions their jurisdiction. A repetition changes nothing.
@@ -88,39 +89,99 @@ pub(super) fn confined(state: &MetaState) -> BTreeSet<u32> {
         .collect()
 }
 
+/// The ids of the nodes that may not store the data of a region, and have not left.
+fn nodes_abroad(state: &MetaState, region: u32) -> Vec<u32> {
+    let members = state.nodes.iter().filter(|node| !node.left);
+    let abroad = members.filter(|node| !permits(state, &node.region, RegionId(region as u16)));
+    abroad.map(|node| node.id).collect()
+}
+
 /// Expects a confirmation from every node abroad, for the regions that are not among those that
 /// were confined `before`.
 pub(super) fn start_settling(state: &mut MetaState, before: &BTreeSet<u32>) {
     for at in 0..state.regions.len() {
         let id = state.regions[at].id;
-        if before.contains(&id) {
+        let home = of_data(state, RegionId(id as u16));
+        if home.is_none() || before.contains(&id) {
             continue;
         }
-        let members = state.nodes.iter().filter(|node| !node.left);
-        let abroad = members.filter(|node| !permits(state, &node.region, RegionId(id as u16)));
-        let abroad = abroad.map(|node| node.id).collect();
-        state.regions[at].unsettled = abroad;
+        let mut unsettled = nodes_abroad(state, id);
+        // The shards of a region abroad outlast its nodes, and their logs still need the purge.
+        let mut shards = state
+            .shards
+            .iter()
+            .filter(|shard| shard.id != ShardId::META.0);
+        if unsettled.is_empty()
+            && shards.any(|shard| of_data(state, RegionId(shard.region as u16)) != home)
+        {
+            let member = state.nodes.iter().find(|node| !node.left);
+            unsettled.extend(member.map(|node| node.id));
+        }
+        state.regions[at].unsettled = unsettled;
     }
 }
 
 /// Expects a new confirmation from every node abroad, because a restore has put all data on one
-/// node.
-pub fn settle_again(state: &mut MetaState) {
-    start_settling(state, &BTreeSet::new());
+/// node, and has begun new logs. With a jurisdiction, also raises the apply version, because an
+/// older release would ignore it. The restoring node can do that, because it is the only voter.
+pub fn settle_again(state: &mut MetaState, now: u64) {
+    if !confined(state).is_empty() {
+        providers::raise_apply_version(state, now, version::APPLY_18);
+    }
+    for at in 0..state.regions.len() {
+        state.regions[at].unsettled = nodes_abroad(state, state.regions[at].id);
+    }
 }
 
-/// Records that a node stores nothing of a region. A repetition changes nothing.
+/// Confines the regions of a restored `state` as they were in a `later` state of the cluster,
+/// because a restore must not undo a jurisdiction. A region that was later removed into a
+/// jurisdiction gets that heir, if the heir exists in `state`.
+pub fn confine_as_in(state: &mut MetaState, later: &MetaState) {
+    let before = confined(state);
+    // A restored cluster gives out the ids of later regions again, so only names are comparable.
+    let ids: BTreeMap<String, u32> = (state.regions.iter())
+        .map(|region| (region.name.clone(), region.id))
+        .collect();
+    for region in &later.regions {
+        let Some(&id) = ids.get(&region.name) else {
+            continue;
+        };
+        let heir = later.regions.iter().find(|heir| heir.id == region.heir);
+        let heir = heir.filter(|heir| !heir.jurisdiction.is_empty());
+        let heir = heir.and_then(|heir| ids.get(&heir.name).copied());
+        if before.contains(&id) || (heir.is_none() && region.jurisdiction.is_empty()) {
+            continue;
+        }
+        for record in &mut state.regions {
+            if record.id == id {
+                record.jurisdiction.clone_from(&region.jurisdiction);
+                record.heir = heir.unwrap_or(0);
+            } else if record.heir == id {
+                record.heir = heir.unwrap_or(id);
+            }
+        }
+    }
+}
+
+/// Records that all nodes have purged their Raft logs, and that a node stores nothing of a region
+/// unless it is at home. A repetition changes nothing.
 pub(super) fn confirm(state: &mut MetaState, settled: &ConfirmSettled) -> Result<u32, Fault> {
     check_supported(state, version::APPLY_18)?;
     let (node, id) = (settled.node, settled.region);
+    let abroad = nodes_abroad(state, id);
     let mut shards = state.shards.iter().filter(|shard| shard.region == id);
-    if let Some(shard) = shards.find(|shard| may_vote(shard).contains(&node)) {
+    if abroad.contains(&node)
+        && let Some(shard) = shards.find(|shard| may_vote(shard).contains(&node))
+    {
         let detail = format!("node {node} still has a replica of shard {}", shard.id);
         return Err(Fault::new(Code::Busy, detail));
     }
     let region = state.regions.iter_mut().find(|region| region.id == id);
     let region = region.ok_or(Code::UnknownRegion)?;
-    region.unsettled.retain(|other| *other != node);
+    // A node that has left or come home stays listed until now, as a record of the missing purge.
+    region
+        .unsettled
+        .retain(|other| *other != node && abroad.contains(other));
     Ok(node)
 }
 

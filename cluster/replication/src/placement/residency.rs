@@ -72,25 +72,33 @@ impl Placement {
         ids.filter(move |region| !self.may_store(node, *region))
     }
 
-    /// The nodes abroad that may still store data of `region`, in ascending order of id. A node
-    /// that has left the cluster no longer counts.
+    /// The nodes that have yet to confirm that `region` has settled, in ascending order of id. These
+    /// are the nodes abroad that may still store its data. If the last of them has left the cluster
+    /// or entered the jurisdiction, another node takes over the purge of all Raft logs.
     pub fn unsettled_nodes(&self, region: RegionId) -> impl Iterator<Item = NodeId> {
         let mut regions = self.state.regions.iter();
         let record = regions.find(|record| record.id == u32::from(region.0));
-        let nodes = record.into_iter().flat_map(|record| &record.unsettled);
-        let nodes = nodes.copied().map(NodeId);
-        nodes.filter(move |node| !self.has_left(*node) && !self.may_store(*node, region))
+        let listed = record.map_or(&[][..], |record| &record.unsettled[..]);
+        let mut nodes: Vec<NodeId> = listed.iter().copied().map(NodeId).collect();
+        nodes.retain(|node| !self.has_left(*node) && !self.may_store(*node, region));
+        if nodes.is_empty() && !listed.is_empty() {
+            // Prefer a node abroad, because an old log may already have brought it the data.
+            let members = self.nodes().map(|(id, _)| id);
+            nodes.extend(members.min_by_key(|id| (self.may_store(*id, region), *id)));
+        }
+        nodes.into_iter()
     }
 
-    /// Whether some node abroad may still store data of `region`.
+    /// Whether data of `region` may still rest abroad, or get there with an old Raft log.
     #[must_use]
     pub fn is_settling(&self, region: RegionId) -> bool {
         self.unsettled_nodes(region).next().is_some()
     }
 
-    /// The regions whose data `node` has yet to delete, and to confirm that.
+    /// The regions that wait for a confirmation from `node`.
     pub fn regions_to_settle(&self, node: NodeId) -> impl Iterator<Item = RegionId> {
-        let forbidden = self.forbidden_regions(node);
-        forbidden.filter(move |region| self.unsettled_nodes(*region).any(|other| other == node))
+        let regions = self.state.regions.iter();
+        let ids = regions.map(|region| RegionId(region.id as u16));
+        ids.filter(move |region| self.unsettled_nodes(*region).any(|other| other == node))
     }
 }

@@ -13,7 +13,7 @@ use folkmoot_replication::meta;
 use folkmoot_replication::placement::Placement;
 use folkmoot_replication::placement::plan::{takes_votes, voters_with_goal};
 use folkmoot_wire::proto::{RegionRecord, SetJurisdiction, meta_command::Op};
-use folkmoot_wire::{Code, Fault, RegionId, version};
+use folkmoot_wire::{Code, Fault, NodeId, RegionId, version};
 
 use super::outside_storage::{self, OutsideStorage, check_new_jurisdiction};
 use super::region_removal::{simulate_command, weakened};
@@ -81,7 +81,10 @@ fn check(
         "Only nodes of the jurisdiction then store what has its home there, and no group moves in or out."
             .to_owned(),
     ];
-    let abroad = all_unsettled(&after, &entering).len();
+    let unsettled = all_unsettled(&after, &entering).into_iter().map(NodeId);
+    let home = Some(request.jurisdiction.as_str());
+    let abroad = unsettled.filter(|node| after.jurisdiction_of_node(*node) != home);
+    let abroad = abroad.count();
     if abroad > 0 {
         lines.push(format!(
             "It is settling until its groups and users are deleted on {} abroad. A node that is down delays this.",

@@ -36,7 +36,7 @@ pub(super) fn shards_of<'a>(
     placement.shards().filter(is_kept)
 }
 
-/// The nodes abroad that may still store data of a region, or of those that it has taken over.
+/// The nodes that have yet to confirm the settling of a region, or of those that it has taken over.
 pub(super) fn unsettled_nodes(placement: &Placement, region: &RegionRecord) -> BTreeSet<u32> {
     let regions = placement.state().regions.iter();
     let kept = regions.filter(|kept| kept.id == region.id || kept.heir == region.id);

@@ -159,7 +159,7 @@ pub struct ListedRegion {
     /// Only nodes of this jurisdiction store the region's data. Null: every node may.
     #[schema(required)]
     pub jurisdiction: Option<String>,
-    /// The nodes abroad that may still store data of the region. It is settling while there are any.
+    /// The nodes that have yet to confirm that the region has settled. It is settling while there are any.
     #[serde(default)]
     #[schema(required)]
     pub unsettled_nodes: Vec<u32>,
@@ -275,7 +275,7 @@ pub struct Jurisdiction {
     pub jurisdiction: String,
     /// All its regions, including earlier ones.
     pub regions: Vec<String>,
-    /// The nodes abroad that may still store its data.
+    /// The nodes that have yet to confirm that it has settled.
     pub unsettled_nodes: Vec<u32>,
 }
 

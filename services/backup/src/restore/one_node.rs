@@ -63,7 +63,7 @@ pub(super) fn hand_to_founder(
     }
     leave_only_founder(&mut meta.nodes, replaced)?;
     undo_removal_of_founders_region(&mut meta);
-    settle_again(&mut meta);
+    settle_again(&mut meta, now_ms);
     // Drop the tokens, because one may have been used after the time that is restored.
     meta.tokens.clear();
     meta.challenges.clear();

@@ -61,7 +61,7 @@ pub struct Plan {
     pub at_ms: u64,
     /// Whether the operator has named that time. Otherwise it is the end of the backup.
     pub(crate) is_time_chosen: bool,
-    /// The cluster at that time.
+    /// The cluster at that time, with the jurisdictions that the backup has from later times.
     pub meta: MetaState,
     /// The shards whose backups end before `at_ms`, each with the time at which it ends, or 0 if
     /// that is unknown.
@@ -78,6 +78,28 @@ impl Plan {
     /// When the backup cannot give what is wanted. The error says what it can give.
     pub async fn make(reader: &Reader, wanted: Wanted) -> anyhow::Result<Self> {
         let catalog = Catalog::read(&reader.repository.storage).await?;
+        // Read every series since that time, because a restored cluster lacks the regions that
+        // were added after its time.
+        let mut later_states = Vec::new();
+        for (series, shards) in catalog.series.iter().rev() {
+            // An earlier time is the way around later damage, so this must not stop the restore.
+            later_states.extend(Self::last_meta(reader, &catalog, shards).await.ok());
+            if wanted.at_ms.is_none_or(|at_ms| series.began_ms <= at_ms) {
+                break;
+            }
+        }
+        let mut plan = Self::make_or_explain(reader, catalog, wanted).await?;
+        for later in &later_states {
+            meta::confine_as_in(&mut plan.meta, later);
+        }
+        Ok(plan)
+    }
+
+    async fn make_or_explain(
+        reader: &Reader,
+        catalog: Catalog,
+        wanted: Wanted,
+    ) -> anyhow::Result<Self> {
         let Lacking(what) = match Self::make_from(reader, &catalog, wanted).await {
             Ok(plan) => return Ok(plan),
             Err(error) => error.downcast::<Lacking>()?,
@@ -145,6 +167,15 @@ impl Plan {
     ) -> anyhow::Result<MetaState> {
         let shards = catalog.series.values().next_back();
         let shards = shards.context("the backup has no data")?;
+        Self::last_meta(reader, catalog, shards).await
+    }
+
+    /// The last meta state of the series that has these `shards`.
+    async fn last_meta(
+        reader: &Reader,
+        catalog: &Catalog,
+        shards: &BTreeMap<ShardId, ShardObjects>,
+    ) -> anyhow::Result<MetaState> {
         let newest_ms = shards.values().filter_map(ShardObjects::end_ms).max();
         let mut planner = Planner {
             reader,

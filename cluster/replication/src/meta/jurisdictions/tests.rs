@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::{Code, NodeId, RegionId, version};
 
-use crate::meta::{apply, settle_again};
+use crate::meta::{apply, confine_as_in, settle_again};
 use crate::placement::Placement;
 
 const DE: RegionId = RegionId(1);
@@ -192,7 +192,7 @@ fn a_jurisdiction_and_an_older_build_exclude_each_other() {
 }
 
 #[test]
-fn a_region_settles_when_each_node_abroad_has_confirmed_left_or_come_home() {
+fn a_region_waits_for_each_node_abroad_that_has_neither_confirmed_nor_left() {
     let mut state = cluster();
     join(&mut state, "us").unwrap();
     set(&mut state, &["de"], "eu").unwrap();
@@ -206,13 +206,81 @@ fn a_region_settles_when_each_node_abroad_has_confirmed_left_or_come_home() {
     confirm(&mut state, 3, DE).unwrap();
     run(&mut state, Op::RemoveNode(RemoveNode { node: 4 })).unwrap();
     assert_eq!(unsettled(&state, DE), [2]);
+    confirm(&mut state, 2, DE).unwrap();
     // Naming the region again does not undo the confirmation.
     set(&mut state, &["de", "fr"], "eu").unwrap();
     assert!(!placed(&state).is_settling(DE));
     assert_eq!(unsettled(&state, FR), [3, 5]);
 
-    settle_again(&mut state);
+    settle_again(&mut state, 1);
     assert_eq!(unsettled(&state, DE), [3, 5]);
+}
+
+/// Moves the shard of `us` to node 1, and removes node 3.
+fn remove_american_node(state: &mut MetaState) {
+    for shard in &mut state.shards {
+        if shard.voters.contains(&3) {
+            shard.voters = vec![1];
+        }
+    }
+    run(state, Op::RemoveNode(RemoveNode { node: 3 })).unwrap();
+}
+
+#[test]
+fn without_the_nodes_abroad_a_region_settles_only_after_another_node_has_confirmed() {
+    for is_removed_first in [true, false] {
+        let mut state = cluster();
+        if is_removed_first {
+            remove_american_node(&mut state);
+        }
+        set(&mut state, &["de", "fr"], "eu").unwrap();
+        remove_american_node(&mut state);
+        assert_eq!(unsettled(&state, DE), [1]);
+        assert_eq!(
+            Vec::from_iter(placed(&state).regions_to_settle(NodeId(1))),
+            [DE, FR]
+        );
+        // It is at home, so its replica is no obstacle.
+        confirm(&mut state, 1, DE).unwrap();
+        assert!(!placed(&state).is_settling(DE));
+
+        join(&mut state, "us").unwrap();
+        assert!(!placed(&state).is_settling(DE));
+        assert_eq!(unsettled(&state, FR), [4]);
+        confirm(&mut state, 4, FR).unwrap();
+        assert!(!placed(&state).is_settling(FR));
+    }
+}
+
+#[test]
+fn a_region_still_needs_the_purge_when_the_nodes_abroad_come_home() {
+    let mut state = cluster();
+    set(&mut state, &["de"], "all").unwrap();
+    set(&mut state, &["fr", "us"], "all").unwrap();
+    assert_eq!(unsettled(&state, DE), [1]);
+    assert!(!placed(&state).is_settling(FR));
+}
+
+#[test]
+fn a_restored_state_gets_the_later_jurisdictions_and_the_heirs_in_them() {
+    let mut later = cluster();
+    let mut restored = later.clone();
+    restored.apply_version = version::APPLY_17;
+    remove(&mut later, "fr", 1).unwrap();
+    confine_as_in(&mut restored, &later);
+    settle_again(&mut restored, 1);
+    assert_eq!(restored.regions, cluster().regions);
+    assert_eq!(restored.apply_version, version::APPLY_17);
+
+    join(&mut later, "ch").unwrap();
+    set(&mut later, &["de", "ch"], "eu").unwrap();
+    confine_as_in(&mut restored, &later);
+    settle_again(&mut restored, 1);
+    assert_eq!(permitted(&restored, DE), [1]);
+    assert_eq!(permitted(&restored, FR), [1]);
+    assert_eq!(permitted(&restored, US), [1, 2, 3, 4]);
+    assert_eq!(unsettled(&restored, FR), [2, 3]);
+    assert_eq!(restored.apply_version, version::APPLY_18);
 }
 
 #[test]
