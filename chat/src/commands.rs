@@ -144,6 +144,9 @@ commands! {
         FileReport:     cases::report,              APPLY_16;
         DecideCase:     cases::decide,              APPLY_16;
         AnswerCase:     cases::answer,              APPLY_16;
+        ImportCase:     cases::moves::import,       APPLY_18;
+        DropCase:       cases::moves::drop_case,    APPLY_18;
+        EraseEvidence:  cases::moves::erase_evidence, APPLY_18;
         MarkNotice:     case_notices::mark,         APPLY_16;
         KeepEvidence:   records::keep,              APPLY_16;
         ChangeDevices:  devices::change,            APPLY_16;

@@ -47,6 +47,7 @@ pub(crate) fn actor_of(op: &Op) -> Option<UserId> {
         | Op::EraseUserKeepingMessages(_) | Op::RecallAllKeepingMessages(_)
         | Op::MigrateMessages(_)
         | Op::FileReport(_) | Op::DecideCase(_) | Op::AnswerCase(_) | Op::MarkNotice(_)
+        | Op::ImportCase(_) | Op::DropCase(_) | Op::EraseEvidence(_)
         | Op::KeepEvidence(_) | Op::ChangeDevices(_) | Op::BeginMove(_) | Op::FenceGroup(_)
         | Op::EndMove(_) | Op::AbortMove(_) | Op::SetRedirect(_) | Op::DropGroup(_)
         | Op::DeleteGroup(_) | Op::SetGroupKey(_)

@@ -1,6 +1,8 @@
 //! Moderation cases: what people have reported, and what moderators have decided. Cases are rows in
 //! a region's record of reports. The entries of that record hold the evidence.
 
+pub(crate) mod moves;
+
 use bytes::Bytes;
 use folkmoot_wire::limits::reports::{
     CASE_COPIES, CASE_HISTORY, CASE_REPORTERS, CASE_REPORTS, DAY_MS, EVIDENCE_FILES, OPEN_CASES,
@@ -156,6 +158,16 @@ impl Case {
         }
         self.value.changed = changed;
         record.put(key, self.value)
+    }
+
+    /// Deletes the rows of the case, but not its evidence.
+    fn delete(self, record: &mut Group) -> Result<(), ApplyError> {
+        list_for_author(record, &self, false)?;
+        record.delete(RowKey::Case(self.about, self.id.seq))?;
+        match self.place {
+            Some(place) => leave_place(record, place),
+            None => Ok(()),
+        }
     }
 }
 
@@ -386,10 +398,7 @@ pub(super) fn forget_up_to(record: &mut Group, floor: u64, count: usize) -> Chec
         for key in record.row_keys(&prefix, count)? {
             if matches!(key, RowKey::CasePlace(_, entry) if entry <= floor) {
                 let place: CasePlaceValue = record.row_or_default(key)?;
-                let case = Case::read(record, place.id)?;
-                list_for_author(record, &case, false)?;
-                record.delete(RowKey::Case(case.about, case.id.seq))?;
-                leave_place(record, key)?;
+                Case::read(record, place.id)?.delete(record)?;
             }
         }
     }

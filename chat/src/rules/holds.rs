@@ -6,14 +6,12 @@ use bytes::Bytes;
 use folkmoot_storage::{Read, StoreError, log};
 use folkmoot_wire::holds::NOT_COPIED;
 use folkmoot_wire::limits::retention::{CUT_ENTRIES, DROPPED_COPIES, ENTRIES_SINCE_COPY};
-use folkmoot_wire::proto::{
-    DropCopies, EntryHeader, HoldCheck, Kind, NoteValue, Retention, Sticker,
-};
+use folkmoot_wire::proto::{DropCopies, HoldCheck, Kind, NoteValue, Retention, Sticker};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, expiry, limits, safeguard, version};
 
-use super::reactions;
-use crate::answer::{Answer, ApplyError, Checked, done, refuse};
+use super::{reactions, records};
+use crate::answer::{Answer, ApplyError, Checked, refuse};
 use crate::state::group::Group;
 
 /// Whether a held person has a member row in the group, also as a former member.
@@ -180,21 +178,9 @@ pub(crate) fn drop_copies(group: &mut Group, dropped: DropCopies) -> Answer {
     if dropped.floor > head.floor_seq() {
         group.raise_floor(dropped.floor)?;
     }
-    let floor = dropped.floor.max(head.floor_seq());
-    for target in dropped.seqs.into_iter().filter(|seq| *seq > floor) {
-        if group
-            .header(target)?
-            .is_some_and(|copy| copy.kind() == Kind::Notice)
-        {
-            let recall = EntryHeader {
-                kind: Kind::Recall as i32,
-                target,
-                ..EntryHeader::default()
-            };
-            group.commit_system(recall, Bytes::new())?;
-        }
-    }
-    done()
+    let (floor, mut seqs) = (dropped.floor, dropped.seqs);
+    seqs.retain(|seq| *seq > floor);
+    records::erase(group, seqs)
 }
 
 #[cfg(test)]

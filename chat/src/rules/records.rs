@@ -8,7 +8,7 @@ use folkmoot_wire::Code;
 use folkmoot_wire::limits::reports::EVIDENCE_MAX;
 use folkmoot_wire::proto::{Append, EntryHeader, KeepEvidence, Kind};
 
-use crate::answer::{Answer, Checked, refuse};
+use crate::answer::{Answer, Checked, done, refuse};
 use crate::state::group::Group;
 use crate::state::request::{Request, Source, Writer};
 use crate::state::sequence::committed;
@@ -52,6 +52,22 @@ pub(super) fn append_evidence(record: &mut Group, body: Bytes) -> Checked<EntryH
         ..EntryHeader::default()
     };
     Ok(record.commit_system(header, body)?)
+}
+
+/// Erases the evidence in these entries by recalling them. Skips the seqs that have no notice.
+pub(super) fn erase(record: &mut Group, seqs: Vec<u64>) -> Answer {
+    let floor = record.head()?.unwrap_or_default().floor_seq();
+    for target in seqs.into_iter().filter(|seq| *seq > floor) {
+        if (record.header(target)?).is_some_and(|copy| copy.kind() == Kind::Notice) {
+            let recall = EntryHeader {
+                kind: Kind::Recall as i32,
+                target,
+                ..EntryHeader::default()
+            };
+            record.commit_system(recall, Bytes::new())?;
+        }
+    }
+    done()
 }
 
 #[cfg(test)]

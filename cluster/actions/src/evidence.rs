@@ -4,8 +4,9 @@
 use std::collections::BTreeSet;
 
 use folkmoot_ports::media::{files, files_of};
-use folkmoot_ports::{ClusterPort, LogRange, MediaService};
+use folkmoot_ports::{ClusterPort, LogRange, MediaService, ReadPort};
 use folkmoot_wire::limits::reports::{CONTEXT_ENTRIES, CONTEXT_TEXT_MAX};
+use folkmoot_wire::limits::retention::DROPPED_COPIES;
 use folkmoot_wire::proto::{
     Attachment, Content, Evidence, GetMessages, Head, KeepEvidence, Kind, Outcome, SealedEntry,
     command, outcome,
@@ -21,6 +22,44 @@ use crate::all_messages;
 pub fn evidence_of(entry: &SealedEntry) -> Option<Evidence> {
     let evidence = Evidence::decode(entry.body.clone()).ok()?;
     (!evidence.group.is_empty()).then_some(evidence)
+}
+
+/// Reads one page of a record after the seq `after` and up to `last`. Returns its notices that are
+/// not erased, each with its seq, and the last seq of the page.
+///
+/// # Errors
+/// When the record does not answer, or an entry is missing.
+pub async fn page(
+    port: &dyn ReadPort,
+    record: GroupId,
+    after: u64,
+    last: u64,
+) -> Result<(Vec<(u64, SealedEntry)>, u64), Fault> {
+    let range = LogRange {
+        limit: DROPPED_COPIES,
+        ..LogRange::between(after, last + 1)
+    };
+    let page = port.stored_log(record, range).await?;
+    let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);
+    let (mut found, mut end) = (Vec::new(), after.max(floor));
+    for entry in page.entries() {
+        end += 1;
+        if seq_of(entry) != end {
+            return Err(unreadable(record, end));
+        }
+        if entry.kind() == Kind::Notice && !entry.is_erased() {
+            found.push((end, entry.clone()));
+        }
+    }
+    match end > after {
+        true => Ok((found, end)),
+        false => Err(unreadable(record, after + 1)),
+    }
+}
+
+pub(crate) fn unreadable(record: GroupId, seq: u64) -> Fault {
+    let detail = format!("cannot read entry {seq} of {record}");
+    Fault::new(Code::Unavailable, detail)
 }
 
 /// Finds the copy of the file whose id is `original`. The copy belongs to the record.

@@ -4,16 +4,13 @@ use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use folkmoot_ports::{LogRange, ReadPort};
+use folkmoot_ports::ReadPort;
 use folkmoot_replication::placement::Placement;
-use folkmoot_wire::limits::retention::DROPPED_COPIES;
-use folkmoot_wire::proto::{
-    EntryHeader, Evidence, Head, Kind, Retention, RetentionHold, SealedEntry, row,
-};
+use folkmoot_wire::proto::{EntryHeader, Evidence, Retention, RetentionHold, SealedEntry, row};
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
+use folkmoot_wire::{Fault, GroupId, UserId, limits};
 
-use crate::evidence::evidence_of;
+use crate::evidence::{self, evidence_of, unreadable};
 
 /// The groups of a person, according to the list in their self group.
 #[derive(Debug, Default)]
@@ -142,32 +139,12 @@ pub async fn copies(
     after: u64,
     last: u64,
 ) -> Result<(Vec<HeldCopy>, u64), Fault> {
-    let range = LogRange {
-        limit: DROPPED_COPIES,
-        ..LogRange::between(after, last + 1)
-    };
-    let page = cluster_port.stored_log(record, range).await?;
-    let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);
-    let (mut found, mut end) = (Vec::new(), after.max(floor));
-    let unreadable = |seq| {
-        Fault::new(
-            Code::Unavailable,
-            format!("cannot read entry {seq} of {record}"),
-        )
-    };
-    for entry in page.entries() {
-        end += 1;
-        if !entry.decode_header().is_ok_and(|header| header.seq == end) {
-            return Err(unreadable(end));
-        }
-        if entry.kind() == Kind::Notice && !entry.is_erased() {
-            found.push(HeldCopy::of(end, entry).ok_or_else(|| unreadable(end))?);
-        }
+    let (entries, end) = evidence::page(cluster_port, record, after, last).await?;
+    let mut found = Vec::new();
+    for (seq, entry) in entries {
+        found.push(HeldCopy::of(seq, &entry).ok_or_else(|| unreadable(record, seq))?);
     }
-    match end > after {
-        true => Ok((found, end)),
-        false => Err(unreadable(after + 1)),
-    }
+    Ok((found, end))
 }
 
 /// Decides which copies of recalled messages the legal holds cover.

@@ -40,7 +40,6 @@ mod reference;
 mod region_removal;
 mod regions;
 mod remote_metrics;
-mod reports_abroad;
 mod retention;
 mod roles;
 mod route;

@@ -4,10 +4,10 @@
 //!
 //! The same purge removes data that a jurisdiction forbids on this node: see [`Settling`].
 
-mod held_copies;
 mod host;
 mod local;
 mod raft_logs;
+mod records_abroad;
 mod repeated;
 mod settling;
 

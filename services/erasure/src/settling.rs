@@ -3,6 +3,7 @@
 //! restarted simply begins again.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use folkmoot_storage::{Table, keys};
@@ -11,10 +12,10 @@ use folkmoot_wire::{Code, Fault, RegionId};
 use parking_lot::Mutex;
 use tokio::time::sleep;
 
-use crate::held_copies;
 use crate::host::Host;
 use crate::local::{retry, store_fault};
 use crate::raft_logs::RaftLogs;
+use crate::records_abroad;
 
 /// The longest pause after a failed step. A short `purge_every` shortens it.
 const RETRY_MAX: Duration = Duration::from_mins(1);
@@ -62,7 +63,7 @@ impl Settling {
                 .partition(|region| placement.may_store(me, *region));
             if !at_home.is_empty() {
                 // No node abroad is left to do this.
-                self.purge_logs_and_confirm(&at_home).await;
+                self.purge_and_confirm(&at_home, false).await;
                 continue;
             }
             if regions.is_empty() {
@@ -85,14 +86,45 @@ impl Settling {
     /// The reconciler and the services delete by themselves. This waits for them, and then removes
     /// what deletions leave in files. One purge serves all regions.
     async fn settle(&self, regions: &[RegionId]) {
-        let (cluster, services) = (&self.node.cluster, &self.node.services);
+        let memory = &self.node.cluster.memory;
         self.begin("its replicas move to nodes at home");
-        while !regions.iter().all(|region| cluster.memory.keeps(*region)) {
+        while !regions.iter().all(|region| memory.keeps(*region)) {
             sleep(CHECK_EVERY).await;
         }
-        let move_copies = || held_copies::move_home(&self.node, regions);
-        self.insist("the copies for legal holds move home", move_copies)
+        self.purge_and_confirm(regions, true).await;
+        tracing::info!(?regions, "this node has removed what may not rest here");
+    }
+
+    async fn purge_and_confirm(&self, regions: &[RegionId], is_abroad: bool) {
+        self.move_records(regions).await;
+        loop {
+            if is_abroad {
+                self.purge_this_node(regions).await;
+            }
+            let all_purged = || self.logs.require_all_purged();
+            self.insist("all nodes purge their Raft logs", all_purged)
+                .await;
+            // A node that learned of the jurisdiction late may have filed another report abroad.
+            if !self.move_records(regions).await {
+                break;
+            }
+        }
+        for region in regions {
+            self.insist("it confirms", || self.confirm(*region)).await;
+        }
+    }
+
+    /// Returns whether it has erased something abroad.
+    async fn move_records(&self, regions: &[RegionId]) -> bool {
+        let has_erased = AtomicBool::new(false);
+        let step = || records_abroad::move_home(&self.node, regions, &has_erased);
+        self.insist("reports and copies for legal holds move home", step)
             .await;
+        has_erased.load(Ordering::Relaxed)
+    }
+
+    async fn purge_this_node(&self, regions: &[RegionId]) {
+        let (cluster, services) = (&self.node.cluster, &self.node.services);
         self.insist("it hands its files over", || services.delete_files_abroad())
             .await;
         self.insist("it rewrites its store", || self.rewrite(regions))
@@ -102,17 +134,6 @@ impl Settling {
             .await;
         self.insist("it purges its search index", || services.purge_search())
             .await;
-        self.purge_logs_and_confirm(regions).await;
-        tracing::info!(?regions, "this node has removed what may not rest here");
-    }
-
-    async fn purge_logs_and_confirm(&self, regions: &[RegionId]) {
-        let all_purged = || self.logs.require_all_purged();
-        self.insist("all nodes purge their Raft logs", all_purged)
-            .await;
-        for region in regions {
-            self.insist("it confirms", || self.confirm(*region)).await;
-        }
     }
 
     fn begin(&self, step: &str) {

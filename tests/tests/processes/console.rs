@@ -16,14 +16,14 @@ fn ask(node: &Node, request: &str, body: &Value) -> (u16, Value) {
     (status, serde_json::from_str(&text).expect(&text))
 }
 
-fn post(node: &Node, path: &str, body: &Value) -> Value {
+pub(super) fn post(node: &Node, path: &str, body: &Value) -> Value {
     let (status, answer) = ask(node, &format!("POST {path}"), body);
     assert_eq!(status, 200, "{path}: {answer}");
     answer
 }
 
 /// Waits until a page shows something.
-fn page(node: &Node, path: &str, shows: impl Fn(&Value) -> bool) -> Value {
+pub(super) fn page(node: &Node, path: &str, shows: impl Fn(&Value) -> bool) -> Value {
     let mut last = String::new();
     until(path, || {
         let (status, text) = node.at.http(&format!("GET {path}"), "")?;

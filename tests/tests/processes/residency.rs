@@ -7,12 +7,12 @@ use std::path::Path;
 use std::process::Output;
 use std::time::Duration;
 
-use folkmoot_client::proto::ReportReason;
-use folkmoot_client::{Carrier, Post, Report, Upload};
+use folkmoot_client::{Carrier, Post, Upload};
 use serde_json::Value;
 use tokio::runtime::Runtime;
 
 use super::backups::{Backup, moment};
+use super::console::{page, post};
 use super::node::{Cluster, Node, Running, json, until};
 use super::packs::unzip;
 use super::people::{self, connect, make_group, runtime};
@@ -71,11 +71,11 @@ fn europe_when(node: &Node, what: &str, fits: impl Fn(&Value) -> bool) {
     });
 }
 
-fn set_jurisdiction(node: &Node, flags: &[&str]) {
+fn set_jurisdiction(node: &Node) {
     let mut last = Vec::new();
     // A new cluster needs a moment to learn the versions of its nodes.
     until("the jurisdiction", || {
-        let set = node.ask(&[&SET[..], flags].concat());
+        let set = node.ask(&SET);
         if set.stderr != last {
             eprintln!("{}", String::from_utf8_lossy(&set.stderr));
             last = set.stderr;
@@ -137,19 +137,30 @@ fn check_where(node: &Node, lounge: &Lounge) {
     assert_refused(&node.ask(&["where", "nobody"]), "no such person");
 }
 
-/// Creates a European group without markers, and reports it in America. Returns its id.
-fn report_in_america(cluster: &Cluster, runtime: &Runtime) -> String {
-    let (group, id) = make_group(&cluster.nodes[EU], "reported", "eu");
-    runtime.block_on(async {
-        let bob = connect(&cluster.nodes[US], "bob", Carrier::Quic).await;
-        let join = async || bob.group(group).join("Bob").await.ok();
-        people::until("a join in America", join).await;
-        let report = || Report::group(group, ReportReason::Spam);
-        let send = async || bob.report(report()).await.ok();
-        people::until("a report in America", send).await;
-        bob.close().await;
-    });
-    id
+/// Checks that the reports from all continents are one case at home, and decides it.
+fn decide_moved_case(node: &Node, lounge: &Lounge) {
+    let group = lounge.id.to_string();
+    let mut lines = copies(&node.json(&["where", &group]));
+    lines.retain(|line| line.ends_with("reports on disk"));
+    let is_at_home = |line: &String| line.starts_with("eu: ");
+    assert!(
+        !lines.is_empty() && lines.iter().all(is_at_home),
+        "{lines:?}"
+    );
+
+    let queue = page(node, "/v1/cases", |queue| queue["open"] == 1);
+    assert_eq!(queue["cases"][0]["reports"], 3, "{queue:#}");
+    let id = queue["cases"][0]["id"].as_str().expect("an id");
+    let path = format!("/v1/cases/{id}");
+    let case = page(node, &path, |_| true);
+    assert_eq!(case["versions"][0]["files"][0]["copied"], true, "{case:#}");
+    for name in ["Tom from eu in us", "Mei in ap"] {
+        let comment = unique(&format!("before, {name}: report"));
+        assert!(case.to_string().contains(&comment), "{name}: {case:#}");
+    }
+    let decision = serde_json::json!({ "decision": "dismiss" });
+    post(node, &format!("{path}/decide"), &decision);
+    page(node, "/v1/cases", |queue| queue["open"] == 0);
 }
 
 /// Moves an American group to Europe. Its message stays in the Raft log of the American shard,
@@ -240,27 +251,21 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     let before = Lounge::fill(continents(&cluster), &markers, "before", false);
     let before = runtime.block_on(before);
     runtime.block_on(before.read_everywhere());
-    let reported = report_in_america(&cluster, &runtime);
     let moved = move_to_europe(&cluster, &runtime, &markers);
     let lines = held_copies(eu, &moved);
     assert!(
         lines.iter().any(|line| line.starts_with("us: ")),
         "{lines:?}"
     );
-    // As voters, both nodes abroad have everything.
-    for at in [US, AP] {
-        let is_expected = |name: &str| at == US || name != HELD_FILE;
-        markers.assert_found(&[&cluster.nodes[at].data], is_expected);
+    // As voters, both nodes abroad have everything of Europe. Each also has its region's records.
+    let folders = [US, AP].map(|at| cluster.nodes[at].data.as_path());
+    let is_in_record = |name: &str| name.ends_with(": report") || [HELD, HELD_FILE].contains(&name);
+    for folder in folders {
+        markers.assert_found(&[folder], |name| !is_in_record(name));
     }
+    markers.assert_found(&folders, is_in_record);
 
-    until("a refusal that names the report", || {
-        let set = eu.ask(&SET);
-        assert!(!set.status.success(), "{set:?}");
-        let case = format!("Region us has 1 case: {reported}/0.");
-        let said = String::from_utf8_lossy(&set.stderr);
-        said.contains(&case).then_some(())
-    });
-    set_jurisdiction(eu, &["--accept-reports-abroad"]);
+    set_jurisdiction(eu);
     // A node that is down keeps the region settling, and nobody can say what it has.
     cluster.nodes[AP].kill();
     let (eu, group) = (&cluster.nodes[EU], before.id.to_string());
@@ -275,6 +280,7 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     // A voter at home would replay its log to a new node abroad.
     markers.assert_not_in_journals(&folders_at_home(&cluster), MOVED);
     check_hold(&cluster.nodes[EU], &moved);
+    decide_moved_case(&cluster.nodes[EU], &before);
 
     let backup = begin_backup(&cluster.nodes[EU]);
     let after = Lounge::fill(continents(&cluster), &markers, "after", true);
@@ -285,9 +291,6 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     markers.assert_found(&folders_at_home(&cluster), |_| true);
     check_where(&cluster.nodes[US], &after);
     cluster.nodes[EU].json(&["where", &group]);
-    // The report stays where it was filed, as the operator has accepted.
-    let answer = cluster.nodes[EU].ask(&["where", &reported]);
-    assert_refused(&answer, "copies rest abroad");
     cluster.nodes[EU].json(&["backup", "now"]);
     markers.assert_none_after_stop(&mut abroad(&mut cluster));
     drop(cluster);
@@ -338,7 +341,7 @@ mod full_size {
         let eu = &cluster.nodes[EU];
         let backup = Backup::begin(eu);
         europe_when(eu, "three voters", |row| row["survives"] == "node");
-        set_jurisdiction(eu, &[]);
+        set_jurisdiction(eu);
         let second = ["region", "set", "us", "--jurisdiction", "usa", "--yes"];
         assert_refused(&eu.ask(&second), "only one jurisdiction");
         wait_until_settled(&cluster);

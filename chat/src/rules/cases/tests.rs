@@ -5,8 +5,8 @@ use folkmoot_wire::limits::reports::CASE_KEEP_MS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::cut_log::Step;
 use folkmoot_wire::proto::{
-    CaseNotice, CaseVerdict, Command, CutLog, OutboxAck, ReportReason, RetentionLimits,
-    SettleFiles, row,
+    CaseNotice, CaseVerdict, Command, CutLog, DropCase, EraseEvidence, ImportCase, KeepEvidence,
+    OutboxAck, ReportReason, RetentionLimits, SettleFiles, row,
 };
 use folkmoot_wire::{NodeId, ObjectId, RegionId, Slot, version};
 
@@ -396,4 +396,93 @@ fn each_of_the_first_reporters_of_an_encrypted_message_leaves_a_quote() {
         assert_eq!(run(&mut home, report), Got::Done);
     }
     assert_eq!(open_cases(&home), 1);
+}
+
+/// Stores new evidence for a case of another record, and imports the case.
+fn import(home: &mut Home, value: &CaseValue, files: &[Bytes]) -> Got {
+    let keep = |_| {
+        let evidence = Bytes::from_static(EVIDENCE);
+        run(home, Op::KeepEvidence(KeepEvidence { evidence }));
+        home.head(record()).seq
+    };
+    let import = ImportCase {
+        id: Some(id(7)),
+        value: Some(Box::new(value.clone())),
+        region: 2,
+        copies: value.copies.iter().map(keep).collect(),
+        files: files.to_vec(),
+    };
+    run(home, Op::ImportCase(import))
+}
+
+#[test]
+fn an_imported_case_joins_the_one_at_home_once_and_its_reporters_are_told() {
+    let (mut abroad, mut home) = (Home::at(version::APPLY_18), Home::at(version::APPLY_18));
+    file(&mut home, 7, 2);
+    file(&mut abroad, 7, 3);
+    let (first, files) = (case(&abroad, 7), [photo(1).to_bytes()]);
+    let too_new = import(&mut new_home(), &first, &files);
+    assert_eq!(too_new, Got::No(Code::UnknownRequest));
+    // The second attempt follows a crash, and the third one a further report.
+    file(&mut abroad, 7, 4);
+    for value in [&first, &first, &case(&abroad, 7), &first] {
+        assert_eq!(import(&mut home, value, &files), Got::Done);
+    }
+    let merged = case(&home, 7);
+    assert_eq!(merged.copies, [1, 4]);
+    assert_eq!(merged.by_reason[ReportReason::Spam as usize], 3);
+    assert_eq!((merged.reports.len(), open_cases(&home)), (3, 1));
+    assert!(home.row(record(), RowKey::AwaitedFile(photo(1))).is_some());
+
+    judge(&mut home, 7, CaseDecision::Remove);
+    assert_eq!(open_cases(&home), 0);
+    for reporter in [2, 3, 4] {
+        assert_eq!(told(&home, reporter), [CaseDecision::Acted]);
+    }
+    check_laws(&*home.store);
+}
+
+#[test]
+fn a_decision_during_the_move_arrives_and_the_author_can_answer_it() {
+    let (mut abroad, mut home) = (Home::at(version::APPLY_18), Home::at(version::APPLY_18));
+    file(&mut abroad, 7, 2);
+    import(&mut home, &case(&abroad, 7), &[]);
+    judge(&mut abroad, 7, CaseDecision::Remove);
+    import(&mut home, &case(&abroad, 7), &[]);
+    assert_eq!(case(&home, 7).verdicts, case(&abroad, 7).verdicts);
+    assert_eq!((open_cases(&home), told(&home, 2).len()), (0, 0));
+    assert!(home.row(record(), RowKey::AuthorCases(user(1))).is_some());
+    assert_eq!(object(&mut home, 7, 1, "it was a joke"), Got::Done);
+    assert_eq!(open_cases(&home), 1);
+    check_laws(&*home.store);
+}
+
+#[test]
+fn a_case_is_dropped_only_as_it_was_imported_and_its_evidence_only_after_it() {
+    let mut home = Home::at(version::APPLY_18);
+    run(&mut home, Op::FileReport(with_photo(7, 0, 1)));
+    let drop_as_now = |home: &Home| {
+        Op::DropCase(DropCase {
+            id: Some(id(7)),
+            changed: case(home, 7).changed,
+            files: vec![photo(1).to_bytes()],
+        })
+    };
+    let erase = Op::EraseEvidence(EraseEvidence {
+        group: group(1).to_bytes(),
+        seqs: vec![1],
+    });
+    let outdated = drop_as_now(&home);
+    file(&mut home, 7, 3);
+    for op in [outdated, erase.clone()] {
+        assert_eq!(run(&mut home, op), Got::No(Code::Busy));
+    }
+    let dropped = drop_as_now(&home);
+    for op in [dropped.clone(), dropped, erase] {
+        assert_eq!(run(&mut home, op), Got::Done);
+    }
+    assert_eq!((home.head(record()).rows_count, open_cases(&home)), (1, 0));
+    let has_evidence = |value: &Bytes| value.windows(EVIDENCE.len()).any(|part| part == EVIDENCE);
+    assert!(!dump(&*home.store).values().any(has_evidence));
+    check_laws(&*home.store);
 }

@@ -8,7 +8,6 @@ use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::State;
-use folkmoot_cluster::lookup::GroupLookup;
 use folkmoot_ops::api::nodes::{Jurisdiction, JurisdictionRequest};
 use folkmoot_replication::meta;
 use folkmoot_replication::placement::Placement;
@@ -19,28 +18,23 @@ use folkmoot_wire::{Code, Fault, NodeId, RegionId, version};
 use super::outside_storage::{self, OutsideStorage, check_new_jurisdiction};
 use super::region_removal::{simulate_command, weakened};
 use super::regions::{shards_of, unsettled_nodes};
-use super::reports_abroad;
 use super::state::{Admin, Refusal};
 use crate::access;
 use crate::words::{counted, listed};
 
 /// The number of voters with which a shard survives the loss of a node.
 const SAFE_VOTERS: usize = 3;
-const STAYS_ABROAD: &str = "Some data stays abroad, which the manual's page on data residency lists. If that includes \
-    reports that were filed there, the command names them and refuses.";
+const STAYS_ABROAD: &str = "Some data stays abroad afterwards, such as ids and audit logs. The manual's page on data \
+    residency lists it.";
 
-/// Sets the jurisdiction. A node abroad that is down stays unsettled until it has deleted its
-/// copies.
+/// Sets the jurisdiction. No node has to answer: a node abroad that is down stays unsettled until
+/// it has deleted its copies.
 pub(super) async fn set(
     State(admin): State<Arc<Admin>>,
     Json(request): Json<JurisdictionRequest>,
 ) -> Result<Json<Jurisdiction>, Refusal> {
-    let lookup = GroupLookup::new(&admin.running.node.cluster);
-    let places = outside_storage::all(&admin.running);
-    let after = check(&lookup.placement, &places, &request)?;
-    if !request.accept_reports_abroad {
-        reports_abroad::require_none(&lookup, &after, &request.jurisdiction).await?;
-    }
+    let before = admin.running.node.cluster.view.placement();
+    let after = check(&before, &outside_storage::all(&admin.running), &request)?;
     // This waits for the new placement, against which the next request is checked.
     access::change(&admin.running, command(&request)).await?;
     let regions = regions_in(&after, &request.jurisdiction);

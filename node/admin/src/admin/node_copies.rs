@@ -69,14 +69,14 @@ async fn copies_here(running: &Running, group: GroupId) -> Result<NodeCopies, Fa
         let detail = format!("up to entry {}", head.seq);
         copies.push((CopyContent::Replica, medium(place.region), detail));
     }
-    // A case from before the jurisdiction lies in the region in which the report arrived.
+    // Until settling moves it, a case lies in the region in which the report arrived.
     let cases = [&[RowKind::Case as u8][..], &group.as_bytes()[..]].concat();
     let placement = node.cluster.view.placement();
     for region in &placement.state().regions {
         let record = GroupId::reports(RegionId(region.id as u16));
         let found = log::read_rows(store, &record, &cases, &[], 1).map_err(storage)?;
         if !found.is_empty() {
-            let detail = format!("filed in region {}", region.name);
+            let detail = format!("kept in region {}", region.name);
             copies.push((CopyContent::Reports, medium(record.region()), detail));
         }
     }

@@ -267,13 +267,6 @@ pub struct JurisdictionRequest {
     #[serde(default)]
     #[arg(long, help = "Set it even if shards then have fewer voters")]
     pub accept_fewer_voters: bool,
-    /// Sets the jurisdiction even if reports that were filed abroad stay there until they expire.
-    #[serde(default)]
-    #[arg(
-        long,
-        help = "Set it even if earlier reports stay abroad until they expire"
-    )]
-    pub accept_reports_abroad: bool,
 }
 
 /// A jurisdiction that has been set.

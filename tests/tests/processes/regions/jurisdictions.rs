@@ -94,12 +94,7 @@ fn users_and_groups_of_a_jurisdiction_are_created_at_home_and_stay_there() {
     let (eu, us) = (&cluster.nodes[0], &cluster.nodes[1]);
     let set = ["region", "set", "eu", "--jurisdiction", "europe", "--yes"];
     assert!(refusal(&eu.ask(&set[..5])).contains("Add --yes"));
-    // The command refuses until the region abroad can say that it has no reports.
-    let answer = until("the jurisdiction", || {
-        let output = eu.ask(&set);
-        output.status.success().then(|| crate::node::json(&output))
-    });
-    assert_eq!(answer["unsettled_nodes"], json!([2]));
+    assert_eq!(eu.json(&set)["unsettled_nodes"], json!([2]));
     until("the jurisdiction to reach the node abroad", || {
         (us.json(&["region", "ls"])[0]["jurisdiction"] == "europe").then_some(())
     });

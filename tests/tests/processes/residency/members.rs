@@ -170,8 +170,7 @@ pub struct Lounge {
 
 impl Lounge {
     /// Creates the group, and lets its members use it. `round` makes its people and markers differ
-    /// from those of other groups. `is_promised` says that Europe has its jurisdiction. Before that,
-    /// nobody reports abroad, because such a case would stay there.
+    /// from those of other groups. `is_promised` says that Europe has its jurisdiction.
     pub async fn fill(
         [eu, us, ap]: [&Node; 3],
         markers: &Markers,
@@ -252,8 +251,7 @@ impl Lounge {
             };
             timeout(RETRIES, arrival).await.expect("a live delivery");
         }
-        let reporters: &[usize] = if is_promised { &[0, 1, 3] } else { &[0] };
-        for member in reporters.iter().map(|at| &members[*at]) {
+        for member in [0, 1, 3].map(|at| &members[at]) {
             let comment = member.mark("report");
             let report = || Report::message(id, seq, ReportReason::Spam).text(&comment);
             retry(&member.name, async || member.client.report(report()).await).await;

@@ -45,7 +45,6 @@ fn confirmed(regions: &[&str]) -> JurisdictionRequest {
         jurisdiction: "eu".into(),
         yes: true,
         accept_fewer_voters: false,
-        accept_reports_abroad: false,
     }
 }
 
