@@ -7,6 +7,7 @@
 mod host;
 mod local;
 mod raft_logs;
+mod records_abroad;
 mod repeated;
 mod settling;
 

@@ -5,15 +5,18 @@ mod members;
 
 use std::path::Path;
 use std::process::Output;
+use std::time::Duration;
 
-use folkmoot_client::proto::ReportReason;
-use folkmoot_client::{Carrier, Report};
+use folkmoot_client::{Carrier, Post, Upload};
 use serde_json::Value;
 use tokio::runtime::Runtime;
 
-use super::backups::Backup;
+use super::backups::{Backup, moment};
+use super::console::{page, post};
 use super::node::{Cluster, Node, Running, json, until};
+use super::packs::unzip;
 use super::people::{self, connect, make_group, runtime};
+use super::traces::unique;
 use markers::Markers;
 use members::Lounge;
 
@@ -24,6 +27,8 @@ const EU: usize = 1;
 const AP: usize = 4;
 const SET: [&str; 6] = ["region", "set", "eu", "--jurisdiction", "europe", "--yes"];
 const MOVED: &str = "a message from before a move";
+const HELD: &str = "a held message from before a move";
+const HELD_FILE: &str = "a held file from before a move";
 
 /// The node in Asia wants to store and index everything.
 fn start(more: &[String]) -> Cluster {
@@ -132,34 +137,81 @@ fn check_where(node: &Node, lounge: &Lounge) {
     assert_refused(&node.ask(&["where", "nobody"]), "no such person");
 }
 
-/// Creates a European group without markers, and reports it in America. Returns its id.
-fn report_in_america(cluster: &Cluster, runtime: &Runtime) -> String {
-    let (group, id) = make_group(&cluster.nodes[EU], "reported", "eu");
-    runtime.block_on(async {
-        let bob = connect(&cluster.nodes[US], "bob", Carrier::Quic).await;
-        let join = async || bob.group(group).join("Bob").await.ok();
-        people::until("a join in America", join).await;
-        let report = || Report::group(group, ReportReason::Spam);
-        let send = async || bob.report(report()).await.ok();
-        people::until("a report in America", send).await;
-        bob.close().await;
-    });
-    id
+/// Checks that the reports from all continents are one case at home, and decides it.
+fn decide_moved_case(node: &Node, lounge: &Lounge) {
+    let group = lounge.id.to_string();
+    let mut lines = copies(&node.json(&["where", &group]));
+    lines.retain(|line| line.ends_with("reports on disk"));
+    let is_at_home = |line: &String| line.starts_with("eu: ");
+    assert!(
+        !lines.is_empty() && lines.iter().all(is_at_home),
+        "{lines:?}"
+    );
+
+    let queue = page(node, "/v1/cases", |queue| queue["open"] == 1);
+    assert_eq!(queue["cases"][0]["reports"], 3, "{queue:#}");
+    let id = queue["cases"][0]["id"].as_str().expect("an id");
+    let path = format!("/v1/cases/{id}");
+    let case = page(node, &path, |_| true);
+    assert_eq!(case["versions"][0]["files"][0]["copied"], true, "{case:#}");
+    for name in ["Tom from eu in us", "Mei in ap"] {
+        let comment = unique(&format!("before, {name}: report"));
+        assert!(case.to_string().contains(&comment), "{name}: {case:#}");
+    }
+    let decision = serde_json::json!({ "decision": "dismiss" });
+    post(node, &format!("{path}/decide"), &decision);
+    page(node, "/v1/cases", |queue| queue["open"] == 0);
 }
 
-/// Moves an American group to Europe. Its message stays in the Raft log of the American shard.
-fn move_to_europe(cluster: &Cluster, runtime: &Runtime, markers: &Markers) {
+/// Moves an American group to Europe. Its message stays in the Raft log of the American shard,
+/// and the copy of a message that was recalled under a hold in the American record. Returns its id.
+fn move_to_europe(cluster: &Cluster, runtime: &Runtime, markers: &Markers) -> String {
     let us = &cluster.nodes[US];
     let (group, id) = make_group(us, "moved", "us");
-    let text = markers.mark(MOVED.to_owned());
+    let [text, held, bytes] = [MOVED, HELD, HELD_FILE].map(|name| markers.mark(name.to_owned()));
+    until("the hold", || {
+        let added = us.ask(&["hold", "add", "case", "--group", &id]);
+        added.status.success().then_some(())
+    });
     runtime.block_on(async {
         let bob = connect(us, "bob", Carrier::Quic).await;
         let join = async || bob.group(group).join("Bob").await.ok();
         people::until("a join before the move", join).await;
         bob.group(group).send(text).await.expect("sent");
+        let (here, path) = (bob.group(group), tempfile::NamedTempFile::new());
+        let path = path.expect("a file");
+        std::fs::write(&path, bytes).expect("written");
+        let mut upload = Upload::open(&path).await.expect("a file");
+        let file = here.upload(&mut upload).await.expect("uploaded");
+        let post = Post::text(held).attach(file);
+        let seq = here.post(post).await.expect("sent").seq;
+        here.recall(seq).await.expect("recalled");
         bob.close().await;
     });
     us.json(&["group", "rehome", &id, "eu"]);
+    id
+}
+
+/// The lines of `where` about the copies for holds on disks.
+fn held_copies(node: &Node, group: &str) -> Vec<String> {
+    let mut lines = copies(&node.json(&["where", group]));
+    lines.retain(|line| line.ends_with("held_copies on disk"));
+    lines
+}
+
+/// The copy for the hold has moved home, and an export still has its text and its file.
+fn check_hold(node: &Node, group: &str) {
+    let lines = held_copies(node, group);
+    assert!(lines.len() >= 2, "{lines:?}");
+    let folder = tempfile::tempdir().expect("a folder");
+    let path = folder.path().join("hold.zip");
+    node.json(&["hold", "export", "case", path.to_str().expect("a path")]);
+    let pack = unzip(&std::fs::read(path).expect("a pack"));
+    for name in [HELD, HELD_FILE] {
+        let text = unique(name);
+        let has_text = |bytes: &Vec<u8>| String::from_utf8_lossy(bytes).contains(&text);
+        assert!(pack.values().any(has_text), "the export lacks {name}");
+    }
 }
 
 /// Begins a backup, for which the operator must say where it lies.
@@ -199,12 +251,19 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     let before = Lounge::fill(continents(&cluster), &markers, "before", false);
     let before = runtime.block_on(before);
     runtime.block_on(before.read_everywhere());
-    let reported = report_in_america(&cluster, &runtime);
-    move_to_europe(&cluster, &runtime, &markers);
-    // As voters, both nodes abroad have everything.
-    for at in [US, AP] {
-        markers.assert_found(&[&cluster.nodes[at].data], |_| true);
+    let moved = move_to_europe(&cluster, &runtime, &markers);
+    let lines = held_copies(eu, &moved);
+    assert!(
+        lines.iter().any(|line| line.starts_with("us: ")),
+        "{lines:?}"
+    );
+    // As voters, both nodes abroad have everything of Europe. Each also has its region's records.
+    let folders = [US, AP].map(|at| cluster.nodes[at].data.as_path());
+    let is_in_record = |name: &str| name.ends_with(": report") || [HELD, HELD_FILE].contains(&name);
+    for folder in folders {
+        markers.assert_found(&[folder], |name| !is_in_record(name));
     }
+    markers.assert_found(&folders, is_in_record);
 
     set_jurisdiction(eu);
     // A node that is down keeps the region settling, and nobody can say what it has.
@@ -220,6 +279,8 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     markers.assert_none_in_files(&mut abroad(&mut cluster));
     // A voter at home would replay its log to a new node abroad.
     markers.assert_not_in_journals(&folders_at_home(&cluster), MOVED);
+    check_hold(&cluster.nodes[EU], &moved);
+    decide_moved_case(&cluster.nodes[EU], &before);
 
     let backup = begin_backup(&cluster.nodes[EU]);
     let after = Lounge::fill(continents(&cluster), &markers, "after", true);
@@ -230,18 +291,40 @@ fn european_data_leaves_all_disks_abroad_and_new_data_never_reaches_them() {
     markers.assert_found(&folders_at_home(&cluster), |_| true);
     check_where(&cluster.nodes[US], &after);
     cluster.nodes[EU].json(&["where", &group]);
-    // Settling leaves an earlier report where it was filed.
-    let answer = cluster.nodes[EU].ask(&["where", &reported]);
-    assert_refused(&answer, "copies rest abroad");
     cluster.nodes[EU].json(&["backup", "now"]);
     markers.assert_none_after_stop(&mut abroad(&mut cluster));
     drop(cluster);
     check_restore(&backup, &markers);
 }
 
-mod full_size {
-    use std::time::Duration;
+#[test]
+fn a_node_at_home_ends_the_settling_and_a_restore_to_an_earlier_time_keeps_the_jurisdiction() {
+    let cluster = Cluster::start(&["eu", "us"], &["--shards=1", "--purge-every=4"]);
+    let eu = &cluster.nodes[0];
+    let backup = Backup::begin(eu);
+    eu.json(&["backup", "now"]);
+    // A restore needs a saved state that is a second older than its time.
+    std::thread::sleep(Duration::from_millis(1_100));
+    let before = moment();
+    set_jurisdiction(eu);
+    // The only node abroad comes home before it has settled.
+    eu.json(&["region", "set", "us", "--jurisdiction", "europe", "--yes"]);
+    europe_when(eu, "the end of the settling", |row| {
+        row["unsettled_nodes"].as_array().is_some_and(Vec::is_empty)
+    });
+    assert!(eu.log().contains("all nodes purge their Raft logs"));
+    eu.json(&["backup", "now"]);
+    drop(cluster);
 
+    assert_refused(&backup.restore("new", &[&before]), "say with --region");
+    json(&backup.restore("new", &[&before, "--region=eu"]));
+    let node = backup.start("new", Running::anywhere(), &[]);
+    europe_when(&node, "the restored jurisdiction", |row| {
+        row["jurisdiction"] == "europe"
+    });
+}
+
+mod full_size {
     use super::members::IN_FILE;
     use super::*;
     use crate::s3::S3;

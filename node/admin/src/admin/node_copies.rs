@@ -3,11 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use folkmoot_actions::evidence::evidence_of;
+use folkmoot_actions::holds;
 use folkmoot_cluster::questions;
 use folkmoot_cluster::read::local_reads::storage;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::residency::{CopyContent, CopyMedium};
-use folkmoot_storage::{Direction, Table, keys, log};
+use folkmoot_storage::{Direction, Store, Table, keys, log};
 use folkmoot_wire::row::RowKind;
 use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId};
 use serde::{Deserialize, Serialize};
@@ -18,12 +20,16 @@ use crate::words::counted;
 const TOPIC: &str = "data_copies";
 /// How long a node may take for its answer, because it may have to list its files.
 const WAIT: Duration = Duration::from_secs(20);
+/// Maximum number of entries, and of their bytes, that a search of a record reads at once.
+const PAGE_ENTRIES: usize = 256;
+const PAGE_BYTES: usize = 1 << 20;
 
 /// What one node has of a group.
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct NodeCopies {
-    /// Each with its detail.
+    /// For each copy: what it consists of, where it is kept, and a text for operators, such as the
+    /// number of files.
     pub(super) copies: Vec<(CopyContent, CopyMedium, String)>,
     /// What the node does or waits for, if it has a region to settle.
     pub(super) settling: String,
@@ -63,15 +69,22 @@ async fn copies_here(running: &Running, group: GroupId) -> Result<NodeCopies, Fa
         let detail = format!("up to entry {}", head.seq);
         copies.push((CopyContent::Replica, medium(place.region), detail));
     }
-    // A case from before the jurisdiction lies in the region in which the report arrived.
+    // Until settling moves it, a case lies in the region in which the report arrived.
     let cases = [&[RowKind::Case as u8][..], &group.as_bytes()[..]].concat();
     let placement = node.cluster.view.placement();
     for region in &placement.state().regions {
         let record = GroupId::reports(RegionId(region.id as u16));
         let found = log::read_rows(store, &record, &cases, &[], 1).map_err(storage)?;
         if !found.is_empty() {
-            let detail = format!("filed in region {}", region.name);
+            let detail = format!("kept in region {}", region.name);
             copies.push((CopyContent::Reports, medium(record.region()), detail));
+        }
+    }
+    for record in holds::records(&placement) {
+        if has_held_copy(store, record, group).await? {
+            let region = placement.region_name(record.region()).unwrap_or_default();
+            let detail = format!("kept in region {region}");
+            copies.push((CopyContent::HeldCopies, medium(record.region()), detail));
         }
     }
     let (from, to) = keys::node::tentatives_of(&group);
@@ -92,4 +105,21 @@ async fn copies_here(running: &Running, group: GroupId) -> Result<NodeCopies, Fa
     }
     let settling = running.erasures.settling.detail();
     Ok(NodeCopies { copies, settling })
+}
+
+/// Whether this node's replica of `record` has a copy of a message of `group`.
+async fn has_held_copy(store: &dyn Store, record: GroupId, group: GroupId) -> Result<bool, Fault> {
+    let (id, mut after) = (group.to_bytes(), 0);
+    loop {
+        let page = log::read_entries(store, &record, after, u64::MAX, PAGE_ENTRIES, PAGE_BYTES);
+        let page = page.map_err(storage)?;
+        if (page.iter()).any(|(_, entry)| evidence_of(entry).is_some_and(|copy| copy.group == id)) {
+            return Ok(true);
+        }
+        match page.last() {
+            Some((seq, _)) => after = *seq,
+            None => return Ok(false),
+        }
+        tokio::task::yield_now().await;
+    }
 }
