@@ -320,6 +320,11 @@ async fn restore(flags: &Flags, folder: &Folder, region: Option<&str>) -> anyhow
         }
     }
     note_lost_users(&plan);
+    if plan.may_lack_jurisdiction {
+        note!(
+            "A later part of the backup is damaged or missing. If it has set a jurisdiction, the restored cluster lacks it: keep the data on a machine at home, and set the jurisdiction again before nodes abroad join"
+        );
+    }
     let began_ms = restored_folder::begin(folder)?;
     let (config, place) = configure(flags, folder, &kit.configuration).await?;
     note!("Uploaded files go to {}", place.name);
@@ -410,7 +415,7 @@ fn note_ended_access(ended: &EndedAccess) {
     }
     for problem in &ended.problems {
         note!(
-            "A later part of the backup is unreadable, so check the jurisdictions, who has access, and which passwords, keys, hooks, bots and providers work: {problem}"
+            "A later part of the backup is unreadable, so check who has access, and which passwords, keys, hooks, bots and providers work: {problem}"
         );
     }
 }

@@ -63,6 +63,9 @@ pub struct Plan {
     pub(crate) is_time_chosen: bool,
     /// The cluster at that time, with the jurisdictions that the backup has from later times.
     pub meta: MetaState,
+    /// Whether a later part of the meta shard is damaged or missing, so that `meta` may lack a
+    /// jurisdiction.
+    pub may_lack_jurisdiction: bool,
     /// The shards whose backups end before `at_ms`, each with the time at which it ends, or 0 if
     /// that is unknown.
     pub short_shards: Vec<(ShardId, u64)>,
@@ -80,15 +83,18 @@ impl Plan {
         let catalog = Catalog::read(&reader.repository.storage).await?;
         // Read every series since that time, because a restored cluster lacks the regions that
         // were added after its time.
-        let mut later_states = Vec::new();
+        let (mut later_states, mut is_damaged) = (Vec::new(), false);
         for (series, shards) in catalog.series.iter().rev() {
             // An earlier time is the way around later damage, so this must not stop the restore.
-            later_states.extend(Self::last_meta(reader, &catalog, shards).await.ok());
+            let later = Self::last_meta(reader, &catalog, shards).await.ok();
+            is_damaged |= later.is_none() || shards.get(&ShardId::META).is_some_and(lacks_end);
+            later_states.extend(later);
             if wanted.at_ms.is_none_or(|at_ms| series.began_ms <= at_ms) {
                 break;
             }
         }
         let mut plan = Self::make_or_explain(reader, catalog, wanted).await?;
+        plan.may_lack_jurisdiction = is_damaged;
         for later in &later_states {
             meta::confine_as_in(&mut plan.meta, later);
         }
@@ -157,6 +163,7 @@ impl Plan {
             short_shards: planner.short_shards,
             series_count: catalog.series.len() as u32,
             meta,
+            may_lack_jurisdiction: false,
         })
     }
 
@@ -422,6 +429,12 @@ impl Planner<'_> {
         }
         Ok(usable)
     }
+}
+
+/// Whether a piece of a shard's log is missing after its newest state.
+fn lacks_end(objects: &ShardObjects) -> bool {
+    let after = objects.points.last().map_or(0, |point| point.index);
+    Some(objects.chain(after).last) < objects.last_index()
 }
 
 fn too_short(id: ShardId, objects: &ShardObjects, log: &Chain) -> String {

@@ -2,6 +2,7 @@ use folkmoot_wire::{RegionId, Slot, version};
 
 use super::*;
 use crate::calendar::monday_of;
+use crate::catalog::LogPiece;
 use crate::names::{Series, Week};
 use crate::tests::backup_in;
 
@@ -49,6 +50,25 @@ async fn only_a_copy_that_accepts_loss_gets_an_empty_shard_for_a_lost_state() {
 }
 
 #[test]
+fn only_a_gap_after_the_newest_state_hides_the_end_of_a_log() {
+    let pieces = [(0, 5), (7, 9)].map(|(after, last)| LogPiece {
+        after,
+        last,
+        name: String::new(),
+        size: 0,
+    });
+    for (index, expected) in [(0, true), (6, true), (7, false), (10, false)] {
+        let (ms, name) = (0, String::new());
+        let objects = ShardObjects {
+            points: vec![Dated { ms, index, name }],
+            pieces: pieces.to_vec(),
+            ..ShardObjects::default()
+        };
+        assert_eq!(lacks_end(&objects), expected, "a state at {index}");
+    }
+}
+
+#[test]
 fn the_users_of_a_shard_that_begins_empty_are_refused_after_each_restore() {
     // 1 is lost, 2 ends early, 3 has lost only its marks, and 4 and 5 are children of 1 and 2.
     let records = [(1, 0), (2, 0), (3, 0), (4, 1), (5, 2)].map(|(id, parent)| ShardRecord {
@@ -82,6 +102,7 @@ fn the_users_of_a_shard_that_begins_empty_are_refused_after_each_restore() {
         short_shards: ends.map(|(id, ms)| (ShardId(id), ms)).to_vec(),
         shards: (1..=5).map(|id| (ShardId(id), shard_plan(id))).collect(),
         series_count: 1,
+        may_lack_jurisdiction: false,
     };
     let new = |state: &MetaState, slot| meta::new_user_id(state, RegionId(1), Slot(slot), [7; 11]);
     let restored = plan.meta_with_losses(10);
