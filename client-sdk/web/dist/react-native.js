@@ -367,7 +367,7 @@ var init_errors = __esm({
     "use strict";
     init_codes();
     init_codes();
-    LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5, Encryption: 6, FileLost: 7 };
+    LocalCode = { Disconnected: 1, Closed: 2, QueueFull: 3, Protocol: 4, Chain: 5, Encryption: 6, FileLost: 7, OutcomeUnknown: 8 };
     FolkmootError = class _FolkmootError extends Error {
       /** One of `Code` for an error from the server; one of `LocalCode`, below 100, for an error of this client. */
       code;
@@ -4653,7 +4653,7 @@ var init_reports_pb = __esm({
   "src/gen/folkmoot/v1/reports_pb.ts"() {
     "use strict";
     init_codegenv2();
-    file_folkmoot_v1_reports = /* @__PURE__ */ fileDesc("Chlmb2xrbW9vdC92MS9yZXBvcnRzLnByb3RvEgtmb2xrbW9vdC52MSKkAQoKU2VuZFJlcG9ydBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDAoEdXNlchgDIAEoDBIpCgZyZWFzb24YBCABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SDAoEdGV4dBgFIAEoCRIUCgx3aXRoX2NvbnRleHQYBiABKAgSDQoFcXVvdGUYByABKAkSDgoFcHJvb2YYtAEgASgMIigKDEFuc3dlck5vdGljZRIKCgJpZBgBIAEoDBIMCgR0ZXh0GAIgASgJItUBCgpDYXNlTm90aWNlEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBIMCgRuYW1lGAMgASgJEhEKCWlzX2F1dGhvchgEIAEoCBIrCghkZWNpc2lvbhgFIAEoDjIZLmZvbGttb290LnYxLkNhc2VEZWNpc2lvbhIpCgZyZWFzb24YBiABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SEAoIdW50aWxfbXMYByABKAQSEgoKbWF5X2Fuc3dlchgIIAEoCBIMCgRzZWVuGAkgASgIIiQKBkNhc2VJZBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQiZgoKQ2FzZVJlcG9ydBIQCghyZXBvcnRlchgBIAEoDBIpCgZyZWFzb24YAiABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SDAoEdGV4dBgDIAEoCRINCgVhdF9tcxgEIAEoBCKEAQoLQ2FzZVZlcmRpY3QSCgoCaWQYASABKAYSKwoIZGVjaXNpb24YAiABKA4yGS5mb2xrbW9vdC52MS5DYXNlRGVjaXNpb24SDAoEdGV4dBgDIAEoCRIKCgJieRgEIAEoCRIQCgh1bnRpbF9tcxgFIAEoBBIQCghkaXNhYmxlcxgGIAEoCCL4AgoJQ2FzZVZhbHVlEg8KB2NoYW5nZWQYASABKAYSDAoEb3BlbhgCIAEoCBIOCgZhdXRob3IYAyABKAwSEwoLYXV0aG9yX25hbWUYBCABKAkSDAoEbmFtZRgFIAEoCRIOCgZjb3BpZXMYBiADKAQSEQoJY29waWVkX21zGAcgASgEEhMKC2NvcGllZF9lZGl0GAggASgEEhEKCWJ5X3JlYXNvbhgJIAMoDRIoCgdyZXBvcnRzGAogAygLMhcuZm9sa21vb3QudjEuQ2FzZVJlcG9ydBIRCglyZXBvcnRlcnMYCyADKAwSDAoEdG9sZBgMIAEoDRIqCgh2ZXJkaWN0cxgNIAMoCzIYLmZvbGttb290LnYxLkNhc2VWZXJkaWN0EhIKCm1heV9hbnN3ZXIYDiABKAgSDgoGYW5zd2VyGA8gASgJEhMKC2Fuc3dlcmVkX21zGBAgASgEEg8KB25ld3NfbXMYESABKAQSDQoFdGV4dHMYEiADKAQiQgoOQ2FzZVBsYWNlVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIfCgJpZBgCIAEoCzITLmZvbGttb290LnYxLkNhc2VJZCJHChBBdXRob3JDYXNlc1ZhbHVlEg8KB2NoYW5nZWQYASABKAYSIgoFY2FzZXMYAiADKAsyEy5mb2xrbW9vdC52MS5DYXNlSWQiLwoOQ2FzZUNvdW50VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIMCgRvcGVuGAIgASgNIkAKEEF3YWl0ZWRGaWxlVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhINCgVncm91cBgCIAEoDBIMCgRzZXFzGAMgAygEKv0BCgxSZXBvcnRSZWFzb24SHQoZUkVQT1JUX1JFQVNPTl9VTlNQRUNJRklFRBAAEhYKElJFUE9SVF9SRUFTT05fU1BBTRABEhwKGFJFUE9SVF9SRUFTT05fSEFSQVNTTUVOVBACEhYKElJFUE9SVF9SRUFTT05fSEFURRADEhoKFlJFUE9SVF9SRUFTT05fVklPTEVOQ0UQBBIYChRSRVBPUlRfUkVBU09OX1NFWFVBTBAFEhkKFVJFUE9SVF9SRUFTT05fSUxMRUdBTBAGEhcKE1JFUE9SVF9SRUFTT05fT1RIRVIQBxIWChJSRVBPUlRfUkVBU09OX1JVTEUQCCqxAgoMQ2FzZURlY2lzaW9uEh0KGUNBU0VfREVDSVNJT05fVU5TUEVDSUZJRUQQABIZChVDQVNFX0RFQ0lTSU9OX0RJU01JU1MQARIYChRDQVNFX0RFQ0lTSU9OX1JFTU9WRRACEhYKEkNBU0VfREVDSVNJT05fTVVURRADEhUKEUNBU0VfREVDSVNJT05fQkFOEAQSGQoVQ0FTRV9ERUNJU0lPTl9ESVNBQkxFEAUSHAoYQ0FTRV9ERUNJU0lPTl9SRU1PVkVfQUxMEAYSGAoUQ0FTRV9ERUNJU0lPTl9GUkVFWkUQBxIaChZDQVNFX0RFQ0lTSU9OX0RJU1NPTFZFEAgSFgoSQ0FTRV9ERUNJU0lPTl9MSUZUEAkSFwoTQ0FTRV9ERUNJU0lPTl9BQ1RFRBAKYgZwcm90bzM");
+    file_folkmoot_v1_reports = /* @__PURE__ */ fileDesc("Chlmb2xrbW9vdC92MS9yZXBvcnRzLnByb3RvEgtmb2xrbW9vdC52MSKkAQoKU2VuZFJlcG9ydBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDAoEdXNlchgDIAEoDBIpCgZyZWFzb24YBCABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SDAoEdGV4dBgFIAEoCRIUCgx3aXRoX2NvbnRleHQYBiABKAgSDQoFcXVvdGUYByABKAkSDgoFcHJvb2YYtAEgASgMIigKDEFuc3dlck5vdGljZRIKCgJpZBgBIAEoDBIMCgR0ZXh0GAIgASgJItUBCgpDYXNlTm90aWNlEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBIMCgRuYW1lGAMgASgJEhEKCWlzX2F1dGhvchgEIAEoCBIrCghkZWNpc2lvbhgFIAEoDjIZLmZvbGttb290LnYxLkNhc2VEZWNpc2lvbhIpCgZyZWFzb24YBiABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SEAoIdW50aWxfbXMYByABKAQSEgoKbWF5X2Fuc3dlchgIIAEoCBIMCgRzZWVuGAkgASgIIiQKBkNhc2VJZBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQiZgoKQ2FzZVJlcG9ydBIQCghyZXBvcnRlchgBIAEoDBIpCgZyZWFzb24YAiABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SDAoEdGV4dBgDIAEoCRINCgVhdF9tcxgEIAEoBCKEAQoLQ2FzZVZlcmRpY3QSCgoCaWQYASABKAYSKwoIZGVjaXNpb24YAiABKA4yGS5mb2xrbW9vdC52MS5DYXNlRGVjaXNpb24SDAoEdGV4dBgDIAEoCRIKCgJieRgEIAEoCRIQCgh1bnRpbF9tcxgFIAEoBBIQCghkaXNhYmxlcxgGIAEoCCKiAwoJQ2FzZVZhbHVlEg8KB2NoYW5nZWQYASABKAYSDAoEb3BlbhgCIAEoCBIOCgZhdXRob3IYAyABKAwSEwoLYXV0aG9yX25hbWUYBCABKAkSDAoEbmFtZRgFIAEoCRIOCgZjb3BpZXMYBiADKAQSEQoJY29waWVkX21zGAcgASgEEhMKC2NvcGllZF9lZGl0GAggASgEEhEKCWJ5X3JlYXNvbhgJIAMoDRIoCgdyZXBvcnRzGAogAygLMhcuZm9sa21vb3QudjEuQ2FzZVJlcG9ydBIRCglyZXBvcnRlcnMYCyADKAwSDAoEdG9sZBgMIAEoDRIqCgh2ZXJkaWN0cxgNIAMoCzIYLmZvbGttb290LnYxLkNhc2VWZXJkaWN0EhIKCm1heV9hbnN3ZXIYDiABKAgSDgoGYW5zd2VyGA8gASgJEhMKC2Fuc3dlcmVkX21zGBAgASgEEg8KB25ld3NfbXMYESABKAQSDQoFdGV4dHMYEiADKAQSKAoHb3JpZ2lucxgTIAMoCzIXLmZvbGttb290LnYxLkNhc2VPcmlnaW4iZAoKQ2FzZU9yaWdpbhIOCgZyZWdpb24YASABKA0SEgoKZmlyc3RfY29weRgCIAEoBBIPCgdjaGFuZ2VkGAMgASgGEg4KBmNvcGllcxgEIAMoBBIRCglieV9yZWFzb24YBSADKA0iQgoOQ2FzZVBsYWNlVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIfCgJpZBgCIAEoCzITLmZvbGttb290LnYxLkNhc2VJZCJHChBBdXRob3JDYXNlc1ZhbHVlEg8KB2NoYW5nZWQYASABKAYSIgoFY2FzZXMYAiADKAsyEy5mb2xrbW9vdC52MS5DYXNlSWQiLwoOQ2FzZUNvdW50VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIMCgRvcGVuGAIgASgNIkAKEEF3YWl0ZWRGaWxlVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhINCgVncm91cBgCIAEoDBIMCgRzZXFzGAMgAygEKv0BCgxSZXBvcnRSZWFzb24SHQoZUkVQT1JUX1JFQVNPTl9VTlNQRUNJRklFRBAAEhYKElJFUE9SVF9SRUFTT05fU1BBTRABEhwKGFJFUE9SVF9SRUFTT05fSEFSQVNTTUVOVBACEhYKElJFUE9SVF9SRUFTT05fSEFURRADEhoKFlJFUE9SVF9SRUFTT05fVklPTEVOQ0UQBBIYChRSRVBPUlRfUkVBU09OX1NFWFVBTBAFEhkKFVJFUE9SVF9SRUFTT05fSUxMRUdBTBAGEhcKE1JFUE9SVF9SRUFTT05fT1RIRVIQBxIWChJSRVBPUlRfUkVBU09OX1JVTEUQCCqxAgoMQ2FzZURlY2lzaW9uEh0KGUNBU0VfREVDSVNJT05fVU5TUEVDSUZJRUQQABIZChVDQVNFX0RFQ0lTSU9OX0RJU01JU1MQARIYChRDQVNFX0RFQ0lTSU9OX1JFTU9WRRACEhYKEkNBU0VfREVDSVNJT05fTVVURRADEhUKEUNBU0VfREVDSVNJT05fQkFOEAQSGQoVQ0FTRV9ERUNJU0lPTl9ESVNBQkxFEAUSHAoYQ0FTRV9ERUNJU0lPTl9SRU1PVkVfQUxMEAYSGAoUQ0FTRV9ERUNJU0lPTl9GUkVFWkUQBxIaChZDQVNFX0RFQ0lTSU9OX0RJU1NPTFZFEAgSFgoSQ0FTRV9ERUNJU0lPTl9MSUZUEAkSFwoTQ0FTRV9ERUNJU0lPTl9BQ1RFRBAKYgZwcm90bzM");
     SendReportSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_reports, 0);
   }
 });
@@ -15144,7 +15144,7 @@ function textOf(source) {
   const words2 = ` ${written2.map(({ word }) => `${word} `).join("")}${further.map(({ word }) => ` ${word} `).join("")}`;
   return { source, pieces: [...written2, ...further], words: words2 };
 }
-var JOINED, HAN, KATAKANA, OTHER_UNSPACED, EMOJI, LETTER, WORD, RUN, PIECE2, UNSPACED, ONLY_HAN, isRun, isHan, isLetters, isJoiner, isConnector, VARIANTS;
+var JOINED, HAN, KATAKANA, OTHER_UNSPACED, EMOJI, LETTER, WORD, RUN, PIECE2, UNSPACED, ONLY_HAN, IN_DICTIONARY, isRun, isHan, needsDictionary, isLetters, isJoiner, isConnector, VARIANTS;
 var init_text = __esm({
   "src/words/text.ts"() {
     "use strict";
@@ -15159,8 +15159,10 @@ var init_text = __esm({
     PIECE2 = new RegExp(`${WORD}|${RUN}|[\\u{1f1e6}-\\u{1f1ff}]{1,2}|[${EMOJI}]`, "gu");
     UNSPACED = new RegExp(`^[${OTHER_UNSPACED}${KATAKANA}]`, "u");
     ONLY_HAN = new RegExp(`^[${HAN}]+$`, "u");
+    IN_DICTIONARY = new RegExp(`^[${HAN}ぁ-ゖ々-〇ー]+$`, "u");
     isRun = (piece) => UNSPACED.test(piece);
     isHan = (text) => ONLY_HAN.test(text);
+    needsDictionary = (text) => IN_DICTIONARY.test(text);
     isLetters = (piece) => /^\p{Alphabetic}+$/u.test(piece) && !isRun(piece);
     isJoiner = (gap) => /^[-‐–־'’׳״"]$/.test(gap);
     isConnector = (gap) => isJoiner(gap) || /^[._@/\\:+=?&#~%]$/.test(gap);
@@ -15195,16 +15197,24 @@ function placeOf2(text, start, end2) {
   }
   return { pieces, next: void 0, before, after };
 }
+function isWholeWords(part, { before, after }) {
+  if (Intl.Segmenter === void 0) return true;
+  segmenter ??= new Intl.Segmenter("zh", { granularity: "word" });
+  const head = before.slice(-CONTEXT);
+  const segments = segmenter.segment(head + part + after.slice(0, CONTEXT));
+  return [head.length, head.length + part.length].every((at) => (segments.containing(at)?.index ?? at) === at);
+}
 function sequence(pieces) {
   const space = (piece) => isRun(piece?.word ?? "") ? "" : " ";
   return space(pieces[0]) + pieces.map(({ word }) => word).join(" ") + space(pieces.at(-1));
 }
-var PLACES_MAX, all, any, someWord, placed, isLinked, words, linked, alone;
+var PLACES_MAX, CONTEXT, all, any, someWord, placed, isLinked, words, linked, segmenter, alone;
 var init_patterns = __esm({
   "src/words/patterns.ts"() {
     "use strict";
     init_text();
     PLACES_MAX = 16;
+    CONTEXT = 16;
     all = (parts) => (text) => {
       const found = [];
       for (const part of parts) {
@@ -15244,17 +15254,10 @@ var init_patterns = __esm({
     isLinked = ({ pieces }) => !pieces.slice(1).some(({ gap }) => /\s/.test(gap));
     words = (wanted) => placed(wanted, () => true);
     linked = (wanted) => placed(wanted, isLinked);
-    alone = (wanted) => placed(wanted, (place) => {
-      const {
-        pieces: [first],
-        next,
-        before,
-        after
-      } = place;
-      if (!isHan(wanted)) return isLinked(place) && ![first, next].some((piece) => isConnector(piece?.gap ?? ""));
-      const hasNeighbour = isHan([...before].at(-1) ?? "") || isHan([...after][0] ?? "");
-      return !(hasNeighbour && /[ぁ-ゖ]/.test(first?.word ?? ""));
-    });
+    alone = (wanted) => placed(
+      wanted,
+      (place) => needsDictionary(wanted) ? isWholeWords(wanted, place) : isLinked(place) && ![place.pieces[0], place.next].some((piece) => isConnector(piece?.gap ?? ""))
+    );
   }
 });
 
@@ -15366,7 +15369,8 @@ function byScript(run) {
     const short = run.replace(/ー+$/, "");
     return [words(` ${run} `), [words(` ${short} `), words(` ${short}ー `)], [words(run)]];
   }
-  if (!isHan(run)) return [words(run), japanese(run), []];
+  if (!needsDictionary(run)) return [words(run), japanese(run), []];
+  if (!isHan(run)) return [alone(run), japanese(run), [words(run)]];
   const chars = [...run];
   const places = [...chars.keys()].slice(1, BEFORE_INFIX_MAX + 1);
   const split2 = places.flatMap(
@@ -15464,18 +15468,26 @@ function parseQuery(query) {
     if (at % 2 === 1) return pieces.length === 0 ? [] : [exactly(pieces)];
     return divided(pieces, (gap) => gap === "" || isConnector(gap)).map(isShort ? ofLinked : exactly);
   });
-  const patterns = [0, 1, 2, 3].map((rank) => all(each.map((alternatives) => upTo(rank, alternatives))));
+  const patterns = [0, 1, 2, 3].map((last) => all(each.map((alternatives) => upTo(last, alternatives))));
+  const inOrder4 = isShort && each.length > 1 ? together(query) : all([]);
   const find3 = (source) => {
     const text = textOf(source);
     let found;
-    for (let rank = patterns.length - 1; rank >= 0; rank--) {
-      const parts = patterns[rank]?.(text);
+    for (let rank = patterns.length; rank > 0; rank--) {
+      const parts = patterns[rank - 1]?.(text);
       if (parts === void 0) break;
       found = { rank, words: parts.filter((part, at) => part !== parts[at - 1]) };
     }
-    return found;
+    return found?.rank === 1 && inOrder4(text) ? { ...found, rank: 0 } : found;
   };
   return { isEmpty: each.length === 0, find: find3 };
+}
+function together(query) {
+  const closed = query.replace(
+    /(?<=(\S))\s+(?=(\S))/gu,
+    (space, before, after) => isRun(before) && isRun(after) ? "" : space
+  );
+  return any([.../* @__PURE__ */ new Set([query, closed])].map((phrase) => words(sequence(piecesOf(phrase)))));
 }
 function quotedParts(query) {
   const isInHebrewWord = (at) => /[א-ת].[א-ת]/.test(query.substring(at - 1, at + 2));
@@ -15559,7 +15571,7 @@ var init_query = __esm({
     COMPOUND_ENDINGS = ["", "e", "en", "n", "s", "es", "er", "ern"];
     QUOTE = /["“”„‟«»「」『』]/g;
     exactly = (pieces) => [[words(sequence(pieces))], [], [], []];
-    upTo = (rank, alternatives) => any(alternatives.slice(0, rank + 1).flat());
+    upTo = (last, alternatives) => any(alternatives.slice(0, last + 1).flat());
     anyRank = (alternatives) => any(alternatives.flat());
     whole = (word) => words(` ${word} `);
     unquoted = (text) => text.replace(QUOTE, "");
@@ -18533,6 +18545,8 @@ var OTHER_HISTORY = closedError("the server has another history of this group");
 function unlessOtherHistory(error) {
   if (error.message !== OTHER_HISTORY.message) throw error;
 }
+var mayBePaid = () => new FolkmootError(LocalCode.OutcomeUnknown, "outcome_unknown", "the red packet may have been sent and paid", false);
+var isPacket = (record) => record.kind === "message" && record.packet !== void 0;
 var cancelId = (clientMsgId) => `${CHANGE}cancel ${clientMsgIdText(clientMsgId)}`;
 var isWatch = (record) => record.kind === "cancel" && record.seq === 0;
 var makesEntry = ({ kind }) => ["message", "edit", "recall", "cancel", "join", "leave"].includes(kind);
@@ -18621,10 +18635,15 @@ var Outbox = class extends OutboxItems {
   discard(item) {
     if (item.error !== void 0) this.end(item, item.error);
   }
-  /** Removes a message that waits or has failed, and recalls it if it shows up in the log. False: a server has confirmed it. */
+  /** As `Group.cancel`. */
   cancel(item) {
-    const { id, isAccepted } = item.record;
+    const { id, group, isAccepted } = item.record;
     if (this.waiting.get(id) !== item || isAccepted && item.state !== "failed") return false;
+    if (item.delayedBy !== void 0) this.#pause(`${group} message`, group, 0);
+    if (isPacket(item.record) && this.#mayArrive(item)) {
+      this.end(item, mayBePaid());
+      return false;
+    }
     if (this.#cancelled.size >= OUTBOX_MAX) this.#cancelled.clear();
     this.#cancelled.add(id);
     this.#watchCancelled(item.record);
@@ -18740,6 +18759,11 @@ var Outbox = class extends OutboxItems {
     this.insert(item);
     void this.update(item, {});
     this.kick(item.record.group);
+  }
+  /** Whether an attempt that no server has refused may have left the device, also from the tab that leads. */
+  #mayArrive({ clientMsgId, error }) {
+    if (clientMsgId === void 0) return error === void 0 && (this.#isLoading || !this.#hooks.leads());
+    return error === void 0 || error.code === LocalCode.OutcomeUnknown || this.closed !== void 0;
   }
   #watchCancelled({ id, group, clientMsgId }) {
     if (clientMsgId === void 0 || !this.#cancelled.delete(id)) return;
@@ -18862,7 +18886,7 @@ var Outbox = class extends OutboxItems {
       return;
     }
     this.#failures.delete(key);
-    if (isMessage3) this.#refuse(item, error);
+    if (isMessage3) this.#refuse(item, isPacket(item.record) && error.code === Code.Expired ? mayBePaid() : error);
     else this.end(item, error);
   }
   /** The message stays, so that the user can try again. */
@@ -18928,6 +18952,10 @@ async function untilAnswered(attempt2) {
       return await attempt2();
     } catch (thrown) {
       const { code, temporary, retryAfterMs } = asError(thrown);
+      if (failures > 0 && code === Code.Expired) {
+        const message = "the answer is lost, and the request may have succeeded: check before you repeat it";
+        throw new FolkmootError(LocalCode.OutcomeUnknown, "outcome_unknown", message, false, 0, { cause: thrown });
+      }
       const isUnknown = failures > 0 || UNKNOWN_OUTCOME.includes(code);
       if (!isUnknown || !temporary) throw thrown;
       await new Promise((resolve) => setTimeout(resolve, Math.max(retryAfterMs, fullJitter(failures))));
@@ -20914,18 +20942,20 @@ function bytesOf(view) {
 }
 async function keepResponses(store, group, view) {
   const kept = await store.responses(group);
-  if (kept !== void 0 && view.moment === 0) {
+  const hasAnswer = view.moment > 0;
+  if (kept !== void 0 && !hasAnswer) {
     const answer = fromBinary(ResponsesSchema, kept);
     view.respond(answer, { from: view.messages[0]?.seq ?? 1, to: Number(answer.countedTo), since: 0 });
   }
   let timer;
-  view.on("change", (changes) => {
-    if (!changes.some((one) => one.kind === "responses")) return;
+  const keepSoon = () => {
     timer ??= setTimeout(() => {
       timer = void 0;
       void store.keepResponses(group, bytesOf(view));
     }, KEEP_RESPONSES_MS);
-  });
+  };
+  if (hasAnswer) keepSoon();
+  view.on("change", (changes) => changes.some((one) => one.kind === "responses") && keepSoon());
 }
 
 // src/group_outbox.ts
@@ -22839,7 +22869,10 @@ var Group = class extends GroupLive {
   discard(outgoing) {
     this.outbox.with("discard", outgoing);
   }
-  /** Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has confirmed it. */
+  /**
+   * Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has
+   * confirmed it. Also returns false for a red packet that may be paid: that is removed, and fails with `outcome_unknown`.
+   */
   cancel(outgoing) {
     return this.outbox.with("cancel", outgoing);
   }

@@ -9,6 +9,7 @@ export declare const LocalCode: {
     readonly Chain: 5;
     readonly Encryption: 6;
     readonly FileLost: 7;
+    readonly OutcomeUnknown: 8;
 };
 /** A case of an error code, which an application can show in its own words. */
 export interface ErrorReason {

@@ -115,7 +115,10 @@ export declare class Group extends GroupLive {
     sendNow(outgoing: Outgoing): void;
     /** Removes a failed message. */
     discard(outgoing: Outgoing): void;
-    /** Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has confirmed it. */
+    /**
+     * Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has
+     * confirmed it. Also returns false for a red packet that may be paid: that is removed, and fails with `outcome_unknown`.
+     */
     cancel(outgoing: Outgoing): boolean;
     /**
      * Keeps what the user is writing. The other devices get it some seconds after the last change, if it has at most 4 KiB.

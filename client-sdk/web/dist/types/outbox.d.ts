@@ -47,7 +47,7 @@ export declare class Outbox extends OutboxItems {
     sendNow(item: Item): void;
     /** Removes a failed message. */
     discard(item: Item): void;
-    /** Removes a message that waits or has failed, and recalls it if it shows up in the log. False: a server has confirmed it. */
+    /** As `Group.cancel`. */
     cancel(item: Item): boolean;
     /** A message of this user is in the log. */
     committed(group: string, clientMsgId: Uint8Array, seq: number, anchor?: Anchor): void;

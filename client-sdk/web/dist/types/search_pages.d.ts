@@ -36,7 +36,10 @@ export interface SearchHit extends Message {
     readonly group: string;
     /** The message has a word that differs by a letter or two. Such hits follow the others, if there are fewer than 10 of those. */
     readonly similar: boolean;
-    /** 0: it has the words as they were typed. 1: a word with a short ending. 2: another form. 3: a part of a longer word. 4: `similar`. */
+    /**
+     * 0: it has the words as they were typed. 1: these words, but apart. 2: a word with a short ending. 3: another form.
+     * 4: a part of a longer word. 5: `similar`.
+     */
     readonly rank: number;
     /** What matched, in lower case and without accents. */
     readonly words: readonly string[];

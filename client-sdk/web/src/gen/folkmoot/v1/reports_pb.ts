@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file folkmoot/v1/reports.proto.
  */
 export const file_folkmoot_v1_reports: GenFile = /*@__PURE__*/
-  fileDesc("Chlmb2xrbW9vdC92MS9yZXBvcnRzLnByb3RvEgtmb2xrbW9vdC52MSKkAQoKU2VuZFJlcG9ydBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDAoEdXNlchgDIAEoDBIpCgZyZWFzb24YBCABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SDAoEdGV4dBgFIAEoCRIUCgx3aXRoX2NvbnRleHQYBiABKAgSDQoFcXVvdGUYByABKAkSDgoFcHJvb2YYtAEgASgMIigKDEFuc3dlck5vdGljZRIKCgJpZBgBIAEoDBIMCgR0ZXh0GAIgASgJItUBCgpDYXNlTm90aWNlEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBIMCgRuYW1lGAMgASgJEhEKCWlzX2F1dGhvchgEIAEoCBIrCghkZWNpc2lvbhgFIAEoDjIZLmZvbGttb290LnYxLkNhc2VEZWNpc2lvbhIpCgZyZWFzb24YBiABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SEAoIdW50aWxfbXMYByABKAQSEgoKbWF5X2Fuc3dlchgIIAEoCBIMCgRzZWVuGAkgASgIIiQKBkNhc2VJZBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQiZgoKQ2FzZVJlcG9ydBIQCghyZXBvcnRlchgBIAEoDBIpCgZyZWFzb24YAiABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SDAoEdGV4dBgDIAEoCRINCgVhdF9tcxgEIAEoBCKEAQoLQ2FzZVZlcmRpY3QSCgoCaWQYASABKAYSKwoIZGVjaXNpb24YAiABKA4yGS5mb2xrbW9vdC52MS5DYXNlRGVjaXNpb24SDAoEdGV4dBgDIAEoCRIKCgJieRgEIAEoCRIQCgh1bnRpbF9tcxgFIAEoBBIQCghkaXNhYmxlcxgGIAEoCCL4AgoJQ2FzZVZhbHVlEg8KB2NoYW5nZWQYASABKAYSDAoEb3BlbhgCIAEoCBIOCgZhdXRob3IYAyABKAwSEwoLYXV0aG9yX25hbWUYBCABKAkSDAoEbmFtZRgFIAEoCRIOCgZjb3BpZXMYBiADKAQSEQoJY29waWVkX21zGAcgASgEEhMKC2NvcGllZF9lZGl0GAggASgEEhEKCWJ5X3JlYXNvbhgJIAMoDRIoCgdyZXBvcnRzGAogAygLMhcuZm9sa21vb3QudjEuQ2FzZVJlcG9ydBIRCglyZXBvcnRlcnMYCyADKAwSDAoEdG9sZBgMIAEoDRIqCgh2ZXJkaWN0cxgNIAMoCzIYLmZvbGttb290LnYxLkNhc2VWZXJkaWN0EhIKCm1heV9hbnN3ZXIYDiABKAgSDgoGYW5zd2VyGA8gASgJEhMKC2Fuc3dlcmVkX21zGBAgASgEEg8KB25ld3NfbXMYESABKAQSDQoFdGV4dHMYEiADKAQiQgoOQ2FzZVBsYWNlVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIfCgJpZBgCIAEoCzITLmZvbGttb290LnYxLkNhc2VJZCJHChBBdXRob3JDYXNlc1ZhbHVlEg8KB2NoYW5nZWQYASABKAYSIgoFY2FzZXMYAiADKAsyEy5mb2xrbW9vdC52MS5DYXNlSWQiLwoOQ2FzZUNvdW50VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIMCgRvcGVuGAIgASgNIkAKEEF3YWl0ZWRGaWxlVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhINCgVncm91cBgCIAEoDBIMCgRzZXFzGAMgAygEKv0BCgxSZXBvcnRSZWFzb24SHQoZUkVQT1JUX1JFQVNPTl9VTlNQRUNJRklFRBAAEhYKElJFUE9SVF9SRUFTT05fU1BBTRABEhwKGFJFUE9SVF9SRUFTT05fSEFSQVNTTUVOVBACEhYKElJFUE9SVF9SRUFTT05fSEFURRADEhoKFlJFUE9SVF9SRUFTT05fVklPTEVOQ0UQBBIYChRSRVBPUlRfUkVBU09OX1NFWFVBTBAFEhkKFVJFUE9SVF9SRUFTT05fSUxMRUdBTBAGEhcKE1JFUE9SVF9SRUFTT05fT1RIRVIQBxIWChJSRVBPUlRfUkVBU09OX1JVTEUQCCqxAgoMQ2FzZURlY2lzaW9uEh0KGUNBU0VfREVDSVNJT05fVU5TUEVDSUZJRUQQABIZChVDQVNFX0RFQ0lTSU9OX0RJU01JU1MQARIYChRDQVNFX0RFQ0lTSU9OX1JFTU9WRRACEhYKEkNBU0VfREVDSVNJT05fTVVURRADEhUKEUNBU0VfREVDSVNJT05fQkFOEAQSGQoVQ0FTRV9ERUNJU0lPTl9ESVNBQkxFEAUSHAoYQ0FTRV9ERUNJU0lPTl9SRU1PVkVfQUxMEAYSGAoUQ0FTRV9ERUNJU0lPTl9GUkVFWkUQBxIaChZDQVNFX0RFQ0lTSU9OX0RJU1NPTFZFEAgSFgoSQ0FTRV9ERUNJU0lPTl9MSUZUEAkSFwoTQ0FTRV9ERUNJU0lPTl9BQ1RFRBAKYgZwcm90bzM");
+  fileDesc("Chlmb2xrbW9vdC92MS9yZXBvcnRzLnByb3RvEgtmb2xrbW9vdC52MSKkAQoKU2VuZFJlcG9ydBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQSDAoEdXNlchgDIAEoDBIpCgZyZWFzb24YBCABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SDAoEdGV4dBgFIAEoCRIUCgx3aXRoX2NvbnRleHQYBiABKAgSDQoFcXVvdGUYByABKAkSDgoFcHJvb2YYtAEgASgMIigKDEFuc3dlck5vdGljZRIKCgJpZBgBIAEoDBIMCgR0ZXh0GAIgASgJItUBCgpDYXNlTm90aWNlEg0KBWdyb3VwGAEgASgMEgsKA3NlcRgCIAEoBBIMCgRuYW1lGAMgASgJEhEKCWlzX2F1dGhvchgEIAEoCBIrCghkZWNpc2lvbhgFIAEoDjIZLmZvbGttb290LnYxLkNhc2VEZWNpc2lvbhIpCgZyZWFzb24YBiABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SEAoIdW50aWxfbXMYByABKAQSEgoKbWF5X2Fuc3dlchgIIAEoCBIMCgRzZWVuGAkgASgIIiQKBkNhc2VJZBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQiZgoKQ2FzZVJlcG9ydBIQCghyZXBvcnRlchgBIAEoDBIpCgZyZWFzb24YAiABKA4yGS5mb2xrbW9vdC52MS5SZXBvcnRSZWFzb24SDAoEdGV4dBgDIAEoCRINCgVhdF9tcxgEIAEoBCKEAQoLQ2FzZVZlcmRpY3QSCgoCaWQYASABKAYSKwoIZGVjaXNpb24YAiABKA4yGS5mb2xrbW9vdC52MS5DYXNlRGVjaXNpb24SDAoEdGV4dBgDIAEoCRIKCgJieRgEIAEoCRIQCgh1bnRpbF9tcxgFIAEoBBIQCghkaXNhYmxlcxgGIAEoCCKiAwoJQ2FzZVZhbHVlEg8KB2NoYW5nZWQYASABKAYSDAoEb3BlbhgCIAEoCBIOCgZhdXRob3IYAyABKAwSEwoLYXV0aG9yX25hbWUYBCABKAkSDAoEbmFtZRgFIAEoCRIOCgZjb3BpZXMYBiADKAQSEQoJY29waWVkX21zGAcgASgEEhMKC2NvcGllZF9lZGl0GAggASgEEhEKCWJ5X3JlYXNvbhgJIAMoDRIoCgdyZXBvcnRzGAogAygLMhcuZm9sa21vb3QudjEuQ2FzZVJlcG9ydBIRCglyZXBvcnRlcnMYCyADKAwSDAoEdG9sZBgMIAEoDRIqCgh2ZXJkaWN0cxgNIAMoCzIYLmZvbGttb290LnYxLkNhc2VWZXJkaWN0EhIKCm1heV9hbnN3ZXIYDiABKAgSDgoGYW5zd2VyGA8gASgJEhMKC2Fuc3dlcmVkX21zGBAgASgEEg8KB25ld3NfbXMYESABKAQSDQoFdGV4dHMYEiADKAQSKAoHb3JpZ2lucxgTIAMoCzIXLmZvbGttb290LnYxLkNhc2VPcmlnaW4iZAoKQ2FzZU9yaWdpbhIOCgZyZWdpb24YASABKA0SEgoKZmlyc3RfY29weRgCIAEoBBIPCgdjaGFuZ2VkGAMgASgGEg4KBmNvcGllcxgEIAMoBBIRCglieV9yZWFzb24YBSADKA0iQgoOQ2FzZVBsYWNlVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIfCgJpZBgCIAEoCzITLmZvbGttb290LnYxLkNhc2VJZCJHChBBdXRob3JDYXNlc1ZhbHVlEg8KB2NoYW5nZWQYASABKAYSIgoFY2FzZXMYAiADKAsyEy5mb2xrbW9vdC52MS5DYXNlSWQiLwoOQ2FzZUNvdW50VmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIMCgRvcGVuGAIgASgNIkAKEEF3YWl0ZWRGaWxlVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhINCgVncm91cBgCIAEoDBIMCgRzZXFzGAMgAygEKv0BCgxSZXBvcnRSZWFzb24SHQoZUkVQT1JUX1JFQVNPTl9VTlNQRUNJRklFRBAAEhYKElJFUE9SVF9SRUFTT05fU1BBTRABEhwKGFJFUE9SVF9SRUFTT05fSEFSQVNTTUVOVBACEhYKElJFUE9SVF9SRUFTT05fSEFURRADEhoKFlJFUE9SVF9SRUFTT05fVklPTEVOQ0UQBBIYChRSRVBPUlRfUkVBU09OX1NFWFVBTBAFEhkKFVJFUE9SVF9SRUFTT05fSUxMRUdBTBAGEhcKE1JFUE9SVF9SRUFTT05fT1RIRVIQBxIWChJSRVBPUlRfUkVBU09OX1JVTEUQCCqxAgoMQ2FzZURlY2lzaW9uEh0KGUNBU0VfREVDSVNJT05fVU5TUEVDSUZJRUQQABIZChVDQVNFX0RFQ0lTSU9OX0RJU01JU1MQARIYChRDQVNFX0RFQ0lTSU9OX1JFTU9WRRACEhYKEkNBU0VfREVDSVNJT05fTVVURRADEhUKEUNBU0VfREVDSVNJT05fQkFOEAQSGQoVQ0FTRV9ERUNJU0lPTl9ESVNBQkxFEAUSHAoYQ0FTRV9ERUNJU0lPTl9SRU1PVkVfQUxMEAYSGAoUQ0FTRV9ERUNJU0lPTl9GUkVFWkUQBxIaChZDQVNFX0RFQ0lTSU9OX0RJU1NPTFZFEAgSFgoSQ0FTRV9ERUNJU0lPTl9MSUZUEAkSFwoTQ0FTRV9ERUNJU0lPTl9BQ1RFRBAKYgZwcm90bzM");
 
 /**
  * Reports a message (`group` and `seq`), a group (`group`) or a person (`user`) to the moderators.
@@ -408,6 +408,13 @@ export type CaseValue = Message<"folkmoot.v1.CaseValue"> & {
    * @generated from field: repeated uint64 texts = 18;
    */
   texts: bigint[];
+
+  /**
+   * from apply version 18 on
+   *
+   * @generated from field: repeated folkmoot.v1.CaseOrigin origins = 19;
+   */
+  origins: CaseOrigin[];
 };
 
 /**
@@ -416,6 +423,53 @@ export type CaseValue = Message<"folkmoot.v1.CaseValue"> & {
  */
 export const CaseValueSchema: GenMessage<CaseValue> = /*@__PURE__*/
   messageDesc(file_folkmoot_v1_reports, 6);
+
+/**
+ * What a case has imported from the record of another region, so that a repetition can replace it.
+ *
+ * @generated from message folkmoot.v1.CaseOrigin
+ */
+export type CaseOrigin = Message<"folkmoot.v1.CaseOrigin"> & {
+  /**
+   * @generated from field: uint32 region = 1;
+   */
+  region: number;
+
+  /**
+   * the seq of the case's first evidence there
+   *
+   * @generated from field: uint64 first_copy = 2;
+   */
+  firstCopy: bigint;
+
+  /**
+   * of the case there
+   *
+   * @generated from field: fixed64 changed = 3;
+   */
+  changed: bigint;
+
+  /**
+   * in this record
+   *
+   * @generated from field: repeated uint64 copies = 4;
+   */
+  copies: bigint[];
+
+  /**
+   * as in CaseValue
+   *
+   * @generated from field: repeated uint32 by_reason = 5;
+   */
+  byReason: number[];
+};
+
+/**
+ * Describes the message folkmoot.v1.CaseOrigin.
+ * Use `create(CaseOriginSchema)` to create a new message.
+ */
+export const CaseOriginSchema: GenMessage<CaseOrigin> = /*@__PURE__*/
+  messageDesc(file_folkmoot_v1_reports, 7);
 
 /**
  * An index row that lists a case among the open or the decided ones.
@@ -439,7 +493,7 @@ export type CasePlaceValue = Message<"folkmoot.v1.CasePlaceValue"> & {
  * Use `create(CasePlaceValueSchema)` to create a new message.
  */
 export const CasePlaceValueSchema: GenMessage<CasePlaceValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_reports, 7);
+  messageDesc(file_folkmoot_v1_reports, 8);
 
 /**
  * The latest decided cases of one author, the oldest first.
@@ -463,7 +517,7 @@ export type AuthorCasesValue = Message<"folkmoot.v1.AuthorCasesValue"> & {
  * Use `create(AuthorCasesValueSchema)` to create a new message.
  */
 export const AuthorCasesValueSchema: GenMessage<AuthorCasesValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_reports, 8);
+  messageDesc(file_folkmoot_v1_reports, 9);
 
 /**
  * @generated from message folkmoot.v1.CaseCountValue
@@ -485,7 +539,7 @@ export type CaseCountValue = Message<"folkmoot.v1.CaseCountValue"> & {
  * Use `create(CaseCountValueSchema)` to create a new message.
  */
 export const CaseCountValueSchema: GenMessage<CaseCountValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_reports, 9);
+  messageDesc(file_folkmoot_v1_reports, 10);
 
 /**
  * A file that must not be deleted yet, because moderators have no copy of it.
@@ -518,7 +572,7 @@ export type AwaitedFileValue = Message<"folkmoot.v1.AwaitedFileValue"> & {
  * Use `create(AwaitedFileValueSchema)` to create a new message.
  */
 export const AwaitedFileValueSchema: GenMessage<AwaitedFileValue> = /*@__PURE__*/
-  messageDesc(file_folkmoot_v1_reports, 10);
+  messageDesc(file_folkmoot_v1_reports, 11);
 
 /**
  * @generated from enum folkmoot.v1.ReportReason

@@ -338,12 +338,58 @@ export type CaseValue = Message<"folkmoot.v1.CaseValue"> & {
      * @generated from field: repeated uint64 texts = 18;
      */
     texts: bigint[];
+    /**
+     * from apply version 18 on
+     *
+     * @generated from field: repeated folkmoot.v1.CaseOrigin origins = 19;
+     */
+    origins: CaseOrigin[];
 };
 /**
  * Describes the message folkmoot.v1.CaseValue.
  * Use `create(CaseValueSchema)` to create a new message.
  */
 export declare const CaseValueSchema: GenMessage<CaseValue>;
+/**
+ * What a case has imported from the record of another region, so that a repetition can replace it.
+ *
+ * @generated from message folkmoot.v1.CaseOrigin
+ */
+export type CaseOrigin = Message<"folkmoot.v1.CaseOrigin"> & {
+    /**
+     * @generated from field: uint32 region = 1;
+     */
+    region: number;
+    /**
+     * the seq of the case's first evidence there
+     *
+     * @generated from field: uint64 first_copy = 2;
+     */
+    firstCopy: bigint;
+    /**
+     * of the case there
+     *
+     * @generated from field: fixed64 changed = 3;
+     */
+    changed: bigint;
+    /**
+     * in this record
+     *
+     * @generated from field: repeated uint64 copies = 4;
+     */
+    copies: bigint[];
+    /**
+     * as in CaseValue
+     *
+     * @generated from field: repeated uint32 by_reason = 5;
+     */
+    byReason: number[];
+};
+/**
+ * Describes the message folkmoot.v1.CaseOrigin.
+ * Use `create(CaseOriginSchema)` to create a new message.
+ */
+export declare const CaseOriginSchema: GenMessage<CaseOrigin>;
 /**
  * An index row that lists a case among the open or the decided ones.
  *

@@ -146,8 +146,8 @@ export type SearchHit = Message<"folkmoot.v1.SearchHit"> & {
      */
     words: string[];
     /**
-     * 0: the words as they were typed. 1: a word with a short ending. 2: another form.
-     * 3: a part of a longer word. 4: `similar`.
+     * 0: the words as they were typed. 1: these words, but apart. 2: a word with a short ending.
+     * 3: another form. 4: a part of a longer word. 5: `similar`.
      *
      * @generated from field: uint32 rank = 6;
      */

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-CLZYJJIH.js";import"./part-56AVI4TF.js";import"./part-4NFHEWZU.js";import"./part-6H5UFW5X.js";import"./part-3GJ4MI4P.js";import"./part-TFKC2NTX.js";export{o as Report,r as ReportMessage};

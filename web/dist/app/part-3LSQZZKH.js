@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-N5SHA3Z2.js";import"./part-O5TOX7IZ.js";import"./part-3MSYEVN2.js";import"./part-3DDGERFD.js";import"./part-2MAESKG6.js";import"./part-KBBHKWXF.js";import"./part-6H5UFW5X.js";import"./part-3GJ4MI4P.js";import"./part-TFKC2NTX.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-AHMQR4EW.js";import"./part-FDVDCMHT.js";import"./part-ELMA76NA.js";import"./part-3GJ4MI4P.js";import"./part-TFKC2NTX.js";export{r as beginStream,o as ending,m as streamInGroup};

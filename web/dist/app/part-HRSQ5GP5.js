@@ -1,1 +1,0 @@
-import{a as o}from"./part-SJVWUCUX.js";import"./part-2DWV2N6G.js";import"./part-AI7RB7DB.js";import"./part-Z66K4JXE.js";import"./part-GZGPRL5R.js";import"./part-A4GA6FKD.js";import"./part-JZTKA6VD.js";import"./part-IMEE4Y37.js";import"./part-GWHSFPAO.js";import"./part-INIDPLL5.js";import"./part-3GJ4MI4P.js";import"./part-TFKC2NTX.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-UENEZPQB.js";import"./part-UWNKAPF4.js";import"./part-3PVWWDBE.js";import"./part-JVGPAQ6R.js";import"./part-H3EF2LSS.js";import"./part-6H5UFW5X.js";import"./part-3GJ4MI4P.js";import"./part-TFKC2NTX.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-F3F3PHFH.js";import"./part-6H5UFW5X.js";import"./part-3GJ4MI4P.js";import"./part-TFKC2NTX.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-FDVDCMHT.js";import"./part-ELMA76NA.js";import"./part-3GJ4MI4P.js";import"./part-TFKC2NTX.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-TRU2X4IH.js";import"./part-W4Y2IXCL.js";import"./part-3DDGERFD.js";import"./part-2MAESKG6.js";import"./part-KBBHKWXF.js";import"./part-6H5UFW5X.js";import"./part-3GJ4MI4P.js";import"./part-TFKC2NTX.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-Z6NA75SS.js";import"./part-DQCFR57X.js";import"./part-ZOIXLQEK.js";import"./part-3GJ4MI4P.js";import"./part-TFKC2NTX.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p,g as t}from"./part-YQWRQAOD.js";import"./part-6H5UFW5X.js";import"./part-3GJ4MI4P.js";import"./part-TFKC2NTX.js";export{p as PacketCard,t as UnsentPacket,o as useEnded,m as useIsDirect,r as useStateOf};
