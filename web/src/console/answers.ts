@@ -361,7 +361,7 @@ export interface components {
             link: string;
         };
         ConsolePage: "now" | "map" | "region" | "node" | "storage" | "connections";
-        CopyContent: "replica" | "tentative_messages" | "files" | "search_index" | "reports" | "remains" | "everything";
+        CopyContent: "replica" | "tentative_messages" | "files" | "search_index" | "reports" | "held_copies" | "remains" | "everything";
         CopyMedium: "disk" | "memory" | "bucket" | "backup";
         CountedWordList: components["schemas"]["WordList"] & {
             matches: number;

@@ -460,6 +460,7 @@ fn a_decision_during_the_move_arrives_and_the_author_can_answer_it() {
 #[test]
 fn a_case_is_dropped_only_as_it_was_imported_and_its_evidence_only_after_it() {
     let mut home = Home::at(version::APPLY_18);
+    home.maintain_indexes();
     run(&mut home, Op::FileReport(with_photo(7, 0, 1)));
     let drop_as_now = |home: &Home| {
         Op::DropCase(DropCase {

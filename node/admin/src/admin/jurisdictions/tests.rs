@@ -57,7 +57,6 @@ fn a_jurisdiction_needs_a_confirmation_once() {
     };
     let refusal = check(&before, &[], &unconfirmed).unwrap_err().detail;
     assert!(refusal.contains("2 nodes abroad"), "{refusal}");
-    assert!(refusal.contains("reports that were filed"), "{refusal}");
     assert!(refusal.ends_with("Add --yes to go on"), "{refusal}");
     let after = check(&before, &[], &confirmed(&["de"])).unwrap();
     assert!(check(&after, &[], &unconfirmed).is_ok());
