@@ -31,7 +31,10 @@ abstract class FolkmootCalls internal constructor(internal val calls: Calls) {
         calls.call("Folkmoot.limit_conversations", Datum.Whole(limit.toULong()))
     }
 
-    /** The newest messages with this text: from this device and, with a connection, from the server. */
+    /**
+     * The messages with these words, exact hits first: from this device and, with a connection, from the
+     * server.
+     */
     suspend fun search(text: String, limit: Int = 50): List<Message> {
         val result = calls.call("Folkmoot.search", Datum.Text(text), Datum.Whole(limit.toULong()))
         return result.asItems().map { readMessage(it.asItems(), calls) }
@@ -143,8 +146,8 @@ abstract class FolkmootCalls internal constructor(internal val calls: Calls) {
     }
 
     /**
-     * Creates a group that this user owns. Every user can join an open one. Its home is the region of the
-     * node, or `region`.
+     * Creates a group that this user owns. Every user can join an open one. Its home is `region`; by default
+     * the user's if that has a jurisdiction, otherwise the node's.
      */
     suspend fun createGroup(
         name: String,
@@ -199,6 +202,17 @@ abstract class FolkmootCalls internal constructor(internal val calls: Calls) {
     suspend fun previewGroup(link: String): GroupPreview {
         val result = calls.call("Folkmoot.preview_group", Datum.Text(link))
         return readGroupPreview(result.asItems(), calls)
+    }
+
+    /** This user's requests to join that admins have turned down. */
+    suspend fun joinRefusals(): List<JoinRefusal> {
+        val result = calls.call("Folkmoot.join_refusals")
+        return result.asItems().map { readJoinRefusal(it.asItems(), calls) }
+    }
+
+    /** Removes a group from the `joinRefusals`, on all devices. */
+    suspend fun dismissJoinRefusal(group: String): Unit {
+        calls.call("Folkmoot.dismiss_join_refusal", Datum.Text(group))
     }
 
     /** Declines the invitation of a user into a group. That user does not learn of it. */
@@ -764,6 +778,17 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
         calls.call("Group.cancel_scheduled", Datum.Text(this.id), Datum.Whole(id.toULong()))
     }
 
+    /**
+     * Removes a message or red packet in the timeline's `unsent`, so that later ones no longer wait for it.
+     * Returns true if it was never sent, and false if a node has confirmed it or it no longer waits. Fails
+     * with `outcome_unknown` if it is removed but an earlier attempt may have arrived: the message may then
+     * still appear, and the packet may be paid.
+     */
+    suspend fun cancel(id: Long): Boolean {
+        val result = calls.call("Group.cancel", Datum.Text(this.id), Datum.Whole(id.toULong()))
+        return (result as Datum.Flag).value
+    }
+
     /** Keeps what the user is writing, for all devices. */
     suspend fun setDraft(text: String): Unit {
         calls.call("Group.set_draft", Datum.Text(this.id), Datum.Text(text))
@@ -806,8 +831,8 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
     }
 
     /**
-     * The newest messages of this group with this text: from this device and, with a connection, from the
-     * server.
+     * The messages of this group with these words, exact hits first: from this device and, with a connection,
+     * from the server.
      */
     suspend fun search(text: String, limit: Int = 50): List<Message> {
         val result = calls.call("Group.search", Datum.Text(this.id), Datum.Text(text), Datum.Whole(limit.toULong()))
@@ -886,6 +911,16 @@ abstract class GroupCalls internal constructor(private val calls: Calls, val id:
      */
     suspend fun markRead(seq: Long): Unit {
         calls.call("Group.mark_read", Datum.Text(this.id), Datum.Whole(seq.toULong()))
+    }
+
+    /** Marks all messages up to this one as read, but not their mentions. It needs a connection. */
+    suspend fun markReadKeepingMentions(seq: Long): Unit {
+        calls.call("Group.mark_read_keeping_mentions", Datum.Text(this.id), Datum.Whole(seq.toULong()))
+    }
+
+    /** Marks the mentions in up to 100 messages or replies as read, because they are on the screen. */
+    suspend fun markMentionsSeen(seqs: List<Long>): Unit {
+        calls.call("Group.mark_mentions_seen", Datum.Text(this.id), Datum.Items(seqs.map { Datum.Whole(it.toULong()) }))
     }
 
     /** How many members have read each of up to 100 messages. */
@@ -1939,6 +1974,8 @@ data class Conversation @JvmOverloads constructor(
     val key: String? = null,
     /** In a group of at most 10 members: all members but this user. Empty in a larger group. */
     val others: List<OtherMember> = emptyList(),
+    /** The seqs of the messages and replies with an unread mention, also of all members. */
+    val unreadMentions: List<Long> = emptyList(),
 )
 
 private fun readConversation(fields: List<Datum>, calls: Calls) = Conversation(
@@ -1964,7 +2001,8 @@ private fun readConversation(fields: List<Datum>, calls: Calls) = Conversation(
     (fields[19] as Datum.Flag).value,
     (fields[20] as Datum.Flag).value,
     fields[21].unlessAbsent()?.let { it.asText() },
-    fields[22].asItems().map { readOtherMember(it.asItems(), calls) }
+    fields[22].asItems().map { readOtherMember(it.asItems(), calls) },
+    fields[23].asItems().map { it.asLong() }
 )
 
 data class ConversationPage(
@@ -2181,6 +2219,19 @@ private fun readInvitation(fields: List<Datum>, calls: Calls) = Invitation(
     fields[5].asLong().toInt(),
     (fields[6] as Datum.Flag).value
 ).apply { origin = fields.getOrNull(7)?.let { Origin(calls, it) } }
+
+/** The admins of a group have turned down this user's request to join. */
+data class JoinRefusal(
+    val group: String,
+    val name: String,
+    val time: Instant,
+)
+
+private fun readJoinRefusal(fields: List<Datum>, calls: Calls) = JoinRefusal(
+    fields[0].asText(),
+    fields[1].asText(),
+    Instant.ofEpochMilli(fields[2].asLong())
+)
 
 /** A change of who can read a conversation. */
 data class KeyChange(
@@ -2931,7 +2982,7 @@ private fun readSearchHit(fields: List<Datum>, calls: Calls) = SearchHit(
     fields[2].asItems().map { it.asText() }
 )
 
-/** Some hits, the newest one first. */
+/** Some hits: exact ones first, and of equal ones the newest. */
 data class SearchPage @JvmOverloads constructor(
     val hits: List<SearchHit>,
     /** Pass it as `page` for further hits. Null after the last page. */

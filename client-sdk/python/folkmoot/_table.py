@@ -39,6 +39,7 @@ __all__ = [
     "GroupSettings",
     "Inbox",
     "Invitation",
+    "JoinRefusal",
     "KeyChange",
     "KeyDevice",
     "KeyStatus",
@@ -445,6 +446,8 @@ class Conversation:
     """The key that your server has given to the group."""
     others: tuple[OtherMember, ...] = ()
     """In a group of at most 10 members: all members but this user. Empty in a larger group."""
+    unread_mentions: tuple[int, ...] = ()
+    """The seqs of the messages and replies with an unread mention, also of all members."""
 
     @staticmethod
     def _read(fields: list[Any], calls: Calls) -> Conversation:
@@ -471,7 +474,8 @@ class Conversation:
             fields[19].value,
             fields[20].value,
             None if isinstance(fields[21], Datum.ABSENT) else fields[21].value,
-            tuple(OtherMember._read(item.value, calls) for item in fields[22].value)
+            tuple(OtherMember._read(item.value, calls) for item in fields[22].value),
+            tuple(item.value for item in fields[23].value)
         )
 
 
@@ -710,6 +714,18 @@ class Invitation(_data.Kept):
             fields[5].value,
             fields[6].value
         )._keep(fields[7:], calls)
+
+
+@dataclass(frozen=True)
+class JoinRefusal:
+    """The admins of a group have turned down this user's request to join."""
+    group: str
+    name: str
+    time: datetime
+
+    @staticmethod
+    def _read(fields: list[Any], calls: Calls) -> JoinRefusal:
+        return JoinRefusal(fields[0].value, fields[1].value, _data.to_time(fields[2]))
 
 
 @dataclass(frozen=True)
@@ -1472,7 +1488,7 @@ class SearchHit:
 
 @dataclass(frozen=True)
 class SearchPage:
-    """Some hits, the newest one first."""
+    """Some hits: exact ones first, and of equal ones the newest."""
     hits: tuple[SearchHit, ...]
     next_page: bytes | None
     """Pass it as `page` for further hits. None after the last page."""
@@ -1731,7 +1747,8 @@ class FolkmootCalls:
         await calls.call("Folkmoot.limit_conversations", [Datum.WHOLE(value=limit)])
 
     async def search(self, text: str, limit: int = 50) -> list[Message]:
-        """The newest messages with this text: from this device and, with a connection, from the server."""
+        """The messages with these words, exact hits first: from this device and, with a connection, from the
+        server."""
         calls = self._calls
         result = await calls.call("Folkmoot.search", [Datum.TEXT(value=text), Datum.WHOLE(value=limit)])
         return [Message._read(item.value, calls) for item in result.value]
@@ -1851,8 +1868,8 @@ class FolkmootCalls:
         history_from_join: bool = False,
         region: str = ""
     ) -> Group:
-        """Creates a group that this user owns. Every user can join an open one. Its home is the region of the
-        node, or `region`."""
+        """Creates a group that this user owns. Every user can join an open one. Its home is `region`; by default
+        the user's if that has a jurisdiction, otherwise the node's."""
         calls = self._calls
         result = await calls.call("Folkmoot.create_group", [
             Datum.TEXT(value=name),
@@ -1900,6 +1917,17 @@ class FolkmootCalls:
         calls = self._calls
         result = await calls.call("Folkmoot.preview_group", [Datum.TEXT(value=link)])
         return GroupPreview._read(result.value, calls)
+
+    async def join_refusals(self) -> list[JoinRefusal]:
+        """This user's requests to join that admins have turned down."""
+        calls = self._calls
+        result = await calls.call("Folkmoot.join_refusals", [])
+        return [JoinRefusal._read(item.value, calls) for item in result.value]
+
+    async def dismiss_join_refusal(self, group: str) -> None:
+        """Removes a group from the `join_refusals`, on all devices."""
+        calls = self._calls
+        await calls.call("Folkmoot.dismiss_join_refusal", [Datum.TEXT(value=group)])
 
     async def decline_invitation(self, user: str, group: str) -> None:
         """Declines the invitation of a user into a group. That user does not learn of it."""
@@ -2464,6 +2492,15 @@ class GroupCalls:
         calls = self._calls
         await calls.call("Group.cancel_scheduled", [Datum.TEXT(value=self.id), Datum.WHOLE(value=id)])
 
+    async def cancel(self, id: int) -> bool:
+        """Removes a message or red packet in the timeline's `unsent`, so that later ones no longer wait for it.
+        Returns true if it was never sent, and false if a node has confirmed it or it no longer waits. Fails
+        with `outcome_unknown` if it is removed but an earlier attempt may have arrived: the message may then
+        still appear, and the packet may be paid."""
+        calls = self._calls
+        result = await calls.call("Group.cancel", [Datum.TEXT(value=self.id), Datum.WHOLE(value=id)])
+        return result.value
+
     async def set_draft(self, text: str) -> None:
         """Keeps what the user is writing, for all devices."""
         calls = self._calls
@@ -2502,8 +2539,8 @@ class GroupCalls:
         ], lambda result: Delivery._read(result.value, calls))
 
     async def search(self, text: str, limit: int = 50) -> list[Message]:
-        """The newest messages of this group with this text: from this device and, with a connection, from the
-        server."""
+        """The messages of this group with these words, exact hits first: from this device and, with a connection,
+        from the server."""
         calls = self._calls
         result = await calls.call("Group.search", [
             Datum.TEXT(value=self.id),
@@ -2581,6 +2618,19 @@ class GroupCalls:
         once, and the client sends it later."""
         calls = self._calls
         await calls.call("Group.mark_read", [Datum.TEXT(value=self.id), Datum.WHOLE(value=seq)])
+
+    async def mark_read_keeping_mentions(self, seq: int) -> None:
+        """Marks all messages up to this one as read, but not their mentions. It needs a connection."""
+        calls = self._calls
+        await calls.call("Group.mark_read_keeping_mentions", [Datum.TEXT(value=self.id), Datum.WHOLE(value=seq)])
+
+    async def mark_mentions_seen(self, seqs: Iterable[int]) -> None:
+        """Marks the mentions in up to 100 messages or replies as read, because they are on the screen."""
+        calls = self._calls
+        await calls.call("Group.mark_mentions_seen", [
+            Datum.TEXT(value=self.id),
+            Datum.ITEMS(value=[Datum.WHOLE(value=item) for item in _data.items(seqs, "seqs")])
+        ])
 
     async def receipts(self, seqs: Iterable[int]) -> Receipts:
         """How many members have read each of up to 100 messages."""

@@ -26,7 +26,8 @@ extension Folkmoot {
         ])
     }
 
-    /// The newest messages with this text: from this device and, with a connection, from the server.
+    /// The messages with these words, exact hits first: from this device and, with a connection, from the
+    /// server.
     @discardableResult
     public func search(_ text: String, limit: Int = 50) async throws -> [Folkmoot.Message] {
         let result = try await calls.call("Folkmoot.search", [
@@ -145,8 +146,8 @@ extension Folkmoot {
         return try result.asOptional { try $0.asWhole() }
     }
 
-    /// Creates a group that this user owns. Every user can join an open one. Its home is the region of the
-    /// node, or `region`.
+    /// Creates a group that this user owns. Every user can join an open one. Its home is `region`; by default
+    /// the user's if that has a jurisdiction, otherwise the node's.
     @discardableResult
     public func createGroup(
         _ name: String,
@@ -204,6 +205,18 @@ extension Folkmoot {
     public func previewGroup(_ link: String) async throws -> Folkmoot.GroupPreview {
         let result = try await calls.call("Folkmoot.preview_group", [Datum.text(value: link)])
         return try Folkmoot.GroupPreview(result.asItems(), calls)
+    }
+
+    /// This user's requests to join that admins have turned down.
+    @discardableResult
+    public func joinRefusals() async throws -> [Folkmoot.JoinRefusal] {
+        let result = try await calls.call("Folkmoot.join_refusals", [])
+        return try result.asItems().map { try Folkmoot.JoinRefusal($0.asItems(), calls) }
+    }
+
+    /// Removes a group from the `joinRefusals`, on all devices.
+    public func dismissJoinRefusal(_ group: String) async throws {
+        _ = try await calls.call("Folkmoot.dismiss_join_refusal", [Datum.text(value: group)])
     }
 
     /// Declines the invitation of a user into a group. That user does not learn of it.
@@ -948,9 +961,11 @@ extension Folkmoot {
         public let key: String?
         /// In a group of at most 10 members: all members but this user. Empty in a larger group.
         public let others: [Folkmoot.OtherMember]
+        /// The seqs of the messages and replies with an unread mention, also of all members.
+        public let unreadMentions: [UInt64]
 
         init(_ fields: [Datum], _ calls: Calls) throws {
-            guard fields.count >= 23 else { throw FolkmootError.wrongAnswer }
+            guard fields.count >= 24 else { throw FolkmootError.wrongAnswer }
             group = try fields[0].asText()
             name = try fields[1].asText()
             peer = try fields[2].asOptional { try $0.asText() }
@@ -974,6 +989,7 @@ extension Folkmoot {
             isHidden = try fields[20].asFlag()
             key = try fields[21].asOptional { try $0.asText() }
             others = try fields[22].asItems().map { try Folkmoot.OtherMember($0.asItems(), calls) }
+            unreadMentions = try fields[23].asItems().map { try $0.asWhole() }
         }
     }
 
@@ -1201,6 +1217,20 @@ extension Folkmoot {
             used = try Int(clamping: fields[5].asWhole())
             needsApproval = try fields[6].asFlag()
             origin = fields.dropFirst(7).first.map { Origin(calls: calls, datum: $0) }
+        }
+    }
+
+    /// The admins of a group have turned down this user's request to join.
+    public struct JoinRefusal: Equatable, Sendable {
+        public let group: String
+        public let name: String
+        public let time: Date
+
+        init(_ fields: [Datum], _ calls: Calls) throws {
+            guard fields.count >= 3 else { throw FolkmootError.wrongAnswer }
+            group = try fields[0].asText()
+            name = try fields[1].asText()
+            time = try Date(timeIntervalSince1970: fields[2].asSeconds())
         }
     }
 
@@ -1974,7 +2004,7 @@ extension Folkmoot {
         }
     }
 
-    /// Some hits, the newest one first.
+    /// Some hits: exact ones first, and of equal ones the newest.
     public struct SearchPage: Equatable, Sendable {
         public let hits: [Folkmoot.SearchHit]
         /// Pass it as `page` for further hits. Nil after the last page.
@@ -2424,6 +2454,16 @@ extension Folkmoot.Group {
         _ = try await calls.call("Group.cancel_scheduled", [Datum.text(value: self.id), Datum.whole(value: id)])
     }
 
+    /// Removes a message or red packet in the timeline's `unsent`, so that later ones no longer wait for it.
+    /// Returns true if it was never sent, and false if a node has confirmed it or it no longer waits. Fails
+    /// with `outcome_unknown` if it is removed but an earlier attempt may have arrived: the message may then
+    /// still appear, and the packet may be paid.
+    @discardableResult
+    public func cancel(_ id: UInt64) async throws -> Bool {
+        let result = try await calls.call("Group.cancel", [Datum.text(value: self.id), Datum.whole(value: id)])
+        return try result.asFlag()
+    }
+
     /// Keeps what the user is writing, for all devices.
     public func setDraft(_ text: String) async throws {
         _ = try await calls.call("Group.set_draft", [Datum.text(value: self.id), Datum.text(value: text)])
@@ -2462,8 +2502,8 @@ extension Folkmoot.Group {
         ]) { result, calls in try Folkmoot.Delivery(result.asItems(), calls) }
     }
 
-    /// The newest messages of this group with this text: from this device and, with a connection, from the
-    /// server.
+    /// The messages of this group with these words, exact hits first: from this device and, with a connection,
+    /// from the server.
     @discardableResult
     public func search(_ text: String, limit: Int = 50) async throws -> [Folkmoot.Message] {
         let result = try await calls.call("Group.search", [
@@ -2550,6 +2590,22 @@ extension Folkmoot.Group {
     /// once, and the client sends it later.
     public func markRead(_ seq: UInt64) async throws {
         _ = try await calls.call("Group.mark_read", [Datum.text(value: self.id), Datum.whole(value: seq)])
+    }
+
+    /// Marks all messages up to this one as read, but not their mentions. It needs a connection.
+    public func markReadKeepingMentions(_ seq: UInt64) async throws {
+        _ = try await calls.call("Group.mark_read_keeping_mentions", [
+            Datum.text(value: self.id),
+            Datum.whole(value: seq)
+        ])
+    }
+
+    /// Marks the mentions in up to 100 messages or replies as read, because they are on the screen.
+    public func markMentionsSeen(_ seqs: [UInt64]) async throws {
+        _ = try await calls.call("Group.mark_mentions_seen", [
+            Datum.text(value: self.id),
+            Datum(list: seqs) { Datum.whole(value: $0) }
+        ])
     }
 
     /// How many members have read each of up to 100 messages.
