@@ -63,7 +63,7 @@ pub(super) fn hand_to_founder(
     }
     leave_only_founder(&mut meta.nodes, replaced)?;
     undo_removal_of_founders_region(&mut meta);
-    settle_again(&mut meta, now_ms);
+    restart_settling(&mut meta, now_ms);
     // Drop the tokens, because one may have been used after the time that is restored.
     meta.tokens.clear();
     meta.challenges.clear();
@@ -87,6 +87,18 @@ pub(super) fn hand_to_founder(
     store.write(batch)?;
     forget_lost_deliveries(store, &next_deliveries)?;
     Ok(meta)
+}
+
+/// A region settles again if the founder is abroad. An unfinished settling also continues at home,
+/// because the shards of other regions may still have reports that must move.
+fn restart_settling(meta: &mut MetaState, now_ms: u64) {
+    let before = meta.regions.clone();
+    settle_again(meta, now_ms);
+    for (region, before) in meta.regions.iter_mut().zip(before) {
+        if !before.unsettled.is_empty() {
+            region.unsettled = vec![FOUNDER.0];
+        }
+    }
 }
 
 /// Marks all nodes except the founder as having left. The founder may have left long ago and have
@@ -189,6 +201,29 @@ mod tests {
             };
             undo_removal_of_founders_region(&mut meta);
             assert_eq!(meta.regions[0].heir, heir, "{own:?}, {of_heir:?}");
+        }
+    }
+
+    #[test]
+    fn an_unfinished_settling_continues_on_a_founder_at_home() {
+        for (unsettled, expected) in [(vec![], vec![]), (vec![3, 4], vec![FOUNDER.0])] {
+            let mut meta = MetaState {
+                nodes: vec![NodeRecord {
+                    id: FOUNDER.0,
+                    region: "eu".to_owned(),
+                    ..NodeRecord::default()
+                }],
+                regions: vec![RegionRecord {
+                    id: 1,
+                    name: "eu".to_owned(),
+                    jurisdiction: "europe".to_owned(),
+                    unsettled,
+                    ..RegionRecord::default()
+                }],
+                ..MetaState::default()
+            };
+            restart_settling(&mut meta, 1);
+            assert_eq!(meta.regions[0].unsettled, expected);
         }
     }
 

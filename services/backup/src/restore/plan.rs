@@ -4,14 +4,15 @@
 mod advice;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use anyhow::{Context, bail, ensure};
 use folkmoot_consensus::export::batch_of_page;
 use folkmoot_replication::meta;
-use folkmoot_replication::placement::Shard;
+use folkmoot_replication::placement::{FOUNDER, Placement, Shard};
 use folkmoot_storage::{Op, keys, value};
-use folkmoot_wire::ShardId;
 use folkmoot_wire::proto::{MetaCommand, MetaState, ShardRecord};
+use folkmoot_wire::{RegionId, ShardId};
 use futures_util::TryStreamExt;
 use prost::Message;
 
@@ -95,8 +96,17 @@ impl Plan {
         }
         let mut plan = Self::make_or_explain(reader, catalog, wanted).await?;
         plan.may_lack_jurisdiction = is_damaged;
+        let before = Placement::new(Arc::new(plan.meta.clone()));
         for later in &later_states {
             meta::confine_as_in(&mut plan.meta, later);
+        }
+        // What comes under a jurisdiction only now may have reports in the records of other regions.
+        let after = Placement::new(Arc::new(plan.meta.clone()));
+        for region in &mut plan.meta.regions {
+            let id = RegionId(region.id as u16);
+            if before.jurisdiction(id) != after.jurisdiction(id) {
+                region.unsettled = vec![FOUNDER.0];
+            }
         }
         Ok(plan)
     }
