@@ -21,7 +21,7 @@ const COPIES: &[Column<DataCopy>] = &[
     ("detail", |row| text(&row.detail)),
 ];
 
-const NOT_LISTED: &str = "Not listed: logs, earlier backups, copies for legal holds, what groups and users abroad keep, \
+const NOT_LISTED: &str = "Not listed: logs, earlier backups, what groups and users abroad keep, \
     and the other data that the manual's page on data residency names as outside the promise";
 
 /// List every copy of a group or a person, and fail if one rests abroad

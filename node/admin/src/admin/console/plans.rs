@@ -53,8 +53,32 @@ impl Plan {
         }
         plan.count_disks(survey, gains);
         plan.summary.push(plan.moves_in_words());
+        if !after.jurisdictions().is_empty() {
+            plan.name_regions_of_moves(after);
+        }
         plan.compare_survival(survey, after);
         plan
+    }
+
+    /// Says whose data goes to which nodes. A plan includes the pending moves of other regions,
+    /// which could otherwise seem to take data out of its jurisdiction.
+    fn name_regions_of_moves(&mut self, after: &Placement) {
+        let mut targets: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
+        for change in &self.moves {
+            if change.shard != 0
+                && !change.to.is_empty()
+                && let Some(shard) = after.shard(ShardId(change.shard))
+                && let Some(region) = after.region_name(shard.region)
+            {
+                let nodes = targets.entry(region).or_default();
+                nodes.extend(change.to.iter().cloned());
+            }
+        }
+        for (region, nodes) in targets {
+            let nodes: Vec<String> = nodes.into_iter().collect();
+            let sentence = format!("The data of region {region} goes to {}.", listed(&nodes));
+            self.summary.push(sentence);
+        }
     }
 
     /// The plan that moves a group of this size between two shards.
