@@ -274,6 +274,7 @@ async fn open(
     let checkpoints = write_back.run_checkpoints(Arc::<ThreadCommit>::downgrade(&commit));
     let checkpoints = AbortOnDropHandle::new(tokio::spawn(checkpoints));
     let started = next_start(&*store, SystemClock.wall_ms())?;
+    let is_first_start = started.before == 0;
     let Sockets {
         quic,
         gossip,
@@ -503,6 +504,7 @@ async fn open(
     let host = Arc::new(folkmoot_erasure::Host {
         cluster: Opaque::new(Arc::clone(&node.cluster)),
         services: node.clone(),
+        is_first_start,
     });
     let erasures = Erasures::new(&host, &audit, &backups);
     let purges = Arc::clone(&erasures).run();

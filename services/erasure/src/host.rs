@@ -12,6 +12,8 @@ use folkmoot_wire::{Fault, GroupId, UserId};
 pub struct Host {
     pub cluster: Opaque<Arc<Cluster>>,
     pub services: Arc<dyn Services>,
+    /// Whether the node has started with a store that no node has used before.
+    pub is_first_start: bool,
 }
 
 /// The services that keep data outside the store. A node without one has nothing to delete there.

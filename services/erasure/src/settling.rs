@@ -1,12 +1,16 @@
 //! Removes the data of a region from this node once a jurisdiction forbids it here, and confirms
 //! that in the meta shard. The meta shard keeps the list of work, so a node that was down or is
 //! restarted simply begins again.
+//!
+//! The node also marks each such region in its own store. Without the mark, it purges itself even
+//! if the meta shard does not ask: it has joined during the settling, or has an old data folder.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use folkmoot_storage::{Table, keys};
+use folkmoot_replication::placement::Placement;
+use folkmoot_storage::{Batch, Table, keys};
 use folkmoot_wire::proto::{ConfirmSettled, meta_command::Op};
 use folkmoot_wire::{Code, Fault, RegionId};
 use parking_lot::Mutex;
@@ -33,6 +37,12 @@ const TABLES: [Table; 7] = [
     Table::Gone,
 ];
 
+/// The key in table Node that exists once no file of this node has data of the region, and no Raft
+/// log can bring any.
+fn mark_key(region: RegionId) -> Vec<u8> {
+    format!("settled/{}", region.0).into_bytes()
+}
+
 /// This node's part in the settling of regions.
 pub struct Settling {
     node: Arc<Host>,
@@ -52,10 +62,37 @@ impl Settling {
         self.detail.lock().clone()
     }
 
+    /// The regions that this node may not store, and of which its files have no remains.
+    #[must_use]
+    pub fn clean_regions(&self) -> Vec<RegionId> {
+        let cluster = &self.node.cluster;
+        let placement = cluster.view.placement();
+        let forbidden = placement.forbidden_regions(cluster.me());
+        forbidden.filter(|region| self.is_marked(*region)).collect()
+    }
+
+    fn is_marked(&self, region: RegionId) -> bool {
+        let mark = self.node.cluster.store.get(Table::Node, &mark_key(region));
+        matches!(mark, Ok(Some(_)))
+    }
+
+    /// The regions that count as settled although this node has not marked them.
+    fn missed_regions(&self, placement: &Placement) -> Vec<RegionId> {
+        let forbidden = placement.forbidden_regions(self.node.cluster.me());
+        let settled = forbidden.filter(|region| !placement.is_settling(*region));
+        settled.filter(|region| !self.is_marked(*region)).collect()
+    }
+
     /// Settles each region that needs it. Runs until it is dropped.
     pub(crate) async fn run(&self) {
         let (view, me) = (&self.node.cluster.view, self.node.cluster.me());
         let mut changes = view.watch();
+        if self.node.is_first_start {
+            // A settling that began before this node joined cannot end without its answer, so a
+            // region that has settled by now has never reached the new store.
+            let settled = self.missed_regions(&view.placement());
+            self.mark(&settled).await;
+        }
         loop {
             let placement = view.placement();
             let (at_home, regions): (Vec<RegionId>, Vec<RegionId>) = placement
@@ -66,7 +103,14 @@ impl Settling {
                 self.purge_and_confirm(&at_home, false).await;
                 continue;
             }
+            let is_asked = !regions.is_empty();
+            let regions = match is_asked {
+                true => regions,
+                false => self.missed_regions(&placement),
+            };
             if regions.is_empty() {
+                "it purges itself when the other nodes have settled"
+                    .clone_into(&mut self.detail.lock());
                 match changes.changed().await {
                     Ok(()) => continue,
                     Err(_) => return,
@@ -77,21 +121,29 @@ impl Settling {
             let permitted =
                 async { while regions.iter().all(is_abroad) && changes.changed().await.is_ok() {} };
             tokio::select! {
-                () = self.settle(&regions) => {}
+                () = self.settle(&regions, is_asked) => {}
                 () = permitted => {}
             }
         }
     }
 
     /// The reconciler and the services delete by themselves. This waits for them, and then removes
-    /// what deletions leave in files. One purge serves all regions.
-    async fn settle(&self, regions: &[RegionId]) {
+    /// what deletions leave in files. One purge serves all regions. `is_asked`: whether the meta
+    /// shard waits for this node. If not, the other nodes have already purged their Raft logs.
+    async fn settle(&self, regions: &[RegionId], is_asked: bool) {
         let memory = &self.node.cluster.memory;
         self.begin("its replicas move to nodes at home");
         while !regions.iter().all(|region| memory.keeps(*region)) {
             sleep(CHECK_EVERY).await;
         }
-        self.purge_and_confirm(regions, true).await;
+        if is_asked {
+            self.purge_and_confirm(regions, true).await;
+        } else {
+            // This deletes this node's files of the records that have moved.
+            self.move_records(regions).await;
+            self.purge_this_node(regions).await;
+            self.mark(regions).await;
+        }
         tracing::info!(?regions, "this node has removed what may not rest here");
     }
 
@@ -109,9 +161,28 @@ impl Settling {
                 break;
             }
         }
+        if is_abroad {
+            self.mark(regions).await;
+        }
         for region in regions {
             self.insist("it confirms", || self.confirm(*region)).await;
         }
+    }
+
+    async fn mark(&self, regions: &[RegionId]) {
+        if !regions.is_empty() {
+            let step = || std::future::ready(self.write_marks(regions));
+            self.insist("it records that it has no remains", step).await;
+        }
+    }
+
+    fn write_marks(&self, regions: &[RegionId]) -> Result<(), Fault> {
+        let (store, mut batch) = (&self.node.cluster.store, Batch::new());
+        for region in regions {
+            batch.put(Table::Node, mark_key(*region), vec![1_u8]);
+        }
+        store.write(batch).map_err(|error| store_fault(&error))?;
+        store.sync().map_err(|error| store_fault(&error))
     }
 
     /// Returns whether it has erased something abroad.

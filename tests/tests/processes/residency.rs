@@ -322,6 +322,44 @@ fn a_node_at_home_ends_the_settling_and_a_restore_to_an_earlier_time_keeps_the_j
     europe_when(&node, "the restored jurisdiction", |row| {
         row["jurisdiction"] == "europe"
     });
+    until("the restored node to settle", || {
+        let step = "reports and copies for legal holds move home";
+        node.log().contains(step).then_some(())
+    });
+}
+
+#[test]
+fn a_node_abroad_with_an_old_folder_purges_itself_and_a_new_one_need_not() {
+    let flags = ["--shards=1", "--purge-every=4"];
+    let mut cluster = Cluster::start(&["eu", "us"], &flags);
+    let (_, group) = make_group(&cluster.nodes[0], "lounge", "eu");
+    let data = cluster.nodes[1].data.clone();
+    let old = data.with_extension("old");
+    cluster.nodes[1].stop();
+    let mut copy = std::process::Command::new("cp");
+    let copied = copy.arg("-a").arg(&data).arg(&old).status();
+    assert!(copied.expect("cp runs").success());
+    cluster.nodes[1].again();
+    set_jurisdiction(&cluster.nodes[0]);
+    europe_when(&cluster.nodes[0], "the end of the settling", |row| {
+        let unsettled = row["unsettled_nodes"].as_array();
+        row["jurisdiction"] == "europe" && unsettled.is_some_and(Vec::is_empty)
+    });
+    cluster.nodes[0].json(&["where", &group]);
+
+    cluster.nodes[1].stop();
+    std::fs::remove_dir_all(&data).expect("removed");
+    std::fs::rename(&old, &data).expect("renamed");
+    cluster.nodes[1].again();
+    // The node has lost its mark with the folder, so this passes only after a new purge.
+    let passes = |node: &Node| node.ask(&["where", &group]).status.success().then_some(());
+    let purge = "it rewrites its store";
+    until("the purge of the old folder", || passes(&cluster.nodes[0]));
+    assert!(cluster.nodes[1].log().matches(purge).count() >= 2);
+
+    cluster.join("ap", &flags);
+    until("the answer of the new node", || passes(&cluster.nodes[2]));
+    assert!(!cluster.nodes[2].log().contains(purge));
 }
 
 mod full_size {

@@ -92,10 +92,11 @@ fn judge(placement: &Placement, home: RegionId, node: NodeId, found: NodeCopies)
         return Vec::new();
     };
     let mut copies = found.copies;
-    if placement.unsettled_nodes(home).any(|other| other == node) {
+    let is_abroad = !placement.may_store(node, home);
+    let is_awaited = placement.unsettled_nodes(home).any(|other| other == node);
+    if is_awaited || (is_abroad && !found.clean_regions.contains(&home.0)) {
         copies.push((CopyContent::Remains, CopyMedium::Disk, found.settling));
     }
-    let is_abroad = !placement.may_store(node, home);
     let copies = copies
         .into_iter()
         .map(|(content, medium, detail)| DataCopy {

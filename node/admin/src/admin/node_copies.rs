@@ -33,6 +33,8 @@ pub(super) struct NodeCopies {
     pub(super) copies: Vec<(CopyContent, CopyMedium, String)>,
     /// What the node does or waits for, if it has a region to settle.
     pub(super) settling: String,
+    /// The ids of the regions that the node may not store, and of which it has no remains.
+    pub(super) clean_regions: Vec<u16>,
 }
 
 /// Registers the handler that answers other nodes.
@@ -104,7 +106,12 @@ async fn copies_here(running: &Running, group: GroupId) -> Result<NodeCopies, Fa
         copies.push((CopyContent::SearchIndex, CopyMedium::Disk, String::new()));
     }
     let settling = running.erasures.settling.detail();
-    Ok(NodeCopies { copies, settling })
+    let clean = running.erasures.settling.clean_regions();
+    Ok(NodeCopies {
+        copies,
+        settling,
+        clean_regions: clean.iter().map(|region| region.0).collect(),
+    })
 }
 
 /// Whether this node's replica of `record` has a copy of a message of `group`.

@@ -10,7 +10,7 @@ use super::{NodeCopies, judge};
 
 #[test]
 fn only_what_a_node_abroad_has_or_may_have_on_disk_rests_abroad() {
-    let nodes = [(1, "eu"), (2, "us"), (3, "us")].map(|(id, region)| NodeRecord {
+    let nodes = [(1, "eu"), (2, "us"), (3, "us"), (4, "us")].map(|(id, region)| NodeRecord {
         id,
         region: region.to_owned(),
         ..NodeRecord::default()
@@ -34,6 +34,7 @@ fn only_what_a_node_abroad_has_or_may_have_on_disk_rests_abroad() {
         (1, 1, vec![]),
         (1, 2, vec![Files]),
         (1, 3, vec![Files, Remains]),
+        (1, 4, vec![Files, Remains]),
         (2, 1, vec![]),
         (2, 3, vec![]),
     ] {
@@ -43,6 +44,7 @@ fn only_what_a_node_abroad_has_or_may_have_on_disk_rests_abroad() {
                 (Files, Disk, String::new()),
             ],
             settling: String::new(),
+            clean_regions: Vec::from_iter((node == 2).then_some(1)),
         };
         let copies = judge(&placement, RegionId(home), NodeId(node), found);
         let abroad = copies.iter().filter(|copy| copy.rests_abroad);
