@@ -207,7 +207,11 @@ export function OutgoingRow({ outgoing, time, ...row }: RowProps & { outgoing: O
         )}
         {state === "failed" && (
           <Failure
-            text={outgoing.error?.name === "outcome_unknown" ? reason(outgoing.error) : t.failedWhy(whyFailed(group, outgoing))}
+            text={
+              outgoing.error?.name === "outcome_unknown"
+                ? reason(outgoing.error)
+                : t.failedWhy(whyFailed(group, outgoing))
+            }
             onEdit={mayEdit ? edit : undefined}
             onRetry={() => group.retry(outgoing)}
             onDiscard={() => group.discard(outgoing)}
