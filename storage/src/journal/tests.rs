@@ -313,7 +313,9 @@ fn copies_do_not_overwrite_concurrent_writes() {
             }
         });
         let mut step = 0u64;
-        while !rewrites.is_finished() {
+        // A rewrite frees what was written during the previous one. On a slow disk, each would take
+        // longer than the last if the writes had no limit.
+        while !rewrites.is_finished() && step < 5_000 {
             step += 1;
             let number = step * 7 % 40;
             let batch = match step % 9 {
