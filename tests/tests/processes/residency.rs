@@ -362,6 +362,32 @@ fn a_node_abroad_with_an_old_folder_purges_itself_and_a_new_one_need_not() {
     assert!(!cluster.nodes[2].log().contains(purge));
 }
 
+#[test]
+fn nodes_abroad_that_join_during_the_settling_keep_nothing() {
+    let flags = ["--shards=1", "--purge-every=4"];
+    let mut cluster = Cluster::start(&["us", "eu", "ap"], &flags);
+    let markers = Markers::default();
+    let moved = move_to_europe(&cluster, &runtime(), &markers);
+    set_jurisdiction(&cluster.nodes[EU]);
+    // The region settles for as long as the node in Asia is down.
+    cluster.nodes[2].kill();
+    for _ in 0..2 {
+        cluster.join("us", &flags);
+    }
+    // The new voters of the American shard have received its Raft log.
+    let joined = [3, 4].map(|at| cluster.nodes[at].data.as_path());
+    markers.assert_found(&joined, |name| name == MOVED);
+    cluster.nodes[2].again();
+
+    until("the end of all purges", || {
+        let answer = cluster.nodes[EU].ask(&["where", &moved]);
+        answer.status.success().then_some(())
+    });
+    let mut abroad: Vec<&mut Node> = cluster.nodes.iter_mut().collect();
+    abroad.remove(EU);
+    markers.assert_none_after_stop(&mut abroad);
+}
+
 mod full_size {
     use super::members::IN_FILE;
     use super::*;
