@@ -87,20 +87,17 @@ impl Applier {
         mut machine: Box<dyn Machine>,
         max_bytes: usize,
     ) -> Result<Self, ConsensusError> {
-        let broken = |error: io::Error| ConsensusError::Damaged(error.to_string());
         let store = Arc::clone(&stores.state);
-        if let Some(marker) = install::read_marker(shard, &*store).map_err(broken)? {
+        if let Some(marker) = install::read_marker(shard, &*store)? {
             tracing::info!(%shard, "finishing the installation of a snapshot");
-            install::finish(shard, &marker, &*store)
-                .await
-                .map_err(broken)?;
+            install::finish(shard, &marker, &*store).await?;
             machine.restored()?;
         } else {
             let mut batch = Batch::new();
             install::clear_stage(shard, &mut batch);
             store.write(batch)?;
         }
-        let applied = install::read_applied(shard, &*store).map_err(broken)?;
+        let applied = install::read_applied(shard, &*store)?;
         Ok(Self {
             shard,
             log,

@@ -108,16 +108,16 @@ impl PeerClient {
         self.network.link.saw(to, shard, Mark { term, index });
     }
 
-    /// Sends one request, and returns the payload of the response. `held` is the index up to which
-    /// this leader has its own log on disk; 0: not reported.
-    async fn exchange(
+    /// Like `ask`, but also reports `held`: the index up to which this leader has its own log on
+    /// disk. 0 reports nothing.
+    async fn exchange<T: DeserializeOwned>(
         &self,
         kind: Kind,
         action: RPCTypes,
-        payload: Bytes,
+        payload: io::Result<Bytes>,
         held: u64,
         deadline: Duration,
-    ) -> Result<Bytes, RpcError> {
+    ) -> Result<T, RpcError> {
         let timed_out = || {
             RpcError::Timeout(Timeout {
                 action,
@@ -129,7 +129,7 @@ impl PeerClient {
         let message = proto::RaftMessage {
             shard: self.network.shard.0,
             kind: kind as u32,
-            payload,
+            payload: payload.map_err(|error| broken(&error))?,
             held,
         };
         // The link enforces the same deadline. This timeout is a safeguard in case it does not.
@@ -147,7 +147,9 @@ impl PeerClient {
             // The node is reachable but cannot answer (not started, stopped, busy):
             // `Unreachable` makes the engine wait before the next attempt.
             Some(Kind::Refused | Kind::Declined) => Err(Unreachable::from_string(why()).into()),
-            Some(of) if of == kind && answer.shard == self.network.shard.0 => Ok(answer.payload),
+            Some(of) if of == kind && answer.shard == self.network.shard.0 => {
+                decode(&answer.payload).map_err(|error| broken(&error))
+            }
             _ => Err(broken(&damaged("the answer belongs to another request"))),
         }
     }
@@ -160,21 +162,7 @@ impl PeerClient {
         payload: io::Result<Bytes>,
         deadline: Duration,
     ) -> Result<T, RpcError> {
-        self.ask_holding(kind, action, payload, 0, deadline).await
-    }
-
-    /// Like `ask`, but also reports `held`: the index up to which this leader has its log on disk.
-    async fn ask_holding<T: DeserializeOwned>(
-        &self,
-        kind: Kind,
-        action: RPCTypes,
-        payload: io::Result<Bytes>,
-        held: u64,
-        deadline: Duration,
-    ) -> Result<T, RpcError> {
-        let payload = payload.map_err(|error| broken(&error))?;
-        let answer = self.exchange(kind, action, payload, held, deadline).await?;
-        decode(&answer).map_err(|error| broken(&error))
+        self.exchange(kind, action, payload, 0, deadline).await
     }
 }
 
@@ -212,7 +200,7 @@ impl RaftNetworkV2<Types> for PeerClient {
         let held = self.network.log.held_in(term);
         let sent = Instant::now();
         let answer: AppendAnswer = self
-            .ask_holding(Kind::Append, action, payload, held, deadline)
+            .exchange(Kind::Append, action, payload, held, deadline)
             .await?;
         let result = answer.result_of(&request).map_err(|error| broken(&error))?;
         if let Ok(last) = result {

@@ -29,6 +29,13 @@ pub enum ConsensusError {
     Engine(String),
 }
 
+impl From<std::io::Error> for ConsensusError {
+    /// The codec and the writes of records report their failures as I/O errors.
+    fn from(error: std::io::Error) -> Self {
+        Self::Damaged(error.to_string())
+    }
+}
+
 /// Timing and bounds of one replica.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RaftOptions {

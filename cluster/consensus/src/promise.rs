@@ -91,8 +91,7 @@ pub fn replace_lost_vote(
 ) -> Result<(), ConsensusError> {
     let promise = promise(shard, stored)?;
     if promise.term < promise.last.term {
-        let vote = encode_record(&Vote::new(promise.last.term, me.0));
-        let vote = vote.map_err(|error| ConsensusError::Damaged(error.to_string()))?;
+        let vote = encode_record(&Vote::new(promise.last.term, me.0))?;
         batch.put(Table::Raft, keys::vote(shard), vote);
     }
     Ok(())
@@ -112,18 +111,13 @@ pub async fn adopt_promises(
     batch: Batch,
     others: &[Promise],
 ) -> Result<(), ConsensusError> {
-    let broken = |error: std::io::Error| ConsensusError::Damaged(error.to_string());
     let (journal, mut promised) = (&*stores.journal, Batch::new());
     let vote: Option<Vote> = record(journal, "the vote", &keys::vote(shard))?;
     let term = others.iter().map(|other| other.term).max().unwrap_or(0);
     if vote.is_none_or(|vote| vote.leader_id.term < term) && term > 0 {
         // Record a vote for this node itself, because nobody knows for whom it voted in this term.
         let vote = Vote::new(term, me.0);
-        promised.put(
-            Table::Raft,
-            keys::vote(shard),
-            encode_record(&vote).map_err(broken)?,
-        );
+        promised.put(Table::Raft, keys::vote(shard), encode_record(&vote)?);
     }
     let known = others.iter().map(|other| other.last).max();
     let known = known.filter(|last| *last > LastEntry::default());
@@ -131,11 +125,8 @@ pub async fn adopt_promises(
         .map(|last| LogId::new(LeaderId::new(last.term, 0).to_committed(), last.index))
         .max(replica_tombstone::read(shard, journal)?);
     if let Some(last) = last {
-        let last = encode_record(&last).map_err(broken)?;
-        promised.put(Table::Raft, keys::retired(shard), last);
+        promised.put(Table::Raft, keys::retired(shard), encode_record(&last)?);
     }
-    let written = make_durable(&*stores.journal_commit, promised).await;
-    written.map_err(broken)?;
-    let noted = make_durable(&*stores.state_commit, batch).await;
-    noted.map_err(broken)
+    make_durable(&*stores.journal_commit, promised).await?;
+    Ok(make_durable(&*stores.state_commit, batch).await?)
 }

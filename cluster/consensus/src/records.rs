@@ -15,11 +15,10 @@ pub(crate) fn record<T: serde::de::DeserializeOwned>(
     what: &str,
     key: &[u8],
 ) -> Result<Option<T>, ConsensusError> {
-    journal
-        .get(Table::Raft, key)?
+    let stored = journal.get(Table::Raft, key)?;
+    Ok(stored
         .map(|bytes| decode_record(what, &bytes))
-        .transpose()
-        .map_err(|error| ConsensusError::Damaged(error.to_string()))
+        .transpose()?)
 }
 
 /// The log id of the last entry in the journal.
@@ -33,7 +32,5 @@ pub(crate) fn last_stored(
         return Ok(None);
     };
     let index = keys::parse(&key)?.index;
-    decode_entry(index, value)
-        .map(|entry| Some(entry.log_id))
-        .map_err(|error| ConsensusError::Damaged(error.to_string()))
+    Ok(Some(decode_entry(index, value)?.log_id))
 }

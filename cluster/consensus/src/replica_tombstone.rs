@@ -17,10 +17,6 @@ use crate::snapshot::install::{read_applied, read_marker};
 use crate::types::{LogId, Vote};
 use crate::{ConsensusError, Stored, Stores};
 
-fn broken(error: std::io::Error) -> ConsensusError {
-    ConsensusError::Damaged(error.to_string())
-}
-
 /// Reads the tombstone: the last log id that the replica had acknowledged before its log was
 /// deleted or lost. `None`: there is no tombstone.
 pub(crate) fn read(shard: ShardId, journal: &dyn Read) -> Result<Option<LogId>, ConsensusError> {
@@ -32,8 +28,8 @@ pub(crate) fn last_in_state(
     shard: ShardId,
     state: &dyn Read,
 ) -> Result<Option<LogId>, ConsensusError> {
-    let applied = read_applied(shard, state).map_err(broken)?;
-    let installing = read_marker(shard, state).map_err(broken)?;
+    let applied = read_applied(shard, state)?;
+    let installing = read_marker(shard, state)?;
     let applied = applied.and_then(|applied| applied.last_log_id);
     Ok(applied.max(installing.and_then(|marker| marker.meta.last_log_id)))
 }
@@ -57,7 +53,7 @@ pub(crate) fn last_ever(
 /// # Errors
 /// When a store fails or its records cannot be read.
 pub fn has_replica(shard: ShardId, stored: Stored<'_>) -> Result<bool, ConsensusError> {
-    Ok(read_applied(shard, stored.state).map_err(broken)?.is_some()
+    Ok(read_applied(shard, stored.state)?.is_some()
         || is_installing(shard, stored.state)?
         || last_stored(shard, stored.journal)?.is_some())
 }
@@ -68,7 +64,7 @@ pub fn has_replica(shard: ShardId, stored: Stored<'_>) -> Result<bool, Consensus
 /// # Errors
 /// As [`has_replica`].
 pub fn is_installing(shard: ShardId, state: &dyn Read) -> Result<bool, ConsensusError> {
-    Ok(read_marker(shard, state).map_err(broken)?.is_some())
+    Ok(read_marker(shard, state)?.is_some())
 }
 
 /// Deletes a replica that is not running, except its vote and its last log id. Call this
@@ -86,24 +82,20 @@ pub async fn delete_replica(
     mut batch: Batch,
 ) -> Result<(), ConsensusError> {
     // Entries that the replica appended last may not be written yet.
-    sync(&*stores.journal_commit).await.map_err(broken)?;
+    sync(&*stores.journal_commit).await?;
     let vote: Option<Vote> = record(&*stores.journal, "the vote", &keys::vote(shard))?;
     let last = last_ever(shard, stores.stored())?;
     let (from, to) = keys::shard_range(shard);
     let mut tombstone = Batch::new();
     tombstone.delete_range(Table::Raft, from, to);
     if let Some(vote) = vote {
-        let vote = encode_record(&vote).map_err(broken)?;
-        tombstone.put(Table::Raft, keys::vote(shard), vote);
+        tombstone.put(Table::Raft, keys::vote(shard), encode_record(&vote)?);
     }
     if let Some(last) = last {
-        let last = encode_record(&last).map_err(broken)?;
-        tombstone.put(Table::Raft, keys::retired(shard), last);
+        tombstone.put(Table::Raft, keys::retired(shard), encode_record(&last)?);
     }
-    let written = make_durable(&*stores.journal_commit, tombstone).await;
-    written.map_err(broken)?;
+    make_durable(&*stores.journal_commit, tombstone).await?;
     let (from, to) = keys::state_range(shard);
     batch.delete_range(Table::Raft, from, to);
-    let deleted = make_durable(&*stores.state_commit, batch).await;
-    deleted.map_err(broken)
+    Ok(make_durable(&*stores.state_commit, batch).await?)
 }

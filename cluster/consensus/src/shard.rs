@@ -60,7 +60,6 @@ pub struct RaftShard {
     /// Limits the total size of pending proposals, with one permit for each byte.
     waiting_bytes: Arc<Semaphore>,
     max_payload: usize,
-    election_max: Duration,
 }
 
 impl RaftShard {
@@ -79,13 +78,12 @@ impl RaftShard {
         shared: Arc<SharedHeartbeat>,
         options: RaftOptions,
     ) -> Result<Arc<Self>, ConsensusError> {
-        let broken = |error: std::io::Error| ConsensusError::Damaged(error.to_string());
         // A replica that ran here before may have submitted entries that are not
         // written yet. Wait for them, or this replica would not find them in the log.
-        sync(&*stores.journal_commit).await.map_err(broken)?;
+        sync(&*stores.journal_commit).await?;
         // Make the state durable before the log builds on it. For example, a split may have just
         // written it.
-        sync(&*stores.state_commit).await.map_err(broken)?;
+        sync(&*stores.state_commit).await?;
         check_purge_mark(shard, stores.stored())?;
         let log = ShardLog::open(shard, &stores, &options)?;
         let config = options.config()?;
@@ -132,7 +130,7 @@ impl RaftShard {
         // make their effects durable first.
         if let Err(error) = sync(&*stores.state_commit).await {
             let _ = raft.shutdown().await;
-            return Err(broken(error));
+            return Err(error.into());
         }
 
         let liveness = Arc::new(Liveness::new(shard, raft.clone(), options.election_max));
@@ -175,7 +173,6 @@ impl RaftShard {
             waiting: Arc::new(Semaphore::new(options.max_inflight)),
             waiting_bytes: Arc::new(Semaphore::new(options.max_inflight_bytes)),
             max_payload: options.max_payload,
-            election_max: options.election_max,
         });
         if pristine && options.bootstrap && voters.contains(&me) {
             this.found(voters).await?;
@@ -211,7 +208,7 @@ impl RaftShard {
             elect.map_err(|error| ConsensusError::Engine(error.to_string()))?;
             // A crash can lose the effects of the last acknowledged entries, and the commit mark
             // does not cover them. Readers must not see the state without them.
-            let _ = tokio::time::timeout(self.election_max, self.wait_until_applied()).await;
+            let _ = tokio::time::timeout(self.lease(), self.wait_until_applied()).await;
         }
         Ok(())
     }
@@ -253,7 +250,7 @@ impl RaftShard {
     /// How long a leader without answers of a quorum still counts as the leader. Also
     /// the longest election timeout.
     pub fn lease(&self) -> Duration {
-        self.election_max
+        self.liveness.lease
     }
 
     /// The term and the last entry that this replica has acknowledged, whether on disk or still
@@ -279,7 +276,7 @@ impl RaftShard {
 
     /// Snapshots sent and received here since the start.
     pub fn snapshots(&self) -> SnapshotStats {
-        self.counters.read()
+        *self.counters.lock()
     }
 
     /// The time that this replica has spent on applying entries since the start. It includes waits
@@ -364,7 +361,7 @@ impl RaftShard {
     #[must_use]
     pub fn is_leader(&self) -> bool {
         self.liveness
-            .leads(&self.raft.metrics().borrow_watched(), self.election_max)
+            .leads(&self.raft.metrics().borrow_watched(), self.lease())
     }
 
     /// Makes [`purge`](Self::purge) and [`set_voters`](Self::set_voters) wait for the entries after
@@ -478,7 +475,7 @@ impl Sequencer for RaftShard {
     async fn linearizable(&self) -> Result<u64, ProposeError> {
         self.check_running()?;
         let mut read = pin!(self.raft.ensure_linearizable(ReadPolicy::ReadIndex));
-        let read = match tokio::time::timeout(self.election_max / 3, &mut read).await {
+        let read = match tokio::time::timeout(self.lease() / 3, &mut read).await {
             Ok(read) => read,
             // The engine asks the followers only once, and then only with its heartbeats, so wake
             // the shard.
@@ -516,7 +513,7 @@ impl Sequencer for RaftShard {
         }
         // The engine accepts no proposals until the new leader is elected, and a
         // replica that lacks entries cannot be elected.
-        let caught_up = tokio::time::timeout(self.election_max, self.caught_up(to)).await;
+        let caught_up = tokio::time::timeout(self.lease(), self.caught_up(to)).await;
         caught_up.unwrap_or(Err(ProposeError::Busy))?;
         // Wake the shard to stop the shared heartbeat: if the transfer fails, the followers must
         // notice that heartbeats are missing.
@@ -528,7 +525,7 @@ impl Sequencer for RaftShard {
         let handed_over = watch.wait_for(|now| {
             now.term > status.term && now.leader.is_some_and(|leader| leader != me)
         });
-        match tokio::time::timeout(self.election_max * 2, handed_over).await {
+        match tokio::time::timeout(self.lease() * 2, handed_over).await {
             Ok(Ok(_)) => Ok(()),
             Ok(Err(_)) => Err(ProposeError::Stopped),
             Err(_) => Err(ProposeError::Busy),

@@ -18,7 +18,6 @@ use crate::snapshot::chunker::{Chunk, ChunkSizes, Chunker};
 use crate::snapshot::delta::Amount;
 use crate::snapshot::manifest::{Begin, ManifestPart, Missing, PART_CHUNKS, Step, encode_chunks};
 use crate::snapshot::pages::{self, to_wire};
-use crate::snapshot::stats::add;
 use crate::types::{SnapshotMeta, Types, Vote};
 use crate::wire::{Kind, encode};
 
@@ -74,7 +73,7 @@ impl PeerClient {
         let (went, all) = (sending.went, sending.all);
         match &sent {
             Ok(answer) if answer.vote == vote => {
-                add(&self.network.counters.sent, 1);
+                self.network.counters.lock().sent += 1;
                 tracing::info!(
                     %shard, %to, chunks = went.chunks, of_chunks = all.chunks,
                     bytes = went.bytes, of_bytes = all.bytes,
@@ -133,7 +132,7 @@ impl PeerClient {
     /// Sends one part of the manifest, and returns which of its chunks the receiver lacks.
     async fn name(&self, part: &ManifestPart) -> Result<Missing, Failed> {
         let bytes = encode(part).map_err(failed)?;
-        add(&self.network.counters.bytes_sent, bytes.len() as u64);
+        self.network.counters.lock().bytes_sent += bytes.len() as u64;
         let (action, deadline) = (RPCTypes::InstallSnapshot, self.network.call_deadline);
         Ok(self
             .ask(Kind::Manifest, action, Ok(bytes), deadline)
@@ -171,7 +170,7 @@ impl PeerClient {
             .inspector
             .inspect(&**view, &chunk.range, StateOrigin::Own);
         if let Err(error) = sound {
-            add(&self.network.counters.refused, 1);
+            self.network.counters.lock().refused += 1;
             tracing::error!(
                 shard = %self.network.shard, to = %self.to, %error,
                 "a snapshot chunk failed verification on this node: not sending the snapshot. Check the disk and memory of this machine"
@@ -186,7 +185,7 @@ impl PeerClient {
     async fn send_some(&self, step: &mut Step, chunks: &[(u32, Bytes)]) -> Result<(), Failed> {
         let message = encode_chunks(step, chunks);
         let len = message.as_ref().map_or(0, Bytes::len);
-        add(&self.network.counters.bytes_sent, len as u64);
+        self.network.counters.lock().bytes_sent += len as u64;
         let (action, deadline) = (RPCTypes::InstallSnapshot, self.network.call_deadline);
         let () = self.ask(Kind::Chunks, action, message, deadline).await?;
         step.number += 1;

@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 use std::io;
 use std::sync::Arc;
 
-use bytes::{Bytes, BytesMut};
+use bytes::BytesMut;
 use folkmoot_storage::{Direction, Pair, Read, Table, keys};
 
 use crate::port::Range;
@@ -111,49 +111,45 @@ impl DigestBuilder {
 }
 
 /// Reads the pairs of a range in the order of their keys.
-pub(crate) struct RangeReader<'a> {
-    read: &'a dyn Read,
-    range: &'a Range,
-    from: Bytes,
-    ahead: std::vec::IntoIter<Pair>,
-    end: bool,
+pub(crate) struct RangeReader {
+    /// The part of the range that is not read from the store yet; `None` after its last pair.
+    unread: Option<Range>,
+    /// The pairs that were read from the store, and not returned yet.
+    ahead: VecDeque<Pair>,
 }
 
-impl<'a> RangeReader<'a> {
-    pub(crate) fn new(read: &'a dyn Read, range: &'a Range) -> Self {
+impl RangeReader {
+    pub(crate) fn new(range: &Range) -> Self {
         Self {
-            read,
-            from: range.1.clone(),
-            range,
-            ahead: Vec::new().into_iter(),
-            end: false,
+            unread: Some(range.clone()),
+            ahead: VecDeque::new(),
         }
     }
 
-    pub(crate) fn next(&mut self) -> io::Result<Option<Pair>> {
-        if self.ahead.len() == 0 && !self.end {
-            let pairs = page(self.read, self.range.0, &self.from, &self.range.2)?;
-            self.end = pairs.len() < SCAN;
-            if let Some((last, _)) = pairs.last() {
-                self.from = keys::successor(last);
-            }
-            self.ahead = pairs.into_iter();
+    /// Returns the next pair without taking it.
+    fn peek(&mut self, read: &dyn Read) -> io::Result<Option<&Pair>> {
+        if self.ahead.is_empty()
+            && let Some((table, from, to)) = &self.unread
+        {
+            let pairs = read.scan(*table, from, to, SCAN, Direction::Forward);
+            self.ahead = pairs.map_err(io::Error::other)?.into();
+            let last = self.ahead.back().filter(|_| self.ahead.len() == SCAN);
+            self.unread = last.map(|(key, _)| (*table, keys::successor(key), to.clone()));
         }
-        Ok(self.ahead.next())
+        Ok(self.ahead.front())
     }
-}
 
-/// Reads the first `SCAN` pairs of `[from, to)`.
-fn page(read: &dyn Read, table: Table, from: &[u8], to: &[u8]) -> io::Result<Vec<Pair>> {
-    read.scan(table, from, to, SCAN, Direction::Forward)
-        .map_err(io::Error::other)
+    pub(crate) fn next(&mut self, read: &dyn Read) -> io::Result<Option<Pair>> {
+        self.peek(read)?;
+        Ok(self.ahead.pop_front())
+    }
 }
 
 /// Computes the digest of a range.
 pub(crate) fn digest_of(read: &dyn Read, range: &Range) -> io::Result<Digest> {
     let mut builder = DigestBuilder::default();
-    let mut reader = RangeReader::new(read, range);
-    while let Some(pair) = reader.next()? {
+    let mut reader = RangeReader::new(range);
+    while let Some(pair) = reader.next(read)? {
         builder.add(range.0, &pair)?;
     }
     Ok(builder.end())
@@ -163,8 +159,8 @@ pub(crate) fn digest_of(read: &dyn Read, range: &Range) -> io::Result<Digest> {
 /// sender may have deleted most of what this replica still has.
 pub(crate) fn has_digest(read: &dyn Read, range: &Range, wanted: &Digest) -> io::Result<bool> {
     let mut builder = DigestBuilder::default();
-    let mut reader = RangeReader::new(read, range);
-    while let Some(pair) = reader.next()? {
+    let mut reader = RangeReader::new(range);
+    while let Some(pair) = reader.next(read)? {
         builder.add(range.0, &pair)?;
         if builder.bytes as u64 > wanted.bytes {
             return Ok(false);
@@ -185,68 +181,46 @@ pub(crate) struct Chunker {
     view: Arc<dyn Read>,
     sizes: ChunkSizes,
     ranges: VecDeque<Range>,
-    /// Pairs of the first range that were read and are in no chunk yet.
-    ahead: VecDeque<Pair>,
-    /// The key at which reading continues; `None` once the range is read.
-    next: Option<Bytes>,
+    /// The reader of the first range; `None` until its first chunk begins.
+    reader: Option<RangeReader>,
 }
 
 impl Chunker {
     /// Creates a chunker for `ranges`, none of which may be empty.
     pub(crate) fn new(view: Arc<dyn Read>, ranges: Vec<Range>, sizes: ChunkSizes) -> Self {
-        let next = ranges.first().map(|(_, from, _)| from.clone());
         Self {
             view,
             sizes,
             ranges: ranges.into(),
-            ahead: VecDeque::new(),
-            next,
+            reader: None,
         }
     }
 
     /// The next chunk; `None` after the last one.
     pub(crate) fn next(&mut self) -> io::Result<Option<Chunk>> {
-        let Some((table, from, to)) = self.ranges.front().cloned() else {
+        let Some(mut range) = self.ranges.front().cloned() else {
             return Ok(None);
         };
+        let reader = self.reader.get_or_insert_with(|| RangeReader::new(&range));
         let mut builder = DigestBuilder::default();
         loop {
-            self.read_on(table, &to)?;
-            let Some((key, value)) = self.ahead.front() else {
+            let Some(pair) = reader.peek(&*self.view)? else {
                 self.ranges.pop_front();
-                self.next = self.ranges.front().map(|(_, from, _)| from.clone());
-                let range = (table, from, to);
-                let digest = builder.end();
-                return Ok(Some(Chunk { range, digest }));
+                self.reader = None;
+                break;
             };
-            let len = pair_len(key, value);
-            if builder.pairs > 0 && self.sizes.ends(builder.bytes, key, len) {
-                let end = key.clone();
-                if let Some(rest) = self.ranges.front_mut() {
-                    rest.1 = end.clone();
-                }
-                let range = (table, from, end);
-                let digest = builder.end();
-                return Ok(Some(Chunk { range, digest }));
+            let (key, value) = pair;
+            if builder.pairs > 0 && self.sizes.ends(builder.bytes, key, pair_len(key, value)) {
+                // The chunk ends before this key, and the rest of the range begins with it.
+                range.2 = key.clone();
+                self.ranges[0].1 = key.clone();
+                break;
             }
-            if let Some(pair) = self.ahead.pop_front() {
-                builder.add(table, &pair)?;
-            }
+            builder.add(range.0, pair)?;
+            reader.ahead.pop_front();
         }
-    }
-
-    /// Refills `ahead` from the store, if it is empty and the range has more pairs.
-    fn read_on(&mut self, table: Table, to: &Bytes) -> io::Result<()> {
-        let Some(from) = self.next.as_ref().filter(|_| self.ahead.is_empty()) else {
-            return Ok(());
-        };
-        self.ahead = page(&*self.view, table, from, to)?.into();
-        self.next = self
-            .ahead
-            .back()
-            .filter(|_| self.ahead.len() == SCAN)
-            .map(|(last, _)| keys::successor(last));
-        Ok(())
+        let digest = builder.end();
+        Ok(Some(Chunk { range, digest }))
     }
 }
 

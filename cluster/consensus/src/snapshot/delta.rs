@@ -185,8 +185,8 @@ impl Delta {
 
     /// The key that follows about the first `bytes` bytes of the range, or the end of the range.
     fn page_end(&self, range: Range, bytes: usize) -> io::Result<Bytes> {
-        let (mut reader, mut read) = (RangeReader::new(&*self.view, &range), 0);
-        while let Some((key, value)) = reader.next()? {
+        let (mut reader, mut read) = (RangeReader::new(&range), 0);
+        while let Some((key, value)) = reader.next(&*self.view)? {
             if read >= bytes {
                 return Ok(key);
             }

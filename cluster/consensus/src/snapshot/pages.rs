@@ -109,8 +109,8 @@ fn take_clear(page: &mut Bytes) -> io::Result<Option<Range>> {
 /// Reads a range as a page.
 pub(crate) fn read(read: &dyn Read, range: &Range) -> io::Result<Bytes> {
     let mut page = BytesMut::new();
-    let mut reader = RangeReader::new(read, range);
-    while let Some((key, value)) = reader.next()? {
+    let mut reader = RangeReader::new(range);
+    while let Some((key, value)) = reader.next(read)? {
         put_pair(&mut page, range.0, &key, &value)?;
     }
     Ok(page.freeze())

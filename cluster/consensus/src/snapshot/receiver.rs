@@ -20,7 +20,7 @@ use crate::snapshot::delta::Delta;
 use crate::snapshot::install::clear_stage;
 use crate::snapshot::manifest::{ManifestPart, Missing, Step};
 use crate::snapshot::overlay::Overlay;
-use crate::snapshot::stats::{SnapshotCounters, add};
+use crate::snapshot::stats::SnapshotCounters;
 use crate::types::SnapshotMeta;
 
 struct Transfer {
@@ -68,10 +68,10 @@ impl ReceivedSnapshot {
     /// Counts and logs the installation.
     pub(crate) fn record_installation(&self) {
         let counters = &self.stage.counters;
-        add(&counters.installed, 1);
+        counters.lock().installed += 1;
         let shard = self.stage.shard;
         let (came, all) = (self.delta.came, self.delta.all);
-        add(&counters.bytes_spared, all.bytes.saturating_sub(came.bytes));
+        counters.lock().bytes_spared += all.bytes.saturating_sub(came.bytes);
         tracing::info!(
             %shard, chunks = came.chunks, of_chunks = all.chunks,
             bytes = came.bytes, of_bytes = all.bytes,
@@ -136,7 +136,7 @@ impl SnapshotReceiver {
             self.cancel(&mut receiving, &error)?;
             return Err(error);
         }
-        add(&self.counters.bytes_received, delta.came.bytes - before);
+        self.counters.lock().bytes_received += delta.came.bytes - before;
         *next += 1;
         Ok(())
     }
@@ -156,9 +156,11 @@ impl SnapshotReceiver {
             self.cancel(&mut receiving, &error)?;
             return Err(error);
         }
-        let staged = self.staged(&mut receiving);
-        let staged = staged.ok_or_else(|| refuse("this snapshot transfer is unknown"))?;
-        Ok((meta, staged))
+        let transfer = receiving.take();
+        let transfer = transfer.ok_or_else(|| refuse("this snapshot transfer is unknown"))?;
+        self.taken.store(true, Ordering::Release);
+        let (stage, delta) = (Arc::clone(self), transfer.delta);
+        Ok((meta, ReceivedSnapshot { stage, delta }))
     }
 
     async fn inspect(&self, delta: &Delta) -> io::Result<()> {
@@ -178,7 +180,7 @@ impl SnapshotReceiver {
     fn cancel(&self, receiving: &mut Option<Transfer>, error: &io::Error) -> io::Result<()> {
         *receiving = None;
         if error.kind() == io::ErrorKind::InvalidData {
-            add(&self.counters.refused, 1);
+            self.counters.lock().refused += 1;
             tracing::error!(
                 shard = %self.shard, %error,
                 "a received snapshot failed verification and is not installed: the disk or memory of the sender or of this machine may have corrupted it. The transfer will be tried again"
@@ -217,17 +219,6 @@ impl SnapshotReceiver {
         });
         tokio::spawn(forget_idle(Arc::downgrade(self), begun, self.patience));
         Ok(())
-    }
-
-    /// Ends the transfer, and turns it into a snapshot that is ready to install. `None`: no
-    /// transfer is in progress.
-    fn staged(self: &Arc<Self>, receiving: &mut Option<Transfer>) -> Option<ReceivedSnapshot> {
-        let delta = receiving.take()?.delta;
-        self.taken.store(true, Ordering::Release);
-        Some(ReceivedSnapshot {
-            stage: Arc::clone(self),
-            delta,
-        })
     }
 }
 

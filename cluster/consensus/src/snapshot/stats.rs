@@ -1,6 +1,6 @@
 //! Counts sent and received snapshots, for metrics.
 
-use std::sync::atomic::{AtomicU64, Ordering};
+use parking_lot::Mutex;
 
 /// Snapshots of one replica since its start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -19,30 +19,5 @@ pub struct SnapshotStats {
     pub bytes_spared: u64,
 }
 
-#[derive(Debug, Default)]
-pub(crate) struct SnapshotCounters {
-    pub(crate) sent: AtomicU64,
-    pub(crate) installed: AtomicU64,
-    pub(crate) refused: AtomicU64,
-    pub(crate) bytes_sent: AtomicU64,
-    pub(crate) bytes_received: AtomicU64,
-    pub(crate) bytes_spared: AtomicU64,
-}
-
-pub(crate) fn add(count: &AtomicU64, more: u64) {
-    count.fetch_add(more, Ordering::Relaxed);
-}
-
-impl SnapshotCounters {
-    pub(crate) fn read(&self) -> SnapshotStats {
-        let read = |count: &AtomicU64| count.load(Ordering::Relaxed);
-        SnapshotStats {
-            sent: read(&self.sent),
-            installed: read(&self.installed),
-            refused: read(&self.refused),
-            bytes_sent: read(&self.bytes_sent),
-            bytes_received: read(&self.bytes_received),
-            bytes_spared: read(&self.bytes_spared),
-        }
-    }
-}
+/// The statistics that the sender and the receiver of snapshots update.
+pub(crate) type SnapshotCounters = Mutex<SnapshotStats>;
