@@ -158,7 +158,7 @@ impl Log<'_> {
         let first = (self.head.seq_before_first() + 1).min(self.head.seq);
         let end = match self.head.time_ms() <= moment_ms {
             true => self.head.seq,
-            false => self.last_with(first, self.head.seq, |it| it.stored_ms() <= moment_ms)?,
+            false => self.last_with(first, self.head.seq, |it| it.hlc_ms() <= moment_ms)?,
         };
         if let Some(message) = self.newest_message(first.max(authority.visible_from), end)? {
             return Ok(Activity {

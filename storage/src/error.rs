@@ -1,6 +1,6 @@
 //! The errors of a store.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use folkmoot_wire::{Code, Fault, GroupId};
 
@@ -167,6 +167,11 @@ impl StoreError {
             source: Box::new(self),
         }
     }
+}
+
+/// The error for an `action`, such as "read", that failed on a file or folder.
+pub(crate) fn failed(action: &str, path: &Path, error: &std::io::Error) -> StoreError {
+    StoreError::io(format!("{action} {}", path.display()), error)
 }
 
 impl From<&StoreError> for Fault {

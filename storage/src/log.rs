@@ -30,10 +30,8 @@ pub fn read_entries(
     limit: usize,
     max_bytes: usize,
 ) -> Result<Vec<(u64, SealedEntry)>, StoreError> {
-    let Some(range) = between(group, after, before) else {
-        return Ok(Vec::new());
-    };
-    collect(read, group, range, limit, max_bytes, Direction::Forward)
+    let seqs = (after, before);
+    collect(read, group, seqs, limit, max_bytes, Direction::Forward)
 }
 
 /// The last entries with `after < seq < before`, also in order of seq. The limits are
@@ -49,33 +47,29 @@ pub fn read_entries_back(
     limit: usize,
     max_bytes: usize,
 ) -> Result<Vec<(u64, SealedEntry)>, StoreError> {
-    let Some(range) = between(group, after, before) else {
-        return Ok(Vec::new());
-    };
-    let mut entries = collect(read, group, range, limit, max_bytes, Direction::Backward)?;
+    let seqs = (after, before);
+    let mut entries = collect(read, group, seqs, limit, max_bytes, Direction::Backward)?;
     entries.reverse();
     Ok(entries)
 }
 
-/// The key range of the entries with `after < seq < before`. A `before` of 0 means no upper bound.
-/// `None` if `after` is `u64::MAX`.
-fn between(group: &GroupId, after: u64, before: u64) -> Option<(Bytes, Bytes)> {
-    let from = keys::log::key(group, after.checked_add(1)?);
-    let to = match before {
-        0 => keys::log::group_range(group).1,
-        before => keys::log::key(group, before),
-    };
-    Some((from, to))
-}
-
+/// Reads the entries of [`read_entries`] from either end, and returns them in the order of reading.
 fn collect(
     read: &(impl Read + ?Sized),
     group: &GroupId,
-    (mut from, mut to): (Bytes, Bytes),
+    (after, before): (u64, u64),
     limit: usize,
     max_bytes: usize,
     direction: Direction,
 ) -> Result<Vec<(u64, SealedEntry)>, StoreError> {
+    let Some(first) = after.checked_add(1) else {
+        return Ok(Vec::new());
+    };
+    let mut from = keys::log::key(group, first);
+    let mut to = match before {
+        0 => keys::log::group_range(group).1,
+        before => keys::log::key(group, before),
+    };
     let mut entries = Vec::new();
     let mut bytes = 0usize;
     while entries.len() < limit {

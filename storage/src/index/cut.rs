@@ -40,6 +40,17 @@ impl Cut {
     }
 }
 
+/// The key ranges that a batch has deleted so far. The stored values in them are void.
+#[derive(Default)]
+pub(super) struct Cleared(pub(super) Vec<(Bytes, Bytes)>);
+
+impl Cleared {
+    pub(super) fn contains(&self, key: &[u8]) -> bool {
+        let within = |(from, to): &(Bytes, Bytes)| &from[..] <= key && key < &to[..];
+        self.0.iter().any(within)
+    }
+}
+
 /// The key prefix of the group inside whose keys `bound` lies; `None` if `bound` is between two
 /// groups.
 fn place_at(bound: &[u8]) -> Option<Bytes> {

@@ -18,16 +18,10 @@ pub struct DeletedRange {
 /// Adds a note to `out` if `op` deletes entries of the store.
 pub(super) fn note(read: &dyn Read, op: &Op, out: &mut Batch) -> Result<(), StoreError> {
     let (from, to) = match op {
-        Op::DeleteRange {
-            table: Table::Log,
-            from,
-            to,
-        } => (from, to.clone()),
-        Op::Delete {
-            table: Table::Log,
-            key,
-        } => (key, keys::successor(key)),
-        _ => return Ok(()),
+        _ if op.table() != Table::Log => return Ok(()),
+        Op::DeleteRange { from, to, .. } => (from, to.clone()),
+        Op::Delete { key, .. } => (key, keys::successor(key)),
+        Op::Put { .. } => return Ok(()),
     };
     if (read.scan(Table::Log, from, &to, 1, Direction::Backward)?).is_empty() {
         return Ok(());

@@ -21,7 +21,7 @@ pub use archived::{ArchivedUnread, archived_unread};
 use record::Record;
 pub use runs::recalls;
 
-use super::cut::Cut;
+use super::cut::{Cleared, Cut};
 use super::outline::{Outline, entry_of, seq_at};
 use crate::{Batch, Op, Place, Read, StoreError, Table, keys, scan_pages, value};
 
@@ -85,7 +85,7 @@ pub(super) struct Mentions<'a> {
     /// Keys of entries that the batch recalls.
     recalls: BTreeSet<Bytes>,
     /// Ranges of complete groups that the batch deletes.
-    cleared: Vec<(Bytes, Bytes)>,
+    cleared: Cleared,
 }
 
 impl<'a> Mentions<'a> {
@@ -96,28 +96,17 @@ impl<'a> Mentions<'a> {
             runs: BTreeMap::new(),
             entries: Vec::new(),
             recalls: BTreeSet::new(),
-            cleared: Vec::new(),
+            cleared: Cleared::default(),
         }
     }
 
     /// Processes a change. Adds its immediate effects to `out`.
     pub(super) fn index(&mut self, op: &Op, out: &mut Batch) -> Result<(), StoreError> {
         match op {
-            Op::Put {
-                table: Table::Log,
-                key,
-                value,
-            } => self.put(key, value),
-            Op::Delete {
-                table: Table::Log,
-                key,
-            } => self.part(key, &keys::successor(key), out),
-            Op::DeleteRange {
-                table: Table::Log,
-                from,
-                to,
-            } => self.range(from, to, out),
-            _ => Ok(()),
+            _ if op.table() != Table::Log => Ok(()),
+            Op::Put { key, value, .. } => self.put(key, value),
+            Op::Delete { key, .. } => self.part(key, &keys::successor(key), out),
+            Op::DeleteRange { from, to, .. } => self.range(from, to, out),
         }
     }
 
@@ -178,7 +167,7 @@ impl<'a> Mentions<'a> {
         if self.recalls.contains(&key) {
             return Ok(true);
         }
-        Ok(!self.is_cleared(&key) && self.read.get(Table::Mentions, &key)?.is_some())
+        Ok(!self.cleared.contains(&key) && self.read.get(Table::Mentions, &key)?.is_some())
     }
 
     /// The header of an entry, from the batch or the store. `None` if the entry is missing or
@@ -187,7 +176,7 @@ impl<'a> Mentions<'a> {
         let key = [place, &seq.to_be_bytes()].concat();
         let stored = match self.entries.iter().rfind(|(held, _)| *held == key) {
             Some((_, stored)) => Some(stored.clone()),
-            None if self.is_cleared(&key) => None,
+            None if self.cleared.contains(&key) => None,
             None => self.read.get(Table::Log, &key)?,
         };
         let outline = stored.as_ref().and_then(Outline::of);
@@ -197,7 +186,7 @@ impl<'a> Mentions<'a> {
     /// The runs of recalled messages of the group with the key prefix `place`, loaded for changing.
     fn runs(&mut self, place: &[u8]) -> Result<&mut Recalls, StoreError> {
         let key = keys::mentions::recalls(place);
-        if !self.runs.contains_key(&key) && !self.is_cleared(&key) {
+        if !self.runs.contains_key(&key) && !self.cleared.contains(&key) {
             let stored = runs::decode(self.read.get(Table::Mentions, &key)?)?;
             self.runs.insert(key.clone(), stored);
         }
@@ -208,19 +197,13 @@ impl<'a> Mentions<'a> {
     fn record(&mut self, place: &[u8], user: &UserId) -> Result<&mut Record, StoreError> {
         let key = keys::mentions::key(place, user);
         if !self.records.contains_key(&key) {
-            let record = match self.is_cleared(&key) {
+            let record = match self.cleared.contains(&key) {
                 true => Record::default(),
                 false => Record::read(self.read, &key)?,
             };
             self.records.insert(key.clone(), record);
         }
         Ok(self.records.entry(key).or_default())
-    }
-
-    /// Whether the batch has deleted the whole group of this key, so that its stored value is void.
-    fn is_cleared(&self, key: &[u8]) -> bool {
-        let within = |(from, to): &(Bytes, Bytes)| &from[..] <= key && key < &to[..];
-        self.cleared.iter().any(within)
     }
 
     /// Updates the index for the deletion of the keys `[from, to)` of table Log.
@@ -236,7 +219,7 @@ impl<'a> Mentions<'a> {
             self.entries.retain(|(key, _)| !within(key));
             self.recalls.retain(|key| !within(key));
             out.delete_range(Table::Mentions, from.clone(), to.clone());
-            self.cleared.push((from, to));
+            self.cleared.0.push((from, to));
         }
         Ok(())
     }
@@ -260,7 +243,7 @@ impl<'a> Mentions<'a> {
         for (_, record) in self.records.range_mut(begin.clone()..end.clone()) {
             record.remove(&doomed);
         }
-        if self.is_cleared(&begin) {
+        if self.cleared.contains(&begin) {
             return Ok(());
         }
         for page in scan_pages(self.read, Table::Mentions, (begin, end), PAGE) {

@@ -21,7 +21,7 @@ pub use messages::{messages, messages_from};
 use recalled::After;
 pub use recalled::{Recalled, recalled_entries, without_recalled};
 
-use super::cut::Cut;
+use super::cut::{Cleared, Cut};
 use super::outline::{Outline, entry_of, seq_at};
 use crate::keys::related::{self, Related};
 use crate::{
@@ -188,7 +188,7 @@ pub(super) struct RelatedEntries<'a> {
     /// The entries of the batch that are replies, with the first message of their thread.
     roots: HashMap<Bytes, u64>,
     /// Ranges of complete groups that the batch deletes.
-    cleared: Vec<(Bytes, Bytes)>,
+    cleared: Cleared,
     /// The keys of the entries that lose their text.
     withdrawn: BTreeSet<Bytes>,
     /// The keys in `withdrawn` whose entries also lose their sender's nick.
@@ -206,7 +206,7 @@ impl<'a> RelatedEntries<'a> {
             read,
             changed: BTreeMap::new(),
             roots: HashMap::new(),
-            cleared: Vec::new(),
+            cleared: Cleared::default(),
             withdrawn: BTreeSet::new(),
             forgotten: BTreeSet::new(),
             anonymized: BTreeSet::new(),
@@ -217,21 +217,10 @@ impl<'a> RelatedEntries<'a> {
     /// Processes a change. Adds its immediate effects to `out`.
     pub(super) fn index(&mut self, op: &Op, out: &mut Batch) -> Result<(), StoreError> {
         match op {
-            Op::Put {
-                table: Table::Log,
-                key,
-                value,
-            } => self.put(key, value),
-            Op::Delete {
-                table: Table::Log,
-                key,
-            } => self.part(key, &keys::successor(key)),
-            Op::DeleteRange {
-                table: Table::Log,
-                from,
-                to,
-            } => self.range(from, to, out),
-            _ => Ok(()),
+            _ if op.table() != Table::Log => Ok(()),
+            Op::Put { key, value, .. } => self.put(key, value),
+            Op::Delete { key, .. } => self.part(key, &keys::successor(key)),
+            Op::DeleteRange { from, to, .. } => self.range(from, to, out),
         }
     }
 
@@ -280,7 +269,7 @@ impl<'a> RelatedEntries<'a> {
     fn get(&self, key: &Bytes) -> Result<Option<Bytes>, StoreError> {
         match self.changed.get(key) {
             Some(value) => Ok(value.clone()),
-            None if self.is_cleared(key) => Ok(None),
+            None if self.cleared.contains(key) => Ok(None),
             None => self.read.get(Table::Related, key),
         }
     }
@@ -299,7 +288,7 @@ impl<'a> RelatedEntries<'a> {
         if written.any(|(_, value)| value.is_some()) {
             return Ok(true);
         }
-        if self.is_cleared(&from) {
+        if self.cleared.contains(&from) {
             return Ok(false);
         }
         let stored = self
@@ -316,7 +305,7 @@ impl<'a> RelatedEntries<'a> {
         if let Some(root) = self.roots.get(&key) {
             return Ok(Some(*root));
         }
-        if self.is_cleared(&key) {
+        if self.cleared.contains(&key) {
             return Ok(None);
         }
         let stored = self.read.get(Table::Log, &key)?;
@@ -365,12 +354,6 @@ impl<'a> RelatedEntries<'a> {
         Ok(())
     }
 
-    /// Whether the batch has deleted the whole group of this key, so that its stored value is void.
-    fn is_cleared(&self, key: &[u8]) -> bool {
-        let within = |(from, to): &(Bytes, Bytes)| &from[..] <= key && key < &to[..];
-        self.cleared.iter().any(within)
-    }
-
     /// Updates the index for the deletion of the keys `[from, to)` of table Log.
     fn range(&mut self, from: &Bytes, to: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
         let cut = Cut::of(from, to);
@@ -383,7 +366,7 @@ impl<'a> RelatedEntries<'a> {
             self.roots.retain(|key, _| !within(key));
             self.withdrawn.retain(|key| !within(key));
             out.delete_range(Table::Related, from.clone(), to.clone());
-            self.cleared.push((from, to));
+            self.cleared.0.push((from, to));
         }
         Ok(())
     }
@@ -416,7 +399,7 @@ impl<'a> RelatedEntries<'a> {
         for key in written.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
             self.remove(place, key, doomed)?;
         }
-        if self.is_cleared(&begin) {
+        if self.cleared.contains(&begin) {
             return Ok(());
         }
         for page in scan_pages(self.read, Table::Related, (begin, end), PAGE) {
@@ -503,7 +486,7 @@ impl<'a> RelatedEntries<'a> {
         let written = self.changed.range(from.clone()..to.clone());
         let written = written.filter(|(_, value)| value.is_some());
         let mut edits: Vec<Bytes> = written.map(|(key, _)| key.clone()).collect();
-        if !self.is_cleared(&from) {
+        if !self.cleared.contains(&from) {
             let limit = usize::MAX;
             let stored = (self.read).scan(Table::Related, &from, &to, limit, Direction::Forward)?;
             edits.extend(stored.into_iter().map(|(key, _)| key));

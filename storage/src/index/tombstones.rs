@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use folkmoot_wire::row;
 
+use super::cut::Cleared;
 use super::place_of;
 use crate::{Batch, Direction, Op, Read, StoreError, Table, value};
 
@@ -43,7 +44,7 @@ pub(super) struct Tombstones<'a> {
     /// Whether the rows of the batch are tombstones, after the changes so far.
     known: BTreeMap<Bytes, bool>,
     /// Ranges that the batch deletes.
-    cleared: Vec<(Bytes, Bytes)>,
+    cleared: Cleared,
 }
 
 impl<'a> Tombstones<'a> {
@@ -51,30 +52,20 @@ impl<'a> Tombstones<'a> {
         Self {
             read,
             known: BTreeMap::new(),
-            cleared: Vec::new(),
+            cleared: Cleared::default(),
         }
     }
 
     /// Adds the effects of a change to `out`.
     pub(super) fn index(&mut self, op: &Op, out: &mut Batch) -> Result<(), StoreError> {
         match op {
-            Op::Put {
-                table: Table::Rows,
-                key,
-                value,
-            } if may_be(key) => self.row(key, is_tombstone(value), out),
-            Op::Delete {
-                table: Table::Rows,
-                key,
-            } if may_be(key) => self.row(key, false, out),
+            _ if op.table() != Table::Rows => Ok(()),
+            Op::Put { key, value, .. } if may_be(key) => self.row(key, is_tombstone(value), out),
+            Op::Delete { key, .. } if may_be(key) => self.row(key, false, out),
             // Both tables have the same keys, so the range is the same too.
-            Op::DeleteRange {
-                table: Table::Rows,
-                from,
-                to,
-            } => {
+            Op::DeleteRange { from, to, .. } => {
                 self.known.retain(|key, _| !(from <= key && key < to));
-                self.cleared.push((from.clone(), to.clone()));
+                self.cleared.0.push((from.clone(), to.clone()));
                 out.delete_range(Table::Gone, from.clone(), to.clone());
                 Ok(())
             }
@@ -98,11 +89,7 @@ impl<'a> Tombstones<'a> {
         if let Some(was) = self.known.get(key) {
             return Ok(*was);
         }
-        if self
-            .cleared
-            .iter()
-            .any(|(from, to)| from <= key && key < to)
-        {
+        if self.cleared.contains(key) {
             return Ok(false);
         }
         Ok(self.read.get(Table::Gone, key)?.is_some())

@@ -6,7 +6,7 @@ use bytes::Bytes;
 use folkmoot_wire::UserId;
 use folkmoot_wire::proto::StoredMemberCounts;
 
-use super::cut::Cut;
+use super::cut::{Cleared, Cut};
 use super::mentions::Mentions;
 use super::names::Names;
 use super::read_counts::{self, ReadCounts, each_counted};
@@ -70,7 +70,7 @@ pub(super) fn with_index(
         entries: HashMap::new(),
         counts: BTreeMap::new(),
         rows: BTreeMap::new(),
-        cleared: Vec::new(),
+        cleared: Cleared::default(),
     };
     let (mut mentions, mut gone) = (Mentions::over(read), Tombstones::over(read));
     let (mut related, mut names) = (RelatedEntries::over(read), Names::default());
@@ -105,27 +105,16 @@ struct Pass<'a> {
     /// The member and cursor rows that the batch has changed so far, by key. `None`: deleted.
     rows: BTreeMap<Bytes, Option<Bytes>>,
     /// Ranges of complete groups that the batch deletes.
-    cleared: Vec<(Bytes, Bytes)>,
+    cleared: Cleared,
 }
 
 impl Pass<'_> {
     fn index(&mut self, op: &Op) -> Result<(), StoreError> {
         match op {
-            Op::Put {
-                table: Table::Rows,
-                key,
-                value,
-            } => self.row(key, Some(value)),
-            Op::Delete {
-                table: Table::Rows,
-                key,
-            } => self.row(key, None),
-            Op::DeleteRange {
-                table: Table::Rows,
-                from,
-                to,
-            } => self.range(from, to),
-            _ => Ok(()),
+            _ if op.table() != Table::Rows => Ok(()),
+            Op::Put { key, value, .. } => self.row(key, Some(value)),
+            Op::Delete { key, .. } => self.row(key, None),
+            Op::DeleteRange { from, to, .. } => self.range(from, to),
         }
     }
 
@@ -174,7 +163,7 @@ impl Pass<'_> {
         if let Some(standing) = self.entries.get(key) {
             return Ok(standing.clone());
         }
-        if self.is_cleared(key) {
+        if self.cleared.contains(key) {
             return Ok(Standing::default());
         }
         let stored = self.read.get(Table::Rows, key)?;
@@ -184,7 +173,7 @@ impl Pass<'_> {
     fn counts_of(&self, place: &[u8]) -> Result<Counts, StoreError> {
         match self.counts.get(place) {
             Some(counts) => Ok(*counts),
-            None if self.is_cleared(place) => Ok(Counts::default()),
+            None if self.cleared.contains(place) => Ok(Counts::default()),
             None => read_member_counts(self.read, place),
         }
     }
@@ -195,9 +184,9 @@ impl Pass<'_> {
         let mut places: BTreeSet<Bytes> = self.counts.keys().cloned().collect();
         let of_rows = self.rows.keys().filter_map(|key| place_of(key));
         places.extend(of_rows.map(|(place, _)| Bytes::copy_from_slice(place)));
-        let mut crossed = !self.cleared.is_empty();
+        let mut crossed = !self.cleared.0.is_empty();
         for place in places {
-            let cleared = self.is_cleared(&place);
+            let cleared = self.cleared.contains(&place);
             let was = !cleared && sizes.is_counted(self.read, &place)?;
             let is = match self.counts.get(&place) {
                 Some(counts) => counts.iter().sum::<u64>() > small,
@@ -229,7 +218,7 @@ impl Pass<'_> {
     fn changes(&self, place: &Bytes) -> Result<ReadCounts, StoreError> {
         let mut counts = ReadCounts::default();
         for (key, now) in self.rows_of(place) {
-            if !self.is_cleared(key)
+            if !self.cleared.contains(key)
                 && let Some(before) = self.read.get(Table::Rows, key)?
             {
                 counts.stored(&before, -1);
@@ -244,16 +233,10 @@ impl Pass<'_> {
     /// The complete read counts of a group after the batch, computed from all its rows.
     fn whole(&self, place: &Bytes) -> Result<ReadCounts, StoreError> {
         let mut counts = self.changes(place)?;
-        if !self.is_cleared(place) {
+        if !self.cleared.contains(place) {
             each_counted(self.read, place, |_, stored| counts.stored(stored, 1))?;
         }
         Ok(counts)
-    }
-
-    /// Whether the batch has deleted the whole group of this key, so that its stored value is void.
-    fn is_cleared(&self, key: &[u8]) -> bool {
-        let within = |(from, to): &(Bytes, Bytes)| &from[..] <= key && key < &to[..];
-        self.cleared.iter().any(within)
     }
 
     /// Processes a deleted range of rows. The index deletes the same range for complete
@@ -277,7 +260,7 @@ impl Pass<'_> {
         self.counts.retain(|place, _| !within(place));
         let (from, to) = whole.clone();
         self.out.delete_range(Table::Index, from, to);
-        self.cleared.push(whole);
+        self.cleared.0.push(whole);
     }
 
     /// Updates the index for the deletion of a part of one group's rows.

@@ -3,11 +3,11 @@
 
 use std::fs::{self, File};
 use std::hash::{BuildHasher, RandomState};
-use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 use super::record::{self, Header, Salt};
+use crate::error::failed;
 use crate::{Batch, StoreError, page_cache};
 
 /// The temporary name of a new file, until its first record is durable.
@@ -129,8 +129,4 @@ impl JournalFile {
 
 fn path_of(folder: &Path, start: u64) -> PathBuf {
     folder.join(format!("{start:020}"))
-}
-
-fn failed(action: &str, path: &Path, error: &io::Error) -> StoreError {
-    StoreError::io(format!("{action} {}", path.display()), error)
 }

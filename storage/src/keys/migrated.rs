@@ -26,12 +26,7 @@ pub fn stored_key(region: RegionId, key: &[u8]) -> Cow<'_, [u8]> {
     if key.len() < PLACE || key[..2] == own || key == super::TABLE_END {
         return Cow::Borrowed(key);
     }
-    let mut stored_key = Vec::with_capacity(LEN + key.len());
-    stored_key.extend_from_slice(&own);
-    stored_key.extend_from_slice(&key[2..PLACE]);
-    stored_key.push(MARK);
-    stored_key.extend_from_slice(key);
-    Cow::Owned(stored_key)
+    Cow::Owned([&own[..], &key[2..PLACE], &[MARK], key].concat())
 }
 
 /// Whether a key has the prefix of a migrated group.

@@ -79,10 +79,7 @@ pub fn region_range(region: RegionId) -> (Bytes, Bytes) {
 /// The smallest key greater than `key`: the start of the next page.
 #[must_use]
 pub fn successor(key: &[u8]) -> Bytes {
-    let mut next = Vec::with_capacity(key.len() + 1);
-    next.extend_from_slice(key);
-    next.push(0);
-    Bytes::from(next)
+    Bytes::from([key, &[0]].concat())
 }
 
 #[cfg(test)]

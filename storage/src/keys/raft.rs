@@ -60,11 +60,8 @@ pub struct RaftKey {
 /// The key of one record.
 #[must_use]
 pub fn key(shard: ShardId, kind: Kind, index: u64) -> Bytes {
-    let mut key = Vec::with_capacity(13);
-    key.extend_from_slice(&shard.0.to_be_bytes());
-    key.push(kind as u8);
-    key.extend_from_slice(&index.to_be_bytes());
-    Bytes::from(key)
+    let (shard, index) = (shard.0.to_be_bytes(), index.to_be_bytes());
+    Bytes::from([&shard[..], &[kind as u8], &index].concat())
 }
 
 /// The key of the vote.

@@ -33,29 +33,20 @@ impl Related {
     /// The key of this record. `place` is the group's key prefix.
     #[must_use]
     pub fn key(&self, place: &[u8]) -> Bytes {
-        let mut key = place.to_vec();
-        match self {
-            Self::Thread(root) => {
-                key.push(THREAD);
-                key.extend_from_slice(&root.to_be_bytes());
-            }
+        Bytes::from(match *self {
+            Self::Thread(root) => [place, &[THREAD], &root.to_be_bytes()].concat(),
             Self::Reply { root, seq } => {
-                key.push(REPLY);
-                key.extend_from_slice(&root.to_be_bytes());
-                key.extend_from_slice(&seq.to_be_bytes());
+                [place, &[REPLY], &root.to_be_bytes(), &seq.to_be_bytes()].concat()
             }
             Self::Change {
                 target,
                 recalls,
                 seq,
             } => {
-                key.push(CHANGE);
-                key.extend_from_slice(&target.to_be_bytes());
-                key.push(u8::from(*recalls));
-                key.extend_from_slice(&seq.to_be_bytes());
+                let (target, seq) = (target.to_be_bytes(), seq.to_be_bytes());
+                [place, &[CHANGE], &target, &[u8::from(recalls)], &seq].concat()
             }
-        }
-        Bytes::from(key)
+        })
     }
 
     /// Reads `rest`, a key without the group's prefix.

@@ -10,6 +10,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use crate::StoreError;
+use crate::error::failed;
 
 /// The store format that this build writes. It also reads all earlier formats. What each
 /// format added: 2: groups can migrate ([`crate::keys::migrated`]); 3: a shard can have
@@ -35,8 +36,7 @@ pub(super) struct Folder {
 impl Folder {
     /// Locks the folder for writing. Creates a store if the folder is empty or missing.
     pub(super) fn open(path: &Path) -> Result<Self, StoreError> {
-        fs::create_dir_all(path)
-            .map_err(|e| StoreError::io(format!("create the folder {}", path.display()), &e))?;
+        fs::create_dir_all(path).map_err(|e| failed("create the folder", path, &e))?;
         match read_format(path)? {
             Some(text) => drop(check_format(path, &text)?),
             None => check_empty(path)?,
@@ -46,7 +46,7 @@ impl Folder {
             .create(true)
             .truncate(false)
             .open(path.join(LOCK))
-            .map_err(|e| StoreError::io(format!("open {}", path.join(LOCK).display()), &e))?;
+            .map_err(|e| failed("open", &path.join(LOCK), &e))?;
         locked(path, file.try_lock())?;
         // Only the owner may read messages. If the folder has another owner, this fails and
         // the permissions stay.
@@ -58,8 +58,7 @@ impl Folder {
             None => 0,
         };
         if version < FORMAT_VERSION {
-            write_format(path)
-                .map_err(|e| StoreError::io(format!("write in {}", path.display()), &e))?;
+            write_format(path).map_err(|e| failed("write in", path, &e))?;
         }
         Ok(Self {
             path: path.to_owned(),
@@ -87,12 +86,7 @@ impl Folder {
             }
             // The lock file can be missing, for example in a copy of the folder.
             Err(error) if error.kind() == ErrorKind::NotFound => None,
-            Err(error) => {
-                return Err(StoreError::io(
-                    format!("open {}", path.join(LOCK).display()),
-                    &error,
-                ));
-            }
+            Err(error) => return Err(failed("open", &path.join(LOCK), &error)),
         };
         Ok(Self {
             path: path.to_owned(),
@@ -123,10 +117,7 @@ fn locked(path: &Path, result: Result<(), TryLockError>) -> Result<(), StoreErro
         Err(TryLockError::WouldBlock) => Err(StoreError::Locked {
             path: path.to_owned(),
         }),
-        Err(TryLockError::Error(error)) => Err(StoreError::io(
-            format!("lock {}", path.join(LOCK).display()),
-            &error,
-        )),
+        Err(TryLockError::Error(error)) => Err(failed("lock", &path.join(LOCK), &error)),
     }
 }
 
@@ -135,10 +126,7 @@ fn read_format(path: &Path) -> Result<Option<String>, StoreError> {
     match fs::read(path.join(FORMAT)) {
         Ok(bytes) => Ok(Some(String::from_utf8_lossy(&bytes).into_owned())),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(StoreError::io(
-            format!("read {}", path.join(FORMAT).display()),
-            &error,
-        )),
+        Err(error) => Err(failed("read", &path.join(FORMAT), &error)),
     }
 }
 
@@ -166,7 +154,7 @@ fn check_format(path: &Path, text: &str) -> Result<u32, StoreError> {
 /// Rejects a folder with other data. Ignores what an interrupted first start leaves, and
 /// what file systems put into their root folders.
 fn check_empty(path: &Path) -> Result<(), StoreError> {
-    let read = |e: std::io::Error| StoreError::io(format!("read {}", path.display()), &e);
+    let read = |e: std::io::Error| failed("read", path, &e);
     for item in fs::read_dir(path).map_err(read)? {
         let name = item.map_err(read)?.file_name();
         if ![LOCK, FORMAT_NEW, "lost+found"]

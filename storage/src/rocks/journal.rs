@@ -13,13 +13,13 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 
-use bytes::Bytes;
 use folkmoot_wire::ShardId;
 use rocksdb::WriteBatch;
 
 use super::error::from_rocks;
 use super::synced::JOURNAL_SYNCED;
 use super::{RocksStore, read, sync_wal};
+use crate::error::failed;
 use crate::journal::{FILE_BYTES, Journal};
 use crate::{Batch, Store, StoreError, Table, keys, scan_pages};
 
@@ -144,8 +144,7 @@ impl RocksStore {
         }
         tracing::info!(shards = shards.len(), "moved the Raft logs to the journal");
         // The table now gets too few writes for RocksDB to free this space by itself.
-        let whole = (Bytes::new(), Bytes::from_static(keys::TABLE_END));
-        if let Err(error) = self.rewrite(Table::Raft, &[whole]) {
+        if let Err(error) = self.rewrite(Table::Raft, &[keys::whole_table()]) {
             tracing::warn!(%error, "the former Raft logs keep their space until a purge of recalled texts");
         }
         Ok(())
@@ -157,8 +156,4 @@ fn sync_parent(folder: &Path) -> Result<(), StoreError> {
     let parent = folder.parent().unwrap_or(folder);
     let synced = File::open(parent).and_then(|parent| parent.sync_all());
     synced.map_err(|error| failed("sync", parent, &error))
-}
-
-fn failed(action: &str, path: &Path, error: &std::io::Error) -> StoreError {
-    StoreError::io(format!("{action} {}", path.display()), error)
 }

@@ -96,6 +96,19 @@ pub(super) struct RocksSnapshot {
     all: Arc<Snapshots>,
 }
 
+impl RocksSnapshot {
+    /// Runs `work` on the snapshot and keeps the database open meanwhile.
+    fn with<T>(
+        &self,
+        work: impl FnOnce(&Db, &Snapshot<'_>) -> Result<T, StoreError>,
+    ) -> Result<T, StoreError> {
+        let held = self.held.read();
+        let held = held.as_ref().ok_or(StoreError::Closed)?;
+        self.health.check()?;
+        work(held.borrow_owner(), held.borrow_dependent())
+    }
+}
+
 impl Drop for RocksSnapshot {
     fn drop(&mut self) {
         // Release the database before removing the snapshot from the list: `end` relies on
@@ -107,15 +120,7 @@ impl Drop for RocksSnapshot {
 
 impl Read for RocksSnapshot {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
-        let held = self.held.read();
-        let held = held.as_ref().ok_or(StoreError::Closed)?;
-        self.health.check()?;
-        read::get(
-            held.borrow_owner(),
-            Some(held.borrow_dependent()),
-            table,
-            key,
-        )
+        self.with(|db, snapshot| read::get(db, Some(snapshot), table, key))
     }
 
     fn scan(
@@ -126,17 +131,8 @@ impl Read for RocksSnapshot {
         limit: usize,
         direction: Direction,
     ) -> Result<Vec<Pair>, StoreError> {
-        let held = self.held.read();
-        let held = held.as_ref().ok_or(StoreError::Closed)?;
-        self.health.check()?;
-        let snapshot = Some(held.borrow_dependent());
-        read::scan(
-            held.borrow_owner(),
-            snapshot,
-            table,
-            (from, to),
-            limit,
-            direction,
-        )
+        self.with(|db, snapshot| {
+            read::scan(db, Some(snapshot), table, (from, to), limit, direction)
+        })
     }
 }
