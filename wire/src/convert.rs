@@ -96,15 +96,9 @@ impl proto::EntryHeader {
     #[must_use]
     pub fn time_ms(&self) -> u64 {
         match self.said_ms {
-            0 => self.stored_ms(),
+            0 => self.hlc_ms(),
             said_ms => said_ms,
         }
-    }
-
-    /// The time of the entry's timestamp, in milliseconds since 1970. It never falls along a log.
-    #[must_use]
-    pub fn stored_ms(&self) -> u64 {
-        Hlc::from_u64(self.hlc).millis()
     }
 }
 

@@ -7,86 +7,24 @@ use crate::proto::{
     Provider, ProviderGrant, PushTarget, ReturnGrant, TakeSeat,
 };
 
-impl fmt::Debug for Place {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Place(hidden)")
-    }
+/// Implements `Debug` so that it prints only the type's name, as in `Hook(hidden)`.
+macro_rules! hide_content {
+    ($($message:ident),+) => {$(
+        impl fmt::Debug for $message {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str(concat!(stringify!($message), "(hidden)"))
+            }
+        }
+    )+};
 }
 
-impl fmt::Debug for Hook {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Hook(hidden)")
-    }
-}
-
-impl fmt::Debug for BotRecord {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("BotRecord(hidden)")
-    }
-}
+hide_content!(Place, Door, PushTarget);
+hide_content!(Hook, BotRecord);
+hide_content!(CredentialsValue, ChangeSignIn, ProviderGrant, ReturnGrant);
+hide_content!(CallPacket, CallSeat, JoinCall, TakeSeat);
 
 impl fmt::Debug for Provider {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Provider({})", self.name)
-    }
-}
-
-impl fmt::Debug for Door {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Door(hidden)")
-    }
-}
-
-impl fmt::Debug for PushTarget {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("PushTarget(hidden)")
-    }
-}
-
-impl fmt::Debug for CredentialsValue {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("CredentialsValue(hidden)")
-    }
-}
-
-impl fmt::Debug for ChangeSignIn {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("ChangeSignIn(hidden)")
-    }
-}
-
-impl fmt::Debug for ProviderGrant {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("ProviderGrant(hidden)")
-    }
-}
-
-impl fmt::Debug for ReturnGrant {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("ReturnGrant(hidden)")
-    }
-}
-
-impl fmt::Debug for CallPacket {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("CallPacket(hidden)")
-    }
-}
-
-impl fmt::Debug for CallSeat {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("CallSeat(hidden)")
-    }
-}
-
-impl fmt::Debug for JoinCall {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("JoinCall(hidden)")
-    }
-}
-
-impl fmt::Debug for TakeSeat {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("TakeSeat(hidden)")
     }
 }

@@ -137,9 +137,29 @@ impl TransportError {
         }
     }
 
+    pub(crate) fn unreachable(addr: SocketAddr, reason: impl ToString) -> Self {
+        let reason = reason.to_string();
+        Self::Unreachable { addr, reason }
+    }
+
+    pub(crate) fn protocol(reason: impl ToString) -> Self {
+        let reason = reason.to_string();
+        Self::Protocol { reason }
+    }
+
     pub(crate) fn lost(reason: impl ToString) -> Self {
         Self::Lost {
             reason: reason.to_string(),
         }
     }
+}
+
+/// Runs the operation `what`, and fails with [`TransportError::Deadline`] if it takes too long.
+pub(crate) async fn within<T>(
+    after: Duration,
+    what: &'static str,
+    operation: impl Future<Output = Result<T>>,
+) -> Result<T> {
+    let finished = tokio::time::timeout(after, operation).await;
+    finished.unwrap_or(Err(TransportError::Deadline { what, after }))
 }

@@ -55,3 +55,16 @@ pub enum PkiError {
     #[error("cannot create a key or certificate: {0}")]
     Make(String),
 }
+
+impl PkiError {
+    /// The error for a PEM text that has no usable `what`.
+    pub(crate) fn pem(what: &'static str, reason: impl ToString) -> Self {
+        let reason = reason.to_string();
+        Self::Pem { what, reason }
+    }
+}
+
+/// Converts an error from creating a key, a certificate or a TLS configuration.
+pub(crate) fn make(error: impl ToString) -> PkiError {
+    PkiError::Make(error.to_string())
+}

@@ -35,7 +35,7 @@ pub use tcp::{NodeAcceptor, NodeTcp, prepare_socket};
 
 use self::sockets::Endpoints;
 use crate::error::{Result, TransportError};
-use crate::pki::{NodeIdentity, PkiError};
+use crate::pki::{NodeIdentity, make};
 use crate::port::{Connection, Listener};
 use crate::tls::{self, EdgeCertificate, Trust};
 
@@ -102,11 +102,7 @@ impl QuicEndpoint {
     /// # Errors
     /// If the address is in use or a certificate is unusable.
     pub fn bind(config: QuicConfig) -> Result<Arc<Self>> {
-        let bind = config.bind;
-        let socket = UdpSocket::bind(bind).map_err(|error| TransportError::Bind {
-            addr: bind,
-            reason: error.to_string(),
-        })?;
+        let socket = UdpSocket::bind(config.bind).map_err(cannot_bind(config.bind))?;
         Self::on(socket, config)
     }
 
@@ -147,10 +143,7 @@ impl QuicEndpoint {
                 client_config(tls, options::client_dial(&options))
             })
             .transpose()?;
-        let failed = |error: std::io::Error| TransportError::Bind {
-            addr: bind,
-            reason: error.to_string(),
-        };
+        let failed = cannot_bind(bind);
         let local = socket.local_addr().map_err(failed)?;
         let secret = identity.as_deref().map(NodeIdentity::reset_secret);
         let endpoints = Endpoints::on(socket, secret, server, &options).map_err(failed)?;
@@ -177,10 +170,7 @@ impl QuicEndpoint {
     /// # Errors
     /// If the address cannot be bound.
     pub fn client_on_new_socket(&self, bind: SocketAddr) -> Result<Arc<Self>> {
-        let failed = |error: std::io::Error| TransportError::Bind {
-            addr: bind,
-            reason: error.to_string(),
-        };
+        let failed = cannot_bind(bind);
         let socket = UdpSocket::bind(bind).map_err(failed)?;
         let config = options::endpoint(None, &self.options);
         let endpoint =
@@ -238,8 +228,12 @@ impl Listener for QuicEndpoint {
     }
 }
 
-fn make(error: impl ToString) -> PkiError {
-    PkiError::Make(error.to_string())
+/// Returns the conversion for the errors of a socket at `addr`.
+fn cannot_bind(addr: SocketAddr) -> impl Fn(std::io::Error) -> TransportError + Copy {
+    move |error| TransportError::Bind {
+        addr,
+        reason: error.to_string(),
+    }
 }
 
 fn server_config(

@@ -79,10 +79,8 @@ impl EdgeCertificate {
     /// If one of them cannot be read or they do not belong together.
     pub fn from_pem(chain: &str, key: &str) -> Result<Self, PkiError> {
         let chain = read_chain("edge certificate", chain)?;
-        let key = PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(|error| PkiError::Pem {
-            what: "edge key",
-            reason: error.to_string(),
-        })?;
+        let key = PrivateKeyDer::from_pem_slice(key.as_bytes())
+            .map_err(|error| PkiError::pem("edge key", error))?;
         Ok(Self::new(certified(chain, key)?))
     }
 
@@ -126,15 +124,9 @@ impl EdgeCertificate {
 fn read_chain(what: &'static str, pem: &str) -> Result<Vec<CertificateDer<'static>>, PkiError> {
     let chain = CertificateDer::pem_slice_iter(pem.as_bytes())
         .collect::<Result<Vec<_>, _>>()
-        .map_err(|error| PkiError::Pem {
-            what,
-            reason: error.to_string(),
-        })?;
+        .map_err(|error| PkiError::pem(what, error))?;
     if chain.is_empty() {
-        return Err(PkiError::Pem {
-            what,
-            reason: "it contains no certificate".into(),
-        });
+        return Err(PkiError::pem(what, "it contains no certificate"));
     }
     Ok(chain)
 }

@@ -13,7 +13,7 @@ use rustls::pki_types::{CertificateDer, CertificateSigningRequestDer};
 use x509_parser::prelude::{FromDer, X509Certificate};
 use zeroize::Zeroizing;
 
-use super::{ClusterId, Fingerprint, NodeName, PkiError};
+use super::{ClusterId, Fingerprint, NodeName, PkiError, make};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 /// The validity of a CA.
@@ -73,17 +73,10 @@ impl ClusterCa {
     /// # Errors
     /// If one of them cannot be read, or they do not belong together.
     pub fn from_pem(certificate_pem: &str, key_pem: &str) -> Result<Self, PkiError> {
-        let key = Zeroizing::new(KeyPair::from_pem(key_pem).map_err(|error| PkiError::Pem {
-            what: "CA key",
-            reason: error.to_string(),
-        })?);
-        let certificate =
-            CertificateDer::from_pem_slice(certificate_pem.as_bytes()).map_err(|error| {
-                PkiError::Pem {
-                    what: "CA certificate",
-                    reason: error.to_string(),
-                }
-            })?;
+        let key = KeyPair::from_pem(key_pem).map_err(|error| PkiError::pem("CA key", error))?;
+        let key = Zeroizing::new(key);
+        let certificate = CertificateDer::from_pem_slice(certificate_pem.as_bytes())
+            .map_err(|error| PkiError::pem("CA certificate", error))?;
         let (_, parsed) = X509Certificate::from_der(&certificate)
             .map_err(|error| PkiError::Certificate(error.to_string()))?;
         if parsed.public_key().raw != key.subject_public_key_info() {
@@ -204,11 +197,6 @@ pub(crate) fn ends(certificate: &CertificateDer<'_>) -> Result<Duration, PkiErro
         .map_err(|error| PkiError::Certificate(error.to_string()))?;
     let seconds = parsed.validity().not_after.timestamp();
     Ok(Duration::from_secs(u64::try_from(seconds).unwrap_or(0)))
-}
-
-/// Converts an error from creating a key or a certificate.
-pub(super) fn make(error: rcgen::Error) -> PkiError {
-    PkiError::Make(error.to_string())
 }
 
 fn common_name(text: String) -> DistinguishedName {

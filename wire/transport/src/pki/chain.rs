@@ -15,10 +15,8 @@ pub(crate) fn certified(
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
 ) -> Result<CertifiedKey, PkiError> {
-    let key = ring::sign::any_supported_type(&key).map_err(|error| PkiError::Pem {
-        what: "private key",
-        reason: error.to_string(),
-    })?;
+    let key = ring::sign::any_supported_type(&key)
+        .map_err(|error| PkiError::pem("private key", error))?;
     let certified = CertifiedKey::new(chain, key);
     certified.keys_match().map_err(|_| PkiError::KeyMismatch)?;
     Ok(certified)

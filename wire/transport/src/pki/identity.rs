@@ -7,10 +7,9 @@ use rustls::sign::CertifiedKey;
 use std::sync::Arc;
 use zeroize::Zeroizing;
 
-use super::ca::make;
 use super::chain;
 use super::credentials::Credentials;
-use super::{ClusterId, Fingerprint, NodeName, PkiError};
+use super::{ClusterId, Fingerprint, NodeName, PkiError, make};
 
 /// The private key of a node. It is created on the node and never sent.
 pub struct NodeKey {
@@ -39,10 +38,7 @@ impl NodeKey {
     /// # Errors
     /// If the PEM contains no key.
     pub fn from_pem(pem: &str) -> Result<Self, PkiError> {
-        let key = KeyPair::from_pem(pem).map_err(|error| PkiError::Pem {
-            what: "node key",
-            reason: error.to_string(),
-        })?;
+        let key = KeyPair::from_pem(pem).map_err(|error| PkiError::pem("node key", error))?;
         Ok(Self {
             key: Zeroizing::new(key),
         })

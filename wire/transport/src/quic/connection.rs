@@ -177,9 +177,7 @@ impl Connection for QuicConnection {
 fn taken<T>(accepted: std::result::Result<T, ConnectionError>) -> Result<Option<T>> {
     match accepted {
         Ok(stream) => Ok(Some(stream)),
-        Err(ConnectionError::TransportError(error)) => Err(TransportError::Protocol {
-            reason: error.to_string(),
-        }),
+        Err(ConnectionError::TransportError(error)) => Err(TransportError::protocol(error)),
         Err(_) => Ok(None),
     }
 }

@@ -12,7 +12,7 @@ use super::accept::certificate_name;
 use super::connection::QuicConnection;
 use super::shared::{ACCEPTED, NODE_SERVER_NAME, lost};
 use super::{QuicEndpoint, client_config, options};
-use crate::error::{Result, TransportError};
+use crate::error::{Result, TransportError, within};
 use crate::pki::{Fingerprint, NodeName, PkiError};
 use crate::port::{Connection, Dial, PeerKind};
 use crate::tls;
@@ -37,27 +37,13 @@ impl QuicEndpoint {
         self.endpoints
             .for_dial()
             .connect_with(config, addr, server_name)
-            .map_err(|error| TransportError::Unreachable {
-                addr,
-                reason: error.to_string(),
-            })
+            .map_err(|error| TransportError::unreachable(addr, error))
     }
 
     fn edge_config(&self) -> Result<quinn::ClientConfig> {
         self.client.clone().ok_or(TransportError::Unsupported(
             "this endpoint trusts no certificates: set QuicConfig.trust to connect to edges",
         ))
-    }
-
-    async fn in_time<T>(&self, dial: impl Future<Output = Result<T>>) -> Result<T> {
-        let after = self.options.dial_deadline;
-        match tokio::time::timeout(after, dial).await {
-            Ok(dialled) => dialled,
-            Err(_) => Err(TransportError::Deadline {
-                what: "dialling",
-                after,
-            }),
-        }
     }
 
     /// Wraps a dialled QUIC connection. `max` is the size limit of its frames, in bytes.
@@ -77,9 +63,9 @@ async fn accepted(quic: &quinn::Connection, addr: SocketAddr) -> Result<()> {
     let mut byte = [0];
     match word.read_exact(&mut byte).await {
         Ok(()) if byte == [ACCEPTED] => Ok(()),
-        Ok(()) => Err(TransportError::Protocol {
-            reason: "the peer did not answer like a node".into(),
-        }),
+        Ok(()) => Err(TransportError::protocol(
+            "the peer did not answer like a node",
+        )),
         Err(error) => Err(quic
             .close_reason()
             .map_or_else(|| TransportError::lost(error), |error| failed(addr, error))),
@@ -99,7 +85,7 @@ impl Dial for QuicEndpoint {
         let config = self.node.clone().ok_or(TransportError::Unsupported(
             "this endpoint has no node certificate and cannot connect to nodes: join a cluster first",
         ))?;
-        self.in_time(async {
+        within(self.options.dial_deadline, "dialling", async {
             let quic = self.connect(config, addr, NODE_SERVER_NAME).await?;
             let name = shown_name(&quic)?;
             if name.node != node {
@@ -124,7 +110,7 @@ impl Dial for QuicEndpoint {
         server_name: &str,
     ) -> Result<Arc<dyn Connection>> {
         let config = self.edge_config()?;
-        self.in_time(async {
+        within(self.options.dial_deadline, "dialling", async {
             let quic = self.connect(config, addr, server_name).await?;
             Ok(self.made(quic, PeerKind::Edge, self.options.frames.client))
         })
@@ -153,7 +139,7 @@ impl Dial for QuicEndpoint {
 
     async fn dial_join(&self, addr: SocketAddr, ca: Fingerprint) -> Result<Arc<dyn Connection>> {
         let config = client_config(tls::join_client(ca)?, options::client_dial(&self.options))?;
-        self.in_time(async {
+        within(self.options.dial_deadline, "dialling", async {
             let quic = self.connect(config, addr, NODE_SERVER_NAME).await?;
             let NodeName { node, region, .. } = shown_name(&quic)?;
             accepted(&quic, addr).await?;
@@ -184,9 +170,6 @@ fn failed(addr: SocketAddr, error: ConnectionError) -> TransportError {
             }
         }
         ConnectionError::ApplicationClosed(_) | ConnectionError::LocallyClosed => lost(error),
-        _ => TransportError::Unreachable {
-            addr,
-            reason: error.to_string(),
-        },
+        _ => TransportError::unreachable(addr, error),
     }
 }

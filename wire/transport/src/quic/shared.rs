@@ -70,9 +70,7 @@ pub(super) fn lost(error: ConnectionError) -> TransportError {
             reason: String::from_utf8_lossy(&close.reason).into_owned(),
         },
         ConnectionError::LocallyClosed => TransportError::ClosedHere,
-        ConnectionError::TransportError(error) => TransportError::Protocol {
-            reason: error.to_string(),
-        },
+        ConnectionError::TransportError(error) => TransportError::protocol(error),
         other => TransportError::lost(other),
     }
 }

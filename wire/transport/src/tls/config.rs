@@ -14,11 +14,7 @@ use super::verify::{Accepts, NodeClientVerifier, ServerVerifier};
 use super::{EdgeCertificate, Trust};
 use crate::crypto::crypto_provider;
 use crate::pki::chain::roots;
-use crate::pki::{Credentials, Fingerprint, NodeIdentity, PkiError};
-
-fn make(error: rustls::Error) -> PkiError {
-    PkiError::Make(error.to_string())
-}
+use crate::pki::{Credentials, Fingerprint, NodeIdentity, PkiError, make};
 
 impl ResolvesServerCert for EdgeCertificate {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {

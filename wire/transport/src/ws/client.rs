@@ -10,7 +10,7 @@ use folkmoot_wire::{Code, NodeId};
 use futures_util::{SinkExt, StreamExt, future::ready};
 use rustls::ClientConfig;
 use tokio::net::{TcpSocket, TcpStream};
-use tokio_tungstenite::tungstenite::error::CapacityError;
+use tokio_tungstenite::tungstenite::error::{CapacityError, ProtocolError};
 use tokio_tungstenite::tungstenite::protocol::{CloseFrame, WebSocketConfig};
 use tokio_tungstenite::tungstenite::{Error, Message};
 use tokio_tungstenite::{Connector, MaybeTlsStream, WebSocketStream};
@@ -18,7 +18,7 @@ use tokio_tungstenite::{Connector, MaybeTlsStream, WebSocketStream};
 use super::connection::WsConnection;
 use super::shared::{In, InStream, Out, OutSink};
 use super::{WRITE_BUFFER, WsOptions};
-use crate::error::{Result, TransportError};
+use crate::error::{Result, TransportError, within};
 use crate::pki::Fingerprint;
 use crate::port::{Connection, Dial, PeerKind};
 use crate::tls::{self, Trust};
@@ -75,10 +75,7 @@ impl WsDialer {
     }
 
     async fn connect(&self, addr: SocketAddr, name: &str) -> Result<Arc<dyn Connection>> {
-        let unreachable = |error: std::io::Error| TransportError::Unreachable {
-            addr,
-            reason: error.to_string(),
-        };
+        let unreachable = |error: std::io::Error| TransportError::unreachable(addr, error);
         let tcp = self.tcp(addr).await.map_err(unreachable)?;
         tcp.set_nodelay(true).map_err(unreachable)?;
         super::keep_dialled_alive(&tcp, self.options.keep_alive).map_err(unreachable)?;
@@ -128,14 +125,8 @@ impl Dial for WsDialer {
         addr: SocketAddr,
         server_name: &str,
     ) -> Result<Arc<dyn Connection>> {
-        let after = self.options.dial_deadline;
-        match tokio::time::timeout(after, self.connect(addr, server_name)).await {
-            Ok(dialled) => dialled,
-            Err(_) => Err(TransportError::Deadline {
-                what: "dialling",
-                after,
-            }),
-        }
+        let connecting = self.connect(addr, server_name);
+        within(self.options.dial_deadline, "dialling", connecting).await
     }
 
     async fn dial_join(&self, _: SocketAddr, _: Fingerprint) -> Result<Arc<dyn Connection>> {
@@ -190,17 +181,13 @@ pub(super) fn io_error(error: &Error) -> TransportError {
                 max: *max_size,
             }
         }
-        Error::ConnectionClosed | Error::AlreadyClosed => TransportError::StreamFinished,
-        Error::Protocol(tokio_tungstenite::tungstenite::error::ProtocolError::SendAfterClosing) => {
-            TransportError::StreamFinished
+        Error::ConnectionClosed
+        | Error::AlreadyClosed
+        | Error::Protocol(ProtocolError::SendAfterClosing) => TransportError::StreamFinished,
+        Error::Protocol(ProtocolError::ResetWithoutClosingHandshake) | Error::Io(_) => {
+            TransportError::lost(error)
         }
-        Error::Protocol(
-            tokio_tungstenite::tungstenite::error::ProtocolError::ResetWithoutClosingHandshake,
-        )
-        | Error::Io(_) => TransportError::lost(error),
-        other => TransportError::Protocol {
-            reason: other.to_string(),
-        },
+        other => TransportError::protocol(other),
     }
 }
 
@@ -211,10 +198,7 @@ fn handshake_error(addr: SocketAddr, error: Error) -> TransportError {
                 addr,
                 reason: tls.to_string(),
             },
-            None => TransportError::Unreachable {
-                addr,
-                reason: io.to_string(),
-            },
+            None => TransportError::unreachable(addr, io),
         },
         Error::Tls(tls) => TransportError::Tls {
             addr,
@@ -224,8 +208,6 @@ fn handshake_error(addr: SocketAddr, error: Error) -> TransportError {
             code: Code::Busy as u32,
             reason: "the edge answered 503".into(),
         },
-        other => TransportError::Protocol {
-            reason: other.to_string(),
-        },
+        other => TransportError::protocol(other),
     }
 }

@@ -12,7 +12,7 @@ use tokio::time::timeout;
 use super::direct::WriteNow;
 use super::shared::{CLOSE_WAIT, In, Out, Shared};
 use super::{PING_AFTER, close};
-use crate::error::{Result, TransportError};
+use crate::error::{Result, TransportError, within};
 use crate::port::{FrameRecv, FrameSend};
 
 pub(super) struct WsSend {
@@ -102,12 +102,7 @@ impl FrameSend for WsSend {
         let done = tokio::select! {
             biased;
             why = shared.ended() => Err(why),
-            done = timeout(CLOSE_WAIT, goodbye) => done.unwrap_or(Err(
-                TransportError::Deadline {
-                    what: "writing the rest of a finished stream",
-                    after: CLOSE_WAIT,
-                },
-            )),
+            done = within(CLOSE_WAIT, "writing the rest of a finished stream", goodbye) => done,
         };
         self.finished = true;
         done

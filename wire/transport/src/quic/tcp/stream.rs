@@ -22,7 +22,7 @@ use tokio::time::timeout;
 
 use super::{TcpPeer, Tls};
 use crate::deframe::Deframer;
-use crate::error::{Result, TransportError};
+use crate::error::{Result, TransportError, within};
 use crate::port::{FrameRecv, FrameSend, FramedStream};
 use crate::quic::shared::lost;
 use crate::quic::stream::{FINISH_WAIT, QuicRecv, QuicSend, chunks, read_error, stream_reset};
@@ -151,12 +151,8 @@ impl TcpSend {
             let stopped = (&mut self.stopped).await;
             stopped.map(drop).map_err(|_| quic.inner.why())
         };
-        timeout(FINISH_WAIT, finish)
-            .await
-            .unwrap_or(Err(TransportError::Deadline {
-                what: "the peer's acknowledgement of a finished stream",
-                after: FINISH_WAIT,
-            }))
+        let what = "the peer's acknowledgement of a finished stream";
+        within(FINISH_WAIT, what, finish).await
     }
 
     /// Handles a TCP error by resetting the QUIC stream, because the peer may learn nothing from
