@@ -184,23 +184,14 @@ struct Wire {
 
 impl From<Identity> for Wire {
     fn from(identity: Identity) -> Self {
-        let Identity {
-            incarnation,
-            renewal,
-            flags,
-            addr,
-            quic,
-            region,
-            node,
-        } = identity;
         Self {
-            node,
-            incarnation,
-            renewal,
-            flags,
-            region,
-            addr,
-            quic,
+            node: identity.node,
+            incarnation: identity.incarnation,
+            renewal: identity.renewal,
+            flags: identity.flags,
+            region: identity.region,
+            addr: identity.addr,
+            quic: identity.quic,
         }
     }
 }
@@ -213,23 +204,14 @@ impl TryFrom<Wire> for Identity {
         if wire.region.len() > REGION_MAX || (wire.region.is_empty() && wire.node != 0) {
             return Err(IdentityError::Region(wire.region.len()));
         }
-        let Wire {
-            node,
-            incarnation,
-            renewal,
-            flags,
-            region,
-            addr,
-            quic,
-        } = wire;
         Ok(Self {
-            incarnation,
-            renewal,
-            flags,
-            addr,
-            quic,
-            region,
-            node,
+            incarnation: wire.incarnation,
+            renewal: wire.renewal,
+            flags: wire.flags,
+            addr: wire.addr,
+            quic: wire.quic,
+            region: wire.region,
+            node: wire.node,
         })
     }
 }

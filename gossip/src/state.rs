@@ -9,7 +9,7 @@ mod memory;
 mod outbox;
 mod table;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -73,6 +73,12 @@ fn check(key: &str, value: &str) -> Result<(), StateError> {
         });
     }
     Ok(())
+}
+
+/// The peer to contact after `last`: the active nodes take turns in the order of their ids.
+fn next_peer(active: &BTreeSet<NodeId>, last: Option<NodeId>) -> Option<NodeId> {
+    let later = active.iter().find(|&&node| Some(node) > last);
+    later.or(active.first()).copied()
 }
 
 /// Publishes values of this node and returns those of all nodes.

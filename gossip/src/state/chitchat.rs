@@ -32,7 +32,7 @@ use tokio::time::{Instant, MissedTickBehavior, sleep_until};
 
 use super::outbox::{Outbox, StateTraffic};
 use super::table::Table;
-use super::{GRACE, MESSAGE_MAX, NodeState, ROUND, StateError};
+use super::{GRACE, MESSAGE_MAX, NodeState, ROUND, StateError, next_peer};
 use crate::port::StateLink;
 
 /// Maximum length of a message other than a `Syn`, in bytes: the limit of chitchat itself.
@@ -291,14 +291,7 @@ async fn tend(
                 }
             }
             _ = nudges.tick() => {
-                last = {
-                    let active = active.lock();
-                    active
-                        .iter()
-                        .find(|&&node| Some(node) > last)
-                        .or_else(|| active.first())
-                        .copied()
-                };
+                last = next_peer(&active.lock(), last);
                 if let Some(peer) = last {
                     let _ = handle.gossip(address(peer));
                 }

@@ -15,7 +15,7 @@ use tokio::time::{Instant, MissedTickBehavior};
 
 use super::outbox::{Outbox, StateTraffic};
 use super::table::{Published, Table};
-use super::{GRACE, MESSAGE_MAX, NodeState, ROUND, StateError};
+use super::{GRACE, MESSAGE_MAX, NodeState, ROUND, StateError, next_peer};
 use crate::port::StateLink;
 
 #[derive(Serialize, Deserialize)]
@@ -98,14 +98,8 @@ impl Shared {
             self.table.retain(|node| !peers.away_for(node, GRACE, now));
             let known = self.table.nodes();
             peers.away.retain(|node, _| known.contains_key(node));
-            let next = peers
-                .active
-                .iter()
-                .find(|&&node| Some(node) > peers.last)
-                .or_else(|| peers.active.first())
-                .copied();
-            peers.last = next;
-            next
+            peers.last = next_peer(&peers.active, peers.last);
+            peers.last
         };
         if let Some(next) = next {
             self.send(next, true);

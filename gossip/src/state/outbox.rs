@@ -2,10 +2,10 @@
 //! others.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
 use folkmoot_wire::NodeId;
+use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
 use crate::port::{STATE_SEND_DEADLINE, STATE_SENDS_MAX, StateLink};
@@ -24,20 +24,12 @@ pub struct StateTraffic {
     pub refused: u64,
 }
 
-#[derive(Default)]
-struct Counters {
-    sent: AtomicU64,
-    received: AtomicU64,
-    dropped: AtomicU64,
-    refused: AtomicU64,
-}
-
 /// Sends a limited number of messages at a time, each with a deadline.
 #[derive(Clone)]
 pub(super) struct Outbox {
     link: Arc<dyn StateLink>,
     slots: Arc<Semaphore>,
-    counters: Arc<Counters>,
+    counters: Arc<Mutex<StateTraffic>>,
 }
 
 impl Outbox {
@@ -52,18 +44,17 @@ impl Outbox {
     /// Sends in the background. Drops the message if too many are being sent.
     pub(super) fn send(&self, to: NodeId, payload: Bytes) {
         let Ok(slot) = self.slots.clone().try_acquire_owned() else {
-            self.counters.dropped.fetch_add(1, Ordering::Relaxed);
+            self.counters.lock().dropped += 1;
             return;
         };
         let link = self.link.clone();
         let counters = self.counters.clone();
         tokio::spawn(async move {
             let sent = tokio::time::timeout(STATE_SEND_DEADLINE, link.send(to, payload)).await;
-            let counter = match sent {
-                Ok(Ok(())) => &counters.sent,
-                Ok(Err(_)) | Err(_) => &counters.dropped,
-            };
-            counter.fetch_add(1, Ordering::Relaxed);
+            match sent {
+                Ok(Ok(())) => counters.lock().sent += 1,
+                Ok(Err(_)) | Err(_) => counters.lock().dropped += 1,
+            }
             drop(slot);
         });
     }
@@ -71,22 +62,16 @@ impl Outbox {
     /// The next message, or `None` once the connections are closed.
     pub(super) async fn recv(&self) -> Option<(NodeId, Bytes)> {
         let received = self.link.recv().await?;
-        self.counters.received.fetch_add(1, Ordering::Relaxed);
+        self.counters.lock().received += 1;
         Some(received)
     }
 
     /// Counts the last received message as rejected.
     pub(super) fn refused(&self) {
-        self.counters.refused.fetch_add(1, Ordering::Relaxed);
+        self.counters.lock().refused += 1;
     }
 
     pub(super) fn traffic(&self) -> StateTraffic {
-        let load = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
-        StateTraffic {
-            sent: load(&self.counters.sent),
-            received: load(&self.counters.received),
-            dropped: load(&self.counters.dropped),
-            refused: load(&self.counters.refused),
-        }
+        *self.counters.lock()
     }
 }

@@ -81,10 +81,7 @@ impl Table {
         if nodes.len() >= NODES_MAX && !nodes.contains_key(&node) {
             return;
         }
-        let published = nodes.entry(node).or_insert_with(|| Published {
-            incarnation,
-            ..Published::default()
-        });
+        let published = nodes.entry(node).or_default();
         if incarnation < published.incarnation {
             return;
         }
