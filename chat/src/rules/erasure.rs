@@ -208,14 +208,11 @@ fn is_present(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
 /// group's owner gave them, and the private notices that they sent in the groups `notices_in`.
 fn forget_contact(group: &mut Group, user: UserId, notices_in: &[Bytes]) -> Result<(), ApplyError> {
     if let Some(ContactValue { changed, .. }) = group.row(RowKey::Contact(user))? {
-        contacts::put(
-            group,
-            user,
-            ContactValue {
-                changed,
-                ..ContactValue::default()
-            },
-        )?;
+        let blank = ContactValue {
+            changed,
+            ..ContactValue::default()
+        };
+        contacts::put(group, user, blank)?;
     }
     for about in notices_in
         .iter()

@@ -33,14 +33,16 @@ mod times;
 pub mod upgrade;
 mod voter_changes;
 
+use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::proto::{
     AddToken, DirectoryRange, InitCluster, JoinToken, MetaCommand, MetaOutcome, MetaState,
-    NodeRecord, RegionRecord, RegisterNode, SetGoal, ShardRecord, SurvivalGoal, meta_command,
+    NodeRecord, RegionRecord, RegisterNode, SetGoal, ShardRecord, SurvivalGoal,
 };
 use folkmoot_wire::text::Unit;
 use folkmoot_wire::{Code, Fault, ShardId, limits};
 
 use crate::placement::{FOUNDER, plan};
+use checks::{check_supported, invalid, too_many};
 
 pub use bots::{check_new_bot, is_long_bot};
 pub use checks::{check_build, supports, voters_know_version_15};
@@ -88,55 +90,53 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
             Code::UnknownRequest,
             "the command has no operation",
         )),
-        Some(meta_command::Op::Init(init)) => self::init(state, now, init),
-        Some(meta_command::Op::Register(register)) => self::register(state, now, register),
-        Some(meta_command::Op::AddToken(AddToken { token })) => add_token(state, now, token),
-        Some(meta_command::Op::SetSetting(set)) => set_setting(state, set.setting),
-        Some(meta_command::Op::ReplaceSetting(replace)) => replace_setting(state, replace),
-        Some(meta_command::Op::ChangeConfig(change)) => shared_config::change(state, change),
-        Some(meta_command::Op::AddRegion(add)) => add_region(state, add.region),
-        Some(meta_command::Op::UpdateNode(update)) => update_node(state, update.node),
-        Some(meta_command::Op::SetGoal(set)) => set_goal(state, &set),
-        Some(meta_command::Op::SetJurisdiction(set)) => jurisdictions::set(state, &set),
-        Some(meta_command::Op::ConfirmSettled(settled)) => jurisdictions::confirm(state, &settled),
-        Some(meta_command::Op::BeginCaChange(last)) => ca_change::begin(state, last),
-        Some(meta_command::Op::TakeCaStep(taken)) => ca_change::take_step(state, taken),
-        Some(meta_command::Op::AddApiKey(add)) => api_keys::add(state, add.key),
-        Some(meta_command::Op::AddLimitedKey(key)) => api_keys::add_limited(state, now, key),
-        Some(meta_command::Op::SetRole(set)) => roles::set(state, now, set),
-        Some(meta_command::Op::MarkPerson(mark)) => roles::mark(state, now, &mark),
-        Some(meta_command::Op::SettleDisabling(user)) => roles::settle_disabling(state, &user),
-        Some(meta_command::Op::MarkSessions(mark)) => roles::mark_sessions(state, &mark),
-        Some(meta_command::Op::RequirePasskey(is_on)) => console_passkeys::require(state, is_on),
-        Some(meta_command::Op::AllowPasskey(allow)) => console_passkeys::allow(state, allow),
-        Some(meta_command::Op::RevokeApiKey(revoke)) => api_keys::revoke(state, &revoke.name),
-        Some(meta_command::Op::AdoptCredentials(adopt)) => creators::adopt(state, now, &adopt),
-        Some(meta_command::Op::MoveShard(to)) => voter_changes::start(state, to),
-        Some(meta_command::Op::SettleShard(settled)) => voter_changes::settle(state, &settled),
-        Some(meta_command::Op::DrainNode(drain)) => voter_changes::drain(state, &drain),
-        Some(meta_command::Op::RemoveNode(remove)) => voter_changes::remove(state, &remove),
-        Some(meta_command::Op::RemoveRegion(remove)) => {
-            removed_regions::remove(state, now, &remove)
-        }
-        Some(meta_command::Op::AdmitLostUsers(region)) => lost_users::admit(state, region),
-        Some(meta_command::Op::SplitShard(split)) => splits::start(state, &split),
-        Some(meta_command::Op::SettleSplit(settled)) => splits::settle(state, &settled),
-        Some(meta_command::Op::AddHook(hook)) => hooks::add(state, now, hook),
-        Some(meta_command::Op::ChangeHook(change)) => hooks::change(state, change),
-        Some(meta_command::Op::SkipEvent(skip)) => hooks::skip(state, skip),
-        Some(meta_command::Op::ChangeRetention(change)) => retention::change(state, now, change),
-        Some(meta_command::Op::SetBot(bot)) => bots::set(state, bot, Unit::Bytes),
-        Some(meta_command::Op::SetLongBot(bot)) => bots::set(state, bot, Unit::Characters),
-        Some(meta_command::Op::RemoveBot(name)) => bots::remove(state, &name),
-        Some(meta_command::Op::SetOwnerLink(link)) => owner_link::set(state, link),
-        Some(meta_command::Op::UseOwnerLink(used)) => owner_link::take(state, now, used),
-        Some(meta_command::Op::SetProvider(provider)) => providers::set(state, now, provider),
-        Some(meta_command::Op::RemoveProvider(name)) => providers::remove(state, now, &name),
-        Some(meta_command::Op::ClaimRole(claim)) => provider_roles::claim(state, now, claim),
-        Some(meta_command::Op::SetChallenge(challenge)) => challenges::set(state, now, challenge),
-        Some(meta_command::Op::SetTeam(team)) => team::set_team(state, team),
-        Some(meta_command::Op::SetKinds(kinds)) => team::set_kinds(state, kinds),
-        Some(meta_command::Op::RaiseApplyVersion(version)) => {
+        Some(Op::Init(init)) => self::init(state, now, init),
+        Some(Op::Register(register)) => self::register(state, now, register),
+        Some(Op::AddToken(AddToken { token })) => add_token(state, now, token),
+        Some(Op::SetSetting(set)) => set_setting(state, set.setting),
+        Some(Op::ReplaceSetting(replace)) => replace_setting(state, replace),
+        Some(Op::ChangeConfig(change)) => shared_config::change(state, change),
+        Some(Op::AddRegion(add)) => add_region(state, add.region),
+        Some(Op::UpdateNode(update)) => update_node(state, update.node),
+        Some(Op::SetGoal(set)) => set_goal(state, &set),
+        Some(Op::SetJurisdiction(set)) => jurisdictions::set(state, &set),
+        Some(Op::ConfirmSettled(settled)) => jurisdictions::confirm(state, &settled),
+        Some(Op::BeginCaChange(last)) => ca_change::begin(state, last),
+        Some(Op::TakeCaStep(taken)) => ca_change::take_step(state, taken),
+        Some(Op::AddApiKey(add)) => api_keys::add(state, add.key),
+        Some(Op::AddLimitedKey(key)) => api_keys::add_limited(state, now, key),
+        Some(Op::SetRole(set)) => roles::set(state, now, set),
+        Some(Op::MarkPerson(mark)) => roles::mark(state, now, &mark),
+        Some(Op::SettleDisabling(user)) => roles::settle_disabling(state, &user),
+        Some(Op::MarkSessions(mark)) => roles::mark_sessions(state, &mark),
+        Some(Op::RequirePasskey(is_on)) => console_passkeys::require(state, is_on),
+        Some(Op::AllowPasskey(allow)) => console_passkeys::allow(state, allow),
+        Some(Op::RevokeApiKey(revoke)) => api_keys::revoke(state, &revoke.name),
+        Some(Op::AdoptCredentials(adopt)) => creators::adopt(state, now, &adopt),
+        Some(Op::MoveShard(to)) => voter_changes::start(state, to),
+        Some(Op::SettleShard(settled)) => voter_changes::settle(state, &settled),
+        Some(Op::DrainNode(drain)) => voter_changes::drain(state, &drain),
+        Some(Op::RemoveNode(remove)) => voter_changes::remove(state, &remove),
+        Some(Op::RemoveRegion(remove)) => removed_regions::remove(state, now, &remove),
+        Some(Op::AdmitLostUsers(region)) => lost_users::admit(state, region),
+        Some(Op::SplitShard(split)) => splits::start(state, &split),
+        Some(Op::SettleSplit(settled)) => splits::settle(state, &settled),
+        Some(Op::AddHook(hook)) => hooks::add(state, now, hook),
+        Some(Op::ChangeHook(change)) => hooks::change(state, change),
+        Some(Op::SkipEvent(skip)) => hooks::skip(state, skip),
+        Some(Op::ChangeRetention(change)) => retention::change(state, now, change),
+        Some(Op::SetBot(bot)) => bots::set(state, bot, Unit::Bytes),
+        Some(Op::SetLongBot(bot)) => bots::set(state, bot, Unit::Characters),
+        Some(Op::RemoveBot(name)) => bots::remove(state, &name),
+        Some(Op::SetOwnerLink(link)) => owner_link::set(state, link),
+        Some(Op::UseOwnerLink(used)) => owner_link::take(state, now, used),
+        Some(Op::SetProvider(provider)) => providers::set(state, now, provider),
+        Some(Op::RemoveProvider(name)) => providers::remove(state, now, &name),
+        Some(Op::ClaimRole(claim)) => provider_roles::claim(state, now, claim),
+        Some(Op::SetChallenge(challenge)) => challenges::set(state, now, challenge),
+        Some(Op::SetTeam(team)) => team::set_team(state, team),
+        Some(Op::SetKinds(kinds)) => team::set_kinds(state, kinds),
+        Some(Op::RaiseApplyVersion(version)) => {
             providers::raise_apply_version(state, now, version);
             Ok(0)
         }
@@ -170,17 +170,11 @@ fn init(state: &mut MetaState, now: u64, init: InitCluster) -> Result<u32, Fault
         ));
     }
     let survive = (init.goal(), init.voters);
-    let Some(mut first) = init.first else {
-        return Err(Fault::new(
-            Code::Invalid,
-            "the command does not name the first node",
-        ));
-    };
+    let mut first = init
+        .first
+        .ok_or_else(|| invalid("the command does not name the first node"))?;
     if init.cluster.len() != 16 {
-        return Err(Fault::new(
-            Code::Invalid,
-            "the cluster id must have 16 bytes",
-        ));
+        return Err(invalid("the cluster id must have 16 bytes"));
     }
     // Build the complete state first, so that a refusal changes nothing.
     let mut made = MetaState {
@@ -218,12 +212,9 @@ fn init(state: &mut MetaState, now: u64, init: InitCluster) -> Result<u32, Fault
 /// registered gets its existing id.
 fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u32, Fault> {
     let survive = (register.goal(), register.voters);
-    let Some(mut node) = register.node else {
-        return Err(Fault::new(
-            Code::Invalid,
-            "the command does not name the node",
-        ));
-    };
+    let mut node = register
+        .node
+        .ok_or_else(|| invalid("the command does not name the node"))?;
     if let Some(known) = known_by_key(state, &register.public_key) {
         return Ok(known);
     }
@@ -252,10 +243,7 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
     jurisdictions::check_joining(state, &node)?;
     let forgotten = removed_nodes::to_forget(state);
     if state.nodes.len() - forgotten.len() >= NODES_MAX {
-        return Err(Fault::new(
-            Code::TooLarge,
-            format!("a cluster can have at most {NODES_MAX} nodes"),
-        ));
+        return Err(too_many(NODES_MAX, "nodes"));
     }
     let hash = register.token_hash;
     region_for(state, &node.region, register.shards, survive)?;
@@ -311,48 +299,33 @@ fn region_for(
         region.heir = 0;
         return Ok(());
     }
-    add_region(
-        state,
-        Some(RegionRecord {
-            name: name.to_owned(),
-            shards,
-            voters,
-            goal: goal.into(),
-            ..RegionRecord::default()
-        }),
-    )
-    .map(|_| ())
+    let region = RegionRecord {
+        name: name.to_owned(),
+        shards,
+        voters,
+        goal: goal.into(),
+        ..RegionRecord::default()
+    };
+    add_region(state, Some(region)).map(drop)
 }
 
 fn add_region(state: &mut MetaState, region: Option<RegionRecord>) -> Result<u32, Fault> {
-    let Some(mut region) = region else {
-        return Err(Fault::new(
-            Code::Invalid,
-            "the command does not name a region",
-        ));
-    };
+    let mut region = region.ok_or_else(|| invalid("the command does not name a region"))?;
     if region.name.is_empty() || region.name.len() > 64 {
-        return Err(Fault::new(
-            Code::Invalid,
-            "the name of a region must have 1 to 64 bytes",
-        ));
+        return Err(invalid("the name of a region must have 1 to 64 bytes"));
     }
     if state.regions.iter().any(|r| r.name == region.name) {
         let detail = format!("there is a region with the name {}", region.name);
         return Err(Fault::new(Code::AlreadyExists, detail));
     }
     if state.regions.len() >= REGIONS_MAX {
-        return Err(Fault::new(
-            Code::TooLarge,
-            format!("a cluster can have at most {REGIONS_MAX} regions"),
-        ));
+        return Err(too_many(REGIONS_MAX, "regions"));
     }
     if region.shards == 0 {
         region.shards = limits::SHARDS_PER_REGION;
     }
     if !region.shards.is_power_of_two() || region.shards > limits::SHARDS_PER_REGION_MAX {
-        return Err(Fault::new(
-            Code::Invalid,
+        return Err(invalid(
             "the number of shards must be a power of two, at most 1024",
         ));
     }
@@ -367,7 +340,7 @@ fn add_region(state: &mut MetaState, region: Option<RegionRecord>) -> Result<u32
 fn check_voters(voters: u32) -> Result<(), Fault> {
     match voters {
         0 | 1 | 3 => Ok(()),
-        _ => Err(Fault::new(Code::Invalid, "a shard can have 1 or 3 voters")),
+        _ => Err(invalid("a shard can have 1 or 3 voters")),
     }
 }
 
@@ -445,11 +418,9 @@ fn spread_directory(first: u32, shards: u32) -> Vec<DirectoryRange> {
 }
 
 fn add_token(state: &mut MetaState, now: u64, token: Option<JoinToken>) -> Result<u32, Fault> {
-    let Some(token) = token else {
-        return Err(Fault::new(Code::Invalid, "the command contains no token"));
-    };
+    let token = token.ok_or_else(|| invalid("the command contains no token"))?;
     if token.hash.is_empty() {
-        return Err(Fault::new(Code::Invalid, "the token has no hash"));
+        return Err(invalid("the token has no hash"));
     }
     if state.tokens.iter().any(|old| old.hash == token.hash) {
         // Adding a token again must not make a used token valid.
@@ -465,10 +436,7 @@ fn add_token(state: &mut MetaState, now: u64, token: Option<JoinToken>) -> Resul
         }
     }
     if state.tokens.len() >= TOKENS_MAX {
-        return Err(Fault::new(
-            Code::TooLarge,
-            format!("a cluster can have at most {TOKENS_MAX} join tokens"),
-        ));
+        return Err(too_many(TOKENS_MAX, "join tokens"));
     }
     state.tokens.push(token);
     Ok(0)
@@ -480,9 +448,7 @@ fn replace_setting(
     state: &mut MetaState,
     replace: folkmoot_wire::proto::ReplaceSetting,
 ) -> Result<u32, Fault> {
-    if !supports(state, folkmoot_wire::version::APPLY_16) {
-        return Err(Code::UnknownRequest.into());
-    }
+    check_supported(state, folkmoot_wire::version::APPLY_16)?;
     let is_repeated = (replace.setting.as_ref()).is_some_and(|new| state.settings.contains(new));
     if state.version != replace.read_version && !is_repeated {
         let detail = "the cluster has changed meanwhile: try again";
@@ -502,9 +468,7 @@ fn set_setting(
     state: &mut MetaState,
     setting: Option<folkmoot_wire::proto::Setting>,
 ) -> Result<u32, Fault> {
-    let Some(setting) = setting else {
-        return Err(Fault::new(Code::Invalid, "the command contains no setting"));
-    };
+    let setting = setting.ok_or_else(|| invalid("the command contains no setting"))?;
     // Before version 17, this time can also fall. From then on, it only rises.
     let only_rises = setting.key == LIVE_SINCE && supports(state, folkmoot_wire::version::APPLY_17);
     let time = |value: &str| value.parse::<u64>().unwrap_or(0);
@@ -513,10 +477,7 @@ fn set_setting(
             held.value = setting.value;
         }
     } else if state.settings.len() >= SETTINGS_MAX {
-        return Err(Fault::new(
-            Code::TooLarge,
-            format!("a cluster can have at most {SETTINGS_MAX} settings"),
-        ));
+        return Err(too_many(SETTINGS_MAX, "settings"));
     } else {
         state.settings.push(setting);
     }
@@ -526,21 +487,13 @@ fn set_setting(
 /// Updates the addresses and other settings of a node, but never its id, region
 /// or key.
 fn update_node(state: &mut MetaState, node: Option<NodeRecord>) -> Result<u32, Fault> {
-    let Some(node) = node else {
-        return Err(Fault::new(
-            Code::Invalid,
-            "the command does not name a node",
-        ));
-    };
+    let node = node.ok_or_else(|| invalid("the command does not name a node"))?;
     // Before version 16, it is not recorded which nodes have the key of the CA. From then on, it
     // is.
     let knows_holders = supports(state, folkmoot_wire::version::APPLY_16);
     let apply_version = recorded_version(state, &node);
     let Some(held) = state.nodes.iter_mut().find(|held| held.id == node.id) else {
-        return Err(Fault::new(
-            Code::Invalid,
-            format!("node {} does not exist", node.id),
-        ));
+        return Err(invalid(format!("node {} does not exist", node.id)));
     };
     held.quic_addr = node.quic_addr;
     held.gossip_addr = node.gossip_addr;

@@ -10,6 +10,12 @@ pub(super) fn invalid(why: impl Into<String>) -> Fault {
     Fault::new(Code::Invalid, why.into())
 }
 
+/// The refusal of one more of `items`, of which the cluster already has the maximum `most`.
+pub(super) fn too_many(most: usize, items: &str) -> Fault {
+    let detail = format!("a cluster can have at most {most} {items}");
+    Fault::new(Code::TooLarge, detail)
+}
+
 /// The record of a shard. Fails unless its change counter is still `change`, the value that the
 /// sender has read.
 pub(super) fn current(

@@ -5,7 +5,7 @@ use folkmoot_wire::limits::retention::HOOK_WAIT_MS;
 use folkmoot_wire::proto::{ChangeHook, Hook, MetaState, SkipEvent};
 use folkmoot_wire::{Code, Fault, GroupId, limits, version};
 
-use super::checks::{check_supported, supports};
+use super::checks::{check_supported, supports, too_many};
 use super::creators::{Credential, named_groups};
 
 /// The maximum number of kinds of a hook before [`version::APPLY_18`].
@@ -24,23 +24,20 @@ pub(super) fn add(state: &mut MetaState, now: u64, mut hook: Hook) -> Result<u32
     if let Some(known) = known {
         return Ok(known.id);
     }
-    let too_large = |what: String| Err(Fault::new(Code::TooLarge, what));
     if hook.secret.is_empty() || hook.url.is_empty() {
         return Err(Fault::new(Code::Invalid, "a hook has a URL and a secret"));
     }
     if hooks.hooks.len() >= limits::HOOKS_MAX {
-        let most = limits::HOOKS_MAX;
-        return too_large(format!("a cluster can have at most {most} hooks"));
+        return Err(too_many(limits::HOOKS_MAX, "hooks"));
     }
     if hook.url.len() > limits::HOOK_URL_MAX
         || hook.kinds.len() > kinds_max
         || hook.groups.len() > limits::HOOK_GROUPS_MAX
     {
-        return too_large(format!(
-            "a hook can have a URL of {} bytes, {kinds_max} kinds and {} groups",
-            limits::HOOK_URL_MAX,
-            limits::HOOK_GROUPS_MAX
-        ));
+        let (url, groups) = (limits::HOOK_URL_MAX, limits::HOOK_GROUPS_MAX);
+        let detail =
+            format!("a hook can have a URL of {url} bytes, {kinds_max} kinds and {groups} groups");
+        return Err(Fault::new(Code::TooLarge, detail));
     }
     hooks.last += 1;
     hooks.hooks.push(Hook {

@@ -4,7 +4,7 @@ use folkmoot_wire::proto::{MetaState, Provider};
 use folkmoot_wire::{Code, Fault, providers, version};
 use prost::Message;
 
-use super::checks::{invalid, supports};
+use super::checks::{invalid, supports, too_many};
 use super::{provider_roles, setting_creators, shared_config, times};
 
 /// Maximum number of providers in a cluster.
@@ -42,8 +42,7 @@ pub(super) fn set(state: &mut MetaState, now: u64, provider: Provider) -> Result
     }
     let held = providers::named(state, &provider.name).cloned();
     if held.is_none() && state.providers.len() >= PROVIDERS_MAX {
-        let detail = format!("a cluster can have at most {PROVIDERS_MAX} providers");
-        return Err(Fault::new(Code::TooLarge, detail));
+        return Err(too_many(PROVIDERS_MAX, "providers"));
     }
     // Record a new creator only if the issuer changes, which decides who can sign in. Another
     // change must not silently adopt the provider.

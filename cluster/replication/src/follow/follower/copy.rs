@@ -242,12 +242,8 @@ impl Copies {
         if let Some(row) = self.fresh.get(&(*group, *key)) {
             return Ok(row.clone());
         }
-        Ok(
-            match self.store.get(Table::Rows, &keys::rows::key(group, key))? {
-                Some(bytes) => Some(value::decode_value(bytes)?),
-                None => None,
-            },
-        )
+        let stored = self.store.get(Table::Rows, &keys::rows::key(group, key))?;
+        Ok(stored.map(value::decode_value).transpose()?)
     }
 
     /// Records that the replica equals the upstream's at `head`: adopts the version, deletes the
@@ -303,7 +299,8 @@ impl Copies {
     }
 
     pub(super) fn write_head(&mut self, group: GroupId, head: Head, out: &mut Output) {
-        put_head(&mut out.batch, &group, &head);
+        let (key, stored) = (keys::heads::key(&group), value::encode_value(&head));
+        out.batch.put(Table::Heads, key, stored);
         self.heads.insert(group, head);
     }
 
@@ -357,14 +354,6 @@ fn delete_old_entries(group: &GroupId, local: &mut Head, upstream: &Head, batch:
     // deleted messages.
     let (from, to) = keys::log::range(group, 0, local.seq_before_stored().saturating_add(1));
     batch.delete_range(Table::Log, from, to);
-}
-
-fn put_head(batch: &mut Batch, group: &GroupId, head: &Head) {
-    batch.put(
-        Table::Heads,
-        keys::heads::key(group),
-        value::encode_value(head),
-    );
 }
 
 /// The chain hash after `sealed`, or `None` if the entry is not a valid successor of `head`.
