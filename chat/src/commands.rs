@@ -189,7 +189,7 @@ fn group_id(state: &State, bytes: &[u8]) -> Result<GroupId, Fault> {
 }
 
 /// Runs the rule for the kind of entry that an append asks for.
-fn judge(group: &mut Group, request: &Request) -> Answer {
+fn run_rule(group: &mut Group, request: &Request) -> Answer {
     erasure::check_append(group, request)?;
     if request.kind == Kind::Edit && request.append.streaming != 0 {
         return streamed::edit(group, request);
@@ -263,7 +263,7 @@ fn append(group: &mut Group, mut append: Append, source: &Source) -> Answer {
     if let Some(outcome) = known {
         return Ok(outcome);
     }
-    let answer = judge(group, &request);
+    let answer = run_rule(group, &request);
     if answer.is_ok() && pairs::depends_on(request.kind) {
         pairs::update(group)?;
     }

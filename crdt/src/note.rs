@@ -77,7 +77,7 @@ impl Note {
 
     /// Returns the note with these changes applied. Fails if they conflict or lack dependencies.
     fn with(mut self, changes: Vec<Change>) -> Result<Self, NoteError> {
-        guard::contain("change", || self.doc.apply_changes(changes))
+        guard::guard_call("change", || self.doc.apply_changes(changes))
             .map_err(|error| NoteError::Conflict(reason(error)))?;
         match self.doc.get_missing_deps(&[]).is_empty() {
             true => Ok(self),
@@ -213,7 +213,7 @@ pub fn accept<B: AsRef<[u8]>>(
     let bytes: usize = all.iter().map(|change| change.raw_bytes().len()).sum();
     let operations: usize = all.iter().map(Change::len).sum();
     let note = Note::default().with(all)?;
-    let text = guard::contain("change", || note.only_text())
+    let text = guard::guard_call("change", || note.only_text())
         .map_err(|_| NoteError::Malformed(format!("a note has only a text at the key {TEXT}")))?;
     if text.len() > limits.text {
         let (got, max) = (text.len(), limits.text);
@@ -225,7 +225,7 @@ pub fn accept<B: AsRef<[u8]>>(
     };
     Ok(Accepted {
         history,
-        before: guard::contain("change", || note.text_at(&heads)).unwrap_or_default(),
+        before: guard::guard_call("change", || note.text_at(&heads)).unwrap_or_default(),
         text,
         weight: bytes + operations,
     })
@@ -251,7 +251,7 @@ fn parse(changes: &[impl AsRef<[u8]>], max: usize) -> Result<Vec<Change>, NoteEr
             return Err(NoteError::TooManyChanges(max));
         }
         guard::change(change, max).map_err(malformed)?;
-        let change = guard::contain("change", || Change::try_from(change)).map_err(malformed)?;
+        let change = guard::guard_call("change", || Change::try_from(change)).map_err(malformed)?;
         operations += change.len();
         if operations > max {
             return Err(NoteError::TooManyChanges(max));

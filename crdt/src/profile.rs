@@ -118,8 +118,8 @@ impl Profile {
 
     fn load_document(bytes: &[u8], max: usize) -> Result<Self, ProfileError> {
         guard::document(bytes, max)?;
-        let profile = guard::contain("document", || Self::rebuild(bytes))??;
-        guard::contain("document", || Ok::<_, ProfileError>(profile.check(max)))??;
+        let profile = guard::guard_call("document", || Self::rebuild(bytes))??;
+        guard::guard_call("document", || Ok::<_, ProfileError>(profile.check(max)))??;
         Ok(profile)
     }
 
@@ -162,7 +162,7 @@ impl Profile {
         let mut parsed = Vec::with_capacity(changes.len());
         for change in changes {
             guard::change(change.as_ref(), max)?;
-            parsed.push(guard::contain("change", || {
+            parsed.push(guard::guard_call("change", || {
                 Change::try_from(change.as_ref())
             })?);
         }
@@ -195,16 +195,16 @@ impl Profile {
         let mut next = Self {
             doc: self.doc.clone(),
         };
-        guard::contain("change", || next.doc.apply_changes(changes)).map_err(conflict)?;
+        guard::guard_call("change", || next.doc.apply_changes(changes)).map_err(conflict)?;
         if !next.doc.get_missing_deps(&[]).is_empty() {
             return Err(ProfileError::MissingDependencies);
         }
         let changed = next.doc.get_heads() != self.doc.get_heads();
         if changed {
             if let Some(max) = max {
-                guard::contain("change", || Ok::<_, ProfileError>(next.check(max)))??;
+                guard::guard_call("change", || Ok::<_, ProfileError>(next.check(max)))??;
                 // The library accepts some damaged changes, and then cannot load what it saves.
-                let saved = guard::contain("change", || Ok::<_, ProfileError>(next.save()))?;
+                let saved = guard::guard_call("change", || Ok::<_, ProfileError>(next.save()))?;
                 Self::load(&saved, max)?;
             }
             *self = next;

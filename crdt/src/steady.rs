@@ -23,7 +23,7 @@ pub struct SteadyClock {
     wall_ms: u64,
     at_ms: u64,
     /// Whether the clock runs at half speed, so that the system clock can catch up.
-    lingers: bool,
+    is_half_speed: bool,
     /// A large forward step of the system clock that has not yet persisted for [`STEP_LASTS_MS`].
     step: Option<Step>,
 }
@@ -54,7 +54,7 @@ impl SteadyClock {
         Self {
             wall_ms,
             at_ms: mono_ms,
-            lingers: false,
+            is_half_speed: false,
             step: None,
         }
     }
@@ -101,10 +101,10 @@ impl SteadyClock {
         system_ms
     }
 
-    fn set_half_speed(&mut self, lingers: bool, mono_ms: u64) {
-        if self.lingers != lingers {
+    fn set_half_speed(&mut self, is_half_speed: bool, mono_ms: u64) {
+        if self.is_half_speed != is_half_speed {
             *self = Self {
-                lingers,
+                is_half_speed,
                 ..Self::new(self.at(mono_ms), mono_ms)
             };
         }
@@ -113,7 +113,7 @@ impl SteadyClock {
     /// The time that this clock shows at the monotonic time `mono_ms`.
     const fn at(&self, mono_ms: u64) -> u64 {
         let since = mono_ms.saturating_sub(self.at_ms);
-        let since = if self.lingers { since / 2 } else { since };
+        let since = if self.is_half_speed { since / 2 } else { since };
         self.wall_ms.saturating_add(since)
     }
 }

@@ -225,8 +225,8 @@ impl Gossip {
     /// # Errors
     /// If gossip was stopped.
     pub async fn leave(&self) -> Result<(), GossipError> {
-        let (said, done) = oneshot::channel();
-        self.command(Command::Leave(said)).await?;
+        let (finished, done) = oneshot::channel();
+        self.command(Command::Leave(finished)).await?;
         done.await.map_err(|_| GossipError::Stopped)
     }
 
@@ -291,17 +291,17 @@ impl Driver {
                 biased;
                 command = commands.recv() => match command {
                     Some(Command::Event(event)) => self.handle(event).await,
-                    Some(Command::Leave(said)) => {
+                    Some(Command::Leave(finished)) => {
                         for _ in 0..GOODBYES {
                             self.handle(Event::Leave).await;
                             tokio::time::sleep(GOODBYE_EVERY).await;
                         }
                         self.timers.clear();
-                        let _ = said.send(());
+                        let _ = finished.send(());
                     }
                     Some(Command::Stop) | None => return,
                 },
-                () = at(due) => {
+                () = sleep_until_due(due) => {
                     if let Some((_, timer)) = self.timers.pop_first() {
                         self.handle(Event::Timer(timer)).await;
                     }
@@ -381,7 +381,7 @@ impl Driver {
 }
 
 /// Sleeps until `due`, or forever if it is `None`.
-async fn at(due: Option<Instant>) {
+async fn sleep_until_due(due: Option<Instant>) {
     match due {
         Some(due) => tokio::time::sleep_until(due).await,
         None => std::future::pending().await,

@@ -161,7 +161,7 @@ impl Membership {
             Event::Packet { from, bytes } => self.packet(from, &bytes, &mut actions),
             Event::Timer(Timer(timer)) => {
                 let result = self.foca.handle_timer(timer, &mut self.runtime);
-                self.count(result);
+                self.count_swim_error(result);
             }
             Event::Tick => {
                 self.announce_if_due(now);
@@ -182,7 +182,7 @@ impl Membership {
             Event::Drain => {
                 if !self.me().draining() {
                     let identity = self.me().with_draining();
-                    self.rename(identity);
+                    self.replace_identity(identity);
                 }
             }
         }
@@ -213,7 +213,7 @@ impl Membership {
                     | foca::Error::CustomBroadcast(_)
                     | foca::Error::IndirectForOurselves,
                 ) => Refused::Malformed,
-                Err(error) => return self.count(Err(error)),
+                Err(error) => return self.count_swim_error(Err(error)),
             },
         };
         *self.stats.refused.entry(refused).or_default() += 1;
@@ -226,7 +226,7 @@ impl Membership {
     }
 
     /// Counts an error of foca in the statistics.
-    fn count(&mut self, result: Result<(), foca::Error>) {
+    fn count_swim_error(&mut self, result: Result<(), foca::Error>) {
         if result.is_err() {
             self.stats.swim_errors += 1;
         }
@@ -279,25 +279,25 @@ impl Membership {
             let to = away[self.next_announce % away.len()];
             self.next_announce = self.next_announce.wrapping_add(1);
             let result = self.foca.announce(Identity::seed(to), &mut self.runtime);
-            self.count(result);
+            self.count_swim_error(result);
         }
     }
 
     fn raise_old_suspicions(&mut self, now: Duration) {
         let limit = self.config.suspect_for + self.config.probe_period;
         let members = self.foca.iter_membership_state();
-        let overdue = self.suspect_timeout.look(members, limit, now);
+        let overdue = self.suspect_timeout.take_overdue(members, limit, now);
         if !overdue.is_empty() {
             let overdue = overdue.into_iter();
             let result = self.foca.apply_many(overdue, true, &mut self.runtime);
-            self.count(result);
+            self.count_swim_error(result);
         }
     }
 
     /// Changes the identity of this node and publishes it.
-    fn rename(&mut self, identity: Identity) {
+    fn replace_identity(&mut self, identity: Identity) {
         let result = self.foca.change_identity(identity, &mut self.runtime);
-        self.count(result);
+        self.count_swim_error(result);
         self.reconnect();
     }
 
@@ -307,21 +307,21 @@ impl Membership {
         let result = self
             .foca
             .apply_many(std::iter::empty(), false, &mut self.runtime);
-        self.count(result);
+        self.count_swim_error(result);
     }
 
     fn leave(&mut self) {
         if self.left {
             let result = self.foca.gossip(&mut self.runtime);
-            self.count(result);
+            self.count_swim_error(result);
             return;
         }
         // The last identity has the flag "leaving" and is then declared down, so that the
         // others can tell a departure from a death.
         let identity = self.me().with_leaving();
-        self.rename(identity);
+        self.replace_identity(identity);
         let result = self.foca.leave_cluster(&mut self.runtime);
-        self.count(result);
+        self.count_swim_error(result);
         self.left = true;
     }
 

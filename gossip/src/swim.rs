@@ -148,7 +148,7 @@ pub(crate) struct SwimCodec {
 }
 
 /// Checks that an identity belongs to a real node, and is not the placeholder of a seed.
-fn named(identity: &Identity) -> Result<(), CodecError> {
+fn require_real_node(identity: &Identity) -> Result<(), CodecError> {
     if identity.is_seed() {
         Err(CodecError::NoNode)
     } else {
@@ -173,16 +173,16 @@ impl Codec<Identity> for SwimCodec {
         let mut header: Header<Identity> = PostcardCodec
             .decode_header(buf)
             .map_err(CodecError::Postcard)?;
-        named(&header.src)?;
+        require_real_node(&header.src)?;
         if header.dst.is_seed() && header.message == Message::Announce {
             header.dst = self.me.clone();
         }
-        named(&header.dst)?;
+        require_real_node(&header.dst)?;
         match &header.message {
             Message::PingReq { target: other, .. }
             | Message::IndirectPing { origin: other, .. }
             | Message::IndirectAck { target: other, .. }
-            | Message::ForwardedAck { origin: other, .. } => named(other)?,
+            | Message::ForwardedAck { origin: other, .. } => require_real_node(other)?,
             Message::Ping(_)
             | Message::Ack(_)
             | Message::Announce
@@ -208,7 +208,7 @@ impl Codec<Identity> for SwimCodec {
         let member: Member<Identity> = PostcardCodec
             .decode_member(buf)
             .map_err(CodecError::Postcard)?;
-        named(member.id())?;
+        require_real_node(member.id())?;
         Ok(member)
     }
 }

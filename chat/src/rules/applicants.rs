@@ -90,7 +90,7 @@ pub(crate) fn ask_to_join(group: &mut Group, ask: AskToJoin) -> Answer {
     if let Some(link) = link {
         // Before version 18, only the owner learns of a request. From then on, the admins do.
         if group.supports(version::APPLY_18) {
-            tell_admins(group, &[&owner[..], &link.by[..]], age)?;
+            notify_admins(group, &[&owner[..], &link.by[..]], age)?;
         } else if let Ok(owner) = UserId::from_slice(&owner) {
             group_list::add(group, owner, age, None)?;
         }
@@ -100,7 +100,7 @@ pub(crate) fn ask_to_join(group: &mut Group, ask: AskToJoin) -> Answer {
 
 /// Lists the group again for its admins, which makes their clients reload the number of applicants.
 /// Admins have no index, so this finds those among `likely` and among the first members.
-fn tell_admins(group: &mut Group, likely: &[&[u8]], age: Age) -> Result<(), ApplyError> {
+fn notify_admins(group: &mut Group, likely: &[&[u8]], age: Age) -> Result<(), ApplyError> {
     let likely = likely.iter().filter_map(|id| UserId::from_slice(id).ok());
     let mut users: BTreeSet<UserId> = likely.collect();
     for key in group.row_keys(&[RowKind::Member as u8], limits::ADMINS_SEARCHED)? {
@@ -182,7 +182,7 @@ pub(super) fn end_request(
     value.applicants = value.applicants.saturating_sub(1);
     // Before version 18, the other admins do not learn of an answer that makes no entry.
     if group.supports(version::APPLY_18) && !value.dissolved {
-        tell_admins(group, &[&value.owner[..]], age)?;
+        notify_admins(group, &[&value.owner[..]], age)?;
     }
     let answered = ApplicantValue {
         seq: age.seq,

@@ -16,7 +16,7 @@ const OUTDATED: &str = "the entries have changed since their object was written"
 
 /// Replaces the oldest entries in the store with rows that describe their part of the archive.
 pub(crate) fn add_part(group: &mut Group, add: AddPart) -> Answer {
-    cut::require_staying(group)?;
+    cut::require_not_moving(group)?;
     let head = group.head()?.ok_or(Code::NotFound)?;
     let (last, changed) = (add.last, group.proposed().as_u64());
     let mut value = PartValue {
@@ -82,7 +82,7 @@ fn may_have_recall(group: &mut Group, last: u64, read_to: u64) -> Result<bool, A
 
 /// Points a part of the archive to a new object, which replaces its old one.
 pub(crate) fn replace_part(group: &mut Group, replace: ReplacePart) -> Answer {
-    cut::require_staying(group)?;
+    cut::require_not_moving(group)?;
     let part = group.part_with(replace.last)?;
     let Some(mut part) = part.filter(|part| part.value.object == replace.old_object) else {
         return refuse(Code::Conflict, OUTDATED);

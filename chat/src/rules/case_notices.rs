@@ -15,7 +15,7 @@ use folkmoot_wire::{UserId, limits};
 use crate::answer::{Answer, ApplyError, done};
 use crate::state::group::Group;
 
-pub(super) fn tell_author(
+pub(super) fn notify_author(
     record: &mut Group,
     id: &CaseId,
     case: &CaseValue,
@@ -32,7 +32,7 @@ pub(super) fn tell_author(
         may_answer: case.may_answer,
         ..about(id, case)
     };
-    tell(record, &case.author, verdict, about);
+    notify(record, &case.author, verdict, about);
 }
 
 /// Whether the latest measure in this case, such as a ban, still stands. It does not if it was
@@ -48,7 +48,7 @@ pub(super) fn is_acted_on(case: &CaseValue) -> bool {
 
 /// Notifies the reporters who were not yet told of a decision. They learn neither the measure nor
 /// its reason.
-pub(super) fn tell_reporters(record: &mut Group, id: &CaseId, case: &mut CaseValue) {
+pub(super) fn notify_reporters(record: &mut Group, id: &CaseId, case: &mut CaseValue) {
     let Some(verdict) = case.verdicts.last() else {
         return;
     };
@@ -58,7 +58,7 @@ pub(super) fn tell_reporters(record: &mut Group, id: &CaseId, case: &mut CaseVal
         false => CaseDecision::Dismiss,
     });
     for reporter in case.reporters.iter().skip(case.told as usize) {
-        tell(record, reporter, verdict, about.clone());
+        notify(record, reporter, verdict, about.clone());
     }
     case.told = case.reporters.len() as u32;
 }
@@ -74,7 +74,7 @@ fn about(id: &CaseId, case: &CaseValue) -> CaseNotice {
 }
 
 /// Sends `user` a private notice of a verdict. Only the author gets the moderator's text.
-fn tell(record: &mut Group, user: &[u8], verdict: &CaseVerdict, about: CaseNotice) {
+fn notify(record: &mut Group, user: &[u8], verdict: &CaseVerdict, about: CaseNotice) {
     let Ok(user) = UserId::from_slice(user) else {
         return;
     };

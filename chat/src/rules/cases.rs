@@ -59,13 +59,16 @@ pub fn needs_evidence(case: &CaseValue, file: &FileReport, now_ms: u64) -> bool 
         return file.edit > case.copied_edit && !(case.open && reporter.is_empty());
     }
     // Unlike a message, a person or a group can do something new after a decision.
-    let is_news = file.report.as_ref().is_some_and(|new| is_news(case, new));
-    !case.open && (is_news || now_ms >= case.news_ms + DAY_MS)
+    let is_new_report = file
+        .report
+        .as_ref()
+        .is_some_and(|new| is_new_report(case, new));
+    !case.open && (is_new_report || now_ms >= case.news_ms + DAY_MS)
 }
 
 /// Whether a report adds something to a case. Each person counts once, and automatic rules count
 /// once per text.
-fn is_news(case: &CaseValue, report: &CaseReport) -> bool {
+fn is_new_report(case: &CaseValue, report: &CaseReport) -> bool {
     let is_same = |known: &CaseReport| known.reporter.is_empty() && known.text == report.text;
     match report.reporter.is_empty() {
         true => !case.reports.iter().any(is_same),
@@ -128,7 +131,7 @@ impl Case {
 
     /// Builds the body of an entry that notifies hooks of an event in this case. It contains no
     /// text by a user.
-    fn news(&self, event: &str) -> Vec<u8> {
+    fn hook_event_body(&self, event: &str) -> Vec<u8> {
         let text = format!(
             r#"{{"event":"{event}","case":"{}/{}"}}"#,
             self.about, self.id.seq
@@ -199,10 +202,10 @@ pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
     report.at_ms = now_ms;
     check_length("text", &report.text, REPORT_TEXT_MAX)?;
     if !needs_evidence {
-        if case.value.reporters.len() < CASE_REPORTERS && is_news(&case.value, &report) {
+        if case.value.reporters.len() < CASE_REPORTERS && is_new_report(&case.value, &report) {
             add_report(&mut case.value, report);
             if !case.value.open {
-                case_notices::tell_reporters(record, &case.id, &mut case.value);
+                case_notices::notify_reporters(record, &case.id, &mut case.value);
             }
             case.store(record)?;
         }
@@ -217,7 +220,7 @@ pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
         (case.value.answer, case.value.answered_ms) = (String::new(), 0);
     }
     // Two concatenated protobuf messages decode as one with the fields of both.
-    let body = [&case.news("reported")[..], &file.evidence[..]].concat();
+    let body = [&case.hook_event_body("reported")[..], &file.evidence[..]].concat();
     let header = records::append_evidence(record, body.into())?;
     awaited_files::add(record, &case.id, &file.files)?;
     if case.value.author != file.author {
@@ -230,7 +233,7 @@ pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
         }
     }
     let value = &mut case.value;
-    let first = late_copies(value);
+    let first = count_late_copies(value);
     if value.copies.len() - first >= CASE_COPIES {
         value.copies.remove(first + 1);
     }
@@ -251,7 +254,7 @@ pub(crate) fn report(record: &mut Group, file: FileReport) -> Answer {
 
 /// Counts the copies of evidence that have only files. They come before the oldest copy in
 /// `copies`, so that the last element still determines the case's place in the queue.
-fn late_copies(case: &CaseValue) -> usize {
+fn count_late_copies(case: &CaseValue) -> usize {
     let oldest = (0..case.copies.len()).min_by_key(|position| case.copies[*position]);
     oldest.unwrap_or(0)
 }
@@ -263,10 +266,10 @@ pub(super) fn add_files(record: &mut Group, id: CaseId, evidence: &[u8]) -> Answ
         // The case has expired meanwhile.
         return done();
     }
-    if late_copies(&case.value) >= LATE_COPIES {
+    if count_late_copies(&case.value) >= LATE_COPIES {
         case.value.copies.remove(LATE_COPIES / 2 - 1);
     }
-    let body = [&case.news("copied")[..], evidence].concat();
+    let body = [&case.hook_event_body("copied")[..], evidence].concat();
     let header = records::append_evidence(record, body.into())?;
     case.value.copies.insert(0, header.seq);
     case.store(record)?;
@@ -323,7 +326,7 @@ pub(crate) fn decide(record: &mut Group, decide: DecideCase) -> Answer {
         }
         // An author does not learn of a report that has led to nothing.
         if decision != CaseDecision::Dismiss || (value.open && !value.answer.is_empty()) {
-            case_notices::tell_author(record, &case.id, value, &verdict);
+            case_notices::notify_author(record, &case.id, value, &verdict);
         }
     }
     if value.verdicts.len() >= CASE_HISTORY {
@@ -337,7 +340,7 @@ pub(crate) fn decide(record: &mut Group, decide: DecideCase) -> Answer {
     }
     value.open &= value.news_ms > decide.news_ms;
     if !value.open {
-        case_notices::tell_reporters(record, &case.id, value);
+        case_notices::notify_reporters(record, &case.id, value);
     }
     case.note_news(record);
     list_for_author(record, &case, true)?;
@@ -362,7 +365,7 @@ pub(crate) fn answer(record: &mut Group, answer: AnswerCase) -> Answer {
     if !case.value.may_answer {
         return refuse(Code::Forbidden, "you can answer a decision only once");
     }
-    records::append_evidence(record, case.news("answered").into())?;
+    records::append_evidence(record, case.hook_event_body("answered").into())?;
     case.note_news(record);
     let value = &mut case.value;
     (value.open, value.may_answer) = (true, false);

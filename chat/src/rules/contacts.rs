@@ -60,7 +60,7 @@ pub(crate) fn receive(group: &mut Group, effect: &ContactEffect) -> Result<(), A
         return Ok(());
     };
     let mut contact = get(group, user)?;
-    if received(&contact) >= half.hlc || has_no_room(group, &contact)? {
+    if last_received_hlc(&contact) >= half.hlc || has_no_room(group, &contact)? {
         return Ok(());
     }
     contact.theirs = Some(half.clone());
@@ -219,7 +219,7 @@ fn decide(before: &ContactValue, set: SetContact) -> Result<ContactValue, Fault>
     {
         if blocked != now.blocked {
             // Friend requests that arrived during the block are never shown.
-            now.answered = received(before);
+            now.answered = last_received_hlc(before);
             now.invitations.clear();
         }
         (now.blocked, now.blocked_hlc) = (blocked, set.hlc);
@@ -250,7 +250,7 @@ fn decide(before: &ContactValue, set: SetContact) -> Result<ContactValue, Fault>
     if let Some(wants) = wants
         && hlc > last.hlc
     {
-        now.answered = received(before);
+        now.answered = last_received_hlc(before);
         // The other user does not learn that a request was declined.
         let changes = if wants { !is_friend } else { last.wants };
         if changes {
@@ -260,7 +260,7 @@ fn decide(before: &ContactValue, set: SetContact) -> Result<ContactValue, Fault>
                 text: if wants { set.text } else { String::new() },
                 name: set.name,
                 ended: if is_friend {
-                    received(before)
+                    last_received_hlc(before)
                 } else {
                     last.ended
                 },
@@ -275,7 +275,7 @@ fn decide(before: &ContactValue, set: SetContact) -> Result<ContactValue, Fault>
 }
 
 /// Returns the timestamp of the other user's last decision that has arrived here, or 0.
-fn received(contact: &ContactValue) -> u64 {
+fn last_received_hlc(contact: &ContactValue) -> u64 {
     contact.theirs.as_ref().map_or(0, |theirs| theirs.hlc)
 }
 

@@ -23,7 +23,7 @@ const OPEN_PACKET: &str = "a red packet has not ended yet";
 /// Applies one step of a cut.
 pub(crate) fn cut(group: &mut Group, cut: CutLog) -> Answer {
     require_current(group, &cut)?;
-    require_staying(group)?;
+    require_not_moving(group)?;
     // Before version 16, reports are cut like any group. From then on, they have their own rule.
     if group.id().is_reports() && group.supports(version::APPLY_16) {
         return record_cuts::cut(group, cut.step);
@@ -91,7 +91,7 @@ fn require_current(group: &Group, cut: &CutLog) -> Checked<()> {
 }
 
 /// Refuses while the group is moving to another shard.
-pub(super) fn require_staying(group: &mut Group) -> Checked<()> {
+pub(super) fn require_not_moving(group: &mut Group) -> Checked<()> {
     match group.is_leaving()? {
         true => refuse(Code::Busy, "the group is moving to another region"),
         false => Ok(()),

@@ -165,7 +165,7 @@ pub(crate) fn forget_user(group: &mut Group, forget: ForgetUser) -> Answer {
         return swept(Swept::default());
     }
     if content_types::is_personal(group, user, &value)? {
-        cut::require_staying(group)?;
+        cut::require_not_moving(group)?;
         let held = holds::HeldItems::of(group, forget.hold_check.as_ref())?;
         content_types::empty_personal(group, &mut value, &held)?;
     }
@@ -264,7 +264,7 @@ fn leave(
     }
     if member.rank() == Role::Owner as i32
         && !value.dissolved
-        && !pass_on(group, user, value, heir)?
+        && !transfer_ownership(group, user, value, heir)?
     {
         return Ok(false);
     }
@@ -288,7 +288,7 @@ fn leave(
 /// Makes `heir` the group's owner, or dissolves the group if it has no other member. An empty
 /// `heir` leaves the group without an owner. Returns false, and changes nothing, if an heir is
 /// needed and `heir` is `None`, is the owner, or lacks the rights of `Role::Member`.
-fn pass_on(
+fn transfer_ownership(
     group: &mut Group,
     owner: UserId,
     mut value: GroupValue,

@@ -19,7 +19,7 @@ use crate::state::order::Age;
 use crate::state::request::{Request, Source, Writer};
 
 /// An imported entry whose form has been validated.
-pub(super) struct Past {
+pub(super) struct ImportedEntry {
     pub(super) request: Request,
     /// The entry's original time, in milliseconds since 1970.
     pub(super) said_ms: u64,
@@ -38,7 +38,7 @@ pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
         return refuse(Code::Conflict, "the group has other entries by now");
     }
     let entries = history.entries.into_iter().map(|entry| check(group, entry));
-    let entries = entries.collect::<Checked<Vec<Past>>>()?;
+    let entries = entries.collect::<Checked<Vec<ImportedEntry>>>()?;
     for past in &entries {
         group.refuse_forgotten(past.request.sender)?;
     }
@@ -79,7 +79,7 @@ pub(super) fn require_plain_conversation(group: &Group) -> Checked<()> {
 pub(super) fn append_all(
     group: &mut Group,
     value: &mut GroupValue,
-    entries: &[Past],
+    entries: &[ImportedEntry],
     limits: Option<RetentionLimits>,
 ) -> Checked<()> {
     if !entries.is_empty() {
@@ -98,7 +98,7 @@ fn is_message(kind: Kind) -> bool {
     )
 }
 
-pub(super) fn check(group: &Group, entry: PastEntry) -> Checked<Past> {
+pub(super) fn check(group: &Group, entry: PastEntry) -> Checked<ImportedEntry> {
     let Some(mut append) = entry.append.filter(|_| entry.said_ms > 0) else {
         return refuse(Code::Invalid, "an entry or its time is missing");
     };
@@ -111,7 +111,7 @@ pub(super) fn check(group: &Group, entry: PastEntry) -> Checked<Past> {
     // `AddHistory.after` or a `SourceId` row makes retries harmless, so these entries need no dedup
     // records.
     request.client_msg_id = None;
-    Ok(Past {
+    Ok(ImportedEntry {
         request,
         said_ms: entry.said_ms,
         is_poll_closed: entry.poll_closed,
@@ -139,7 +139,11 @@ fn require_importable(group: &mut Group) -> Checked<GroupValue> {
 }
 
 /// Applies an imported entry that creates the group, or changes its profile or its slow mode.
-fn change_group(group: &mut Group, past: &Past, limits: Option<RetentionLimits>) -> Answer {
+fn change_group(
+    group: &mut Group,
+    past: &ImportedEntry,
+    limits: Option<RetentionLimits>,
+) -> Answer {
     group.said_ms = Some(past.said_ms);
     let request = &past.request;
     if request.kind == Kind::Create {
@@ -162,7 +166,7 @@ fn change_group(group: &mut Group, past: &Past, limits: Option<RetentionLimits>)
     }
 }
 
-fn append(group: &mut Group, past: &Past) -> Result<(), ApplyError> {
+fn append(group: &mut Group, past: &ImportedEntry) -> Result<(), ApplyError> {
     group.said_ms = Some(past.said_ms);
     let header = group.commit(&past.request, "")?;
     let seq = header.seq;
@@ -183,9 +187,9 @@ fn append(group: &mut Group, past: &Past) -> Result<(), ApplyError> {
 fn count_messages(
     group: &mut Group,
     value: &mut GroupValue,
-    entries: &[Past],
+    entries: &[ImportedEntry],
 ) -> Result<(), ApplyError> {
-    let counts = |past: &&Past| matches!(past.request.kind, Kind::Message | Kind::Action);
+    let counts = |past: &&ImportedEntry| matches!(past.request.kind, Kind::Message | Kind::Action);
     let added = entries.iter().filter(counts).count() as u64;
     // Before version 16, imported messages are not counted. From then on, the group counts them.
     if added == 0 || !group.supports(version::APPLY_16) {

@@ -172,7 +172,7 @@ pub(super) fn is_invited(group: &mut Group, request: &Request) -> Result<bool, A
 
 /// Returns the member who adds the subject of a join, or who invited them by name. Empty if there
 /// is none.
-pub(super) fn chooser(group: &mut Group, request: &Request) -> Result<Bytes, ApplyError> {
+pub(super) fn inviter(group: &mut Group, request: &Request) -> Result<Bytes, ApplyError> {
     let user = request.subject();
     if user != request.sender && !request.by_application {
         return Ok(request.sender.to_bytes());

@@ -115,7 +115,7 @@ fn admit(
         status: MemberStatus::Member as i32,
         role: before.role_on_joining() as i32,
         visible_from: encrypted::admit(group, user, first_seq, |group| {
-            invites::chooser(group, request)
+            invites::inviter(group, request)
         })?,
         cursor_base: start
             .cursor

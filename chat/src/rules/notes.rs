@@ -57,7 +57,7 @@ pub(crate) fn edit(group: &mut Group, edit: EditNote) -> Answer {
             value.first_write = Some(moment);
         }
         let stored = versions::keep(group, write.id, &accepted, moment)?;
-        spend(&mut value, stored, now_ms);
+        charge_rate_limit(&mut value, stored, now_ms);
     }
     let writer = NoteWriter {
         user: edit.user,
@@ -112,7 +112,7 @@ fn begin_generation(value: &mut NoteValue, first: Vec<u8>) {
 }
 
 /// Charges `weight`, a number of bytes and operations, to the note's rate limit.
-fn spend(value: &mut NoteValue, weight: usize, now_ms: u64) {
+fn charge_rate_limit(value: &mut NoteValue, weight: usize, now_ms: u64) {
     let cost_ms = weight as u64 / limits::NOTE_WEIGHT_PER_MS;
     value.busy_until_ms = value.busy_until_ms.max(now_ms) + cost_ms;
 }
@@ -163,7 +163,7 @@ fn take(value: &mut NoteValue, write: &WriteNote, accepted: Accepted, now_ms: u6
     let cut = |text: &str| text.chars().take(limits::NOTE_TITLE).collect();
     value.title = cut(lines.next().unwrap_or_default());
     value.preview = cut(&lines.take(10).collect::<Vec<_>>().join("\n"));
-    spend(value, accepted.weight, now_ms);
+    charge_rate_limit(value, accepted.weight, now_ms);
     value.busy_until_ms += limits::NOTE_WRITE_MS;
     value.changed_ms = now_ms;
     value.change += 1;
@@ -222,14 +222,14 @@ pub(crate) fn remove(group: &mut Group, remove: RemoveNote) -> Answer {
 pub(super) fn delete_where(
     group: &mut Group,
     held: &HeldItems,
-    goes: impl Fn(u64, &NoteValue) -> bool,
+    should_delete: impl Fn(u64, &NoteValue) -> bool,
 ) -> Result<(), ApplyError> {
     for key in group.row_keys(&[RowKind::Note as u8], 3 * limits::NOTES)? {
         let value: NoteValue = group.row_or_default(key)?;
         if let RowKey::Note(id) = key
             && !value.deleted
             && !held.has_note(&value)
-            && goes(id, &value)
+            && should_delete(id, &value)
         {
             delete(group, id, &value)?;
         }

@@ -23,7 +23,7 @@ use crate::state::order::Age;
 use crate::state::request::Request;
 use crate::state::sequence::{Addressed, committed, cursor_at};
 
-const OVERTAKEN: &str = "the keys have changed meanwhile: read them again";
+const STALE_REKEY: &str = "the keys have changed meanwhile: read them again";
 
 /// Appends a rekey. Muted and read-only members may do this too, or their new devices could not enter.
 pub(crate) fn rekey(group: &mut Group, request: &Request) -> Answer {
@@ -39,7 +39,7 @@ pub(crate) fn rekey(group: &mut Group, request: &Request) -> Answer {
     let is_next = body.number == before.number + 1;
     let continues = body.restart || body.previous_check == before.check;
     if safeguard!(RekeyInTurn, !(is_next && continues)) {
-        return refuse(Code::Conflict, OVERTAKEN);
+        return refuse(Code::Conflict, STALE_REKEY);
     }
     if body.restart {
         let is_abandoned = staying(&before).all(|holder| holder.user == *sender);
@@ -240,7 +240,7 @@ pub(crate) fn end_leaves(group: &mut Group, end: EndLeaves) -> Answer {
     }
     // A late attempt must not end the leaves with which the member was let in again.
     if end.number != keys.number {
-        return refuse(Code::Conflict, OVERTAKEN);
+        return refuse(Code::Conflict, STALE_REKEY);
     }
     keys.leaving.push(user.to_bytes());
     keys.waiting.push(user.to_bytes());

@@ -59,17 +59,17 @@ pub(crate) fn set(group: &mut Group, set: SetSticker) -> Answer {
     done()
 }
 
-/// Deletes the stickers and emoji for which `goes` is true, unless they are under a legal hold.
+/// Deletes the stickers and emoji that match `should_delete`, unless they are under a legal hold.
 pub(super) fn delete_where(
     group: &mut Group,
     held: &HeldItems,
-    goes: impl Fn(&Sticker) -> bool,
+    should_delete: impl Fn(&Sticker) -> bool,
 ) -> Result<(), ApplyError> {
     let mut value: StickersValue = group.row_or_default(RowKey::Stickers)?;
     let before = value.stickers.len();
     value
         .stickers
-        .retain(|sticker| held.has_sticker(sticker) || !goes(sticker));
+        .retain(|sticker| held.has_sticker(sticker) || !should_delete(sticker));
     if value.stickers.len() == before {
         return Ok(());
     }

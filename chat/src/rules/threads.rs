@@ -29,7 +29,7 @@ use room::make_room;
 
 /// Why a reply concerns a member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Part {
+enum Involvement {
     /// The member sent the reply, and so has read the thread.
     Wrote,
     /// The member sent the reply as a scheduled message, and so has not read the thread.
@@ -97,35 +97,35 @@ fn author(message: &EntryHeader) -> Option<UserId> {
     UserId::from_slice(&message.sender).ok()
 }
 
-/// Makes the members whom a reply concerns (see [`Part`]) follow its thread.
+/// Makes the members whom a reply concerns (see [`Involvement`]) follow its thread.
 fn make_followers(
     group: &mut Group,
     reply: &EntryHeader,
     root: &EntryHeader,
 ) -> Result<(), ApplyError> {
     let by_sender = match reply.scheduled {
-        true => Part::Scheduled,
-        false => Part::Wrote,
+        true => Involvement::Scheduled,
+        false => Involvement::Wrote,
     };
     let by_name = match reply.in_thread {
-        true => Part::Named,
-        false => Part::NamedInGroup,
+        true => Involvement::Named,
+        false => Involvement::NamedInGroup,
     };
     let mut parts = Vec::from_iter(author(reply).map(|user| (user, by_sender)));
     let named = reply.named().filter_map(|id| UserId::from_slice(id).ok());
     parts.extend(named.map(|user| (user, by_name)));
-    parts.extend(author(root).map(|user| (user, Part::Involved)));
+    parts.extend(author(root).map(|user| (user, Involvement::Involved)));
     if group.id().is_direct() {
         for key in group.row_keys(&[RowKind::Member as u8], 2)? {
             if let RowKey::Member(user) = key {
-                parts.push((user, Part::Involved));
+                parts.push((user, Involvement::Involved));
             }
         }
     }
     for (at, (user, part)) in parts.iter().enumerate() {
         let is_first = parts[..at].iter().all(|(earlier, _)| earlier != user);
         if is_first && group.member(*user)?.is_member() {
-            take_part(group, *user, (root.seq, reply.seq), *part)?;
+            follow_for_reply(group, *user, (root.seq, reply.seq), *part)?;
         }
     }
     note_last_reply(group, root.seq, reply.seq)
@@ -148,31 +148,31 @@ fn note_last_reply(group: &mut Group, root: u64, seq: u64) -> Result<(), ApplyEr
 }
 
 /// Makes `user` follow the thread `root`, and updates their read position and last mention for
-/// `reply`. With `Part::Involved`, a member who has unfollowed the thread does not follow it again.
-fn take_part(
+/// `reply`. With `Involved`, a member who has unfollowed the thread does not follow it again.
+fn follow_for_reply(
     group: &mut Group,
     user: UserId,
     (root, reply): (u64, u64),
-    part: Part,
+    part: Involvement,
 ) -> Result<(), ApplyError> {
     let before: FollowedValue = group.row_or_default(RowKey::Followed(user))?;
     let mut row = before.clone();
     make_room(group, user, &mut row, root)?;
     let (thread, is_new) = thread_in(&mut row, root);
-    let begins = is_new || (thread.off && part != Part::Involved);
+    let begins = is_new || (thread.off && part != Involvement::Involved);
     if begins {
         let start = match part {
-            Part::Wrote | Part::Scheduled => reply,
+            Involvement::Wrote | Involvement::Scheduled => reply,
             // A full row may have dropped this thread with unread replies.
-            Part::Involved if root <= before.dropped_up_to => root,
-            Part::Named | Part::NamedInGroup | Part::Involved => reply - 1,
+            Involvement::Involved if root <= before.dropped_up_to => root,
+            Involvement::Named | Involvement::NamedInGroup | Involvement::Involved => reply - 1,
         };
         (thread.read, thread.off) = (thread.read.max(start), false);
     }
     match part {
-        Part::Wrote => thread.read = reply,
-        Part::Named => thread.named = thread.named.max(reply),
-        Part::Scheduled | Part::NamedInGroup | Part::Involved => {}
+        Involvement::Wrote => thread.read = reply,
+        Involvement::Named => thread.named = thread.named.max(reply),
+        Involvement::Scheduled | Involvement::NamedInGroup | Involvement::Involved => {}
     }
     store(group, user, &before, row)?;
     match begins {

@@ -53,7 +53,7 @@ pub(crate) fn collect(group: &mut Group, collect: CollectRows) -> Answer {
         return remember(group, &collect.former_members);
     }
     if !collect.authors.is_empty() {
-        return tell_authors(group, &collect.authors);
+        return send_traces_to_authors(group, &collect.authors);
     }
     if collect.find_pair {
         require_upgrade(group)?;
@@ -126,7 +126,7 @@ fn require_upgrade(group: &Group) -> Checked<()> {
 
 /// Lets erasures and exports find this group for people who left it before their lists of groups
 /// recorded departures. An erasure that has missed the group runs again.
-fn tell_authors(group: &mut Group, users: &[Bytes]) -> Answer {
+fn send_traces_to_authors(group: &mut Group, users: &[Bytes]) -> Answer {
     require_upgrade(group)?;
     for id in users.iter().take(limits::COLLECT_ROWS) {
         if let Ok(user) = UserId::from_slice(id)

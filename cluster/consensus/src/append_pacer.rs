@@ -32,7 +32,7 @@ const MAX_DELAY: Duration = Duration::from_millis(10);
 /// After a commit has needed the spare follower, no follower is spare for this long.
 const SPARE_PAUSE: Duration = Duration::from_millis(100);
 /// Size in bytes from which entries are sent at once instead of being held back.
-const LARGE: usize = 16 * 1024;
+const SEND_AT_ONCE_BYTES: usize = 16 * 1024;
 
 /// Chooses the spare follower of a shard, which commits do not need: a follower that acknowledges
 /// an entry after another follower has already acknowledged it quickly. A wrong choice delays one
@@ -155,7 +155,7 @@ impl<S: Stream<Item = Request> + Unpin> Pacer<S> {
         let mut bytes: usize = held.entries.iter().map(entry_len).sum();
         // The entry whose commit must come next, and the deadline for that commit.
         let mut awaited = None;
-        while bytes < LARGE {
+        while bytes < SEND_AT_ONCE_BYTES {
             awaited = awaited.filter(|(entry, _)| held.leader_commit < *entry);
             if awaited.is_none() && held.leader_commit < held.last_log_id() {
                 awaited = Some((held.last_log_id(), Instant::now() + self.spare.commit_wait));

@@ -42,7 +42,7 @@ pub(crate) enum SnapshotData {
 
 /// Whether the replica is closed. A writer holds the lock while it writes, so
 /// nothing is written after the replica was closed.
-pub(crate) type Gate = Arc<tokio::sync::Mutex<bool>>;
+pub(crate) type ClosedFlag = Arc<tokio::sync::Mutex<bool>>;
 
 fn closed() -> io::Error {
     io::Error::other("the replica has stopped")
@@ -61,7 +61,7 @@ pub(crate) struct Applier {
     applied: SnapshotMeta,
     /// The size at which a batch of effects is written.
     max_bytes: usize,
-    gate: Gate,
+    gate: ClosedFlag,
     /// See [`RaftShard::apply_time`](crate::RaftShard::apply_time).
     pub(crate) apply_nanos: Arc<AtomicU64>,
     /// The start of the work that `apply_nanos` does not include yet.
@@ -105,13 +105,13 @@ impl Applier {
             machine: Mutex::new(machine),
             applied: applied.unwrap_or_default(),
             max_bytes,
-            gate: Gate::default(),
+            gate: ClosedFlag::default(),
             apply_nanos: Arc::default(),
             busy_since: Instant::now(),
         })
     }
 
-    pub(crate) fn gate(&self) -> Gate {
+    pub(crate) fn gate(&self) -> ClosedFlag {
         Arc::clone(&self.gate)
     }
 
@@ -198,7 +198,7 @@ impl Applier {
             .await?;
         Ok(Marker {
             meta: meta.clone(),
-            ranges: to_wire(&delta.beside(own)),
+            ranges: to_wire(&delta.outside_snapshot(own)),
             parts: delta.staged,
         })
     }

@@ -12,21 +12,21 @@ use crate::{RaftShard, Sequencer};
 
 /// Minimum time for which a leader counts as working after its last sign of life. With less, a busy
 /// machine would fail its health checks because of a single late heartbeat.
-const PATIENCE: Duration = Duration::from_secs(2);
+const LEADER_GRACE: Duration = Duration::from_secs(2);
 
 impl RaftShard {
     /// The leader, if it works: this replica leads and a majority has answered it recently, or
     /// this replica has recently heard from the leader.
     #[must_use]
     pub fn confirmed_leader(&self) -> Option<NodeId> {
-        let patience = self.lease().max(PATIENCE);
+        let patience = self.lease().max(LEADER_GRACE);
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched();
         let is_confirmed = match metrics.state.is_leader() {
             true => self.liveness.leads(&metrics, patience),
             false => self
                 .liveness
-                .heard()
+                .last_leader_contact()
                 .is_some_and(|at| at.elapsed() < patience),
         };
         metrics.current_leader.map(NodeId).filter(|_| is_confirmed)

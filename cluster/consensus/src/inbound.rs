@@ -14,7 +14,7 @@ use crate::applier::{Snapshot, SnapshotData};
 use crate::codec::damaged;
 use crate::liveness::Liveness;
 use crate::log::ShardLog;
-use crate::snapshot::manifest::{Step, decode_chunks, decode_part};
+use crate::snapshot::manifest::{Header, decode_chunks, decode_part};
 use crate::snapshot::receiver::{ReceivedSnapshot, SnapshotReceiver};
 use crate::types::{SnapshotMeta, Types, Vote};
 use crate::wire::{AppendAnswer, Kind, decode, decode_append, decode_vote, encode};
@@ -192,7 +192,7 @@ impl Inbound {
                 encode(&self.receiver.chunks(from, &step, chunks).await?)
             }
             Kind::Install => {
-                let step: Step = decode(&bytes)?;
+                let step: Header = decode(&bytes)?;
                 check_sender(from, &step.vote)?;
                 let (meta, staged) = self.receiver.complete(from, &step).await?;
                 encode(&self.install(step.vote, meta, staged).await?)

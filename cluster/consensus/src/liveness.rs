@@ -31,7 +31,7 @@ pub(crate) struct LogEnd {
 
 struct State {
     /// When the replica last accepted a message of its leader.
-    heard: Option<Instant>,
+    last_leader_contact: Option<Instant>,
     /// The term and the time of the last shared heartbeat that this follower confirmed, or that a
     /// quorum confirmed to this leader.
     shared: Option<(u64, Instant)>,
@@ -64,7 +64,7 @@ pub(crate) struct Liveness {
 impl Liveness {
     pub(crate) fn new(shard: ShardId, raft: Raft<Types, Applier>, lease: Duration) -> Self {
         let state = State {
-            heard: None,
+            last_leader_contact: None,
             shared: None,
             confirmed_by_all: None,
             transferred_term: None,
@@ -83,15 +83,15 @@ impl Liveness {
     }
 
     /// When this replica last accepted a message of its leader.
-    pub(crate) fn heard(&self) -> Option<Instant> {
-        self.state.lock().heard
+    pub(crate) fn last_leader_contact(&self) -> Option<Instant> {
+        self.state.lock().last_leader_contact
     }
 
     /// Notes that the engine has accepted a message of the leader. The engine keeps the lease
     /// itself again, so the shared heartbeat's lease is dropped.
     pub(crate) fn note_append(&self, arrived: Instant) {
         let mut state = self.state.lock();
-        (state.heard, state.shared) = (Some(arrived), None);
+        (state.last_leader_contact, state.shared) = (Some(arrived), None);
     }
 
     /// The time of the last confirmed shared heartbeat. `None`: there is none for the current term.
@@ -213,10 +213,10 @@ impl Liveness {
         let own = self.log_end(&self.raft.metrics().borrow_watched(), leader.0);
         let mut state = self.state.lock();
         // After a start, the engine first has to learn how far the leader has committed.
-        let agrees = own == Some(end) && state.heard.is_some();
+        let agrees = own == Some(end) && state.last_leader_contact.is_some();
         if agrees {
             let now = Instant::now();
-            (state.heard, state.shared) = (Some(now), Some((end.term, now)));
+            (state.last_leader_contact, state.shared) = (Some(now), Some((end.term, now)));
         }
         agrees
     }

@@ -89,10 +89,10 @@ impl ShardLog {
 
     /// The index up to which the log is on disk, if the vote of `term` is on disk
     /// too; else 0.
-    pub(crate) fn held_in(&self, term: u64) -> u64 {
+    pub(crate) fn durable_index_in(&self, term: u64) -> u64 {
         let vote = *self.0.vote.lock();
         let voted = vote.filter(|vote| vote.leader_id.term == term);
-        voted.map_or(0, |_| self.0.cache.lock().held())
+        voted.map_or(0, |_| self.0.cache.lock().durable_index())
     }
 
     /// The vote on disk, and the last entry that this node ever appended.
@@ -127,7 +127,7 @@ impl ShardLog {
 
     /// Returns when the entry at `index` is durable.
     pub(crate) async fn durable(&self, index: u64) -> io::Result<()> {
-        let Some(number) = self.0.cache.lock().awaits(index) else {
+        let Some(number) = self.0.cache.lock().pending_append_of(index) else {
             return Ok(());
         };
         let mut durable = self.0.durable.subscribe();
@@ -373,7 +373,7 @@ impl RaftLogStorage<Types> for ShardLog {
                 if result.is_ok() {
                     let mut cache = log.cache.lock();
                     cache.stored(number);
-                    cache.hold(last);
+                    cache.note_durable(last);
                 }
                 let durable = result.clone().map(|()| number);
                 log.durable.send_modify(|last| *last = durable);

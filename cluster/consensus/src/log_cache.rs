@@ -20,7 +20,7 @@ pub(crate) struct LogCache {
     appends: u64,
     last: Option<LogId>,
     /// The index up to which the log is on disk.
-    held: u64,
+    durable_index: u64,
     purged: Option<LogId>,
     committed: Option<LogId>,
     /// Whether `committed` has changed since the last call of `take_committed`.
@@ -37,7 +37,7 @@ impl LogCache {
         Self {
             max_bytes,
             last: last.max(purged),
-            held: last.max(purged).map_or(0, |last| last.index),
+            durable_index: last.max(purged).map_or(0, |last| last.index),
             purged,
             committed,
             ..Self::default()
@@ -65,7 +65,7 @@ impl LogCache {
 
     /// The number of the append that contains the entry at `index`, if it is not in the
     /// store yet.
-    pub(crate) fn awaits(&self, index: u64) -> Option<u64> {
+    pub(crate) fn pending_append_of(&self, index: u64) -> Option<u64> {
         let (number, _) = self.entries.get(&index)?;
         (*number > self.stored).then_some(*number)
     }
@@ -88,18 +88,18 @@ impl LogCache {
             self.bytes -= entry_len(&entry);
         }
         self.last = last;
-        self.held = self.held.min(last.map_or(0, |last| last.index));
+        self.durable_index = self.durable_index.min(last.map_or(0, |last| last.index));
     }
 
     /// Notes that the append that ends at `index` is on disk. Entries that were truncated in the
     /// meantime do not count.
-    pub(crate) fn hold(&mut self, index: u64) {
-        self.held = index.min(self.last.map_or(0, |last| last.index));
+    pub(crate) fn note_durable(&mut self, index: u64) {
+        self.durable_index = index.min(self.last.map_or(0, |last| last.index));
     }
 
     /// The index up to which the log is on disk.
-    pub(crate) fn held(&self) -> u64 {
-        self.held
+    pub(crate) fn durable_index(&self) -> u64 {
+        self.durable_index
     }
 
     /// Removes the entries up to `upto`. Returns the first index that was not purged

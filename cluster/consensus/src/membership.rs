@@ -20,7 +20,7 @@ use crate::{ProposeError, Sequencer};
 
 /// How long new voters wait for the backup. A backup that fails must not keep a shard from getting
 /// its voters.
-const BACKUP_PATIENCE: Duration = Duration::from_secs(10);
+const BACKUP_WAIT_MAX: Duration = Duration::from_secs(10);
 /// Interval between checks during that wait.
 const BACKUP_POLL: Duration = Duration::from_millis(50);
 
@@ -125,7 +125,7 @@ impl RaftShard {
     async fn wait_for_backup(&self) {
         let (applied, began) = (self.status().last_applied, Instant::now());
         while self.log_kept_after().is_some_and(|saved| saved < applied)
-            && began.elapsed() < BACKUP_PATIENCE
+            && began.elapsed() < BACKUP_WAIT_MAX
         {
             sleep(BACKUP_POLL).await;
         }

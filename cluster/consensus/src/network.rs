@@ -197,7 +197,7 @@ impl RaftNetworkV2<Types> for PeerClient {
         let payload = encode_append(&request);
         let action = RPCTypes::AppendEntries;
         let term = request.vote.leader_id.term;
-        let held = self.network.log.held_in(term);
+        let held = self.network.log.durable_index_in(term);
         let sent = Instant::now();
         let answer: AppendAnswer = self
             .exchange(Kind::Append, action, payload, held, deadline)

@@ -18,7 +18,7 @@ use openraft::{Raft, ReadPolicy};
 use tokio::sync::{Mutex, Semaphore, watch};
 use tokio::task::unconstrained;
 
-use crate::applier::{Applier, Gate};
+use crate::applier::{Applier, ClosedFlag};
 use crate::check::check_purge_mark;
 use crate::durable::sync;
 use crate::inbound::Inbound;
@@ -53,7 +53,7 @@ pub struct RaftShard {
     /// The highest index up to which a purge has been requested.
     purge_wanted: AtomicU64,
     /// Set at shutdown, so that the applier writes nothing afterwards.
-    gate: Gate,
+    gate: ClosedFlag,
     apply_nanos: Arc<AtomicU64>,
     /// Limits the number of pending proposals.
     waiting: Arc<Semaphore>,
@@ -175,7 +175,7 @@ impl RaftShard {
             max_payload: options.max_payload,
         });
         if pristine && options.bootstrap && voters.contains(&me) {
-            this.found(voters).await?;
+            this.bootstrap_group(voters).await?;
         } else if !pristine {
             this.lead_if_alone().await?;
         }
@@ -184,7 +184,7 @@ impl RaftShard {
 
     /// Creates the Raft group with these voters. Succeeds also if another voter has just created
     /// it.
-    async fn found(&self, voters: &[NodeId]) -> Result<(), ConsensusError> {
+    async fn bootstrap_group(&self, voters: &[NodeId]) -> Result<(), ConsensusError> {
         let voters: BTreeSet<u32> = voters.iter().map(|node| node.0).collect();
         match self.raft.initialize(voters).await {
             // Another voter was faster, and its first message has already arrived.

@@ -100,7 +100,7 @@ fn quiet_until(replica: &Liveness, options: &RaftOptions, seed: u64) -> Option<I
     let lease = replica.lease_in(metrics.current_term);
     let Some(heartbeat) = replica.shared_heartbeat(&metrics) else {
         // The engine adds its election timeout.
-        return Some(replica.heard()? + lease);
+        return Some(replica.last_leader_contact()? + lease);
     };
     // Add the election timeout here: the engine has heard nothing for long, and would start an
     // election at once.

@@ -109,13 +109,13 @@ pub(crate) fn decode_append(mut bytes: Bytes) -> io::Result<AppendEntriesRequest
     let mut entries = Vec::new();
     let mut next = header.prev.map_or(0, |prev| prev.index.saturating_add(1));
     while !bytes.is_empty() {
-        let index = bytes.try_get_u64().map_err(|_| cut_off())?;
+        let index = bytes.try_get_u64().map_err(|_| truncated())?;
         if index != next {
             return Err(damaged(format!(
                 "a message contains entry {index} where entry {next} belongs"
             )));
         }
-        next = next.checked_add(1).ok_or_else(cut_off)?;
+        next = next.checked_add(1).ok_or_else(truncated)?;
         entries.push(decode_entry(index, take_sized(&mut bytes)?)?);
     }
     Ok(AppendEntriesRequest {
@@ -197,7 +197,7 @@ pub(crate) fn decode_vote(bytes: &[u8], own_vote: Vote) -> io::Result<VoteReques
 /// A key range: table, first key, key after the last.
 pub(crate) type WireRange = (u8, Bytes, Bytes);
 
-pub(crate) fn cut_off() -> io::Error {
+pub(crate) fn truncated() -> io::Error {
     damaged("the message is truncated")
 }
 
@@ -214,9 +214,9 @@ fn field_len(bytes: &[u8]) -> io::Result<u32> {
 
 /// Reads what [`put_sized`] wrote, without copying.
 pub(crate) fn take_sized(from: &mut Bytes) -> io::Result<Bytes> {
-    let len = from.try_get_u32().map_err(|_| cut_off())? as usize;
+    let len = from.try_get_u32().map_err(|_| truncated())? as usize;
     if from.len() < len {
-        return Err(cut_off());
+        return Err(truncated());
     }
     Ok(from.split_to(len))
 }

@@ -83,7 +83,7 @@ pub fn apply(state: &mut MetaState, index: u64, command: MetaCommand) -> MetaOut
     let now = command.now_ms;
     let op = command
         .op
-        .map(|op| creator_roles::as_all_voters_read(state, op));
+        .map(|op| creator_roles::without_newer_fields(state, op));
     let paused_hooks = hooks::paused(state, now);
     let result = match op {
         None => Err(Fault::new(
@@ -193,7 +193,7 @@ fn init(state: &mut MetaState, now: u64, init: InitCluster) -> Result<u32, Fault
     if supports(&made, folkmoot_wire::version::APPLY_18) {
         made.settings.push(group_lists::completion());
     }
-    region_for(&mut made, &first.region, init.shards, survive)?;
+    ensure_region(&mut made, &first.region, init.shards, survive)?;
     first.id = FOUNDER.0;
     first.joined_ms = now;
     made.nodes.push(first);
@@ -203,7 +203,7 @@ fn init(state: &mut MetaState, now: u64, init: InitCluster) -> Result<u32, Fault
         generation: 1,
         ..ShardRecord::default()
     });
-    make_shards(&mut made);
+    create_ready_shards(&mut made);
     *state = made;
     Ok(FOUNDER.0)
 }
@@ -215,7 +215,7 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
     let mut node = register
         .node
         .ok_or_else(|| invalid("the command does not name the node"))?;
-    if let Some(known) = known_by_key(state, &register.public_key) {
+    if let Some(known) = node_with_key(state, &register.public_key) {
         return Ok(known);
     }
     let token = state
@@ -246,7 +246,7 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
         return Err(too_many(NODES_MAX, "nodes"));
     }
     let hash = register.token_hash;
-    region_for(state, &node.region, register.shards, survive)?;
+    ensure_region(state, &node.region, register.shards, survive)?;
     for token in &mut state.tokens {
         token.used |= token.hash == hash;
     }
@@ -268,7 +268,7 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
     state.next_node += 1;
     let id = node.id;
     state.nodes.push(node);
-    make_shards(state);
+    create_ready_shards(state);
     Ok(id)
 }
 
@@ -280,14 +280,14 @@ fn recorded_version(state: &MetaState, node: &NodeRecord) -> u32 {
     }
 }
 
-fn known_by_key(state: &MetaState, key: &[u8]) -> Option<u32> {
+fn node_with_key(state: &MetaState, key: &[u8]) -> Option<u32> {
     let known = |node: &&NodeRecord| !key.is_empty() && node.public_key == key;
     state.nodes.iter().find(known).map(|node| node.id)
 }
 
 /// Makes sure that the region `name` exists and is not removed. The other parameters apply only if
 /// it has to be created.
-fn region_for(
+fn ensure_region(
     state: &mut MetaState,
     name: &str,
     shards: u32,
@@ -355,12 +355,12 @@ fn set_goal(state: &mut MetaState, set: &SetGoal) -> Result<u32, Fault> {
     })?;
     region.goal = set.goal;
     region.voters = set.voters;
-    make_shards(state);
+    create_ready_shards(state);
     Ok(0)
 }
 
 /// Creates the shards of each region that has enough nodes for its voters.
-fn make_shards(state: &mut MetaState) {
+fn create_ready_shards(state: &mut MetaState) {
     let MetaState {
         regions,
         nodes,

@@ -23,7 +23,7 @@ use folkmoot_chat::{HomeRecord, applied};
 use rows::Rows;
 
 /// Maximum number of entries that may still be missing at the target when the group is fenced.
-const NEAR: u64 = 256;
+const FENCE_LAG_MAX: u64 = 256;
 /// The move is aborted if the target refuses to activate the group more often than this.
 const REFUSED_MAX: u32 = 3;
 
@@ -167,7 +167,7 @@ impl Rehoming {
             }
         }
         let left = head.seq.saturating_sub(there.held);
-        if left > if fenced { 0 } else { NEAR } {
+        if left > if fenced { 0 } else { FENCE_LAG_MAX } {
             let entries = self.entries(read, there.held)?;
             return Ok(self.import(
                 &head,

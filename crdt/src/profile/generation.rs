@@ -56,7 +56,7 @@ impl Profile {
         let author = [GENESIS_ACTOR, &generation.to_be_bytes()].concat();
         let mut next = Self::new();
         next.doc.set_actor(ActorId::from(author));
-        guard::contain("document", || {
+        guard::guard_call("document", || {
             let made = next.doc.transact_with(
                 |()| CommitOptions::default().with_time(0),
                 |tx| {

@@ -25,7 +25,7 @@ const EXPANSION: usize = 4;
 
 /// Runs an automerge call on untrusted data, and turns its errors and panics into
 /// `ProfileError::Malformed`.
-pub(crate) fn contain<T, E: std::fmt::Display>(
+pub(crate) fn guard_call<T, E: std::fmt::Display>(
     what: &'static str,
     run: impl FnOnce() -> Result<T, E>,
 ) -> Result<T, ProfileError> {

@@ -20,7 +20,7 @@ pub(super) struct SuspectTimeout(BTreeMap<NodeId, (Identity, Incarnation, Durati
 impl SuspectTimeout {
     /// Checks all members, and returns the suspicions that are older than `limit` and must be
     /// raised again. Each has a higher incarnation than the known one.
-    pub(super) fn look<'a>(
+    pub(super) fn take_overdue<'a>(
         &mut self,
         members: impl Iterator<Item = &'a Member<Identity>>,
         limit: Duration,

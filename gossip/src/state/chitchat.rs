@@ -46,10 +46,10 @@ const SYN: [u8; 4] = [0x53, 0xb0, 0, 0];
 const COUNTERS_LEN: usize = 24;
 /// Every node publishes this key, so that the others notice a restart even if the node
 /// publishes nothing else.
-const LIFE: &str = "_life";
+const INCARNATION_KEY: &str = "_life";
 /// Interval at which one of the active nodes is contacted, even if chitchat considers it dead, and
 /// the nodes that chitchat has forgotten are removed.
-const NUDGE: Duration = Duration::from_secs(5);
+const MAINTENANCE_EVERY: Duration = Duration::from_secs(5);
 
 /// Encodes a node id as a socket address, because chitchat identifies nodes by addresses. These
 /// addresses are never contacted.
@@ -215,7 +215,7 @@ impl ChitchatState {
             catchup_callback: None,
             extra_liveness_predicate: None,
         };
-        let life = vec![(LIFE.to_owned(), incarnation.to_string())];
+        let life = vec![(INCARNATION_KEY.to_owned(), incarnation.to_string())];
         let socket = LinkSocket {
             outbox: outbox.clone(),
             cluster: cluster.to_owned(),
@@ -236,7 +236,7 @@ impl ChitchatState {
             .await
             .subscribe_event("", move |event| {
                 if let Ok(node) = event.node.node_id.parse() {
-                    let pair = (event.key != LIFE).then_some((event.key, event.value));
+                    let pair = (event.key != INCARNATION_KEY).then_some((event.key, event.value));
                     mirror.observe(node, event.node.generation_id, pair);
                 }
             })
@@ -245,7 +245,7 @@ impl ChitchatState {
         let handle = Arc::new(handle);
         let active = Arc::default();
         let dirty = Arc::new(Notify::new());
-        let task = tokio::spawn(tend(
+        let task = tokio::spawn(maintain(
             table.clone(),
             handle.clone(),
             Arc::clone(&active),
@@ -263,14 +263,14 @@ impl ChitchatState {
 }
 
 /// Passes this node's values to chitchat, contacts peers and removes forgotten nodes.
-async fn tend(
+async fn maintain(
     table: Arc<Table>,
     handle: Arc<ChitchatHandle>,
     active: Arc<Mutex<BTreeSet<NodeId>>>,
     dirty: Arc<Notify>,
 ) {
-    let mut nudges = tokio::time::interval(NUDGE);
-    nudges.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut ticks = tokio::time::interval(MAINTENANCE_EVERY);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut last = None;
     let mut ended = std::pin::pin!(handle.termination_watcher());
     loop {
@@ -290,7 +290,7 @@ async fn tend(
                     state.set(key, value);
                 }
             }
-            _ = nudges.tick() => {
+            _ = ticks.tick() => {
                 last = next_peer(&active.lock(), last);
                 if let Some(peer) = last {
                     let _ = handle.gossip(address(peer));

@@ -29,7 +29,7 @@ const FOUNDED: &str = "founded";
 pub const APP_KEY: &str = "app.key";
 
 /// Files that show that a node has used the folder. A new node would replace or misuse them.
-const OF_A_NODE: [&str; 4] = ["ca.key", "node.key", FOUNDED, "db/FORMAT"];
+const NODE_FILES: [&str; 4] = ["ca.key", "node.key", FOUNDED, "db/FORMAT"];
 
 /// The kind of cluster to which a node belongs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -139,7 +139,8 @@ impl Folder {
     /// When this process may not look into the folder.
     pub fn exists(&self) -> anyhow::Result<bool> {
         let path = self.path.join(IDENTITY);
-        path.try_exists().map_err(|error| explained(error, &path))
+        path.try_exists()
+            .map_err(|error| describe_io_error(error, &path))
     }
 
     /// Checks that this process runs as the owner of the folder. Otherwise it would write files
@@ -149,7 +150,7 @@ impl Folder {
     /// When the folder belongs to another user.
     pub fn check_owner(&self) -> anyhow::Result<()> {
         let owner = fs::metadata(&self.path)
-            .map_err(|error| explained(error, &self.path))?
+            .map_err(|error| describe_io_error(error, &self.path))?
             .uid();
         let user = rustix::process::geteuid().as_raw();
         if owner != user {
@@ -170,7 +171,7 @@ impl Folder {
         if self.path.join(NEW_IDENTITY).exists() {
             return Ok(());
         }
-        let found = OF_A_NODE.into_iter();
+        let found = NODE_FILES.into_iter();
         let found: Vec<&str> = found.filter(|name| self.path.join(name).exists()).collect();
         if found.is_empty() {
             return Ok(());
@@ -198,13 +199,13 @@ impl Folder {
         let files = match fs::read_dir(folder) {
             Ok(files) => files,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
-            Err(error) => return Err(explained(error, folder)),
+            Err(error) => return Err(describe_io_error(error, folder)),
         };
         for file in files {
             let path = file?.path();
             match fs::File::open(&path) {
                 Err(error) if error.kind() == ErrorKind::PermissionDenied => {
-                    return Err(explained(error, &path));
+                    return Err(describe_io_error(error, &path));
                 }
                 _ => {}
             }
@@ -218,7 +219,7 @@ impl Folder {
     /// When `identity.json` cannot be read or is invalid.
     pub fn identity(&self) -> anyhow::Result<Identity> {
         let path = self.path.join(IDENTITY);
-        let text = fs::read_to_string(&path).map_err(|error| explained(error, &path))?;
+        let text = fs::read_to_string(&path).map_err(|error| describe_io_error(error, &path))?;
         serde_json::from_str(&text).with_context(|| path.display().to_string())
     }
 
@@ -245,7 +246,7 @@ impl Folder {
     fn create(&self) -> anyhow::Result<()> {
         private_folder::create(&self.path)
             .and_then(|()| private_folder::create(&self.store()))
-            .map_err(|error| explained(error, &self.path))
+            .map_err(|error| describe_io_error(error, &self.path))
             .context("cannot create the data folder")
     }
 
@@ -288,7 +289,7 @@ impl Folder {
         };
         if let Err(error) = write() {
             let _ = fs::remove_file(&path);
-            return Err(explained(error, &self.path.join(name)).context("cannot write"));
+            return Err(describe_io_error(error, &self.path.join(name)).context("cannot write"));
         }
         self.rename(&unfinished, name)
     }
@@ -306,7 +307,7 @@ impl Folder {
     /// When it cannot be read.
     pub fn read(&self, name: &str) -> anyhow::Result<String> {
         let path = self.path.join(name);
-        fs::read_to_string(&path).map_err(|error| explained(error, &path))
+        fs::read_to_string(&path).map_err(|error| describe_io_error(error, &path))
     }
 
     /// The CA of the cluster, if this folder has its key.
@@ -376,7 +377,7 @@ impl Folder {
 }
 
 /// Adds the file's path to an I/O error, and advice if this process lacks a permission.
-fn explained(error: io::Error, path: &Path) -> anyhow::Error {
+fn describe_io_error(error: io::Error, path: &Path) -> anyhow::Error {
     let is_denied = error.kind() == ErrorKind::PermissionDenied;
     let error = anyhow::Error::from(error).context(path.display().to_string());
     if !is_denied {

@@ -15,7 +15,7 @@ use std::path::Path;
 pub fn create(path: &Path) -> io::Result<()> {
     path.parent().map_or(Ok(()), fs::create_dir_all)?;
     DirBuilder::new().recursive(true).mode(0o700).create(path)?;
-    if let Some(mode) = closed(fs::metadata(path)?.permissions().mode() & 0o7777) {
+    if let Some(mode) = restricted_mode(fs::metadata(path)?.permissions().mode() & 0o7777) {
         let _ = fs::set_permissions(path, Permissions::from_mode(mode));
     }
     Ok(())
@@ -24,7 +24,7 @@ pub fn create(path: &Path) -> io::Result<()> {
 /// Returns `mode` without the permissions of others. Also removes those of the group, unless the
 /// group may write. Returns `None` if the mode should stay, because an operator seems to have
 /// chosen it: others have either no permissions or write permission.
-fn closed(mode: u32) -> Option<u32> {
+fn restricted_mode(mode: u32) -> Option<u32> {
     let is_chosen = mode & 0o007 == 0 || mode & 0o002 != 0;
     let taken = if mode & 0o020 == 0 { 0o077 } else { 0o007 };
     (!is_chosen).then_some(mode & !taken)

@@ -6,9 +6,9 @@ use folkmoot_wire::row::RowKey;
 use super::mentions::Mentions;
 use super::read_counts::{self, ReadCounts};
 use super::related::RelatedEntries;
-use super::tombstones::{is_tombstone, may_be};
+use super::tombstones::{is_tombstone, may_be_tombstone_key};
 use super::update::{Counts, put_entry, put_member_counts};
-use super::{Standing, accounts, groups, member_of, names, place_of};
+use super::{IndexedUser, accounts, groups, member_of, names, place_of};
 use crate::{Batch, Pair, Store, StoreError, Table, keys, scan_pages};
 
 /// Number of rows and entries that are processed at once.
@@ -35,7 +35,7 @@ pub(super) fn build_missing(store: &dyn Store, small: u64) -> Result<(), StoreEr
     for table in Table::ALL.into_iter().filter(|table| table.is_derived()) {
         batch.delete_range(table, Bytes::new(), keys::TABLE_END);
     }
-    let mut building = Building {
+    let mut building = IndexBuilder {
         batch,
         place: Bytes::new(),
         counts: Counts::default(),
@@ -92,7 +92,7 @@ fn names_and_bans(rows: &[Pair]) -> Batch {
         names::put(key, stored, &mut batch);
         accounts::put(key, stored, &mut batch);
         if let Some((place, user)) = member_of(key)
-            && Standing::stored(stored).is_banned
+            && IndexedUser::stored(stored).is_banned
         {
             batch.put(Table::Index, keys::index::ban(place, &user), Bytes::new());
         }
@@ -114,7 +114,7 @@ fn index_of(store: &dyn Store, entries: &[Pair]) -> Result<Batch, StoreError> {
 }
 
 /// Builds the indexes of members, read counts and tombstones from rows that arrive in key order.
-struct Building {
+struct IndexBuilder {
     batch: Batch,
     /// The key prefix of the group whose members are being counted.
     place: Bytes,
@@ -124,7 +124,7 @@ struct Building {
     members: u64,
 }
 
-impl Building {
+impl IndexBuilder {
     fn row(&mut self, key: &[u8], value: &Bytes) {
         let Some((place, row)) = place_of(key) else {
             return;
@@ -136,11 +136,11 @@ impl Building {
         if read_counts::counts(key) {
             self.read_counts.stored(value, 1);
         }
-        if may_be(key) && is_tombstone(value) {
+        if may_be_tombstone_key(key) && is_tombstone(value) {
             let key = Bytes::copy_from_slice(key);
             self.batch.put(Table::Gone, key, Bytes::new());
         }
-        if let (RowKey::Member(user), Some(entry)) = (row, Standing::stored(value).entry) {
+        if let (RowKey::Member(user), Some(entry)) = (row, IndexedUser::stored(value).entry) {
             put_entry(&mut self.batch, place, &user, &entry);
             self.counts[usize::from(entry.role)] += 1;
             self.members += 1;

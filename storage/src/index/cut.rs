@@ -8,14 +8,14 @@ use crate::keys::{self, migrated};
 /// A range of keys, split into the groups that it covers in part and those that it covers
 /// completely.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Cut {
+pub(super) struct SplitRange {
     /// Ranges that each contain a part of one group's keys.
     pub(super) parts: Vec<(Bytes, Bytes)>,
     /// The range in between, which contains complete groups.
     pub(super) whole: Option<(Bytes, Bytes)>,
 }
 
-impl Cut {
+impl SplitRange {
     pub(super) fn of(from: &Bytes, to: &Bytes) -> Self {
         let (first, last) = (place_at(from), place_at(to));
         let mut parts = Vec::new();

@@ -21,7 +21,7 @@ pub use archived::{ArchivedUnread, archived_unread};
 use record::Record;
 pub use runs::recalls;
 
-use super::cut::{Cleared, Cut};
+use super::cut::{Cleared, SplitRange};
 use super::outline::{Outline, entry_of, seq_at};
 use crate::{Batch, Op, Place, Read, StoreError, Table, keys, scan_pages, value};
 
@@ -208,7 +208,7 @@ impl<'a> Mentions<'a> {
 
     /// Updates the index for the deletion of the keys `[from, to)` of table Log.
     fn range(&mut self, from: &Bytes, to: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
-        let cut = Cut::of(from, to);
+        let cut = SplitRange::of(from, to);
         for (from, to) in &cut.parts {
             self.part(from, to, out)?;
         }
@@ -231,17 +231,17 @@ impl<'a> Mentions<'a> {
             return Ok(());
         };
         let place = from.slice(..from.len() - rest.len());
-        let doomed = seq_at(&place, from)..seq_at(&place, to);
-        runs::remove(self.runs(&place)?, &doomed);
+        let deleted = seq_at(&place, from)..seq_at(&place, to);
+        runs::remove(self.runs(&place)?, &deleted);
         self.entries.retain(|(key, _)| !(from <= key && key < to));
-        let (first, last) = [doomed.start, doomed.end]
+        let (first, last) = [deleted.start, deleted.end]
             .map(|seq| keys::mentions::recalled(&place, seq))
             .into();
         self.recalls.retain(|key| !(first <= *key && *key < last));
         out.delete_range(Table::Mentions, first, last);
         let (begin, end) = keys::mentions::users(&place);
         for (_, record) in self.records.range_mut(begin.clone()..end.clone()) {
-            record.remove(&doomed);
+            record.remove(&deleted);
         }
         if self.cleared.contains(&begin) {
             return Ok(());
@@ -250,7 +250,7 @@ impl<'a> Mentions<'a> {
             for (key, stored) in &page? {
                 if !self.records.contains_key(key) {
                     let mut record = Record::stored(stored)?;
-                    if record.remove(&doomed) {
+                    if record.remove(&deleted) {
                         self.records.insert(key.clone(), record);
                     }
                 }

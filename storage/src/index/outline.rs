@@ -48,8 +48,8 @@ pub(super) fn seq_at(place: &[u8], bound: &[u8]) -> u64 {
         return u64::MAX;
     };
     let mut seq = [0; 8];
-    let told = rest.len().min(seq.len());
-    seq[..told].copy_from_slice(&rest[..told]);
+    let length = rest.len().min(seq.len());
+    seq[..length].copy_from_slice(&rest[..length]);
     let seq = u64::from_be_bytes(seq);
     seq.saturating_add(u64::from(rest.len() > 8))
 }

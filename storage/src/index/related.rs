@@ -21,7 +21,7 @@ pub use messages::{messages, messages_from};
 use recalled::After;
 pub use recalled::{Recalled, recalled_entries, without_recalled};
 
-use super::cut::{Cleared, Cut};
+use super::cut::{Cleared, SplitRange};
 use super::outline::{Outline, entry_of, seq_at};
 use crate::keys::related::{self, Related};
 use crate::{
@@ -146,7 +146,7 @@ pub fn latest_change(
 }
 
 /// How an entry refers to another one.
-enum Refers {
+enum Reference {
     /// The entry is a reply in the thread that begins with the message at this seq.
     ToThread(u64),
     Changes {
@@ -157,7 +157,7 @@ enum Refers {
     },
 }
 
-impl Refers {
+impl Reference {
     fn by(outline: &Outline) -> Option<Self> {
         let header = &outline.header;
         match header.kind() {
@@ -176,7 +176,7 @@ impl Refers {
 
 /// Whether an entry refers to another one.
 pub(super) fn concerns(outline: &Outline) -> bool {
-    Refers::by(outline).is_some() || !outline.header.anonymizes.is_empty()
+    Reference::by(outline).is_some() || !outline.header.anonymizes.is_empty()
 }
 
 /// The changes that a batch makes to table Related.
@@ -233,8 +233,8 @@ impl<'a> RelatedEntries<'a> {
             let versions = self.versions(place, *message)?;
             self.anonymized.extend(versions);
         }
-        match Refers::by(&outline) {
-            Some(Refers::ToThread(root)) => {
+        match Reference::by(&outline) {
+            Some(Reference::ToThread(root)) => {
                 self.roots.insert(key.clone(), root);
                 // A repair of the log writes entries again. The entry may have been recalled
                 // while it was unreadable.
@@ -244,7 +244,7 @@ impl<'a> RelatedEntries<'a> {
                     self.add_reply(place, root, seq)
                 }
             }
-            Some(Refers::Changes { target, recalls }) => {
+            Some(Reference::Changes { target, recalls }) => {
                 let change = Related::Change {
                     target,
                     recalls,
@@ -310,8 +310,8 @@ impl<'a> RelatedEntries<'a> {
         }
         let stored = self.read.get(Table::Log, &key)?;
         let refers = stored.as_ref().and_then(Outline::of);
-        Ok(match refers.as_ref().and_then(Refers::by) {
-            Some(Refers::ToThread(root)) => Some(root),
+        Ok(match refers.as_ref().and_then(Reference::by) {
+            Some(Reference::ToThread(root)) => Some(root),
             _ => None,
         })
     }
@@ -356,7 +356,7 @@ impl<'a> RelatedEntries<'a> {
 
     /// Updates the index for the deletion of the keys `[from, to)` of table Log.
     fn range(&mut self, from: &Bytes, to: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
-        let cut = Cut::of(from, to);
+        let cut = SplitRange::of(from, to);
         for (from, to) in &cut.parts {
             self.part(from, to)?;
         }
@@ -378,11 +378,11 @@ impl<'a> RelatedEntries<'a> {
             return Ok(());
         };
         let place = from.slice(..from.len() - rest.len());
-        let doomed = seq_at(&place, from)..seq_at(&place, to);
+        let deleted = seq_at(&place, from)..seq_at(&place, to);
         self.roots.retain(|key, _| !(from <= key && key < to));
         self.withdrawn.retain(|key| !(from <= key && key < to));
-        for range in related::entries_about(&place, doomed.end) {
-            self.remove_in(&place, range, &doomed)?;
+        for range in related::entries_about(&place, deleted.end) {
+            self.remove_in(&place, range, &deleted)?;
         }
         Ok(())
     }
@@ -392,12 +392,12 @@ impl<'a> RelatedEntries<'a> {
         &mut self,
         place: &[u8],
         (begin, end): (Bytes, Bytes),
-        doomed: &std::ops::Range<u64>,
+        deleted: &std::ops::Range<u64>,
     ) -> Result<(), StoreError> {
         let written = self.changed.range(begin.clone()..end.clone());
         let written = written.filter(|(_, value)| value.is_some());
         for key in written.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
-            self.remove(place, key, doomed)?;
+            self.remove(place, key, deleted)?;
         }
         if self.cleared.contains(&begin) {
             return Ok(());
@@ -405,26 +405,26 @@ impl<'a> RelatedEntries<'a> {
         for page in scan_pages(self.read, Table::Related, (begin, end), PAGE) {
             for (key, _) in page? {
                 if !self.changed.contains_key(&key) {
-                    self.remove(place, key, doomed)?;
+                    self.remove(place, key, deleted)?;
                 }
             }
         }
         Ok(())
     }
 
-    /// Removes the record of a reply or a change whose seq is in `doomed`, the deleted entries. An
+    /// Removes the record of a reply or a change whose seq is in `deleted`, the deleted entries. An
     /// edit that outlives its message is added to `orphans` instead.
     fn remove(
         &mut self,
         place: &[u8],
         key: Bytes,
-        doomed: &std::ops::Range<u64>,
+        deleted: &std::ops::Range<u64>,
     ) -> Result<(), StoreError> {
         match Related::parse(&key[place.len()..]) {
-            Some(Related::Reply { root, seq }) if doomed.contains(&seq) => {
+            Some(Related::Reply { root, seq }) if deleted.contains(&seq) => {
                 self.withdraw(place, root, seq)
             }
-            Some(Related::Change { seq, .. }) if doomed.contains(&seq) => {
+            Some(Related::Change { seq, .. }) if deleted.contains(&seq) => {
                 self.changed.insert(key, None);
                 Ok(())
             }
@@ -432,7 +432,7 @@ impl<'a> RelatedEntries<'a> {
                 target,
                 recalls: false,
                 seq,
-            }) if doomed.contains(&target) => {
+            }) if deleted.contains(&target) => {
                 let edits = self.orphans.entry(Bytes::copy_from_slice(place));
                 edits.or_default().insert(seq, target);
                 Ok(())

@@ -13,8 +13,8 @@ use folkmoot_wire::{GroupId, RegionId, Slot, UserId, limits};
 use proptest::prelude::*;
 
 use super::{
-    Entry, Indexed, ROLES, ReadersOf, Sorted, Standing, check_index, find_readers, find_tombstones,
-    member_counts, members, readers,
+    Entry, Indexed, IndexedUser, ROLES, ReadersOf, Sorted, check_index, find_readers,
+    find_tombstones, member_counts, members, readers,
 };
 use crate::{Batch, Direction, Keyspace, MemStore, Place, Read, Store, Table, keys, value};
 
@@ -148,7 +148,7 @@ fn expected(store: &dyn Read, place: &Place) -> BTreeMap<UserId, Entry> {
         .scan(Table::Rows, &from, &to, usize::MAX, Direction::Forward)
         .unwrap();
     let entry = |(key, stored): &(Bytes, Bytes)| match keys::rows::parse(key).unwrap().1 {
-        RowKey::Member(user) => Some((user, Standing::stored(stored).entry?)),
+        RowKey::Member(user) => Some((user, IndexedUser::stored(stored).entry?)),
         _ => None,
     };
     rows.iter().filter_map(entry).collect()

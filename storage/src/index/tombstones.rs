@@ -33,7 +33,7 @@ pub(super) fn is_tombstone(stored: &Bytes) -> bool {
 }
 
 /// Whether a row with this key can be a tombstone.
-pub(super) fn may_be(key: &[u8]) -> bool {
+pub(super) fn may_be_tombstone_key(key: &[u8]) -> bool {
     place_of(key).is_some_and(|(_, key)| row::may_be_tombstone(key.kind()))
 }
 
@@ -60,8 +60,10 @@ impl<'a> Tombstones<'a> {
     pub(super) fn index(&mut self, op: &Op, out: &mut Batch) -> Result<(), StoreError> {
         match op {
             _ if op.table() != Table::Rows => Ok(()),
-            Op::Put { key, value, .. } if may_be(key) => self.row(key, is_tombstone(value), out),
-            Op::Delete { key, .. } if may_be(key) => self.row(key, false, out),
+            Op::Put { key, value, .. } if may_be_tombstone_key(key) => {
+                self.row(key, is_tombstone(value), out)
+            }
+            Op::Delete { key, .. } if may_be_tombstone_key(key) => self.row(key, false, out),
             // Both tables have the same keys, so the range is the same too.
             Op::DeleteRange { from, to, .. } => {
                 self.known.retain(|key, _| !(from <= key && key < to));
@@ -75,7 +77,7 @@ impl<'a> Tombstones<'a> {
 
     /// Updates table Gone for a written row. `is` says whether the row is now a tombstone.
     fn row(&mut self, key: &Bytes, is: bool, out: &mut Batch) -> Result<(), StoreError> {
-        match (self.was(key)?, is) {
+        match (self.was_tombstone(key)?, is) {
             (false, true) => out.put(Table::Gone, key.clone(), Bytes::new()),
             (true, false) => out.delete(Table::Gone, key.clone()),
             (true, true) | (false, false) => {}
@@ -85,9 +87,9 @@ impl<'a> Tombstones<'a> {
     }
 
     /// Whether the row is a tombstone after the changes of the batch that were processed so far.
-    fn was(&self, key: &Bytes) -> Result<bool, StoreError> {
-        if let Some(was) = self.known.get(key) {
-            return Ok(*was);
+    fn was_tombstone(&self, key: &Bytes) -> Result<bool, StoreError> {
+        if let Some(was_tombstone) = self.known.get(key) {
+            return Ok(*was_tombstone);
         }
         if self.cleared.contains(key) {
             return Ok(false);

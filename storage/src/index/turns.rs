@@ -12,15 +12,15 @@ use crate::{Batch, Op, Table, keys};
 type Locks = u64;
 const COUNT: usize = Locks::BITS as usize;
 
-pub(super) struct Turns([Mutex<()>; COUNT]);
+pub(super) struct SlotLocks([Mutex<()>; COUNT]);
 
-impl Default for Turns {
+impl Default for SlotLocks {
     fn default() -> Self {
         Self([const { Mutex::new(()) }; COUNT])
     }
 }
 
-impl Turns {
+impl SlotLocks {
     /// Locks the groups of a batch, in the order of their slots.
     pub(super) fn lock(&self, batch: &Batch) -> Vec<MutexGuard<'_, ()>> {
         let needed = batch.iter().fold(0, |locks, op| locks | locks_of(op));

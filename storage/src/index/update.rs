@@ -6,14 +6,14 @@ use bytes::Bytes;
 use folkmoot_wire::UserId;
 use folkmoot_wire::proto::StoredMemberCounts;
 
-use super::cut::{Cleared, Cut};
+use super::cut::{Cleared, SplitRange};
 use super::mentions::Mentions;
 use super::names::Names;
 use super::read_counts::{self, ReadCounts, each_counted};
 use super::related::RelatedEntries;
-use super::sizes::Sizes;
+use super::sizes::CountedGroups;
 use super::tombstones::Tombstones;
-use super::{Entry, ROLES, Standing, accounts, deleted, member_of, place_of};
+use super::{Entry, IndexedUser, ROLES, accounts, deleted, member_of, place_of};
 use crate::{Batch, Op, Read, StoreError, Table, value};
 use crate::{keys, scan_pages};
 
@@ -61,10 +61,10 @@ fn keys_of(place: &[u8], user: &UserId, entry: &Entry) -> (Bytes, Bytes) {
 pub(super) fn with_index(
     read: &dyn Read,
     batch: Batch,
-    sizes: &Sizes,
+    sizes: &CountedGroups,
     small: u64,
 ) -> Result<(Batch, bool), StoreError> {
-    let mut pass = Pass {
+    let mut pass = IndexUpdate {
         read,
         out: Batch::with_capacity(2 * batch.len()),
         entries: HashMap::new(),
@@ -94,12 +94,12 @@ pub(super) fn with_index(
 }
 
 /// One pass over a batch, which updates the indexes of members, bans and read counts.
-struct Pass<'a> {
+struct IndexUpdate<'a> {
     /// The store before the batch.
     read: &'a dyn Read,
     out: Batch,
     /// The members that the batch has changed so far, by the keys of their rows.
-    entries: HashMap<Bytes, Standing>,
+    entries: HashMap<Bytes, IndexedUser>,
     /// The member counts of the groups that the batch has changed so far, by key prefix.
     counts: BTreeMap<Bytes, Counts>,
     /// The member and cursor rows that the batch has changed so far, by key. `None`: deleted.
@@ -108,7 +108,7 @@ struct Pass<'a> {
     cleared: Cleared,
 }
 
-impl Pass<'_> {
+impl IndexUpdate<'_> {
     fn index(&mut self, op: &Op) -> Result<(), StoreError> {
         match op {
             _ if op.table() != Table::Rows => Ok(()),
@@ -126,7 +126,7 @@ impl Pass<'_> {
         let Some((place, user)) = member_of(key) else {
             return Ok(());
         };
-        let now = value.map(Standing::stored).unwrap_or_default();
+        let now = value.map(IndexedUser::stored).unwrap_or_default();
         let before = self.before(key)?;
         if before == now {
             return Ok(());
@@ -159,15 +159,15 @@ impl Pass<'_> {
     }
 
     /// What the index has about a member's row, after the changes of the batch so far.
-    fn before(&self, key: &Bytes) -> Result<Standing, StoreError> {
+    fn before(&self, key: &Bytes) -> Result<IndexedUser, StoreError> {
         if let Some(standing) = self.entries.get(key) {
             return Ok(standing.clone());
         }
         if self.cleared.contains(key) {
-            return Ok(Standing::default());
+            return Ok(IndexedUser::default());
         }
         let stored = self.read.get(Table::Rows, key)?;
-        Ok(stored.as_ref().map(Standing::stored).unwrap_or_default())
+        Ok(stored.as_ref().map(IndexedUser::stored).unwrap_or_default())
     }
 
     fn counts_of(&self, place: &[u8]) -> Result<Counts, StoreError> {
@@ -180,7 +180,11 @@ impl Pass<'_> {
 
     /// Updates the read counts. Returns whether the cache `sizes` is outdated, because a group has
     /// crossed the limit of `small` members, or whole groups were deleted.
-    fn update_read_counts(&mut self, sizes: &Sizes, small: u64) -> Result<bool, StoreError> {
+    fn update_read_counts(
+        &mut self,
+        sizes: &CountedGroups,
+        small: u64,
+    ) -> Result<bool, StoreError> {
         let mut places: BTreeSet<Bytes> = self.counts.keys().cloned().collect();
         let of_rows = self.rows.keys().filter_map(|key| place_of(key));
         places.extend(of_rows.map(|(place, _)| Bytes::copy_from_slice(place)));
@@ -242,7 +246,7 @@ impl Pass<'_> {
     /// Processes a deleted range of rows. The index deletes the same range for complete
     /// groups. For the groups at both ends it has to read the rows.
     fn range(&mut self, from: &Bytes, to: &Bytes) -> Result<(), StoreError> {
-        let cut = Cut::of(from, to);
+        let cut = SplitRange::of(from, to);
         for (from, to) in &cut.parts {
             self.part(from, to)?;
         }
@@ -266,8 +270,8 @@ impl Pass<'_> {
     /// Updates the index for the deletion of a part of one group's rows.
     fn part(&mut self, from: &Bytes, to: &Bytes) -> Result<(), StoreError> {
         let written = self.rows.range(from.clone()..to.clone());
-        let doomed: Vec<Bytes> = written.map(|(key, _)| key.clone()).collect();
-        for key in doomed {
+        let deleted: Vec<Bytes> = written.map(|(key, _)| key.clone()).collect();
+        for key in deleted {
             self.row(&key, None)?;
         }
         for page in scan_pages(self.read, Table::Rows, (from.clone(), to.clone()), PAGE) {

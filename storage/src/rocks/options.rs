@@ -27,7 +27,7 @@ const LZ4_DEFAULT: i32 = -1;
 /// Keys that are read together are often neighbours: with this option, a search in a
 /// memtable starts where the previous one ended. The binding has no function for the
 /// option, but accepts it by name.
-const NEIGHBOURS: &str = "memtable_batch_lookup_optimization=true";
+const BATCH_LOOKUP_OPTION: &str = "memtable_batch_lookup_optimization=true";
 
 /// Options that make RocksDB begin a new manifest whenever its set of files changes. Otherwise the
 /// manifest keeps the first and last key of deleted files, and some keys contain nicks.
@@ -240,7 +240,7 @@ fn family(spec: &Spec, cache: &Cache) -> Options {
         block.set_bloom_filter(bits, false);
         block.set_whole_key_filtering(true);
     }
-    let mut family = with(Options::default(), NEIGHBOURS);
+    let mut family = with(Options::default(), BATCH_LOOKUP_OPTION);
     if let Some(prefix) = spec.in_order {
         family = with(family, &in_order(prefix));
     }
@@ -273,7 +273,7 @@ pub(super) fn reads() -> ReadOptions {
 #[cfg(test)]
 #[test]
 fn rocksdb_knows_the_named_options() {
-    for name in [NEIGHBOURS, SHORT_MANIFEST, &in_order(16)] {
+    for name in [BATCH_LOOKUP_OPTION, SHORT_MANIFEST, &in_order(16)] {
         let known = Options::default().get_options_from_string(name);
         assert!(known.is_ok(), "{name}");
     }

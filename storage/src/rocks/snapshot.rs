@@ -25,15 +25,15 @@ self_cell!(
 /// Maximum number of times that a rewrite checks whether the snapshots have ended. It is high
 /// because a leader nearly always holds a snapshot while a voter is down: each attempt to reach the
 /// voter takes seconds.
-const LOOKS: u32 = 6_000;
+const WAIT_CHECKS: u32 = 6_000;
 /// The interval between two of these checks.
-const LOOK_AGAIN: Duration = Duration::from_millis(10);
+const WAIT_INTERVAL: Duration = Duration::from_millis(10);
 
 /// Holds one snapshot. `None` once it has ended.
 type Slot = Arc<RwLock<Option<OwnedSnapshot>>>;
 
 #[derive(Default)]
-struct Alive {
+struct OpenSnapshots {
     /// The id of the next snapshot.
     next: u64,
     slots: BTreeMap<u64, Slot>,
@@ -42,7 +42,7 @@ struct Alive {
 /// The existing snapshots. They keep the database open, so closing the store ends them
 /// first.
 #[derive(Default)]
-pub(super) struct Snapshots(Mutex<Alive>);
+pub(super) struct Snapshots(Mutex<OpenSnapshots>);
 
 impl Snapshots {
     /// Takes a snapshot. If the store is closed, the snapshot has already ended.
@@ -69,11 +69,11 @@ impl Snapshots {
     /// ended.
     pub(super) fn wait_for_existing(&self) -> bool {
         let next = self.0.lock().next;
-        for _ in 0..LOOKS {
+        for _ in 0..WAIT_CHECKS {
             if self.0.lock().slots.range(..next).next().is_none() {
                 return true;
             }
-            std::thread::sleep(LOOK_AGAIN);
+            std::thread::sleep(WAIT_INTERVAL);
         }
         false
     }

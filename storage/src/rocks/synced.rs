@@ -30,13 +30,13 @@ pub(super) const JOURNAL_SYNCED: &[u8] = b"journal synced";
 
 /// Size in bytes of a mark's sequence number plus its bitwise complement, which shows whether the
 /// mark is intact.
-const NUMBERS: usize = 16;
+const MARK_NUMBER_BYTES: usize = 16;
 
 /// How much of a WAL file to read at once, in bytes.
 const PIECE: u64 = 1024 * 1024;
 
 /// Syncs the WAL and marks what was synced.
-pub(super) struct Syncs {
+pub(super) struct WalSyncer {
     /// The prefix of each mark. It is random and secret, so that no stored message can look like a
     /// mark.
     identity: Vec<u8>,
@@ -48,7 +48,7 @@ pub(super) struct Syncs {
     journal_stored: AtomicU64,
 }
 
-impl Syncs {
+impl WalSyncer {
     /// Prepares the syncs of `db`, and durably stores [`HAS_MARKS`] in it if that is missing.
     pub(super) fn of(db: &Db) -> Result<Self, Error> {
         if db.get(HAS_MARKS)?.is_none() {
@@ -151,7 +151,7 @@ fn last_mark_in(file: &mut impl Read, identity: &[u8]) -> io::Result<u64> {
             last = last.max(number(&piece[at + identity.len()..]).unwrap_or(0));
         }
         // A mark can begin in one piece and end in the next.
-        let kept = piece.len().min(identity.len() + NUMBERS - 1);
+        let kept = piece.len().min(identity.len() + MARK_NUMBER_BYTES - 1);
         piece.drain(..piece.len() - kept);
     }
     Ok(last)

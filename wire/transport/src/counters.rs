@@ -57,18 +57,18 @@ pub(crate) trait Measured: Send + Sync {
 
 /// The open connections by their numbers, and the totals of the closed ones.
 #[derive(Default)]
-struct Book {
+struct Registry {
     /// The number that the most recently registered connection got.
     next: u64,
     live: BTreeMap<u64, (Label, Weak<dyn Measured>)>,
     /// For each label, the number of closed connections and their summed traffic.
-    gone: BTreeMap<Label, (u64, ConnectionStats)>,
+    closed: BTreeMap<Label, (u64, ConnectionStats)>,
 }
 
 /// The traffic counters of all connections of an endpoint or node, grouped by label. Can be shared.
 #[derive(Default)]
 pub struct Counters {
-    book: Mutex<Book>,
+    registry: Mutex<Registry>,
 }
 
 impl std::fmt::Debug for Counters {
@@ -98,13 +98,13 @@ impl Counters {
             total: ConnectionStats::default(),
         };
         {
-            let book = self.book.lock();
-            for (label, (made, total)) in &book.gone {
+            let registry = self.registry.lock();
+            for (label, (made, total)) in &registry.closed {
                 let entry = rows.entry(label.clone()).or_insert_with(|| row(label));
                 entry.made += made;
                 entry.total.add(total);
             }
-            for (label, source) in book.live.values() {
+            for (label, source) in registry.live.values() {
                 let Some(source) = source.upgrade() else {
                     continue;
                 };
@@ -120,18 +120,18 @@ impl Counters {
 
     /// Adds a connection and returns its number for [`Self::retire`].
     pub(crate) fn register(&self, label: Label, source: Weak<dyn Measured>) -> u64 {
-        let mut book = self.book.lock();
-        book.next += 1;
-        let id = book.next;
-        book.live.insert(id, (label, source));
+        let mut registry = self.registry.lock();
+        registry.next += 1;
+        let id = registry.next;
+        registry.live.insert(id, (label, source));
         id
     }
 
     /// Removes the closed connection `id` and keeps its final traffic.
     pub(crate) fn retire(&self, id: u64, last: &ConnectionStats) {
-        let mut book = self.book.lock();
-        if let Some((label, _)) = book.live.remove(&id) {
-            let (made, total) = book.gone.entry(label).or_default();
+        let mut registry = self.registry.lock();
+        if let Some((label, _)) = registry.live.remove(&id) {
+            let (made, total) = registry.closed.entry(label).or_default();
             *made += 1;
             total.add(last);
         }

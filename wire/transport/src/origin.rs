@@ -8,12 +8,12 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 
 /// When several addresses compete for handshake slots, each gets at most `1 / PART` of them.
-const PART: usize = 8;
+const SHARES: usize = 8;
 
 /// Counts the handshakes in progress for each remote address.
 #[derive(Debug, Default)]
 pub struct Origins {
-    coming: Mutex<HashMap<IpAddr, usize>>,
+    pending: Mutex<HashMap<IpAddr, usize>>,
 }
 
 /// A guard for a connection whose handshake is in progress. Dropping it decrements the count of its
@@ -30,8 +30,8 @@ impl Origins {
     #[must_use]
     pub fn enter(self: &Arc<Self>, from: IpAddr, most: usize) -> Option<PendingHandshake> {
         let from = network(from);
-        let mut coming = self.coming.lock();
-        let count = coming.entry(from).or_default();
+        let mut pending = self.pending.lock();
+        let count = pending.entry(from).or_default();
         if *count >= most && !from.is_loopback() {
             return None;
         }
@@ -48,8 +48,8 @@ impl Origins {
     /// connection that finds no slot is never counted here.
     #[must_use]
     pub fn most(&self, places: usize, crowded: bool) -> usize {
-        let part = places / PART;
-        match crowded && self.coming.lock().len() > 1 {
+        let part = places / SHARES;
+        match crowded && self.pending.lock().len() > 1 {
             true => part,
             false => places - part,
         }
@@ -58,11 +58,11 @@ impl Origins {
 
 impl Drop for PendingHandshake {
     fn drop(&mut self) {
-        let mut coming = self.origins.coming.lock();
-        if let Some(count) = coming.get_mut(&self.from) {
+        let mut pending = self.origins.pending.lock();
+        if let Some(count) = pending.get_mut(&self.from) {
             *count -= 1;
             if *count == 0 {
-                coming.remove(&self.from);
+                pending.remove(&self.from);
             }
         }
     }

@@ -65,6 +65,6 @@ impl PkiError {
 }
 
 /// Converts an error from creating a key, a certificate or a TLS configuration.
-pub(crate) fn make(error: impl ToString) -> PkiError {
+pub(crate) fn cannot_create(error: impl ToString) -> PkiError {
     PkiError::Make(error.to_string())
 }

@@ -35,7 +35,7 @@ pub use tcp::{NodeAcceptor, NodeTcp, prepare_socket};
 
 use self::sockets::Endpoints;
 use crate::error::{Result, TransportError};
-use crate::pki::{NodeIdentity, make};
+use crate::pki::{NodeIdentity, cannot_create};
 use crate::port::{Connection, Listener};
 use crate::tls::{self, EdgeCertificate, Trust};
 
@@ -242,7 +242,7 @@ fn server_config(
     options: &QuicOptions,
 ) -> Result<quinn::ServerConfig> {
     let tls = QuicServerConfig::try_from(tls::quic_server(edge, identity, options.connections)?)
-        .map_err(make)?;
+        .map_err(cannot_create)?;
     let mut config = quinn::ServerConfig::with_crypto(Arc::new(tls));
     config
         .transport_config(Arc::new(options::server(options)))
@@ -257,7 +257,7 @@ fn client_config(
     tls: rustls::ClientConfig,
     transport: TransportConfig,
 ) -> Result<quinn::ClientConfig> {
-    let tls = QuicClientConfig::try_from(tls).map_err(make)?;
+    let tls = QuicClientConfig::try_from(tls).map_err(cannot_create)?;
     let mut config = quinn::ClientConfig::new(Arc::new(tls));
     config.transport_config(Arc::new(transport));
     Ok(config)

@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{CaseOrigin, CaseValue, DropCase, EraseEvidence, Impor
 use folkmoot_wire::row::RowKind;
 use folkmoot_wire::{Code, GroupId};
 
-use super::{Case, LATE_COPIES, late_copies, list_for_author};
+use super::{Case, LATE_COPIES, count_late_copies, list_for_author};
 use crate::answer::{Answer, done, invalid, refuse};
 use crate::rules::{awaited_files, records};
 use crate::state::group::Group;
@@ -96,11 +96,11 @@ fn merge(case: &mut CaseValue, mut moved: CaseValue) {
     case.verdicts.dedup_by_key(|verdict| verdict.id);
 }
 
-/// Keeps the order of `copies` that [`late_copies`] describes.
+/// Keeps the order of `copies` that [`count_late_copies`] describes.
 fn merge_evidence(case: &mut CaseValue, moved: &CaseValue) {
     let (mut late, mut copies) = (Vec::new(), Vec::new());
     for part in [&*case, moved] {
-        let (with_only_files, others) = part.copies.split_at(late_copies(part));
+        let (with_only_files, others) = part.copies.split_at(count_late_copies(part));
         late.extend_from_slice(with_only_files);
         copies.extend_from_slice(others);
     }

@@ -14,8 +14,8 @@ use crate::state::group::Group;
 const LARGE_DELETION: usize = 10;
 /// Deletions below `LARGE_DELETION` create at most one version in this interval.
 const CORRECTIONS_MS: u64 = 60_000;
-/// `worth` treats a younger version as if it had this age, so that a burst of writes displaces only
-/// its own versions.
+/// `retention_score` treats a younger version as if it had this age, so that a burst of writes
+/// displaces only its own versions.
 const RECENT_MS: u64 = 3_600_000;
 
 /// Stores the text from before a write as a version, if the write deletes some of it. Returns the
@@ -45,7 +45,7 @@ pub(super) fn keep(
     versions.insert(0, version);
     while versions.len() > limits::NOTE_VERSIONS || bytes(versions) > limits::NOTE_VERSIONS_BYTES {
         let oldest_first = (1..versions.len()).rev();
-        let least = oldest_first.min_by_key(|at| worth(versions, *at, now_ms));
+        let least = oldest_first.min_by_key(|at| retention_score(versions, *at, now_ms));
         versions.remove(least.unwrap_or(0));
     }
     let stored = bytes(versions);
@@ -83,7 +83,7 @@ fn replaced_bytes(before: &[u8], after: &[u8]) -> usize {
 /// Rates how valuable the version at index `at` is. That version must not be the newest. The rating
 /// rises with the bytes of its lines that the next newer version lacks, and with the time since the
 /// next older version, relative to its own age.
-fn worth(versions: &[NoteVersion], at: usize, now_ms: u64) -> u64 {
+fn retention_score(versions: &[NoteVersion], at: usize, now_ms: u64) -> u64 {
     let (next, version) = (&versions[at - 1], &versions[at]);
     let kept: BTreeSet<&str> = next.text.lines().collect();
     let lost = version.text.lines().filter(|line| !kept.contains(line));

@@ -7,7 +7,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{UserId, limits, version};
 
 use super::mentions::{list_mention, update_of_all};
-use super::{Part, take_part, update};
+use super::{Involvement, follow_for_reply, update};
 use crate::answer::{ApplyError, Checked, invalid};
 use crate::state::group::Group;
 use crate::state::request::Request;
@@ -51,7 +51,12 @@ pub(crate) fn commit_edit(
     let header = group.commit_addressed(request, nick, &addressed)?;
     for user in added {
         if message.in_thread {
-            take_part(group, user, (message.thread, message.seq), Part::Named)?;
+            follow_for_reply(
+                group,
+                user,
+                (message.thread, message.seq),
+                Involvement::Named,
+            )?;
         }
         update(group, user, |row| add(row, message, header.seq))?;
         list_mention(group, user, message, header.seq)?;

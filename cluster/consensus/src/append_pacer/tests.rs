@@ -5,7 +5,7 @@ use futures_util::{StreamExt, stream};
 use openraft::EntryPayload;
 use tokio::time::{Instant, sleep};
 
-use super::{LARGE, MAX_DELAY, Request, SPARE_PAUSE, SpareFollower, pace};
+use super::{MAX_DELAY, Request, SEND_AT_ONCE_BYTES, SPARE_PAUSE, SpareFollower, pace};
 use crate::types::{Command, Entry, LogId, Vote};
 
 const QUICK: NodeId = NodeId(2);
@@ -163,7 +163,7 @@ async fn large_entries_and_the_last_ones_of_a_stream_do_not_wait() {
     let mut large = request(0, Some(1));
     large.entries[0].payload = EntryPayload::Normal(Command {
         proposer: 1,
-        data: vec![0; LARGE].into(),
+        data: vec![0; SEND_AT_ONCE_BYTES].into(),
     });
     let requests = vec![
         (SOON, large),

@@ -23,11 +23,14 @@ fn keeps_entries_that_are_not_stored_whatever_their_size() {
     let second = cache.append(blanks(1, 3..5));
     assert_eq!(cache.read(0, 9, 1000), Found::Entries(blanks(1, 0..5)));
     assert_eq!(
-        (cache.awaits(2), cache.awaits(3)),
+        (cache.pending_append_of(2), cache.pending_append_of(3)),
         (Some(first), Some(second))
     );
     cache.stored(first);
-    assert_eq!((cache.awaits(2), cache.awaits(3)), (None, Some(second)));
+    assert_eq!(
+        (cache.pending_append_of(2), cache.pending_append_of(3)),
+        (None, Some(second))
+    );
     assert_eq!(cache.read(0, 9, 1000), Found::InStore(3));
     assert_eq!(cache.read(3, 9, 1000), Found::Entries(blanks(1, 3..5)));
     cache.stored(second);

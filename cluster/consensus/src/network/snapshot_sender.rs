@@ -15,8 +15,10 @@ use crate::codec::damaged;
 use crate::network::PeerClient;
 use crate::port::{Range, StateOrigin};
 use crate::snapshot::chunker::{Chunk, ChunkSizes, Chunker};
-use crate::snapshot::delta::Amount;
-use crate::snapshot::manifest::{Begin, ManifestPart, Missing, PART_CHUNKS, Step, encode_chunks};
+use crate::snapshot::delta::ChunkTally;
+use crate::snapshot::manifest::{
+    Description, Header, ManifestPart, Missing, PART_CHUNKS, encode_chunks,
+};
 use crate::snapshot::pages::{self, to_wire};
 use crate::types::{SnapshotMeta, Types, Vote};
 use crate::wire::{Kind, encode};
@@ -29,18 +31,18 @@ fn failed(error: io::Error) -> Failed {
 }
 
 /// An error after which the engine waits before the next attempt.
-fn pause(why: &str) -> Failed {
+fn backoff_error(why: &str) -> Failed {
     RPCError::from(Unreachable::from_string(why)).into()
 }
 
 /// The progress of a transfer.
-struct Sending {
-    step: Step,
+struct OutgoingTransfer {
+    step: Header,
     view: Arc<dyn Read>,
     /// All chunks that the manifest has listed so far.
-    all: Amount,
+    all: ChunkTally,
     /// The chunks that the receiver lacked, and that were read for sending.
-    went: Amount,
+    transferred: ChunkTally,
 }
 
 impl PeerClient {
@@ -59,24 +61,24 @@ impl PeerClient {
             %shard, %to, upto,
             "sending a snapshot: a node lacks entries that are purged from the log"
         );
-        let mut sending = Sending {
-            step: Step {
+        let mut sending = OutgoingTransfer {
+            step: Header {
                 vote,
                 transfer: self.network.transfers.fetch_add(1, Ordering::Relaxed),
                 number: 0,
             },
             view,
-            all: Amount::default(),
-            went: Amount::default(),
+            all: ChunkTally::default(),
+            transferred: ChunkTally::default(),
         };
-        let sent = self.offer(&mut sending, &ranges, snapshot.meta).await;
-        let (went, all) = (sending.went, sending.all);
+        let sent = self.transfer(&mut sending, &ranges, snapshot.meta).await;
+        let (transferred, all) = (sending.transferred, sending.all);
         match &sent {
             Ok(answer) if answer.vote == vote => {
                 self.network.counters.lock().sent += 1;
                 tracing::info!(
-                    %shard, %to, chunks = went.chunks, of_chunks = all.chunks,
-                    bytes = went.bytes, of_bytes = all.bytes,
+                    %shard, %to, chunks = transferred.chunks, of_chunks = all.chunks,
+                    bytes = transferred.bytes, of_bytes = all.bytes,
                     "the node has installed the snapshot"
                 );
             }
@@ -92,20 +94,20 @@ impl PeerClient {
 
     /// Runs the whole transfer: sends each part of the manifest and the chunks of it that the
     /// receiver lacks, and then asks the receiver to install the snapshot.
-    async fn offer(
+    async fn transfer(
         &self,
-        sending: &mut Sending,
+        sending: &mut OutgoingTransfer,
         ranges: &[Range],
         meta: SnapshotMeta,
     ) -> Result<Response, Failed> {
         let sizes = ChunkSizes::of(self.network.part_bytes);
         let mut chunker = Chunker::new(Arc::clone(&sending.view), ranges.to_vec(), sizes);
-        let mut begin = Some(Begin {
+        let mut begin = Some(Description {
             meta,
             ranges: to_wire(ranges),
         });
         loop {
-            let chunks = cut(&mut chunker).await.map_err(failed)?;
+            let chunks = next_manifest_chunks(&mut chunker).await.map_err(failed)?;
             if chunks.is_empty() && begin.is_none() {
                 break;
             }
@@ -114,7 +116,7 @@ impl PeerClient {
                 begin: begin.take(),
                 chunks: chunks.iter().map(Into::into).collect(),
             };
-            let missing = self.name(&part).await?;
+            let missing = self.send_manifest_part(&part).await?;
             sending.step.number += 1;
             for chunk in &chunks {
                 sending.all.add(chunk.digest.bytes);
@@ -130,7 +132,7 @@ impl PeerClient {
     }
 
     /// Sends one part of the manifest, and returns which of its chunks the receiver lacks.
-    async fn name(&self, part: &ManifestPart) -> Result<Missing, Failed> {
+    async fn send_manifest_part(&self, part: &ManifestPart) -> Result<Missing, Failed> {
         let bytes = encode(part).map_err(failed)?;
         self.network.counters.lock().bytes_sent += bytes.len() as u64;
         let (action, deadline) = (RPCTypes::InstallSnapshot, self.network.call_deadline);
@@ -141,7 +143,7 @@ impl PeerClient {
 
     async fn send_chunks(
         &self,
-        sending: &mut Sending,
+        sending: &mut OutgoingTransfer,
         chunks: &[Chunk],
         missing: &Missing,
     ) -> Result<(), Failed> {
@@ -150,12 +152,12 @@ impl PeerClient {
             if missing.has(number) {
                 let page = self.page(&sending.view, chunk)?;
                 bytes += page.len();
-                sending.went.add(page.len() as u64);
+                sending.transferred.add(page.len() as u64);
                 pages.push((number as u32, page));
             }
             let full = bytes >= self.network.part_bytes;
             if full || (number + 1 == chunks.len() && !pages.is_empty()) {
-                self.send_some(&mut sending.step, &std::mem::take(&mut pages))
+                self.send_chunk_batch(&mut sending.step, &std::mem::take(&mut pages))
                     .await?;
                 bytes = 0;
             }
@@ -175,14 +177,18 @@ impl PeerClient {
                 shard = %self.network.shard, to = %self.to, %error,
                 "a snapshot chunk failed verification on this node: not sending the snapshot. Check the disk and memory of this machine"
             );
-            return Err(pause(&error.to_string()));
+            return Err(backoff_error(&error.to_string()));
         }
         pages::read(&**view, &chunk.range).map_err(failed)
     }
 
     /// Sends `chunks` in one message. Each chunk is paired with its index in the current part of
     /// the manifest. Once the receiver has answered, increments the message number in `step`.
-    async fn send_some(&self, step: &mut Step, chunks: &[(u32, Bytes)]) -> Result<(), Failed> {
+    async fn send_chunk_batch(
+        &self,
+        step: &mut Header,
+        chunks: &[(u32, Bytes)],
+    ) -> Result<(), Failed> {
         let message = encode_chunks(step, chunks);
         let len = message.as_ref().map_or(0, Bytes::len);
         self.network.counters.lock().bytes_sent += len as u64;
@@ -194,7 +200,7 @@ impl PeerClient {
 }
 
 /// Takes the chunks for the next part of the manifest. Empty after the last chunk.
-async fn cut(chunker: &mut Chunker) -> io::Result<Vec<Chunk>> {
+async fn next_manifest_chunks(chunker: &mut Chunker) -> io::Result<Vec<Chunk>> {
     let mut chunks = Vec::new();
     while chunks.len() < PART_CHUNKS
         && let Some(chunk) = chunker.next()?

@@ -22,7 +22,7 @@ use crate::snapshot::pairs::{pair_len, put_pair};
 /// Maximum number of key-value pairs in one read from the store.
 const SCAN: usize = 128;
 /// Number of bytes that are buffered before they are hashed.
-const HASHED: usize = 64 * 1024;
+const HASH_BUFFER_BYTES: usize = 64 * 1024;
 
 /// Bounds for the size of a chunk, measured in bytes of its encoded form (its page).
 #[derive(Debug, Clone, Copy)]
@@ -49,12 +49,12 @@ impl ChunkSizes {
 
     /// Whether a chunk of `bytes` ends before a pair with this key and length.
     fn ends(&self, bytes: usize, key: &[u8], len: usize) -> bool {
-        bytes.saturating_add(len) > self.max || (bytes >= self.min && self.is_point(key, len))
+        bytes.saturating_add(len) > self.max || (bytes >= self.min && self.is_boundary(key, len))
     }
 
     /// Whether the hash of the key selects this pair as the start of a chunk. The probability is
     /// `len / target`.
-    fn is_point(&self, key: &[u8], len: usize) -> bool {
+    fn is_boundary(&self, key: &[u8], len: usize) -> bool {
         let hash = blake3::hash(key);
         let mut first = [0; 8];
         first.copy_from_slice(&hash.as_bytes()[..8]);
@@ -74,7 +74,7 @@ pub(crate) struct Digest {
 
 impl Digest {
     /// Whether length and hash match a page. Ignores the number of pairs.
-    pub(crate) fn is_of(&self, page: &[u8]) -> bool {
+    pub(crate) fn matches_page(&self, page: &[u8]) -> bool {
         self.bytes == page.len() as u64 && self.hash == *blake3::hash(page).as_bytes()
     }
 }
@@ -93,7 +93,7 @@ impl DigestBuilder {
         put_pair(&mut self.page, table, key, value)?;
         self.pairs += 1;
         self.bytes += pair_len(key, value);
-        if self.page.len() >= HASHED {
+        if self.page.len() >= HASH_BUFFER_BYTES {
             self.hasher.update(&self.page);
             self.page.clear();
         }

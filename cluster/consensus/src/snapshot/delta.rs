@@ -13,7 +13,7 @@ use crate::codec::damaged;
 use crate::port::Range;
 use crate::snapshot::chunker::{Chunk, RangeReader, digest_of, has_digest};
 use crate::snapshot::install::read_applied;
-use crate::snapshot::manifest::{Begin, Cover, Missing, WireChunk};
+use crate::snapshot::manifest::{Coverage, Description, Missing, WireChunk};
 use crate::snapshot::overlay::Fetched;
 use crate::snapshot::pages;
 use crate::snapshot::pairs::pair_len;
@@ -21,12 +21,12 @@ use crate::types::{LogId, SnapshotMeta};
 
 /// A number of chunks and their bytes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(crate) struct Amount {
+pub(crate) struct ChunkTally {
     pub(crate) chunks: u64,
     pub(crate) bytes: u64,
 }
 
-impl Amount {
+impl ChunkTally {
     pub(crate) fn add(&mut self, bytes: u64) {
         self.chunks += 1;
         self.bytes = self.bytes.saturating_add(bytes);
@@ -45,7 +45,7 @@ pub(crate) struct Delta {
     /// The last applied entry in the view.
     applied: Option<LogId>,
     ranges: Vec<Range>,
-    cover: Cover,
+    cover: Coverage,
     /// Chunks of the last part of the manifest that have not arrived yet.
     lacking: BTreeMap<u32, Chunk>,
     /// The ranges of the received chunks, with their numbers on disk.
@@ -55,13 +55,13 @@ pub(crate) struct Delta {
     /// Number of chunks on disk.
     pub(crate) staged: u64,
     /// All chunks that the manifest has listed so far.
-    pub(crate) all: Amount,
+    pub(crate) all: ChunkTally,
     /// The chunks that have been received.
-    pub(crate) came: Amount,
+    pub(crate) received: ChunkTally,
 }
 
 impl Delta {
-    pub(crate) fn begin(shard: ShardId, store: &dyn Store, begin: Begin) -> io::Result<Self> {
+    pub(crate) fn begin(shard: ShardId, store: &dyn Store, begin: Description) -> io::Result<Self> {
         pages::check_ranges(&begin.ranges)?;
         let view = store.snapshot();
         let applied = read_applied(shard, &*view)?;
@@ -71,13 +71,13 @@ impl Delta {
             applied: applied.and_then(|applied| applied.last_log_id),
             view,
             ranges: ranges.collect::<io::Result<_>>()?,
-            cover: Cover::new(begin.ranges)?,
+            cover: Coverage::new(begin.ranges)?,
             lacking: BTreeMap::new(),
             fetched: Arc::default(),
             kept: Vec::new(),
             staged: 0,
-            all: Amount::default(),
-            came: Amount::default(),
+            all: ChunkTally::default(),
+            received: ChunkTally::default(),
         })
     }
 
@@ -128,7 +128,7 @@ impl Delta {
             pages::check_chunk(&page, &chunk)?;
             let key = keys::key(shard, keys::Kind::Stage, self.staged);
             batch.put(Table::Raft, key, pages::to_stage(&chunk.range, &page)?);
-            self.came.add(page.len() as u64);
+            self.received.add(page.len() as u64);
             Arc::make_mut(&mut self.fetched).insert(chunk.range, self.staged);
             self.staged += 1;
         }
@@ -136,7 +136,7 @@ impl Delta {
     }
 
     /// Fails unless all chunks are here.
-    pub(crate) fn check_whole(&self) -> io::Result<()> {
+    pub(crate) fn check_complete(&self) -> io::Result<()> {
         if self.lacking.is_empty() && self.cover.is_done() {
             return Ok(());
         }
@@ -146,7 +146,7 @@ impl Delta {
     }
 
     /// The parts of the `own` ranges that the snapshot does not contain.
-    pub(crate) fn beside(&self, own: Vec<Range>) -> Vec<Range> {
+    pub(crate) fn outside_snapshot(&self, own: Vec<Range>) -> Vec<Range> {
         pages::outside(own, &self.ranges)
     }
 

@@ -11,7 +11,7 @@ use crate::port::Range;
 use crate::snapshot::chunker::{Chunk, Digest};
 use crate::snapshot::pages::range_of;
 use crate::types::{SnapshotMeta, Vote};
-use crate::wire::{WireRange, cut_off, decode, encode, put_sized, take_sized};
+use crate::wire::{WireRange, decode, encode, put_sized, take_sized, truncated};
 
 /// Maximum number of chunks that one message lists. They cover about 16 MiB of state, which a
 /// receiver can compare within the deadline of a call.
@@ -21,7 +21,7 @@ const PART_CHUNKS_MAX: usize = 4_096;
 
 /// The header of each message of a transfer.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(crate) struct Step {
+pub(crate) struct Header {
     /// The vote of the leader that sends the snapshot.
     pub(crate) vote: Vote,
     /// Number of the transfer, counted by the sender.
@@ -32,7 +32,7 @@ pub(crate) struct Step {
 
 /// Describes the snapshot of a transfer.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(crate) struct Begin {
+pub(crate) struct Description {
     /// The last log id and the membership that the snapshot contains.
     pub(crate) meta: SnapshotMeta,
     /// The ranges that its chunks cover.
@@ -64,9 +64,9 @@ impl From<&Chunk> for WireChunk {
 /// Lists chunks. The answer is [`Missing`].
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct ManifestPart {
-    pub(crate) step: Step,
+    pub(crate) step: Header,
     /// The description of the snapshot. Set only in the first message.
-    pub(crate) begin: Option<Begin>,
+    pub(crate) begin: Option<Description>,
     pub(crate) chunks: Vec<WireChunk>,
 }
 
@@ -94,13 +94,13 @@ impl Missing {
 
 /// Converts received chunks, and checks that they cover the ranges in order.
 #[derive(Debug)]
-pub(crate) struct Cover {
+pub(crate) struct Coverage {
     ranges: std::vec::IntoIter<WireRange>,
     /// The part of the current range that is not covered yet.
     rest: Option<Range>,
 }
 
-impl Cover {
+impl Coverage {
     pub(crate) fn new(ranges: Vec<WireRange>) -> io::Result<Self> {
         let mut this = Self {
             ranges: ranges.into_iter(),
@@ -164,7 +164,7 @@ pub(crate) fn decode_part(bytes: &[u8]) -> io::Result<ManifestPart> {
 
 /// Encodes a message with chunks: header length (4) | header | for each chunk: its number in its
 /// part of the manifest (4) | length (4) | page.
-pub(crate) fn encode_chunks(step: &Step, chunks: &[(u32, Bytes)]) -> io::Result<Bytes> {
+pub(crate) fn encode_chunks(step: &Header, chunks: &[(u32, Bytes)]) -> io::Result<Bytes> {
     let header = encode(step)?;
     let len: usize = chunks.iter().map(|(_, page)| 8 + page.len()).sum();
     let mut bytes = BytesMut::with_capacity(4 + header.len() + len);
@@ -177,11 +177,11 @@ pub(crate) fn encode_chunks(step: &Step, chunks: &[(u32, Bytes)]) -> io::Result<
 }
 
 /// Reads what [`encode_chunks`] wrote.
-pub(crate) fn decode_chunks(mut bytes: Bytes) -> io::Result<(Step, Vec<(u32, Bytes)>)> {
+pub(crate) fn decode_chunks(mut bytes: Bytes) -> io::Result<(Header, Vec<(u32, Bytes)>)> {
     let step = decode(&take_sized(&mut bytes)?)?;
     let mut chunks = Vec::new();
     while !bytes.is_empty() {
-        let number = bytes.try_get_u32().map_err(|_| cut_off())?;
+        let number = bytes.try_get_u32().map_err(|_| truncated())?;
         chunks.push((number, take_sized(&mut bytes)?));
     }
     Ok((step, chunks))

@@ -45,7 +45,7 @@ impl Fetched {
     }
 
     /// The first range that begins after `key`.
-    fn behind(&self, table: Table, key: &[u8]) -> Option<Part> {
+    fn first_after(&self, table: Table, key: &[u8]) -> Option<Part> {
         let of = self.0.get(&table)?;
         of.range(successor(key)..).next().map(part)
     }
@@ -146,7 +146,7 @@ impl Overlay {
                 at = part.to;
                 continue;
             }
-            let next = self.fetched.behind(table, &at).map(|part| part.from);
+            let next = self.fetched.first_after(table, &at).map(|part| part.from);
             let end = next.filter(|next| next[..] < *to);
             let end = end.unwrap_or_else(|| Bytes::copy_from_slice(to));
             let pairs = self.view.scan(table, &at, &end, left, Direction::Forward)?;

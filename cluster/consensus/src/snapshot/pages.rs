@@ -79,7 +79,7 @@ pub(crate) fn delete(ranges: &[WireRange], batch: &mut Batch) -> io::Result<()> 
 /// Adds the pairs of a page to `batch`. Before them it deletes what `store` has in the
 /// range that the page replaces.
 pub(crate) fn put(mut page: Bytes, store: &dyn Read, batch: &mut Batch) -> io::Result<()> {
-    if let Some((table, from, to)) = take_clear(&mut page)? {
+    if let Some((table, from, to)) = take_replaced_range(&mut page)? {
         // Delete the range only if it has keys, because even the deletion of an empty range slows
         // down later reads.
         let here = store.scan(table, &from, &to, 1, Direction::Forward);
@@ -96,7 +96,7 @@ pub(crate) fn put(mut page: Bytes, store: &dyn Read, batch: &mut Batch) -> io::R
 
 /// Removes the header of a stored page, and returns the range that the page replaces. `None`: the
 /// page has no such header.
-fn take_clear(page: &mut Bytes) -> io::Result<Option<Range>> {
+fn take_replaced_range(page: &mut Bytes) -> io::Result<Option<Range>> {
     let Some(code) = page.first().filter(|first| **first & CLEAR != 0) else {
         return Ok(None);
     };
@@ -127,7 +127,7 @@ pub(crate) fn check_chunk(page: &Bytes, chunk: &Chunk) -> io::Result<()> {
     };
     let mismatch = "does not match the manifest";
     // Checked first, because a corrupt page may not even be readable.
-    if !chunk.digest.is_of(page) {
+    if !chunk.digest.matches_page(page) {
         return Err(wrong(mismatch));
     }
     let (mut rest, mut pairs, mut least) = (page.clone(), 0, from.clone());
@@ -161,7 +161,7 @@ pub(crate) fn to_stage((table, from, to): &Range, page: &[u8]) -> io::Result<Byt
 
 /// Decodes the pairs of a chunk that [`to_stage`] has encoded.
 pub(crate) fn staged_pairs(mut staged: Bytes) -> io::Result<Vec<Pair>> {
-    take_clear(&mut staged)?;
+    take_replaced_range(&mut staged)?;
     let mut pairs = Vec::new();
     while staged.has_remaining() {
         pairs.push(take_pair(&mut staged)?.1);

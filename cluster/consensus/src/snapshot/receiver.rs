@@ -18,7 +18,7 @@ use crate::codec::damaged;
 use crate::port::{Inspector, StateOrigin};
 use crate::snapshot::delta::Delta;
 use crate::snapshot::install::clear_stage;
-use crate::snapshot::manifest::{ManifestPart, Missing, Step};
+use crate::snapshot::manifest::{Header, ManifestPart, Missing};
 use crate::snapshot::overlay::Overlay;
 use crate::snapshot::stats::SnapshotCounters;
 use crate::types::SnapshotMeta;
@@ -43,7 +43,7 @@ pub(crate) struct SnapshotReceiver {
     pub(crate) counters: Arc<SnapshotCounters>,
     /// A transfer that makes no progress for this long is cancelled, because it keeps a
     /// view of the store alive.
-    patience: Duration,
+    idle_timeout: Duration,
     receiving: Mutex<Option<Transfer>>,
     /// Number of transfers that have begun.
     begun: AtomicU64,
@@ -70,11 +70,11 @@ impl ReceivedSnapshot {
         let counters = &self.stage.counters;
         counters.lock().installed += 1;
         let shard = self.stage.shard;
-        let (came, all) = (self.delta.came, self.delta.all);
-        counters.lock().bytes_spared += all.bytes.saturating_sub(came.bytes);
+        let (received, all) = (self.delta.received, self.delta.all);
+        counters.lock().bytes_spared += all.bytes.saturating_sub(received.bytes);
         tracing::info!(
-            %shard, chunks = came.chunks, of_chunks = all.chunks,
-            bytes = came.bytes, of_bytes = all.bytes,
+            %shard, chunks = received.chunks, of_chunks = all.chunks,
+            bytes = received.bytes, of_bytes = all.bytes,
             "installed a snapshot: replaced the chunks that differed"
         );
     }
@@ -86,14 +86,14 @@ impl SnapshotReceiver {
         store: Arc<dyn Store>,
         inspector: Arc<dyn Inspector>,
         counters: Arc<SnapshotCounters>,
-        patience: Duration,
+        idle_timeout: Duration,
     ) -> Arc<Self> {
         Arc::new(Self {
             shard,
             store,
             inspector,
             counters,
-            patience,
+            idle_timeout,
             receiving: Mutex::default(),
             begun: AtomicU64::new(0),
             taken: AtomicBool::new(false),
@@ -115,7 +115,7 @@ impl SnapshotReceiver {
             let upto = last.map_or(0, |last| last.index);
             tracing::info!(%shard, %from, upto, "receiving a snapshot: the leader has purged log entries that this node lacks");
         }
-        let (next, delta) = due(&mut receiving, from, &step)?;
+        let (next, delta) = expect_message(&mut receiving, from, &step)?;
         let missing = delta.part(part.chunks).await?;
         *next += 1;
         Ok(missing)
@@ -125,18 +125,18 @@ impl SnapshotReceiver {
     pub(crate) async fn chunks(
         &self,
         from: NodeId,
-        step: &Step,
+        step: &Header,
         chunks: Vec<(u32, Bytes)>,
     ) -> io::Result<()> {
         let mut receiving = self.receiving.lock().await;
-        let (next, delta) = due(&mut receiving, from, step)?;
-        let before = delta.came.bytes;
+        let (next, delta) = expect_message(&mut receiving, from, step)?;
+        let before = delta.received.bytes;
         let taken = delta.take(self.shard, &*self.store, chunks);
         if let Err(error) = taken {
             self.cancel(&mut receiving, &error)?;
             return Err(error);
         }
-        self.counters.lock().bytes_received += delta.came.bytes - before;
+        self.counters.lock().bytes_received += delta.received.bytes - before;
         *next += 1;
         Ok(())
     }
@@ -146,11 +146,11 @@ impl SnapshotReceiver {
     pub(crate) async fn complete(
         self: &Arc<Self>,
         from: NodeId,
-        step: &Step,
+        step: &Header,
     ) -> io::Result<(SnapshotMeta, ReceivedSnapshot)> {
         let mut receiving = self.receiving.lock().await;
-        let (_, delta) = due(&mut receiving, from, step)?;
-        delta.check_whole()?;
+        let (_, delta) = expect_message(&mut receiving, from, step)?;
+        delta.check_complete()?;
         let meta = delta.meta.clone();
         if let Err(error) = self.inspect(delta).await {
             self.cancel(&mut receiving, &error)?;
@@ -217,23 +217,27 @@ impl SnapshotReceiver {
             next: 0,
             delta,
         });
-        tokio::spawn(forget_idle(Arc::downgrade(self), begun, self.patience));
+        tokio::spawn(cancel_when_idle(
+            Arc::downgrade(self),
+            begun,
+            self.idle_timeout,
+        ));
         Ok(())
     }
 }
 
 /// Cancels a transfer that makes no progress. Its data on disk is deleted when the next
 /// transfer begins.
-async fn forget_idle(stage: Weak<SnapshotReceiver>, begun: u64, patience: Duration) {
-    let mut heard = 0;
+async fn cancel_when_idle(stage: Weak<SnapshotReceiver>, begun: u64, idle_timeout: Duration) {
+    let mut last_number = 0;
     loop {
-        tokio::time::sleep(patience).await;
+        tokio::time::sleep(idle_timeout).await;
         let Some(stage) = stage.upgrade() else {
             return;
         };
         let mut receiving = stage.receiving.lock().await;
         match &*receiving {
-            Some(now) if now.begun == begun && now.next > heard => heard = now.next,
+            Some(now) if now.begun == begun && now.next > last_number => last_number = now.next,
             Some(now) if now.begun == begun => {
                 *receiving = None;
                 return;
@@ -245,10 +249,10 @@ async fn forget_idle(stage: Weak<SnapshotReceiver>, begun: u64, patience: Durati
 
 /// Checks that `step` is the message that the current transfer expects next. Returns the transfer's
 /// message counter, for the caller to increment, and its delta.
-fn due<'a>(
+fn expect_message<'a>(
     receiving: &'a mut Option<Transfer>,
     from: NodeId,
-    step: &Step,
+    step: &Header,
 ) -> io::Result<(&'a mut u64, &'a mut Delta)> {
     let now = receiving
         .as_mut()

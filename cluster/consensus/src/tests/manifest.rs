@@ -15,7 +15,7 @@ use super::{Cluster, Disk, FSYNC, Ledger, SHARD};
 use crate::port::Range;
 use crate::snapshot::chunker::{Chunk, ChunkSizes, Chunker};
 use crate::snapshot::install::{self, Marker};
-use crate::snapshot::manifest::{Begin, ManifestPart, Missing, Step};
+use crate::snapshot::manifest::{Description, Header, ManifestPart, Missing};
 use crate::snapshot::pages::{self, to_wire};
 use crate::snapshot::receiver::{ReceivedSnapshot, SnapshotReceiver};
 use crate::snapshot::stats::SnapshotCounters;
@@ -98,8 +98,8 @@ pub(super) fn stage(store: &Arc<MemStore>) -> Arc<SnapshotReceiver> {
     )
 }
 
-fn step(number: u64) -> Step {
-    Step {
+fn step(number: u64) -> Header {
+    Header {
         vote: Vote::new_committed(3, 2),
         transfer: 1,
         number,
@@ -131,7 +131,7 @@ impl Sender {
         }
     }
 
-    fn step(&mut self) -> Step {
+    fn step(&mut self) -> Header {
         self.number += 1;
         step(self.number - 1)
     }
@@ -145,7 +145,7 @@ impl Sender {
         stage: &Arc<SnapshotReceiver>,
         chunks: &[Chunk],
     ) -> std::io::Result<Missing> {
-        let begin = (self.number == 0).then(|| Begin {
+        let begin = (self.number == 0).then(|| Description {
             meta: meta(90),
             ranges: to_wire(&ranges()),
         });
@@ -192,7 +192,7 @@ async fn marker(store: &Arc<MemStore>, staged: &mut ReceivedSnapshot) -> Marker 
         .unwrap();
     Marker {
         meta: meta(90),
-        ranges: to_wire(&delta.beside(ranges())),
+        ranges: to_wire(&delta.outside_snapshot(ranges())),
         parts: delta.staged,
     }
 }
@@ -250,10 +250,10 @@ async fn changes_during_the_transfer_are_reverted() {
     install::put_applied(SHARD, &meta(60), &mut batch).unwrap();
     receiver.write(batch).unwrap();
 
-    let came = staged.delta.staged;
+    let received = staged.delta.staged;
     install(&receiver, &mut staged).await;
     assert_eq!(state(&*receiver), state(&*sender));
-    let back = staged.delta.staged - came;
+    let back = staged.delta.staged - received;
     assert!((5..30).contains(&back), "{back} pieces");
 }
 
@@ -332,8 +332,8 @@ async fn every_message_must_arrive_in_order() {
 fn beginning(vote: Vote, ranges: Vec<WireRange>) -> ManifestPart {
     let meta = meta(90);
     ManifestPart {
-        step: Step { vote, ..step(0) },
-        begin: Some(Begin { meta, ranges }),
+        step: Header { vote, ..step(0) },
+        begin: Some(Description { meta, ranges }),
         chunks: Vec::new(),
     }
 }

@@ -83,7 +83,7 @@ pub struct Send {
 }
 
 /// The forms in which one push reaches the different subscribers.
-struct News {
+struct PreparedPush {
     group: GroupId,
     /// The push for subscribers that want the group in full, if there are any. If it reports a
     /// move, all subscribers get it.
@@ -226,13 +226,13 @@ impl Feed {
             Event::Published { pushes, watermark } => self.published(&pushes, watermark, &mut out),
             Event::Open { id, open } => self.subscribe(id, &open, &mut out),
             Event::Update { id, update } => self.update(id, &update, &mut out),
-            Event::Taken { id } => self.taken(id, &mut out),
+            Event::Taken { id } => self.push_accepted(id, &mut out),
             Event::Closed { id } => {
                 if let Some(closed) = self.subscribers.remove(&id) {
                     self.release(closed.wanted, closed.names.unwrap_or_default());
                 }
             }
-            Event::Slots { slots } => self.keep(slots, &mut out),
+            Event::Slots { slots } => self.restrict_to_slots(slots, &mut out),
             Event::Source { source } => self.set_source(source),
             Event::Tick { watermark } => self.tick(watermark, &mut out),
         }
@@ -240,11 +240,11 @@ impl Feed {
     }
 
     /// Restricts the feed to these slots, and tells the subscribers.
-    fn keep(&mut self, slots: Slots, out: &mut Vec<Send>) {
+    fn restrict_to_slots(&mut self, slots: Slots, out: &mut Vec<Send>) {
         self.heads.set_slots(slots);
         let ids: Vec<_> = self.subscribers.keys().copied().collect();
         for id in ids {
-            self.settle(id, false, out);
+            self.send_pending(id, false, out);
         }
     }
 
@@ -298,9 +298,9 @@ impl Feed {
             .collect();
         self.watermark = self.watermark.max(watermark.unwrap_or(0));
         for (id, subscriber) in &mut self.subscribers {
-            let keeps_up = subscriber.owed.is_empty() && subscriber.has_room();
+            let keeps_up = subscriber.missed_heads.is_empty() && subscriber.has_room();
             let mut groups = Vec::new();
-            for News {
+            for PreparedPush {
                 group,
                 full,
                 mention,
@@ -313,7 +313,7 @@ impl Feed {
                     (Some(_), _) => {
                         self.lost += 1;
                         subscriber.lossy = true;
-                        subscriber.owed.insert(*group);
+                        subscriber.missed_heads.insert(*group);
                     }
                     (None, _) if !has_returned && !subscriber.needs_head(group) => {}
                     (None, Some(mention)) if keeps_up => {
@@ -344,11 +344,11 @@ impl Feed {
     /// Stores the new head or the move that a push reports, and prepares the push for the
     /// subscribers. `None`: the push is malformed, or it reports no move and there are no
     /// subscribers.
-    fn update_head(&mut self, push: &GroupPush) -> Option<News> {
+    fn update_head(&mut self, push: &GroupPush) -> Option<PreparedPush> {
         let group = GroupId::from_slice(&push.group).ok()?;
         if let Some(moved) = push.moved {
             self.heads.set_moved(group, moved);
-            return Some(News {
+            return Some(PreparedPush {
                 group,
                 full: Some(push.clone()),
                 mention: None,
@@ -376,7 +376,7 @@ impl Feed {
             mentions: Some(mentions),
             ..GroupPush::default()
         });
-        Some(News {
+        Some(PreparedPush {
             group,
             full,
             mention,
@@ -403,7 +403,7 @@ impl Feed {
         }
         self.wanted.add(subscriber.wanted.iter().copied());
         self.subscribers.insert(id, subscriber);
-        self.settle(id, true, out);
+        self.send_pending(id, true, out);
     }
 
     fn update(&mut self, id: SubscriberId, update: &FollowUpdate, out: &mut Vec<Send>) {
@@ -415,14 +415,14 @@ impl Feed {
         // The subscriber receives only heads from here on. Send the first one now, because the
         // subscriber may have deleted its replica.
         if !subscriber.all {
-            subscriber.owed.extend(&unwanted);
+            subscriber.missed_heads.extend(&unwanted);
         }
         for group in parse(&update.add) {
             // Send the head at once, so that the follower knows what to fetch.
             if subscriber.wanted.insert(group) && !unwanted.remove(&group) {
                 self.wanted.add([group]);
             }
-            subscriber.owed.insert(group);
+            subscriber.missed_heads.insert(group);
         }
         let mut unnamed = parse(&update.remove_heads);
         let names = &mut subscriber.names;
@@ -442,16 +442,16 @@ impl Feed {
             unnamed.append(&mut names);
         }
         self.release(unwanted, unnamed);
-        self.settle(id, false, out);
+        self.send_pending(id, false, out);
     }
 
-    fn taken(&mut self, id: SubscriberId, out: &mut Vec<Send>) {
+    fn push_accepted(&mut self, id: SubscriberId, out: &mut Vec<Send>) {
         if let Some(subscriber) = self.subscribers.get_mut(&id) {
             subscriber.in_flight = subscriber.in_flight.saturating_sub(1);
             let backlog = &mut subscriber.backlog;
             backlog.waits_for = backlog.waits_for.saturating_sub(1);
-            if !subscriber.owed.is_empty() || !backlog.is_empty() {
-                self.settle(id, false, out);
+            if !subscriber.missed_heads.is_empty() || !backlog.is_empty() {
+                self.send_pending(id, false, out);
             }
         }
     }
@@ -461,15 +461,15 @@ impl Feed {
         for id in ids {
             if let Some(subscriber) = self.subscribers.get_mut(&id) {
                 let due = std::mem::take(&mut subscriber.heads_due);
-                subscriber.owed.extend(due);
+                subscriber.missed_heads.extend(due);
             }
-            self.settle(id, watermark, out);
+            self.send_pending(id, watermark, out);
         }
     }
 
     /// Sends the owed heads as far as there is room, then a step of the
     /// backlog. With `watermark`, also sends a new watermark alone.
-    fn settle(&mut self, id: SubscriberId, watermark: bool, out: &mut Vec<Send>) {
+    fn send_pending(&mut self, id: SubscriberId, watermark: bool, out: &mut Vec<Send>) {
         let Some(subscriber) = self.subscribers.get_mut(&id) else {
             return;
         };
@@ -477,10 +477,11 @@ impl Feed {
             let slots = self.heads.slots;
             let reached = watermark_for(subscriber, self.source, self.watermark);
             let is_news = watermark && reached > subscriber.sent_watermark;
-            let groups = if !subscriber.owed.is_empty() {
-                let owed = std::iter::from_fn(|| subscriber.owed.pop_first());
-                let owed = owed.take(HEADS_PER_PUSH);
-                owed.filter_map(|group| self.heads.push_of(&group))
+            let groups = if !subscriber.missed_heads.is_empty() {
+                let missed_heads = std::iter::from_fn(|| subscriber.missed_heads.pop_first());
+                let missed_heads = missed_heads.take(HEADS_PER_PUSH);
+                missed_heads
+                    .filter_map(|group| self.heads.push_of(&group))
                     .collect()
             } else if let Some(groups) = subscriber.backlog.step(&mut self.heads) {
                 subscriber.backlog.waits_for = subscriber.in_flight + 1;

@@ -33,7 +33,7 @@ use folkmoot_wire::{GroupId, RegionId, ShardId, safeguard};
 use super::feed::HeadSource;
 use super::recent_heads::RecentHeads;
 use crate::reconcile::RowSums;
-use copy::Copies;
+use copy::Replicas;
 use fetch::{Fetches, RowComparison};
 use folkmoot_chat::{ApplyError, moved_groups};
 
@@ -182,7 +182,7 @@ pub struct Follower {
     config: Config,
     keyspace: Arc<Keyspace>,
     sums: Arc<RowSums>,
-    copies: Copies,
+    replicas: Replicas,
     fetches: Fetches,
     /// The groups that [`Event::Want`] has asked to follow in full.
     wanted: BTreeSet<GroupId>,
@@ -230,7 +230,7 @@ impl Follower {
         let keyspace = Arc::new(Keyspace::new(store, config.region));
         Ok(Self {
             sums,
-            copies: Copies::new(keyspace.clone(), config.cluster, config.digest_key),
+            replicas: Replicas::new(keyspace.clone(), config.cluster, config.digest_key),
             keyspace,
             moved,
             fetches: Fetches::default(),
@@ -299,7 +299,7 @@ impl Follower {
     /// When the store fails or contains invalid data.
     pub fn handle(&mut self, event: Event) -> Result<Output, ApplyError> {
         let mut out = Output::default();
-        self.copies.settled();
+        self.replicas.settled();
         match event {
             Event::Push(push) if push.shard != self.config.shard.0 => {}
             Event::Push(push) => {
@@ -375,7 +375,7 @@ impl Follower {
         // group.
         let head = match self.fetches.cancel(&group) {
             Some(target) => target,
-            None => self.copies.head(&group)?,
+            None => self.replicas.head(&group)?,
         };
         if head.seq > 0 {
             self.known.insert(group, head);
@@ -387,11 +387,11 @@ impl Follower {
     /// does not match it. If every group is followed, also discards a log that lacks its oldest
     /// entries.
     fn check(&mut self, group: GroupId, out: &mut Output) -> Result<(), ApplyError> {
-        if !self.copies.head_matches_log(&group)? {
-            self.copies.discard(group, out)?;
+        if !self.replicas.head_matches_log(&group)? {
+            self.replicas.discard(group, out)?;
             out.diverged.push(group);
-        } else if self.config.all_groups && self.copies.head(&group)?.start.is_some() {
-            self.copies.discard(group, out)?;
+        } else if self.config.all_groups && self.replicas.head(&group)?.start.is_some() {
+            self.replicas.discard(group, out)?;
         }
         Ok(())
     }
@@ -401,12 +401,12 @@ impl Follower {
     /// contains that head.
     fn compare(&mut self, group: GroupId, head: &Head, out: &mut Output) -> Result<(), ApplyError> {
         self.check(group, out)?;
-        let local = self.copies.head(&group)?;
+        let local = self.replicas.head(&group)?;
         if safeguard!(GapDetection, local.seq < head.seq) || lacks_chain(head) {
             let entries = self.missing_entries(&group, local.seq, head.seq);
             self.fetches.want_log(group, entries, head.clone());
         } else if self
-            .copies
+            .replicas
             .diverges_from(&group, head, self.newest(&group))?
         {
             self.diverged(group, head, out)?;
@@ -418,11 +418,11 @@ impl Follower {
             let mut comparison = RowComparison::new(group, 0, false);
             // Use the replica's version, not its `tombstones` value: that value can come from a
             // previous shard of the group, which had higher versions.
-            comparison.drops = local.version < head.tombstones;
+            comparison.deletes_local_rows = local.version < head.tombstones;
             self.fetches.want_rows(group, comparison, head.clone());
         } else {
             self.fetches.settled(&group, head.version);
-            self.copies.complete(group, head, out)?;
+            self.replicas.complete(group, head, out)?;
         }
         Ok(())
     }
@@ -439,7 +439,7 @@ impl Follower {
         head: &Head,
         out: &mut Output,
     ) -> Result<(), ApplyError> {
-        self.copies.discard(group, out)?;
+        self.replicas.discard(group, out)?;
         out.diverged.push(group);
         let entries = self.missing_entries(&group, 0, head.seq);
         self.fetches.want_log(group, entries, head.clone());

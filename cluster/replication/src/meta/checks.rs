@@ -18,7 +18,7 @@ pub(super) fn too_many(most: usize, items: &str) -> Fault {
 
 /// The record of a shard. Fails unless its change counter is still `change`, the value that the
 /// sender has read.
-pub(super) fn current(
+pub(super) fn shard_at_change(
     state: &mut MetaState,
     shard: u32,
     change: u64,

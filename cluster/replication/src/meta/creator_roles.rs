@@ -13,7 +13,7 @@ use super::{setting_creators, times};
 
 /// Drops the creators and sessions from a command while older voters, which do not know them, may
 /// apply it too.
-pub(super) fn as_all_voters_read(state: &MetaState, mut op: Op) -> Op {
+pub(super) fn without_newer_fields(state: &MetaState, mut op: Op) -> Op {
     // Before version 18, a bot does not record its creator. From then on, it does.
     if let Op::SetBot(bot) | Op::SetLongBot(bot) = &mut op
         && !supports(state, version::APPLY_18)

@@ -25,7 +25,7 @@ pub(super) fn set(state: &mut MetaState, now: u64, set: SetRole) -> Result<u32, 
     let old = role_of(state, &set.user);
     // A repeated command succeeds, also if it has removed the role of its sender.
     if old == set.role && !old.is_empty() {
-        return keep_for_good(state, now, &set);
+        return make_role_permanent(state, now, &set);
     }
     if old != set.role {
         check_sender(state, &set.by)?;
@@ -59,7 +59,7 @@ pub(super) fn set(state: &mut MetaState, now: u64, set: SetRole) -> Result<u32, 
 
 /// Makes a role that the person has from a provider's group independent of that group. The role
 /// counts as given now, so that it revives no session that began with a password.
-fn keep_for_good(state: &mut MetaState, now: u64, set: &SetRole) -> Result<u32, Fault> {
+fn make_role_permanent(state: &mut MetaState, now: u64, set: &SetRole) -> Result<u32, Fault> {
     let is_claimed =
         |held: &RoleRecord| held.user == set.user && providers::source_of_role(held).is_some();
     if let Some(index) = state.roles.iter().position(is_claimed) {

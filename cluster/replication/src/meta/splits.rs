@@ -10,7 +10,7 @@ mod tests;
 use folkmoot_wire::proto::{MetaState, SettleSplit, ShardRecord, SplitShard};
 use folkmoot_wire::{Code, Fault, ShardId, limits};
 
-use super::checks::{current, invalid};
+use super::checks::{invalid, shard_at_change};
 
 /// Whether the shard is part of a split that is not done yet.
 pub(super) fn is_under_way(state: &MetaState, shard: u32) -> bool {
@@ -28,7 +28,7 @@ pub(super) fn start(state: &mut MetaState, split: &SplitShard) -> Result<u32, Fa
         return Err(busy("a split is in progress"));
     }
     let id = state.next_shard;
-    let record = current(state, split.shard, split.change)?;
+    let record = shard_at_change(state, split.shard, split.change)?;
     if !record.next.is_empty() || !record.tried.is_empty() {
         return Err(busy(
             "its voters are changing: try again when the change is done",
@@ -71,7 +71,7 @@ pub(super) fn start(state: &mut MetaState, split: &SplitShard) -> Result<u32, Fa
             format!("a region can have at most {most} shards"),
         ));
     }
-    let record = current(state, split.shard, split.change)?;
+    let record = shard_at_change(state, split.shard, split.change)?;
     record.slots_made = match record.slots_made {
         0 => to - from + 1,
         made => made,
@@ -85,7 +85,7 @@ pub(super) fn start(state: &mut MetaState, split: &SplitShard) -> Result<u32, Fa
 
 /// Finishes a split: the new shard has a leader.
 pub(super) fn settle(state: &mut MetaState, settled: &SettleSplit) -> Result<u32, Fault> {
-    let record = current(state, settled.shard, settled.change)?;
+    let record = shard_at_change(state, settled.shard, settled.change)?;
     if !record.unborn {
         return Err(invalid("no split is in progress"));
     }

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use folkmoot_wire::proto::{DrainNode, MetaState, MoveShard, NodeRecord, RemoveNode, SettleShard};
 use folkmoot_wire::{Code, Fault, limits};
 
-use super::checks::{current, invalid, may_vote};
+use super::checks::{invalid, may_vote, shard_at_change};
 use super::{jurisdictions, splits};
 use crate::placement::plan::takes_votes;
 
@@ -38,7 +38,7 @@ pub(super) fn start(state: &mut MetaState, to: MoveShard) -> Result<u32, Fault> 
         let detail = format!("shard {} is being split", to.shard);
         return Err(Fault::new(Code::Busy, detail));
     }
-    let record = current(state, to.shard, to.change)?;
+    let record = shard_at_change(state, to.shard, to.change)?;
     let tried = record.tried.iter().chain(&record.next).copied();
     let tried: BTreeSet<u32> = tried.collect();
     record.tried = tried.into_iter().collect();
@@ -49,7 +49,7 @@ pub(super) fn start(state: &mut MetaState, to: MoveShard) -> Result<u32, Fault> 
 
 /// Finishes a change: only the new voters vote from now on.
 pub(super) fn settle(state: &mut MetaState, settled: &SettleShard) -> Result<u32, Fault> {
-    let record = current(state, settled.shard, settled.change)?;
+    let record = shard_at_change(state, settled.shard, settled.change)?;
     if record.next.is_empty() {
         return Err(invalid("no change of voters is in progress"));
     }

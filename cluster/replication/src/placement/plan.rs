@@ -85,7 +85,7 @@ impl View<'_> {
     }
 
     /// Whether a node may become or remain a voter.
-    fn serves(&self, node: NodeId) -> bool {
+    fn may_vote(&self, node: NodeId) -> bool {
         let record = self.placement.node(node);
         let here = record.is_some_and(|record| !record.left && takes_votes(record));
         let gone = |ms| ms >= self.replace_after_ms;
@@ -94,7 +94,7 @@ impl View<'_> {
 
     fn may_lead(&self, node: NodeId) -> bool {
         let long = |ms| ms >= self.lead_after_ms;
-        self.serves(node) && matches!((self.health)(node), Health::Up(ms) if long(ms))
+        self.may_vote(node) && matches!((self.health)(node), Health::Up(ms) if long(ms))
     }
 
     fn is_abroad(&self, node: NodeId, shard: &Shard) -> bool {
@@ -127,7 +127,7 @@ impl View<'_> {
     }
 
     fn is_candidate(&self, node: NodeId) -> bool {
-        self.serves(node) && self.is_up(node) && !self.behind.contains(&node)
+        self.may_vote(node) && self.is_up(node) && !self.behind.contains(&node)
     }
 }
 
@@ -182,7 +182,7 @@ pub fn plan(view: &View<'_>) -> Vec<Action> {
             // that the new voter lacks.
             true if !is_meta && view.is_led_by_older_build(shard) => None,
             true if under_way.has_room(shard, &BTreeSet::new()) => {
-                let next = next_of(view, &candidates, &loads, shard, !is_meta);
+                let next = next_voters(view, &candidates, &loads, shard, !is_meta);
                 next.filter(|next| under_way.has_room(shard, next))
             }
             true => None,
@@ -191,8 +191,8 @@ pub fn plan(view: &View<'_>) -> Vec<Action> {
             false if shard.may_be_new() && !view.leaders.contains_key(&shard.id) => None,
             // The change continues unless a node that it waits for will not
             // return.
-            false if shard.next.iter().all(|node| view.serves(*node)) => None,
-            false => next_of(view, &candidates, &loads, shard, false),
+            false if shard.next.iter().all(|node| view.may_vote(*node)) => None,
+            false => next_voters(view, &candidates, &loads, shard, false),
         };
         let Some(next) = next else { continue };
         if !is_meta {
@@ -206,18 +206,18 @@ pub fn plan(view: &View<'_>) -> Vec<Action> {
             next: next.into_iter().collect(),
         });
     }
-    lead(view, &moved, &mut actions);
+    plan_leaders(view, &moved, &mut actions);
     actions
 }
 
-/// The new voters of a shard. With `even`, a voter may also be replaced just to balance the load.
-/// `None` if nothing should change, or nothing can.
-fn next_of(
+/// The new voters of a shard. With `balance`, a voter may also be replaced just to balance the
+/// load. `None` if nothing should change, or nothing can.
+fn next_voters(
     view: &View<'_>,
     candidates: &BTreeMap<&str, BTreeSet<NodeId>>,
     loads: &Loads,
     shard: &Shard,
-    even: bool,
+    balance: bool,
 ) -> Option<BTreeSet<NodeId>> {
     let voters: BTreeSet<NodeId> = shard.voters.iter().copied().collect();
     let Some(shape) = shape(view, shard) else {
@@ -237,8 +237,8 @@ fn next_of(
     };
     // Balance the load only while all voters are alive. Otherwise it would replace a live voter,
     // which the shard cannot spare.
-    if even && next == before && voters.iter().all(|node| view.is_up(*node)) {
-        next = choose_voters::even(view.placement, candidates, loads, &shape, &voters)?;
+    if balance && next == before && voters.iter().all(|node| view.is_up(*node)) {
+        next = choose_voters::balance(view.placement, candidates, loads, &shape, &voters)?;
     }
     // The change needs both quorums: the old one to commit it, and the new one
     // to continue afterwards.
@@ -268,7 +268,7 @@ fn shape<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>> {
 
 /// Adds the actions that move leadership to the home region, balance it there, and take it from
 /// nodes that must leave. Skips the shards in `moved`, whose voters are about to change.
-fn lead(view: &View<'_>, moved: &BTreeSet<ShardId>, actions: &mut Vec<Action>) {
+fn plan_leaders(view: &View<'_>, moved: &BTreeSet<ShardId>, actions: &mut Vec<Action>) {
     let mut led: BTreeMap<NodeId, usize> = BTreeMap::new();
     // Leading the meta shard costs almost nothing, so it neither counts nor is balanced.
     let weight = |shard: ShardId| usize::from(shard != ShardId::META);
@@ -298,7 +298,7 @@ fn lead(view: &View<'_>, moved: &BTreeSet<ShardId>, actions: &mut Vec<Action>) {
             continue;
         };
         let returns = at_home(best) && !at_home(leader);
-        let leaves = !view.serves(leader);
+        let leaves = !view.may_vote(leader);
         let evens = shard.id != ShardId::META
             && at_home(best) == at_home(leader)
             && count(leader) >= count(best) + 2;

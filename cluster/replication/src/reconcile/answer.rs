@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{Head, ListedRows, ReconcileRows, RowDiff, RowList};
 use prost::Message;
 
 use super::local_rows::between;
-use super::span::{Span, rising};
+use super::span::{Span, ascending_ranges};
 use super::sums::Sums;
 use super::{Range, Shape, fingerprint_word, sum_word};
 use folkmoot_chat::ApplyError;
@@ -17,14 +17,14 @@ use folkmoot_chat::ApplyError;
 const CHUNK: usize = 512;
 
 /// The space and the work that are left for one answer.
-struct Room {
+struct AnswerBudget {
     ranges: usize,
     bytes: usize,
     /// The value of [`Sums::reads`] at which the answer must stop reading.
     reads_until: u64,
 }
 
-impl Room {
+impl AnswerBudget {
     fn is_left(&self, sums: &Sums) -> bool {
         self.ranges > 0 && self.bytes > 0 && sums.reads() < self.reads_until
     }
@@ -46,12 +46,12 @@ pub fn answer(
         head,
         ..RowDiff::default()
     };
-    let mut room = Room {
+    let mut room = AnswerBudget {
         ranges: limits::RECONCILE_ANSWER_RANGES,
         bytes: limits::RECONCILE_ANSWER_BYTES,
         reads_until: sums.reads() + limits::RECONCILE_ANSWER_READS as u64,
     };
-    for (range, theirs) in rising(&asked.spans).take(2 * limits::RECONCILE_RANGES) {
+    for (range, theirs) in ascending_ranges(&asked.spans).take(2 * limits::RECONCILE_RANGES) {
         if !room.is_left(sums) {
             return Ok(diff);
         }
@@ -89,7 +89,7 @@ fn listed(
     sums: &mut Sums,
     list: &RowList,
     word: u32,
-    room: &mut Room,
+    room: &mut AnswerBudget,
 ) -> Result<ListedRows, ApplyError> {
     let mut range = Range {
         from: list.from.clone(),
@@ -97,7 +97,7 @@ fn listed(
     };
     let mut theirs: BTreeMap<u32, bool> = list.prints.iter().map(|p| (*p, false)).collect();
     let mut answer = ListedRows::default();
-    while range.is_sound() {
+    while range.is_valid() {
         // Read one more row to learn whether, and where, the range continues.
         let mut rows = sums.read(&range, CHUNK + 1)?.into_iter();
         let mut last = None;

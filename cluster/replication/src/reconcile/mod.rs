@@ -62,7 +62,7 @@ impl Range {
     }
 
     /// Whether the range starts before it ends.
-    fn is_sound(&self) -> bool {
+    fn is_valid(&self) -> bool {
         self.to.is_empty() || self.from < self.to
     }
 }

@@ -7,14 +7,14 @@ use bytes::Bytes;
 use folkmoot_wire::limits;
 use folkmoot_wire::proto::{ListedRows, ReconcileRows, Row, RowDiff, RowList};
 
-use super::span::{Span, rising};
+use super::span::{Span, ascending_ranges};
 use super::sums::Sums;
 use super::{Range, Shape, fingerprint_word, sum_word};
 use folkmoot_chat::ApplyError;
 
 /// A range to compare, or a range that is known to differ.
 #[derive(Debug, Clone)]
-struct Due {
+struct PendingRange {
     range: Range,
     /// The number of local rows in the range when they were last counted.
     count: u64,
@@ -33,8 +33,8 @@ struct Listed {
 
 /// The ranges of the last message, until its answer arrives.
 #[derive(Debug, Clone, Default)]
-struct Asked {
-    ranges: Vec<Due>,
+struct SentRanges {
+    ranges: Vec<PendingRange>,
     lists: Vec<Listed>,
 }
 
@@ -56,8 +56,8 @@ pub struct Session {
     shape: Shape,
     word: u32,
     /// The ranges that are still to be asked about.
-    due: VecDeque<Due>,
-    asked: Asked,
+    due: VecDeque<PendingRange>,
+    asked: SentRanges,
     begun: bool,
     dropped: bool,
 }
@@ -71,7 +71,7 @@ impl Session {
             shape,
             word,
             due: VecDeque::new(),
-            asked: Asked::default(),
+            asked: SentRanges::default(),
             begun: false,
             dropped: false,
         }
@@ -96,12 +96,12 @@ impl Session {
     /// # Errors
     /// When the store fails or contains invalid data.
     pub fn ask(&mut self, sums: &mut Sums) -> Result<Option<ReconcileRows>, ApplyError> {
-        self.again();
+        self.requeue_unanswered();
         let first = !std::mem::replace(&mut self.begun, true);
         if first {
             let count = sums.total().count;
             let range = Range::default();
-            self.due.push_back(Due {
+            self.due.push_back(PendingRange {
                 range,
                 count,
                 differs: true,
@@ -135,12 +135,12 @@ impl Session {
     }
 
     /// Schedules everything again that was asked but not answered.
-    fn again(&mut self) {
+    fn requeue_unanswered(&mut self) {
         let asked = std::mem::take(&mut self.asked);
         for list in asked.lists.into_iter().rev() {
             let count = list.keys.len() as u64;
             let range = list.range;
-            self.due.push_front(Due {
+            self.due.push_front(PendingRange {
                 range,
                 count,
                 differs: true,
@@ -155,7 +155,7 @@ impl Session {
     /// ranges.
     fn compare(
         &mut self,
-        due: Due,
+        due: PendingRange,
         sums: &mut Sums,
         message: &mut ReconcileRows,
     ) -> Result<(), ApplyError> {
@@ -179,7 +179,7 @@ impl Session {
     /// [`Self::list`] if the range cannot be split. Returns the number of row fingerprints added.
     fn split(
         &mut self,
-        due: Due,
+        due: PendingRange,
         parts: usize,
         sums: &mut Sums,
         message: &mut ReconcileRows,
@@ -197,7 +197,7 @@ impl Session {
                 to: part.end.clone(),
             };
             let count = part.digest.count;
-            self.asked.ranges.push(Due {
+            self.asked.ranges.push(PendingRange {
                 range,
                 count,
                 differs: false,
@@ -211,7 +211,7 @@ impl Session {
     /// Adds the fingerprints of the rows in a range to `message`, and returns their number.
     fn list(
         &mut self,
-        due: Due,
+        due: PendingRange,
         sums: &mut Sums,
         message: &mut ReconcileRows,
     ) -> Result<usize, ApplyError> {
@@ -226,7 +226,7 @@ impl Session {
             let to = std::mem::replace(&mut range.to, next);
             let range = Range { from, to };
             let count = self.shape.leaf as u64;
-            self.due.push_front(Due {
+            self.due.push_front(PendingRange {
                 range,
                 count,
                 differs: true,
@@ -250,7 +250,7 @@ impl Session {
     /// # Errors
     /// When the store fails or contains invalid data.
     pub fn answered(&mut self, sums: &mut Sums, diff: RowDiff) -> Result<Found, ApplyError> {
-        let Asked { mut ranges, lists } = std::mem::take(&mut self.asked);
+        let SentRanges { mut ranges, lists } = std::mem::take(&mut self.asked);
         let mut found = Found {
             stalled: diff.compared == 0 && diff.listed.is_empty(),
             ..Found::default()
@@ -258,7 +258,7 @@ impl Session {
         let compared = (diff.compared as usize).min(ranges.len());
         let unasked = ranges.split_off(compared);
         let mut at = 0;
-        for (range, theirs) in rising(&diff.spans) {
+        for (range, theirs) in ascending_ranges(&diff.spans) {
             while at < ranges.len() && !range.is_inside(&ranges[at].range) {
                 at += 1;
             }
@@ -268,7 +268,7 @@ impl Session {
             let ours = sums.sum(&range)?;
             if sum_word(&ours, self.word) != theirs {
                 let count = ours.count;
-                self.later(Due {
+                self.enqueue(PendingRange {
                     range,
                     count,
                     differs: true,
@@ -276,13 +276,13 @@ impl Session {
             }
         }
         for due in unasked {
-            self.later(due);
+            self.enqueue(due);
         }
         let mut answers = diff.listed.into_iter();
         for list in lists {
             match answers.next() {
                 Some(answer) => self.listed(list, answer, &mut found),
-                None => self.later(Due {
+                None => self.enqueue(PendingRange {
                     count: list.keys.len() as u64,
                     range: list.range,
                     differs: true,
@@ -293,7 +293,7 @@ impl Session {
     }
 
     /// Queues a range for a later message, or drops it if the queue is full.
-    fn later(&mut self, due: Due) {
+    fn enqueue(&mut self, due: PendingRange) {
         if self.due.len() < limits::RECONCILE_PENDING {
             self.due.push_back(due);
         } else {
@@ -308,7 +308,7 @@ impl Session {
         if !answer.upto.is_empty() && answer.upto > range.from && range.holds(&answer.upto) {
             let to = std::mem::replace(&mut range.to, answer.upto.clone());
             let left = keys.iter().filter(|key| **key >= answer.upto).count();
-            self.later(Due {
+            self.enqueue(PendingRange {
                 range: Range {
                     from: answer.upto,
                     to,
@@ -329,7 +329,7 @@ impl Session {
     }
 }
 
-impl Asked {
+impl SentRanges {
     fn is_empty(&self) -> bool {
         self.ranges.is_empty() && self.lists.is_empty()
     }

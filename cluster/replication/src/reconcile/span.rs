@@ -70,13 +70,13 @@ pub(super) fn ranges(span: &RowSpan) -> impl Iterator<Item = (Range, u32)> {
         let range = Range { from: begin, to };
         // No range can follow one without an upper bound.
         from = (!range.to.is_empty()).then(|| range.to.clone());
-        range.is_sound().then_some((range, *sum))
+        range.is_valid().then_some((range, *sum))
     })
 }
 
 /// Decodes the ranges of several spans, as [`ranges`] does. Stops at the first range that starts
 /// before the end of the previous one.
-pub(super) fn rising(spans: &[RowSpan]) -> impl Iterator<Item = (Range, u32)> {
+pub(super) fn ascending_ranges(spans: &[RowSpan]) -> impl Iterator<Item = (Range, u32)> {
     let mut last: Option<Bytes> = Some(Bytes::new());
     spans
         .iter()

@@ -14,13 +14,13 @@ use super::{Range, local_rows::between};
 use folkmoot_chat::ApplyError;
 
 /// Number of rows in a new block.
-const FILL: usize = 128;
+const NEW_BLOCK_ROWS: usize = 128;
 /// A block with more rows is split.
-const FULL: usize = 2 * FILL;
+const BLOCK_ROWS_MAX: usize = 2 * NEW_BLOCK_ROWS;
 
 /// A range with at least this many blocks is split at the boundaries of blocks.
 /// This needs no reads, even if it makes fewer parts.
-const MANY: usize = 4;
+const SPLIT_BY_BLOCKS_MIN: usize = 4;
 
 struct Block {
     /// The first key of the block. The block ends where the next one starts.
@@ -142,18 +142,21 @@ impl Sums {
             to: self.end(at),
         };
         // Read one more row than fits, to learn whether there are more.
-        let mut rows = self.read(&range, FULL + 1)?;
+        let mut rows = self.read(&range, BLOCK_ROWS_MAX + 1)?;
         if rows.is_empty() && at > 0 {
             self.blocks.remove(at); // the previous block now includes its range
             return Ok(());
         }
-        if rows.len() <= FULL {
+        if rows.len() <= BLOCK_ROWS_MAX {
             self.blocks[at].digest = local_rows::sum(&rows);
             self.blocks[at].stale = false;
             return Ok(());
         }
-        let next = between(&rows[FILL - 1].row.key, &rows[FILL].row.key);
-        rows.truncate(FILL);
+        let next = between(
+            &rows[NEW_BLOCK_ROWS - 1].row.key,
+            &rows[NEW_BLOCK_ROWS].row.key,
+        );
+        rows.truncate(NEW_BLOCK_ROWS);
         self.blocks[at].digest = local_rows::sum(&rows);
         self.blocks[at].stale = false;
         let rest = Block {
@@ -227,7 +230,7 @@ impl Sums {
     /// rows. Makes at least two parts if the range has two rows.
     pub(super) fn split(&mut self, range: &Range, parts: usize) -> Result<Vec<Part>, ApplyError> {
         let pieces = self.pieces(range)?;
-        if pieces.len() >= MANY.min(parts) {
+        if pieces.len() >= SPLIT_BY_BLOCKS_MIN.min(parts) {
             let split = even(range, pieces, parts);
             if split.len() > 1 {
                 return Ok(split);

@@ -10,7 +10,7 @@ use folkmoot_wire::limits;
 use super::Sums;
 
 /// A summary in the cache.
-struct Kept {
+struct CachedSums {
     sums: Arc<Mutex<Sums>>,
     /// The value of `Groups::uses` when this summary was last used.
     used: u64,
@@ -19,7 +19,7 @@ struct Kept {
 
 #[derive(Default)]
 struct Groups {
-    kept: BTreeMap<Place, Kept>,
+    kept: BTreeMap<Place, CachedSums>,
     uses: u64,
 }
 
@@ -74,7 +74,7 @@ impl RowSums {
         let kept = groups.kept.entry(*place).or_insert_with(|| {
             let keyspace = Arc::new(Keyspace::new(Arc::clone(&self.store), place.region));
             let sums = Sums::new(keyspace, self.digest_key, place.group);
-            Kept {
+            CachedSums {
                 sums: Arc::new(Mutex::new(sums)),
                 used,
                 blocks: 1,

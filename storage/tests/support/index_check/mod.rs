@@ -3,9 +3,9 @@
 use bytes::Bytes;
 
 use super::read_counts::ReadCounts;
-use super::tombstones::{is_tombstone, may_be};
+use super::tombstones::{is_tombstone, may_be_tombstone_key};
 use super::update::{Counts, read_member_counts};
-use super::{Standing, member_of, mentions, read_counts, related};
+use super::{IndexedUser, member_of, mentions, read_counts, related};
 use crate::{Place, Read, StoreError, Table, keys, scan_pages};
 
 /// Compares the indexes of a store with its rows and entries. Returns the number of
@@ -21,7 +21,7 @@ pub fn check_index(read: &dyn Read) -> Result<Result<u64, String>, StoreError> {
         let Some((at, user)) = member_of(key) else {
             return Ok(());
         };
-        let standing = Standing::stored(value);
+        let standing = IndexedUser::stored(value);
         if standing.is_banned {
             bans += 1;
             let ban = keys::index::ban(at, &user);
@@ -121,7 +121,7 @@ fn wrong_read_counts(
 fn check_tombstones(read: &dyn Read) -> Result<Option<String>, StoreError> {
     let (mut wanted, mut held, mut wrong) = (0, 0, None);
     each(read, Table::Rows, |key, stored| {
-        if may_be(key) && is_tombstone(stored) {
+        if may_be_tombstone_key(key) && is_tombstone(stored) {
             wanted += 1;
             if read.get(Table::Gone, key)?.is_none() {
                 wrong.get_or_insert_with(|| format!("the index lacks the tombstone {key:02x?}"));

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use folkmoot_wire::proto::Kind;
 
-use super::Refers;
+use super::Reference;
 use crate::index::check::each;
 use crate::index::outline::{Outline, entry_of};
 use crate::keys::related::Related;
@@ -65,11 +65,11 @@ impl Expected {
             };
             self.texts.insert((message, seq));
         }
-        match Refers::by(outline) {
-            Some(Refers::ToThread(root)) if !outline.erased => {
+        match Reference::by(outline) {
+            Some(Reference::ToThread(root)) if !outline.erased => {
                 self.replies.insert(seq, root);
             }
-            Some(Refers::Changes { target, recalls }) => {
+            Some(Reference::Changes { target, recalls }) => {
                 self.changes.insert(Related::Change {
                     target,
                     recalls,

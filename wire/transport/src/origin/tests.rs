@@ -14,7 +14,7 @@ fn no_address_takes_more_than_its_share() {
     assert!(enter("192.0.2.2", 3).is_some());
     assert!(enter("192.0.2.1", 4).is_some(), "the limit is higher");
     drop(held);
-    assert!(origins.coming.lock().is_empty());
+    assert!(origins.pending.lock().is_empty());
 }
 
 /// Otherwise the next address would be rejected before it is counted, and the first

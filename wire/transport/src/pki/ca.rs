@@ -13,7 +13,7 @@ use rustls::pki_types::{CertificateDer, CertificateSigningRequestDer};
 use x509_parser::prelude::{FromDer, X509Certificate};
 use zeroize::Zeroizing;
 
-use super::{ClusterId, Fingerprint, NodeName, PkiError, make};
+use super::{ClusterId, Fingerprint, NodeName, PkiError, cannot_create};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 /// The validity of a CA.
@@ -52,14 +52,15 @@ impl ClusterCa {
     /// # Errors
     /// If the system provides no random numbers.
     pub fn generate(cluster: ClusterId, now: Duration) -> Result<Self, PkiError> {
-        let key =
-            Zeroizing::new(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(make)?);
+        let key = Zeroizing::new(
+            KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(cannot_create)?,
+        );
         let mut params = CertificateParams::default();
         params.distinguished_name = common_name(format!("{CN_PREFIX}{cluster}"));
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
-        valid(&mut params, now, CA_LIFE);
-        let certificate = params.self_signed(&*key).map_err(make)?;
+        set_validity(&mut params, now, CA_LIFE);
+        let certificate = params.self_signed(&*key).map_err(cannot_create)?;
         Ok(Self {
             cluster,
             certificate_pem: certificate.pem(),
@@ -154,17 +155,24 @@ impl ClusterCa {
                 .map_err(|error| PkiError::Request(error.to_string()))?;
         let mut params = CertificateParams::default();
         params.distinguished_name = common_name(format!("folkmoot node {node}"));
-        params.subject_alt_names = vec![SanType::URI(name.to_string().try_into().map_err(make)?)];
+        params.subject_alt_names = vec![SanType::URI(
+            name.to_string().try_into().map_err(cannot_create)?,
+        )];
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = vec![
             ExtendedKeyUsagePurpose::ServerAuth,
             ExtendedKeyUsagePurpose::ClientAuth,
         ];
         params.use_authority_key_identifier_extension = true;
-        valid(&mut params, now, life);
+        set_validity(&mut params, now, life);
         request.params = params;
-        let issuer = Issuer::from_ca_cert_der(&self.certificate, &*self.key).map_err(make)?;
-        Ok(request.signed_by(&issuer).map_err(make)?.der().clone())
+        let issuer =
+            Issuer::from_ca_cert_der(&self.certificate, &*self.key).map_err(cannot_create)?;
+        Ok(request
+            .signed_by(&issuer)
+            .map_err(cannot_create)?
+            .der()
+            .clone())
     }
 }
 
@@ -174,12 +182,14 @@ pub(crate) fn self_signed(
     now: Duration,
     life: Duration,
 ) -> Result<(CertificateDer<'static>, Zeroizing<KeyPair>), PkiError> {
-    let key = Zeroizing::new(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(make)?);
-    let mut params = CertificateParams::new(names).map_err(make)?;
+    let key = Zeroizing::new(
+        KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(cannot_create)?,
+    );
+    let mut params = CertificateParams::new(names).map_err(cannot_create)?;
     params.distinguished_name = edge_subject(&key);
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
-    valid(&mut params, now, life);
-    let certificate = params.self_signed(&*key).map_err(make)?;
+    set_validity(&mut params, now, life);
+    let certificate = params.self_signed(&*key).map_err(cannot_create)?;
     Ok((certificate.der().clone(), key))
 }
 
@@ -206,7 +216,7 @@ fn common_name(text: String) -> DistinguishedName {
 }
 
 /// Sets the validity period: from `BACKDATE` before `now` until `life` after it.
-fn valid(params: &mut CertificateParams, now: Duration, life: Duration) {
+fn set_validity(params: &mut CertificateParams, now: Duration, life: Duration) {
     let epoch = rcgen::date_time_ymd(1970, 1, 1);
     params.not_before = epoch + now.saturating_sub(BACKDATE);
     params.not_after = epoch + now + life;

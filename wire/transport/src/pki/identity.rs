@@ -9,7 +9,7 @@ use zeroize::Zeroizing;
 
 use super::chain;
 use super::credentials::Credentials;
-use super::{ClusterId, Fingerprint, NodeName, PkiError, make};
+use super::{ClusterId, Fingerprint, NodeName, PkiError, cannot_create};
 
 /// The private key of a node. It is created on the node and never sent.
 pub struct NodeKey {
@@ -28,8 +28,9 @@ impl NodeKey {
     /// # Errors
     /// If the system provides no random numbers.
     pub fn generate() -> Result<Self, PkiError> {
-        let key =
-            Zeroizing::new(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(make)?);
+        let key = Zeroizing::new(
+            KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(cannot_create)?,
+        );
         Ok(Self { key })
     }
 
@@ -57,7 +58,7 @@ impl NodeKey {
     pub fn request(&self) -> Result<Vec<u8>, PkiError> {
         let request = CertificateParams::default()
             .serialize_request(&*self.key)
-            .map_err(make)?;
+            .map_err(cannot_create)?;
         Ok(request.der().to_vec())
     }
 }

@@ -87,7 +87,7 @@ impl QuicConnection {
             stream,
             inner: self.inner.clone(),
             max: self.inner.max,
-            midway: false,
+            is_mid_frame: false,
         }
     }
 
@@ -136,7 +136,7 @@ impl Connection for QuicConnection {
         if early.is_some() {
             return Ok(early);
         }
-        let Some((tx, rx)) = taken(self.inner.quic.accept_bi().await)? else {
+        let Some((tx, rx)) = accepted_stream(self.inner.quic.accept_bi().await)? else {
             return Ok(None);
         };
         match &self.tcp {
@@ -151,7 +151,7 @@ impl Connection for QuicConnection {
     }
 
     async fn accept_one_way(&self) -> Result<Option<Box<dyn FrameRecv>>> {
-        let accepted = taken(self.inner.quic.accept_uni().await)?;
+        let accepted = accepted_stream(self.inner.quic.accept_uni().await)?;
         Ok(accepted.map(|stream| Box::new(self.recv(stream)) as Box<dyn FrameRecv>))
     }
 
@@ -174,7 +174,7 @@ impl Connection for QuicConnection {
 }
 
 /// Converts the result of accepting a stream; `None` after the connection has ended.
-fn taken<T>(accepted: std::result::Result<T, ConnectionError>) -> Result<Option<T>> {
+fn accepted_stream<T>(accepted: std::result::Result<T, ConnectionError>) -> Result<Option<T>> {
     match accepted {
         Ok(stream) => Ok(Some(stream)),
         Err(ConnectionError::TransportError(error)) => Err(TransportError::protocol(error)),

@@ -47,7 +47,7 @@ impl QuicEndpoint {
     }
 
     /// Wraps a dialled QUIC connection. `max` is the size limit of its frames, in bytes.
-    fn made(&self, quic: quinn::Connection, peer: PeerKind, max: usize) -> Arc<dyn Connection> {
+    fn wrap(&self, quic: quinn::Connection, peer: PeerKind, max: usize) -> Arc<dyn Connection> {
         let counters = self.options.counters.clone();
         let tcp = self.tcp.as_ref();
         Arc::new(QuicConnection::new(quic, peer, max, counters, tcp))
@@ -55,7 +55,7 @@ impl QuicEndpoint {
 }
 
 /// Waits for the byte that says that the server has accepted this side.
-async fn accepted(quic: &quinn::Connection, addr: SocketAddr) -> Result<()> {
+async fn wait_until_accepted(quic: &quinn::Connection, addr: SocketAddr) -> Result<()> {
     let mut word = quic
         .accept_uni()
         .await
@@ -73,7 +73,7 @@ async fn accepted(quic: &quinn::Connection, addr: SocketAddr) -> Result<()> {
 }
 
 /// The node's name in the certificate that the peer has presented.
-fn shown_name(quic: &quinn::Connection) -> Result<NodeName> {
+fn peer_name(quic: &quinn::Connection) -> Result<NodeName> {
     certificate_name(quic)
         .unwrap_or_else(|| Err(PkiError::Name("the peer presented no certificate".into())))
         .map_err(TransportError::Pki)
@@ -87,7 +87,7 @@ impl Dial for QuicEndpoint {
         ))?;
         within(self.options.dial_deadline, "dialling", async {
             let quic = self.connect(config, addr, NODE_SERVER_NAME).await?;
-            let name = shown_name(&quic)?;
+            let name = peer_name(&quic)?;
             if name.node != node {
                 let code = VarInt::from_u32(Code::WrongCluster as u32);
                 quic.close(code, b"dialled another node");
@@ -96,10 +96,10 @@ impl Dial for QuicEndpoint {
                     got: name.node,
                 });
             }
-            accepted(&quic, addr).await?;
+            wait_until_accepted(&quic, addr).await?;
             let region = name.region;
             let max = self.options.frames.node;
-            Ok(self.made(quic, PeerKind::Node { node, region }, max))
+            Ok(self.wrap(quic, PeerKind::Node { node, region }, max))
         })
         .await
     }
@@ -112,7 +112,7 @@ impl Dial for QuicEndpoint {
         let config = self.edge_config()?;
         within(self.options.dial_deadline, "dialling", async {
             let quic = self.connect(config, addr, server_name).await?;
-            Ok(self.made(quic, PeerKind::Edge, self.options.frames.client))
+            Ok(self.wrap(quic, PeerKind::Edge, self.options.frames.client))
         })
         .await
     }
@@ -134,17 +134,17 @@ impl Dial for QuicEndpoint {
                 unanswered.close(VarInt::from_u32(code as u32), code.name().as_bytes());
             }
         });
-        Ok(self.made(quic, PeerKind::Edge, self.options.frames.client))
+        Ok(self.wrap(quic, PeerKind::Edge, self.options.frames.client))
     }
 
     async fn dial_join(&self, addr: SocketAddr, ca: Fingerprint) -> Result<Arc<dyn Connection>> {
         let config = client_config(tls::join_client(ca)?, options::client_dial(&self.options))?;
         within(self.options.dial_deadline, "dialling", async {
             let quic = self.connect(config, addr, NODE_SERVER_NAME).await?;
-            let NodeName { node, region, .. } = shown_name(&quic)?;
-            accepted(&quic, addr).await?;
+            let NodeName { node, region, .. } = peer_name(&quic)?;
+            wait_until_accepted(&quic, addr).await?;
             let max = self.options.frames.client;
-            Ok(self.made(quic, PeerKind::Node { node, region }, max))
+            Ok(self.wrap(quic, PeerKind::Node { node, region }, max))
         })
         .await
     }

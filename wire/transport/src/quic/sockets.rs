@@ -134,7 +134,7 @@ fn wrap(
     options: &QuicOptions,
 ) -> io::Result<Arc<dyn AsyncUdpSocket>> {
     if is_node {
-        make_room(&socket);
+        enlarge_receive_buffer(&socket);
     }
     let mut socket = TokioRuntime.wrap_udp_socket(socket)?;
     if let Some(others) = options.other_datagrams.clone() {
@@ -144,7 +144,7 @@ fn wrap(
 }
 
 /// Enlarges the receive buffer to `SOCKET_BYTES`, as far as the operating system allows.
-fn make_room(socket: &UdpSocket) {
+fn enlarge_receive_buffer(socket: &UdpSocket) {
     let socket = SockRef::from(socket);
     let bytes = socket.recv_buffer_size();
     if bytes.is_ok_and(|bytes| bytes < SOCKET_BYTES) {

@@ -25,13 +25,13 @@ pub(super) struct QuicSend {
     pub(super) inner: Arc<Inner>,
     pub(super) max: usize,
     /// Whether a send has begun and is not complete.
-    pub(super) midway: bool,
+    pub(super) is_mid_frame: bool,
 }
 
 impl QuicSend {
     /// Fails if these frames cannot be sent.
     pub(super) fn check(&self, frames: &[Bytes]) -> Result<()> {
-        if self.midway {
+        if self.is_mid_frame {
             return Err(TransportError::Interrupted);
         }
         for frame in frames {
@@ -46,9 +46,9 @@ impl QuicSend {
     }
 
     pub(super) async fn write_chunks(&mut self, chunks: &mut [Bytes]) -> Result<()> {
-        self.midway = true;
+        self.is_mid_frame = true;
         let written = self.stream.write_all_chunks(chunks).await;
-        self.midway = false;
+        self.is_mid_frame = false;
         written.map_err(|error| write_error(&self.inner, error))
     }
 
@@ -98,7 +98,7 @@ impl FrameSend for QuicSend {
     }
 
     async fn finish(&mut self) -> Result<()> {
-        if self.midway {
+        if self.is_mid_frame {
             return Err(TransportError::Interrupted);
         }
         self.stream
@@ -120,7 +120,7 @@ impl Drop for QuicSend {
     fn drop(&mut self) {
         // Reset the stream after an interrupted send, so that the peer does not mistake it for a
         // normal end.
-        if self.midway {
+        if self.is_mid_frame {
             let code = VarInt::from_u32(Code::Internal as u32);
             let _ = self.stream.reset(code);
         }

@@ -125,7 +125,7 @@ impl NodeTcp {
     /// timeout.
     async fn accept(&self, socket: TcpStream) -> io::Result<()> {
         let mut tls = Tls::from(self.acceptor.accept(self.prepare(socket)?).await?);
-        let shown = shown_key(tls.get_ref().1)?;
+        let shown = presented_key(tls.get_ref().1)?;
         let mut ticket = Ticket::default();
         tls.read_exact(&mut ticket).await?;
         // The TCP connection may arrive before the stream's first frame on QUIC, so wait for the
@@ -174,7 +174,7 @@ pub fn prepare_socket(socket: &TcpStream, stall: Duration) -> io::Result<()> {
 /// Returns the fingerprint of the peer's public key. Peers are compared by key and not by
 /// certificate, because a node gets a new certificate when the CA changes, while its QUIC
 /// connections stay open.
-fn shown_key(session: &CommonState) -> io::Result<Fingerprint> {
+fn presented_key(session: &CommonState) -> io::Result<Fingerprint> {
     let first = session.peer_certificates().and_then(<[_]>::first);
     let first = first.ok_or_else(|| io::Error::other("the peer presented no certificate"))?;
     Fingerprint::of_key(first).map_err(io::Error::other)
@@ -211,7 +211,7 @@ impl TcpPeer {
         self.tcp.expected.send_modify(|all| {
             all.insert(ticket, stream);
         });
-        let forget = Forget(Arc::clone(&self.tcp), ticket);
+        let forget = ExpectedGuard(Arc::clone(&self.tcp), ticket);
         let connect = async move {
             let _forget = forget;
             connection.await.ok()
@@ -258,7 +258,7 @@ impl TcpPeer {
         let name = ServerName::try_from(NODE_SERVER_NAME).map_err(io::Error::other)?;
         let handshake = self.tcp.connector.connect(name, self.tcp.prepare(socket)?);
         let mut tls = Tls::from(handshake.await?);
-        if shown_key(tls.get_ref().1)? != self.key {
+        if presented_key(tls.get_ref().1)? != self.key {
             return Err(io::Error::other("another node answered"));
         }
         tls.write_all(&ticket).await?;
@@ -276,9 +276,9 @@ impl TcpPeer {
 }
 
 /// A guard that removes a stream from `NodeTcp::expected` when it is dropped.
-struct Forget(Arc<NodeTcp>, Ticket);
+struct ExpectedGuard(Arc<NodeTcp>, Ticket);
 
-impl Drop for Forget {
+impl Drop for ExpectedGuard {
     fn drop(&mut self) {
         self.0.forget(&self.1);
     }

@@ -14,7 +14,7 @@ use super::verify::{Accepts, NodeClientVerifier, ServerVerifier};
 use super::{EdgeCertificate, Trust};
 use crate::crypto::crypto_provider;
 use crate::pki::chain::roots;
-use crate::pki::{Credentials, Fingerprint, NodeIdentity, PkiError, make};
+use crate::pki::{Credentials, Fingerprint, NodeIdentity, PkiError, cannot_create};
 
 impl ResolvesServerCert for EdgeCertificate {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
@@ -52,7 +52,7 @@ pub(crate) fn quic_server(
 ) -> Result<ServerConfig, PkiError> {
     let builder = ServerConfig::builder_with_provider(crypto_provider().into())
         .with_protocol_versions(&[&rustls::version::TLS13])
-        .map_err(make)?;
+        .map_err(cannot_create)?;
     let builder = match identity {
         Some(identity) => builder.with_client_cert_verifier(Arc::new(NodeClientVerifier::new(
             identity.credentials(),
@@ -88,7 +88,7 @@ pub(crate) fn quic_server(
 pub fn https_server(edge: &EdgeCertificate) -> Result<ServerConfig, PkiError> {
     let mut config = ServerConfig::builder_with_provider(crypto_provider().into())
         .with_safe_default_protocol_versions()
-        .map_err(make)?
+        .map_err(cannot_create)?
         .with_no_client_auth()
         .with_cert_resolver(Arc::new(edge.clone()));
     // HTTP/2 is not offered, because its connections could stay open without requests for an
@@ -97,29 +97,31 @@ pub fn https_server(edge: &EdgeCertificate) -> Result<ServerConfig, PkiError> {
     Ok(config)
 }
 
-fn accepting(verifier: Arc<dyn ServerCertVerifier>) -> Result<Dangerous, PkiError> {
-    accepting_with(crypto_provider(), verifier)
+fn builder_with_verifier(
+    verifier: Arc<dyn ServerCertVerifier>,
+) -> Result<ClientConfigBuilder, PkiError> {
+    builder_with_provider_and_verifier(crypto_provider(), verifier)
 }
 
-fn accepting_with(
+fn builder_with_provider_and_verifier(
     provider: CryptoProvider,
     verifier: Arc<dyn ServerCertVerifier>,
-) -> Result<Dangerous, PkiError> {
+) -> Result<ClientConfigBuilder, PkiError> {
     Ok(ClientConfig::builder_with_provider(provider.into())
         .with_safe_default_protocol_versions()
-        .map_err(make)?
+        .map_err(cannot_create)?
         .dangerous()
         .with_custom_certificate_verifier(verifier))
 }
 
 /// A client configuration whose verification of servers is set, and which still needs its own
 /// certificate or none.
-type Dangerous = rustls::ConfigBuilder<ClientConfig, rustls::client::WantsClientCert>;
+type ClientConfigBuilder = rustls::ConfigBuilder<ClientConfig, rustls::client::WantsClientCert>;
 
-fn trusting(trust: &Trust) -> Result<Dangerous, PkiError> {
+fn trusting(trust: &Trust) -> Result<ClientConfigBuilder, PkiError> {
     let roots = match trust {
         Trust::Pinned(fingerprint) => {
-            return accepting(ServerVerifier::new(Accepts::Exactly(*fingerprint)));
+            return builder_with_verifier(ServerVerifier::new(Accepts::Exactly(*fingerprint)));
         }
         Trust::Ca(certificates) => roots(certificates.iter().cloned())?,
         Trust::Public => public_roots(),
@@ -127,7 +129,7 @@ fn trusting(trust: &Trust) -> Result<Dangerous, PkiError> {
     Ok(
         ClientConfig::builder_with_provider(crypto_provider().into())
             .with_safe_default_protocol_versions()
-            .map_err(make)?
+            .map_err(cannot_create)?
             .with_root_certificates(roots),
     )
 }
@@ -186,7 +188,8 @@ fn node_client_with(
         cluster: identity.cluster(),
     });
     Ok(finish(
-        accepting_with(provider, verifier)?.with_client_cert_resolver(identity.credentials()),
+        builder_with_provider_and_verifier(provider, verifier)?
+            .with_client_cert_resolver(identity.credentials()),
         ALPN_NODE,
     ))
 }
@@ -195,7 +198,7 @@ fn node_client_with(
 pub(crate) fn join_client(ca: Fingerprint) -> Result<ClientConfig, PkiError> {
     let verifier = ServerVerifier::new(Accepts::NodeOfCa(ca));
     Ok(finish(
-        accepting(verifier)?.with_no_client_auth(),
+        builder_with_verifier(verifier)?.with_no_client_auth(),
         ALPN_JOIN,
     ))
 }

@@ -25,16 +25,16 @@ use tokio::net::TcpStream;
 const RECORD: usize = 5 + 16 * 1024 + 2048;
 /// Maximum size of an incomplete message. Only a handshake message can be longer than a
 /// record, and Folkmoot's are much shorter than this.
-const BEGUN: usize = 64 * 1024;
+const INCOMPLETE_MAX: usize = 64 * 1024;
 /// Maximum number of bytes that are encrypted at once and written together.
 const WRITE: usize = 64 * 1024;
 /// Maximum number of bytes that encryption adds to one write: 29 bytes for each record, and a key
 /// update.
-const SEALS: usize = 1024;
+const ENCRYPTION_OVERHEAD: usize = 1024;
 
 thread_local! {
-    static INCOMING: RefCell<Vec<u8>> = RefCell::new(vec![0; BEGUN + RECORD]);
-    static OUTGOING: RefCell<Vec<u8>> = RefCell::new(vec![0; WRITE + SEALS]);
+    static INCOMING: RefCell<Vec<u8>> = RefCell::new(vec![0; INCOMPLETE_MAX + RECORD]);
+    static OUTGOING: RefCell<Vec<u8>> = RefCell::new(vec![0; WRITE + ENCRYPTION_OVERHEAD]);
 }
 
 /// A client's connection.
@@ -42,7 +42,7 @@ pub struct TlsStream {
     tcp: TcpStream,
     session: UnbufferedServerConnection,
     /// The received bytes of an incomplete record or handshake message.
-    begun: Vec<u8>,
+    incomplete: Vec<u8>,
     /// Decrypted data, and the number of its bytes that were already read.
     plain: (Vec<u8>, usize),
     /// Encrypted data, and the number of its bytes that were already written.
@@ -66,7 +66,7 @@ impl TlsStream {
         let mut stream = Self {
             tcp,
             session: UnbufferedServerConnection::new(config).map_err(broken)?,
-            begun: Vec::new(),
+            incomplete: Vec::new(),
             plain: Default::default(),
             sealed: Default::default(),
             ended: false,
@@ -83,7 +83,7 @@ impl TlsStream {
             if !self.session.is_handshaking() {
                 return Poll::Ready(Ok(()));
             }
-            ready!(self.poll_incoming(cx, &mut nowhere()))?;
+            ready!(self.poll_incoming(cx, &mut empty_read_buffer()))?;
         }
     }
 
@@ -95,38 +95,38 @@ impl TlsStream {
         into: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
         INCOMING.with_borrow_mut(|buffer| {
-            let begun = self.begun.len();
-            if begun > BEGUN {
+            let incomplete = self.incomplete.len();
+            if incomplete > INCOMPLETE_MAX {
                 return Poll::Ready(Err(broken("a handshake message is too long")));
             }
-            buffer[..begun].copy_from_slice(&self.begun);
-            let mut read = ReadBuf::new(&mut buffer[begun..begun + RECORD]);
+            buffer[..incomplete].copy_from_slice(&self.incomplete);
+            let mut read = ReadBuf::new(&mut buffer[incomplete..incomplete + RECORD]);
             ready!(Pin::new(&mut self.tcp).poll_read(cx, &mut read))?;
-            let end = begun + read.filled().len();
-            if end == begun {
+            let end = incomplete + read.filled().len();
+            if end == incomplete {
                 // The client ended the connection without closing TLS, so data may be
                 // missing.
                 return Poll::Ready(Err(io::ErrorKind::UnexpectedEof.into()));
             }
             let (done, _) = self.process(&mut buffer[..end], into, |_| Ok(0))?;
-            self.begun = buffer[done..end].to_vec();
+            self.incomplete = buffer[done..end].to_vec();
             Poll::Ready(Ok(()))
         })
     }
 
     /// Processes received records, and decrypts their data into `into`. Returns the number of
-    /// processed bytes, and the result of `say`. That callback encrypts outgoing data once all
+    /// processed bytes, and the result of `produce`. That callback encrypts outgoing data once all
     /// records are processed; the result is `None` if the session cannot send.
     fn process(
         &mut self,
         incoming: &mut [u8],
         into: &mut ReadBuf<'_>,
-        say: impl FnOnce(&mut Saying<'_>) -> Result<usize, EncryptError>,
+        produce: impl FnOnce(&mut Encrypter<'_>) -> Result<usize, EncryptError>,
     ) -> io::Result<(usize, Option<usize>)> {
         if self.failed {
             return Err(io::ErrorKind::BrokenPipe.into());
         }
-        let processed = self.take_apart(incoming, into, say);
+        let processed = self.process_records(incoming, into, produce);
         if processed.is_err() {
             self.failed = true;
             self.send_alert();
@@ -154,11 +154,11 @@ impl TlsStream {
     }
 
     /// Does the work of `process`, without marking the session as failed after an error.
-    fn take_apart(
+    fn process_records(
         &mut self,
         incoming: &mut [u8],
         into: &mut ReadBuf<'_>,
-        say: impl FnOnce(&mut Saying<'_>) -> Result<usize, EncryptError>,
+        produce: impl FnOnce(&mut Encrypter<'_>) -> Result<usize, EncryptError>,
     ) -> io::Result<(usize, Option<usize>)> {
         let mut done = 0;
         loop {
@@ -179,8 +179,8 @@ impl TlsStream {
                 ConnectionState::TransmitTlsData(data) => data.done(),
                 ConnectionState::PeerClosed => self.ended = true,
                 ConnectionState::WriteTraffic(mut traffic) => {
-                    let said = say(&mut traffic).map_err(broken)?;
-                    return Ok((done + discard, Some(said)));
+                    let produced = produce(&mut traffic).map_err(broken)?;
+                    return Ok((done + discard, Some(produced)));
                 }
                 ConnectionState::BlockedHandshake | ConnectionState::Closed => {
                     return Ok((done + discard, None));
@@ -192,16 +192,16 @@ impl TlsStream {
         }
     }
 
-    /// Lets `say` encrypt outgoing data, and returns the number of bytes that it has produced.
+    /// Lets `produce` encrypt outgoing data, and returns the number of bytes that it has produced.
     fn seal(
         &mut self,
-        say: impl FnOnce(&mut Saying<'_>) -> Result<usize, EncryptError>,
+        produce: impl FnOnce(&mut Encrypter<'_>) -> Result<usize, EncryptError>,
     ) -> io::Result<usize> {
-        let mut begun = std::mem::take(&mut self.begun);
-        let (done, said) = self.process(&mut begun, &mut nowhere(), say)?;
-        begun.drain(..done);
-        self.begun = begun;
-        said.ok_or_else(|| io::ErrorKind::BrokenPipe.into())
+        let mut incomplete = std::mem::take(&mut self.incomplete);
+        let (done, produced) = self.process(&mut incomplete, &mut empty_read_buffer(), produce)?;
+        incomplete.drain(..done);
+        self.incomplete = incomplete;
+        produced.ok_or_else(|| io::ErrorKind::BrokenPipe.into())
     }
 
     /// Writes the rest of the encrypted data.
@@ -233,10 +233,10 @@ impl TlsStream {
 }
 
 /// rustls's handle for encrypting outgoing data.
-type Saying<'c> = WriteTraffic<'c, ServerConnectionData>;
+type Encrypter<'c> = WriteTraffic<'c, ServerConnectionData>;
 
 /// A read buffer without capacity, so that all decrypted data is kept in `TlsStream::plain`.
-fn nowhere() -> ReadBuf<'static> {
+fn empty_read_buffer() -> ReadBuf<'static> {
     ReadBuf::new(&mut [])
 }
 
@@ -296,7 +296,7 @@ impl AsyncWrite for TlsStream {
         ready!(this.poll_sealed(cx))?;
         let now = &buf[..buf.len().min(WRITE)];
         OUTGOING.with_borrow_mut(|buffer| {
-            let sealed = this.seal(|saying| saying.encrypt(now, buffer))?;
+            let sealed = this.seal(|encrypter| encrypter.encrypt(now, buffer))?;
             this.write_now(cx, &buffer[..sealed])?;
             Poll::Ready(Ok(now.len()))
         })
@@ -311,7 +311,7 @@ impl AsyncWrite for TlsStream {
         if !this.closed {
             this.closed = true;
             OUTGOING.with_borrow_mut(|buffer| {
-                let sealed = this.seal(|saying| saying.queue_close_notify(buffer))?;
+                let sealed = this.seal(|encrypter| encrypter.queue_close_notify(buffer))?;
                 this.write_now(cx, &buffer[..sealed])
             })?;
         }

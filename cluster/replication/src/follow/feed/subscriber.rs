@@ -22,7 +22,7 @@ pub(super) struct Subscriber {
     /// Number of pushes that the transport has not accepted yet.
     pub(super) in_flight: usize,
     /// Groups that changed without a push. The subscriber is owed their heads.
-    pub(super) owed: BTreeSet<GroupId>,
+    pub(super) missed_heads: BTreeSet<GroupId>,
     /// Groups not wanted in full whose head changed. The next tick sends the
     /// heads.
     pub(super) heads_due: BTreeSet<GroupId>,
@@ -80,7 +80,7 @@ impl Subscriber {
 
     /// Whether the subscriber has been sent everything that the feed has for it.
     pub(super) fn is_complete(&self) -> bool {
-        self.owed.is_empty() && self.heads_due.is_empty() && self.backlog.is_empty()
+        self.missed_heads.is_empty() && self.heads_due.is_empty() && self.backlog.is_empty()
     }
 
     /// The slots, if the subscriber has not received them yet.

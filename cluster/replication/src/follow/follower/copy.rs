@@ -17,7 +17,7 @@ use folkmoot_chat::rows::{digest_of, fingerprint};
 
 /// This node's replicas of the groups of one shard. Reads come from the store or from the caches
 /// here. Writes go into the batch of an [`Output`].
-pub(super) struct Copies {
+pub(super) struct Replicas {
     pub(super) store: Arc<dyn Read>,
     cluster: [u8; 16],
     pub(super) digest_key: [u8; 32],
@@ -25,17 +25,17 @@ pub(super) struct Copies {
     heads: BTreeMap<GroupId, Head>,
     /// Rows written by the current event, which are not in the store yet.
     /// `None`: deleted.
-    pub(super) fresh: BTreeMap<(GroupId, RowKey), Option<Row>>,
+    pub(super) unwritten: BTreeMap<(GroupId, RowKey), Option<Row>>,
 }
 
-impl Copies {
+impl Replicas {
     pub(super) fn new(store: Arc<dyn Read>, cluster: [u8; 16], digest_key: [u8; 32]) -> Self {
         Self {
             store,
             cluster,
             digest_key,
             heads: BTreeMap::new(),
-            fresh: BTreeMap::new(),
+            unwritten: BTreeMap::new(),
         }
     }
 
@@ -61,12 +61,12 @@ impl Copies {
         let stored = value::encode_value(&row);
         out.batch
             .put(Table::Rows, keys::rows::key(&group, &key), stored);
-        self.fresh.insert((group, key), Some(row));
+        self.unwritten.insert((group, key), Some(row));
     }
 
     pub(super) fn delete_row(&mut self, group: GroupId, key: RowKey, out: &mut Output) {
         out.batch.delete(Table::Rows, keys::rows::key(&group, &key));
-        self.fresh.insert((group, key), None);
+        self.unwritten.insert((group, key), None);
     }
 
     /// The head of a replica without entries or rows.
@@ -105,7 +105,7 @@ impl Copies {
             {
                 break;
             }
-            let Some(chain) = follows(&sealed, &head) else {
+            let Some(chain) = verify_successor(&sealed, &head) else {
                 break;
             };
             advance(&mut head, &header, &chain);
@@ -239,7 +239,7 @@ impl Copies {
     }
 
     pub(super) fn row(&self, group: &GroupId, key: &RowKey) -> Result<Option<Row>, ApplyError> {
-        if let Some(row) = self.fresh.get(&(*group, *key)) {
+        if let Some(row) = self.unwritten.get(&(*group, *key)) {
             return Ok(row.clone());
         }
         let stored = self.store.get(Table::Rows, &keys::rows::key(group, key))?;
@@ -287,14 +287,14 @@ impl Copies {
     /// Deletes the log of a group. The rows stay, because they can be merged.
     pub(super) fn discard(&mut self, group: GroupId, out: &mut Output) -> Result<(), ApplyError> {
         let held = self.head(&group)?;
-        let fresh = Head {
+        let emptied = Head {
             rows_digest: held.rows_digest,
             rows_count: held.rows_count,
             ..self.empty(&group)
         };
         let (from, to) = keys::log::group_range(&group);
         out.batch.delete_range(Table::Log, from, to);
-        self.write_head(group, fresh, out);
+        self.write_head(group, emptied, out);
         Ok(())
     }
 
@@ -307,18 +307,18 @@ impl Copies {
     /// Forgets all cached data of a group.
     pub(super) fn forget(&mut self, group: &GroupId) {
         self.heads.insert(*group, self.empty(group));
-        self.fresh.retain(|(of, _), _| of != group);
+        self.unwritten.retain(|(of, _), _| of != group);
     }
 
     /// Whether the current event wrote rows of the group.
-    pub(super) fn has_fresh(&self, group: &GroupId) -> bool {
-        self.fresh.keys().any(|(of, _)| of == group)
+    pub(super) fn has_unwritten_rows(&self, group: &GroupId) -> bool {
+        self.unwritten.keys().any(|(of, _)| of == group)
     }
 
     /// Notes that the driver has written the batch of the previous event, and drops what was cached
     /// for it.
     pub(super) fn settled(&mut self) {
-        self.fresh.clear();
+        self.unwritten.clear();
         if self.heads.len() > limits::RECENT_HEADS {
             self.heads.clear();
         }
@@ -357,7 +357,7 @@ fn delete_old_entries(group: &GroupId, local: &mut Head, upstream: &Head, batch:
 }
 
 /// The chain hash after `sealed`, or `None` if the entry is not a valid successor of `head`.
-fn follows(sealed: &SealedEntry, head: &Head) -> Option<Chain> {
+fn verify_successor(sealed: &SealedEntry, head: &Head) -> Option<Chain> {
     without!(ChainCheck => { return entry::chain_from(&sealed.chain).ok(); });
     let previous = entry::chain_from(&head.chain).ok()?;
     let (_, chain) = sealed.verify(&previous, head.seq + 1).ok()?;

@@ -5,10 +5,10 @@ use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{EntryHeader, MemberAuthority, MemberValue, Row, row};
 use folkmoot_wire::row::RowKey;
 
-use super::copy::Copies;
+use super::copy::Replicas;
 use folkmoot_chat::{ApplyError, departure, implied_cursor};
 
-impl Copies {
+impl Replicas {
     /// The rows that these entries imply: read cursors, and the rows of members who have departed.
     pub(super) fn derived(
         &self,

@@ -5,7 +5,7 @@ use folkmoot_storage::{Table, keys, log};
 use folkmoot_wire::proto::{Floor, Head};
 use folkmoot_wire::{GroupId, limits};
 
-use super::copy::Copies;
+use super::copy::Replicas;
 use super::{Follower, Output};
 use folkmoot_chat::ApplyError;
 
@@ -22,9 +22,9 @@ impl Follower {
         let was_idle = std::mem::take(&mut self.idle);
         for (group, head) in log::heads_in(&*self.keyspace, &from, &to, usize::MAX)? {
             if self.follows(&group) {
-                self.copies.shorten(group, head, kept, out)?;
+                self.replicas.shorten(group, head, kept, out)?;
             } else if was_idle.contains(&group) {
-                self.copies.drop_group(group, out);
+                self.replicas.drop_group(group, out);
                 self.sums.forget(&self.config.place(group));
             } else {
                 self.idle.insert(group);
@@ -34,7 +34,7 @@ impl Follower {
     }
 }
 
-impl Copies {
+impl Replicas {
     /// Deletes all but the newest `kept` entries of the replica with this head.
     fn shorten(
         &mut self,

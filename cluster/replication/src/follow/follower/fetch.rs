@@ -32,14 +32,14 @@ pub(super) struct RowComparison {
     pub(super) mirror: bool,
     /// Whether to delete rows that exist only here. Set if this replica is older than the last
     /// deletion of tombstones at the home, so that such rows must have been deleted there.
-    pub(super) drops: bool,
+    pub(super) deletes_local_rows: bool,
     /// The head in the latest answer. `None` before the first answer.
     pub(super) their_head: Option<Head>,
     /// The digest of the local rows when the latest message was sent.
     pub(super) our_digest: Bytes,
     /// Whether the result is unreliable: the other node's rows changed between two answers, or an
     /// answer may be older than the local rows.
-    pub(super) moved: bool,
+    pub(super) is_unreliable: bool,
     /// The cost and the result so far.
     pub(super) cost: Reconciled,
     /// Selects which 32 bits of the digests are compared.
@@ -51,10 +51,10 @@ impl RowComparison {
         Box::new(Self {
             session: Session::new(SHAPE, word),
             mirror,
-            drops: false,
+            deletes_local_rows: false,
             their_head: None,
             our_digest: Bytes::new(),
-            moved: false,
+            is_unreliable: false,
             cost: Reconciled::new(group),
             word,
         })
@@ -63,14 +63,14 @@ impl RowComparison {
     /// The next comparison, which uses another part of the digests.
     fn next(&self, mirror: bool) -> Box<Self> {
         let mut next = Self::new(self.cost.group, self.word.wrapping_add(1), mirror);
-        next.drops = self.drops;
+        next.deletes_local_rows = self.deletes_local_rows;
         next
     }
 }
 
 /// A fetch that is not finished.
 #[derive(Debug)]
-pub(super) struct Open {
+pub(super) struct OpenFetch {
     pub(super) need: Need,
     /// The head to reach.
     pub(super) target: Head,
@@ -80,7 +80,7 @@ pub(super) struct Open {
 /// or is paused until the next tick.
 #[derive(Debug, Default)]
 pub(super) struct Fetches {
-    open: BTreeMap<GroupId, Open>,
+    open: BTreeMap<GroupId, OpenFetch>,
     waiting: BTreeSet<GroupId>,
     running: BTreeSet<GroupId>,
     paused: BTreeSet<GroupId>,
@@ -109,7 +109,7 @@ impl Fetches {
     /// the previous one must not close an open fetch.
     fn need(&mut self, group: GroupId, need: Need, target: Head) {
         let Some(open) = self.open.get_mut(&group) else {
-            self.open.insert(group, Open { need, target });
+            self.open.insert(group, OpenFetch { need, target });
             self.waiting.insert(group);
             return;
         };
@@ -125,7 +125,7 @@ impl Fetches {
     /// Notes that the replica has everything up to `version`, and cancels a fetch that is not
     /// running and is no longer needed.
     pub(super) fn settled(&mut self, group: &GroupId, version: u64) {
-        let reached = |open: &Open| open.target.version <= version;
+        let reached = |open: &OpenFetch| open.target.version <= version;
         if !self.running.contains(group) && self.open.get(group).is_some_and(reached) {
             self.cancel(group);
         }
@@ -153,7 +153,7 @@ impl Fetches {
         after: &RowComparison,
         mirror: bool,
     ) {
-        if let Some(Open {
+        if let Some(OpenFetch {
             need: Need::Rows(comparison),
             ..
         }) = self.open.get_mut(group)
@@ -161,16 +161,16 @@ impl Fetches {
             // Whether the home has deleted tombstones since the comparison `after` began. If so,
             // rows that exist only here were deleted there, and the next comparison deletes them
             // too.
-            let since = comparison.drops && !after.drops;
+            let since = comparison.deletes_local_rows && !after.deletes_local_rows;
             *comparison = after.next(mirror && !since);
-            comparison.drops |= since;
+            comparison.deletes_local_rows |= since;
             self.pause(group);
         }
     }
 
     /// Closes the fetch that an answer belongs to and returns it. `rows` tells whether the answer
     /// has rows or entries. `None` if no fetch of that kind was running.
-    pub(super) fn answered(&mut self, group: &GroupId, rows: bool) -> Option<Open> {
+    pub(super) fn answered(&mut self, group: &GroupId, rows: bool) -> Option<OpenFetch> {
         let asked = self.open.get(group)?;
         if matches!(asked.need, Need::Rows(_)) != rows || !self.running.remove(group) {
             return None;
@@ -184,7 +184,7 @@ impl Fetches {
             return;
         }
         self.paused.insert(group);
-        if let Some(Open {
+        if let Some(OpenFetch {
             need: Need::Rows(comparison),
             ..
         }) = self.open.get_mut(&group)

@@ -7,11 +7,11 @@ use folkmoot_wire::proto::{GroupPush, Row, Tombstone};
 use folkmoot_wire::row::{self, RowKey};
 
 use super::Output;
-use super::copy::Copies;
+use super::copy::Replicas;
 use folkmoot_chat::ApplyError;
 use folkmoot_chat::rows::{digest_of, fingerprint};
 
-impl Copies {
+impl Replicas {
     /// Deletes the rows that a push names as deleted, and passes the deletions on in a push.
     pub(super) fn take_gone(
         &mut self,
@@ -21,7 +21,7 @@ impl Copies {
     ) -> Result<(), ApplyError> {
         let mut held = Vec::new();
         for tombstone in gone {
-            if let Some(row) = self.held(&group, &tombstone.key)?
+            if let Some(row) = self.local_row(&group, &tombstone.key)?
                 && row::is_collected(tombstone, &row)
             {
                 held.push(row);
@@ -40,13 +40,13 @@ impl Copies {
     ) -> Result<(), ApplyError> {
         let mut held = Vec::new();
         for key in keys {
-            held.extend(self.held(&group, key)?);
+            held.extend(self.local_row(&group, key)?);
         }
         self.delete(group, held, out)
     }
 
     /// The local row with this encoded key. `None` if there is none, or the key is invalid.
-    fn held(&self, group: &GroupId, key: &[u8]) -> Result<Option<Row>, ApplyError> {
+    fn local_row(&self, group: &GroupId, key: &[u8]) -> Result<Option<Row>, ApplyError> {
         match RowKey::from_slice(key) {
             Ok(key) => self.row(group, &key),
             Err(_) => Ok(None),

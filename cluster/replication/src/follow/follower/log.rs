@@ -6,8 +6,8 @@ use folkmoot_storage::{Table, keys};
 use folkmoot_wire::proto::{Floor, Head, LogSlice};
 use folkmoot_wire::{GroupId, entry, limits};
 
-use super::copy::{Copies, raise_marks};
-use super::fetch::{Need, Open};
+use super::copy::{Replicas, raise_marks};
+use super::fetch::{Need, OpenFetch};
 use super::{Entries, Follower, Output, lacks_chain, newer};
 use folkmoot_chat::ApplyError;
 
@@ -19,35 +19,35 @@ impl Follower {
         slice: LogSlice,
         out: &mut Output,
     ) -> Result<(), ApplyError> {
-        let Some(Open { target, need }) = self.fetches.answered(&group, false) else {
+        let Some(OpenFetch { target, need }) = self.fetches.answered(&group, false) else {
             return Ok(());
         };
         self.check(group, out)?;
         if slice.gone
             && let Some(head) = &slice.head
         {
-            self.copies
+            self.replicas
                 .start_at(group, &head.clone().for_others(), out)?;
         }
         if let Need::Log(asked) = need {
             self.begin_later(group, asked, &slice, out)?;
         }
-        let before = self.copies.head(&group)?;
+        let before = self.replicas.head(&group)?;
         let next = before.seq.saturating_add(1);
         let behind_ours = slice.covers.is_some_and(|covers| covers.from == next);
         if behind_ours && !slice.chain_before.is_empty() && slice.chain_before != before.chain {
             self.diverged(group, &target, out)?;
         }
-        self.copies
+        self.replicas
             .take_entries(group, &slice.chain_before, slice.entries, out)?;
-        let begins = self.copies.head(&group)?.seq_before_first();
+        let begins = self.replicas.head(&group)?.seq_before_first();
         let head = match slice.head {
             // The previous target lies before the start of this replica, so it proves nothing.
             Some(head) if target.seq < begins => head,
             head => newer(target, head),
         };
         self.compare(group, &head, out)?;
-        let after = self.copies.head(&group)?.seq;
+        let after = self.replicas.head(&group)?.seq;
         if after <= before.seq && (after < head.seq || lacks_chain(&head)) {
             // The answer brought nothing new, so do not ask again at once.
             self.fetches.pause(&group);
@@ -79,7 +79,7 @@ impl Follower {
         slice: &LogSlice,
         out: &mut Output,
     ) -> Result<(), ApplyError> {
-        let held = self.copies.head(&group)?.seq;
+        let held = self.replicas.head(&group)?.seq;
         let from = slice.covers.map_or(0, |covers| covers.from);
         let before = from.saturating_sub(1);
         // This replica may have been deleted since the request.
@@ -102,7 +102,7 @@ impl Follower {
             return Ok(());
         }
         match start_of(slice, before) {
-            Some(start) => self.copies.begin_with(group, start, out),
+            Some(start) => self.replicas.begin_with(group, start, out),
             None => Ok(()),
         }
     }
@@ -122,7 +122,7 @@ fn start_of(slice: &LogSlice, before: u64) -> Option<Floor> {
     })
 }
 
-impl Copies {
+impl Replicas {
     /// Starts a replica after the entries that the upstream has deleted or archived.
     fn start_at(
         &mut self,

@@ -5,7 +5,7 @@ use folkmoot_storage::{Table, keys, value};
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{GroupMoved, GroupPush, HomePhase, StoredHome};
 
-use super::copy::Copies;
+use super::copy::Replicas;
 use super::{Follower, Output};
 use folkmoot_chat::ApplyError;
 
@@ -17,16 +17,16 @@ impl Follower {
         moved: GroupMoved,
         out: &mut Output,
     ) -> Result<(), ApplyError> {
-        let told = self.moved.get(&group).map_or(0, |known| known.version);
+        let move_version = self.moved.get(&group).map_or(0, |known| known.version);
         let known = self.known.get(&group).map_or(0, |head| head.version);
         let due = self.fetches.target(&group).map_or(0, |head| head.version);
-        let held = self.copies.head(&group)?.version;
-        if moved.version <= told.max(known).max(due).max(held) {
+        let held = self.replicas.head(&group)?.version;
+        if moved.version <= move_version.max(known).max(due).max(held) {
             return Ok(()); // this upstream is behind the previous one
         }
         self.fetches.cancel(&group);
         self.known.remove(&group);
-        self.copies.drop_group(group, out);
+        self.replicas.drop_group(group, out);
         let home = StoredHome {
             phase: HomePhase::Gone as i32,
             redirect: moved.shard,
@@ -60,7 +60,7 @@ impl Follower {
     }
 }
 
-impl Copies {
+impl Replicas {
     /// Deletes all local data of a group.
     pub(super) fn drop_group(&mut self, group: GroupId, out: &mut Output) {
         for table in keys::slots::TABLES {

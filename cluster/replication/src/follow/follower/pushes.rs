@@ -37,7 +37,7 @@ impl Follower {
                 .get(&group)
                 .is_none_or(|known| known.version <= head.version);
             if newer {
-                let head = detached(head);
+                let head = copy_out_of_frame(head);
                 out.pushes.push(GroupPush {
                     group: group.to_bytes(),
                     head: Some(head.clone()),
@@ -49,19 +49,19 @@ impl Follower {
             return Ok(());
         }
         self.check(group, out)?;
-        let local = self.copies.head(&group)?;
+        let local = self.replicas.head(&group)?;
         let lags = local.version > head.version;
         if lags && local.seq >= head.seq {
             return Ok(()); // this upstream is behind the previous one
         }
-        self.copies
+        self.replicas
             .take_entries(group, &push.chain_before, push.entries, out)?;
         if lags {
             // The upstream's replica started late, and its rows are not complete yet.
             return self.compare(group, &head, out);
         }
-        self.copies.take_gone(group, &push.gone, out)?;
-        self.copies.take_rows(group, push.rows, out)?;
+        self.replicas.take_gone(group, &push.gone, out)?;
+        self.replicas.take_rows(group, push.rows, out)?;
         self.compare(group, &head, out)
     }
 
@@ -79,15 +79,15 @@ impl Follower {
             return Ok(()); // the upstream sends full heads once the group is unwanted there
         }
         self.check(group, out)?;
-        let lags = self.copies.head(&group)?.version > mark.version;
-        let last = self.copies.take_marked(group, mark, push.entries, out)?;
-        if lags && last <= self.copies.head(&group)?.seq {
+        let lags = self.replicas.head(&group)?.version > mark.version;
+        let last = self.replicas.take_marked(group, mark, push.entries, out)?;
+        if lags && last <= self.replicas.head(&group)?.seq {
             return Ok(()); // as above
         }
         if !lags {
-            self.copies.take_rows(group, push.rows, out)?;
+            self.replicas.take_rows(group, push.rows, out)?;
         }
-        let local = self.copies.head(&group)?;
+        let local = self.replicas.head(&group)?;
         let seq = local.seq.max(last).max(1);
         let marked = Head {
             version: mark.version,
@@ -109,7 +109,7 @@ impl Follower {
 }
 
 /// Copies the bytes of a head, because a decoded head keeps its whole frame in memory.
-fn detached(mut head: Head) -> Head {
+fn copy_out_of_frame(mut head: Head) -> Head {
     let floor = head.floor.as_mut().map(|floor| &mut floor.chain);
     let archived = head.archived.as_mut().map(|last| &mut last.chain);
     for bytes in floor

@@ -10,11 +10,11 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, without};
 
 use super::Output;
-use super::copy::Copies;
+use super::copy::Replicas;
 use folkmoot_chat::ApplyError;
 use folkmoot_chat::rows::fingerprint;
 
-impl Copies {
+impl Replicas {
     /// Whether the head matches the stored log. True without a check if the head is already cached,
     /// because head and log are always written together.
     pub(super) fn head_matches_log(&mut self, group: &GroupId) -> Result<bool, ApplyError> {
@@ -73,7 +73,7 @@ impl Copies {
     }
 
     /// Stores the leader's rows `theirs` without merging, and deletes the other rows with keys in
-    /// `ours`. The digest is wrong until [`Copies::recalculate_digest`] runs.
+    /// `ours`. The digest is wrong until [`Replicas::recalculate_digest`] runs.
     pub(super) fn replace_rows(
         &mut self,
         group: GroupId,
@@ -116,7 +116,7 @@ impl Copies {
         out: &mut Output,
     ) -> Result<(), ApplyError> {
         let mut digest = stored;
-        for ((_, key), row) in self.fresh.iter().filter(|((of, _), _)| *of == group) {
+        for ((_, key), row) in self.unwritten.iter().filter(|((of, _), _)| *of == group) {
             let before = self.store.get(Table::Rows, &keys::rows::key(&group, key))?;
             if let Some(bytes) = before {
                 let before: Row = value::decode_value(bytes)?;

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::RowDiff;
 use folkmoot_wire::{GroupId, limits, without};
 use prost::Message;
 
-use super::fetch::{Need, Open, RowComparison};
+use super::fetch::{Need, OpenFetch, RowComparison};
 use super::{Fetch, Follower, Output, newer};
 use folkmoot_chat::ApplyError;
 
@@ -27,7 +27,7 @@ impl Follower {
             };
             // The rows that the current event wrote are not in the store yet, so they cannot be
             // compared now.
-            let readable = !self.copies.has_fresh(&group);
+            let readable = !self.replicas.has_unwritten_rows(&group);
             let asked = self.sums.with(&self.config.place(group), |sums| {
                 if !readable || !sums.refresh(limits::ROW_SUM_READS)? {
                     return Ok::<_, ApplyError>(None);
@@ -37,7 +37,7 @@ impl Follower {
             match asked {
                 Some(asked) => {
                     comparison.cost.bytes += asked.encoded_len() as u64;
-                    comparison.our_digest = self.copies.head(&group)?.rows_digest;
+                    comparison.our_digest = self.replicas.head(&group)?.rows_digest;
                     out.fetches.push(Fetch::Rows {
                         group,
                         asked,
@@ -61,7 +61,7 @@ impl Follower {
         diff: RowDiff,
         out: &mut Output,
     ) -> Result<(), ApplyError> {
-        let Some(Open {
+        let Some(OpenFetch {
             need: Need::Rows(mut comparison),
             target,
         }) = self.fetches.answered(&group, true)
@@ -70,13 +70,14 @@ impl Follower {
         };
         self.check(group, out)?;
         let version = diff.head.as_ref().map(|head| head.version);
-        let local = self.copies.head(&group)?;
-        comparison.moved |= version < Some(target.version);
+        let local = self.replicas.head(&group)?;
+        comparison.is_unreliable |= version < Some(target.version);
         // Compare whole heads: a relay that is still fetching rows changes them without changing
         // its version.
-        comparison.moved |= comparison.their_head.is_some() && comparison.their_head != diff.head;
+        comparison.is_unreliable |=
+            comparison.their_head.is_some() && comparison.their_head != diff.head;
         // A push may have overtaken the leader's answer.
-        comparison.moved |= comparison.mirror && comparison.our_digest != local.rows_digest;
+        comparison.is_unreliable |= comparison.mirror && comparison.our_digest != local.rows_digest;
         comparison.their_head.clone_from(&diff.head);
         comparison.cost.answers += 1;
         comparison.cost.bytes += diff.encoded_len() as u64;
@@ -94,20 +95,20 @@ impl Follower {
         })?;
         without!(TombstoneWatermark => { found.ours.clear(); });
         comparison.cost.rows += found.theirs.len() as u64;
-        if comparison.mirror && !comparison.moved {
+        if comparison.mirror && !comparison.is_unreliable {
             comparison.cost.wrong += found.ours.len() as u64;
-            self.copies
+            self.replicas
                 .replace_rows(group, found.theirs, found.ours, out)?;
         } else if version >= Some(local.version) {
             // This branch skips an answer that is older than this replica, as for an older push: it
             // can have rows that the home has deleted since, and no later push would name them.
-            if comparison.drops && is_newest {
+            if comparison.deletes_local_rows && is_newest {
                 let theirs: BTreeSet<Bytes> = found.theirs.iter().map(|r| r.key.clone()).collect();
                 let mut ours = found.ours;
                 ours.retain(|key| !theirs.contains(key));
-                self.copies.drop_rows(group, &ours, out)?;
+                self.replicas.drop_rows(group, &ours, out)?;
             }
-            self.copies.take_rows(group, found.theirs, out)?;
+            self.replicas.take_rows(group, found.theirs, out)?;
         }
         if !comparison.session.is_done() {
             self.fetches.want_rows(group, comparison, head);
@@ -127,20 +128,20 @@ impl Follower {
         head: &folkmoot_wire::proto::Head,
         out: &mut Output,
     ) -> Result<(), ApplyError> {
-        comparison.moved |= comparison.session.dropped();
+        comparison.is_unreliable |= comparison.session.dropped();
         if comparison.mirror {
             let total = self.sums.with(&self.config.place(group), |sums| {
                 while !sums.refresh(limits::ROW_SUM_READS)? {}
                 Ok::<_, ApplyError>(sums.total())
             })?;
-            self.copies.recalculate_digest(group, total, out)?;
+            self.replicas.recalculate_digest(group, total, out)?;
         }
         out.reconciled.push(comparison.cost.clone());
         self.compare(group, head, out)?;
         // A remaining difference comes from a change during the comparison, or
         // only the leader can settle it. Run the next comparison later in both
         // cases.
-        let mirror = !comparison.moved;
+        let mirror = !comparison.is_unreliable;
         if mirror {
             // The cached digests of the local rows may be wrong too.
             self.sums.forget(&self.config.place(group));

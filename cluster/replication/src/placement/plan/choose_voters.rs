@@ -71,7 +71,7 @@ pub(super) fn fill(
         let mut stay: Vec<NodeId> = voters
             .iter()
             .filter(there)
-            .filter(|node| view.serves(**node))
+            .filter(|node| view.may_vote(**node))
             .copied()
             .collect();
         // If there are too many, keep those that are reachable and have the
@@ -93,7 +93,7 @@ pub(super) fn fill(
     let mut rest: Vec<NodeId> = voters.difference(&chosen).copied().collect();
     rest.sort_by_key(|&node| {
         let is_abroad = view.is_abroad(node, shard);
-        (!view.serves(node), !view.is_up(node), is_abroad, node)
+        (!view.may_vote(node), !view.is_up(node), is_abroad, node)
     });
     ranked.extend(rest);
     // If the number is even, drop one voter, preferably a new one.
@@ -134,7 +134,7 @@ fn spread_over_sites(placement: &Placement, mut nodes: Vec<NodeId>, count: usize
 /// Balances the load: replaces one voter with a node of the same region that votes on at least two
 /// shards fewer, unless more voters would then share a site. Returns the new voters, or `None` if
 /// there is no such replacement.
-pub(super) fn even(
+pub(super) fn balance(
     placement: &Placement,
     candidates: &BTreeMap<&str, BTreeSet<NodeId>>,
     loads: &Loads,

@@ -76,7 +76,7 @@ pub(super) fn of_meta<'a>(view: &'a View<'_>, shard: &Shard) -> Option<Shape<'a>
     if staying.count() >= NODES {
         return over_regions(view, shard, "");
     }
-    let there = view.nodes_that(|node| view.serves(node));
+    let there = view.nodes_that(|node| view.may_vote(node));
     let votes = |nodes: &BTreeSet<NodeId>| !nodes.is_disjoint(&shard.replicas);
     let (region, _) = there.iter().max_by_key(|(_, nodes)| votes(nodes))?;
     Some(vec![(region, 1)])
@@ -96,7 +96,7 @@ pub(super) fn over_regions<'a>(view: &'a View<'_>, shard: &Shard, home: &str) ->
     };
     // A node that is unreachable for a short time still counts, so that nothing
     // moves.
-    let there = view.nodes_that(|node| view.serves(node) && !view.is_abroad(node, shard));
+    let there = view.nodes_that(|node| view.may_vote(node) && !view.is_abroad(node, shard));
     let mut living: Vec<(&str, usize)> = there
         .iter()
         .map(|(region, nodes)| (*region, nodes.len()))

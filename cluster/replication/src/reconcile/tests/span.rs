@@ -5,7 +5,7 @@ use folkmoot_wire::proto::RowSpan;
 use proptest::prelude::*;
 
 use crate::reconcile::Range;
-use crate::reconcile::span::{Span, ranges, rising};
+use crate::reconcile::span::{Span, ascending_ranges, ranges};
 
 fn key() -> impl Strategy<Value = Bytes> {
     proptest::collection::vec(0..4u8, 0..20).prop_map(Bytes::from)
@@ -46,8 +46,8 @@ proptest! {
         }).collect();
         let mut last = Bytes::new();
         let mut ended = false;
-        for (range, _) in rising(&spans) {
-            prop_assert!(!ended && range.is_sound() && range.from >= last);
+        for (range, _) in ascending_ranges(&spans) {
+            prop_assert!(!ended && range.is_valid() && range.from >= last);
             ended = range.to.is_empty();
             last = range.to;
         }

@@ -64,7 +64,7 @@ proptest! {
         }
         let rows = holder.rows();
         prop_assert_eq!(holder.fresh(|sums| sums.total()), holder.digest());
-        for (range, parts) in ranges.into_iter().filter(|(range, _)| range.is_sound()) {
+        for (range, parts) in ranges.into_iter().filter(|(range, _)| range.is_valid()) {
             let sum = holder.fresh(|sums| sums.sum(&range)).expect("sums");
             prop_assert_eq!(sum, digest(&rows, &range));
             let split = holder.fresh(|sums| sums.split(&range, parts)).expect("splits");
@@ -73,7 +73,7 @@ proptest! {
             let mut from = range.from.clone();
             for part in &split {
                 let piece = Range { from, to: part.end.clone() };
-                prop_assert!(piece.is_sound());
+                prop_assert!(piece.is_valid());
                 prop_assert_eq!(part.digest, digest(&rows, &piece));
                 from = part.end.clone();
             }

@@ -25,13 +25,13 @@ const LONG_HEADER: u8 = 0x80;
 /// endpoint if its first byte, modulo `count`, is `number`. The hash in an id depends on neither
 /// value, so a node recognizes its ids after any restart.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Ids {
+pub(super) struct ConnectionIds {
     key: u64,
     number: usize,
     count: usize,
 }
 
-impl Ids {
+impl ConnectionIds {
     fn of_node(&self) -> HashedConnectionIdGenerator {
         HashedConnectionIdGenerator::from_key(self.key)
     }
@@ -55,7 +55,7 @@ impl Ids {
     }
 }
 
-impl ConnectionIdGenerator for Ids {
+impl ConnectionIdGenerator for ConnectionIds {
     fn generate_cid(&mut self) -> ConnectionId {
         loop {
             let id = self.of_node().generate_cid();
@@ -79,17 +79,17 @@ impl ConnectionIdGenerator for Ids {
 }
 
 /// A datagram that another socket has received and forwarded, with its metadata.
-type Passed = (RecvMeta, Vec<u8>);
+type ForwardedDatagram = (RecvMeta, Vec<u8>);
 
 /// A socket from which quinn gets the datagrams of one endpoint, whichever of the port's sockets
 /// received them.
 #[derive(Debug)]
 pub(super) struct RoutedSocket {
-    pub(super) ids: Ids,
+    pub(super) ids: ConnectionIds,
     socket: Arc<dyn AsyncUdpSocket>,
-    inbox: Mutex<mpsc::Receiver<Passed>>,
+    inbox: Mutex<mpsc::Receiver<ForwardedDatagram>>,
     /// Senders to the inboxes of all endpoints, indexed by the endpoint's number.
-    queues: Vec<mpsc::Sender<Passed>>,
+    queues: Vec<mpsc::Sender<ForwardedDatagram>>,
 }
 
 /// Wraps the sockets so that they forward datagrams to each other. `key` is the key for the hash in
@@ -101,7 +101,7 @@ pub(super) fn link(sockets: Vec<Arc<dyn AsyncUdpSocket>>, key: u64) -> Vec<Route
     let numbered = sockets.into_iter().zip(inboxes).enumerate();
     numbered
         .map(|(number, (socket, inbox))| RoutedSocket {
-            ids: Ids { key, number, count },
+            ids: ConnectionIds { key, number, count },
             socket,
             inbox: Mutex::new(inbox),
             queues: queues.clone(),
@@ -115,7 +115,7 @@ impl RoutedSocket {
     pub(super) fn route(&self, meta: &RecvMeta, datagram: &[u8]) -> bool {
         match self.ids.owner(datagram) {
             Some(owner) if owner != self.ids.number => {
-                pass(&self.queues[owner], meta, datagram);
+                forward(&self.queues[owner], meta, datagram);
                 return false;
             }
             // This may be a stateless reset, which only the endpoint of its connection can
@@ -124,7 +124,7 @@ impl RoutedSocket {
             None if datagram.first().is_some_and(|byte| byte & LONG_HEADER == 0) => {
                 for (number, queue) in self.queues.iter().enumerate() {
                     if number != self.ids.number && queue.capacity() > QUIC_PASSED_QUEUE / 2 {
-                        pass(queue, meta, datagram);
+                        forward(queue, meta, datagram);
                     }
                 }
             }
@@ -138,7 +138,7 @@ impl RoutedSocket {
 }
 
 /// Forwards a datagram to an endpoint's inbox. Drops it if it is too large or the inbox is full.
-fn pass(queue: &mpsc::Sender<Passed>, meta: &RecvMeta, datagram: &[u8]) {
+fn forward(queue: &mpsc::Sender<ForwardedDatagram>, meta: &RecvMeta, datagram: &[u8]) {
     if datagram.len() > QUIC_PASSED_BYTES {
         return;
     }

@@ -52,7 +52,7 @@ pub(super) fn movable(
         };
         if let Some(tls) = tls {
             let (read, write) = tokio::io::split(tls);
-            let counted = Arc::new(Counted::new(peer));
+            let counted = Arc::new(OpenStreamGuard::new(peer));
             let _ = offer_writer.send((write, Arc::clone(&counted)));
             let _ = offer_reader.send((read, counted));
         }
@@ -74,18 +74,18 @@ pub(super) fn movable(
 }
 
 /// A guard that counts a TCP connection in `NodeTcp::streams` until both of its halves are dropped.
-struct Counted {
+struct OpenStreamGuard {
     peer: Arc<TcpPeer>,
 }
 
-impl Counted {
+impl OpenStreamGuard {
     fn new(peer: Arc<TcpPeer>) -> Self {
         peer.tcp.streams.fetch_add(1, Relaxed);
         Self { peer }
     }
 }
 
-impl Drop for Counted {
+impl Drop for OpenStreamGuard {
     fn drop(&mut self) {
         self.peer.tcp.streams.fetch_sub(1, Relaxed);
     }
@@ -98,13 +98,13 @@ fn quic_code(code: Code) -> VarInt {
 struct MovableSend {
     quic: QuicSend,
     /// Delivers the writing half of the TCP connection once that is established.
-    offered: oneshot::Receiver<(WriteHalf<Tls>, Arc<Counted>)>,
+    offered: oneshot::Receiver<(WriteHalf<Tls>, Arc<OpenStreamGuard>)>,
     tcp: Option<TcpSend>,
 }
 
 struct TcpSend {
     half: WriteHalf<Tls>,
-    counted: Arc<Counted>,
+    counted: Arc<OpenStreamGuard>,
     /// Completes when the peer no longer reads the stream, or the QUIC connection has ended.
     stopped: BoxFuture<'static, std::result::Result<Option<VarInt>, StoppedError>>,
     /// The error that has ended sending; `None` while frames can still be sent.
@@ -120,7 +120,7 @@ impl TcpSend {
     async fn send(&mut self, quic: &mut QuicSend, frames: &[Bytes]) -> Result<()> {
         self.check(quic)?;
         quic.check(frames)?;
-        quic.midway = true;
+        quic.is_mid_frame = true;
         let sent = tokio::select! {
             biased;
             stopped = &mut self.stopped => Err(match stopped {
@@ -131,7 +131,7 @@ impl TcpSend {
                 written.map_err(|error| self.broken(quic, &error))
             }
         };
-        quic.midway = false;
+        quic.is_mid_frame = false;
         self.end = sent.clone().err();
         sent?;
         for frame in frames {
@@ -226,7 +226,7 @@ impl Drop for MovableSend {
 struct MovableRecv {
     quic: QuicRecv,
     /// Delivers the reading half of the TCP connection once that is established.
-    offered: oneshot::Receiver<(ReadHalf<Tls>, Arc<Counted>)>,
+    offered: oneshot::Receiver<(ReadHalf<Tls>, Arc<OpenStreamGuard>)>,
     stall: Duration,
     tcp: Option<TcpRecv>,
     /// The result with which the stream has ended; `None` while it is open.
@@ -235,7 +235,7 @@ struct MovableRecv {
 
 struct TcpRecv {
     half: ReadHalf<Tls>,
-    counted: Arc<Counted>,
+    counted: Arc<OpenStreamGuard>,
     buffer: Vec<u8>,
     deframer: Deframer,
 }
