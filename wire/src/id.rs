@@ -12,6 +12,36 @@ use bytes::Bytes;
 
 use crate::id_text;
 
+/// Implements the text form of an id: `$letter`, then `$len` base-32 characters for `self.$bytes`.
+macro_rules! text_form {
+    ($name:ident, $what:literal, $letter:literal, $len:literal, $($bytes:tt)+) => {
+        impl std::fmt::Display for $name {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                write!(f, "{}{}", $letter, crate::id_text::encode(&self.$($bytes)+))
+            }
+        }
+
+        impl std::fmt::Debug for $name {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                std::fmt::Display::fmt(self, f)
+            }
+        }
+
+        impl std::str::FromStr for $name {
+            type Err = IdError;
+            fn from_str(text: &str) -> Result<Self, IdError> {
+                let hint = concat!(
+                    "use ", $letter, " and ", $len, " of the characters 0-9 a-z without i l o u"
+                );
+                let bad = || IdError::Text { what: $what, text: text.into(), hint };
+                let id = text.strip_prefix($letter).and_then(crate::id_text::decode);
+                let id: [u8; Self::LEN] = id.ok_or_else(bad)?;
+                Self::from_slice(&id)
+            }
+        }
+    };
+}
+
 mod message;
 mod object;
 
@@ -38,6 +68,15 @@ pub enum IdError {
         text: String,
         hint: &'static str,
     },
+}
+
+/// Checks the length of the binary form of a `what`.
+fn exactly<const N: usize>(what: &'static str, bytes: &[u8]) -> Result<[u8; N], IdError> {
+    bytes.try_into().map_err(|_| IdError::Length {
+        what,
+        expected: N,
+        got: bytes.len(),
+    })
 }
 
 macro_rules! number_id {
@@ -182,11 +221,7 @@ macro_rules! placed_id {
             /// # Errors
             /// If the length or the class does not match this kind of id.
             pub fn from_slice(bytes: &[u8]) -> Result<Self, IdError> {
-                let id: [u8; PLACED_LEN] = bytes.try_into().map_err(|_| IdError::Length {
-                    what: $what,
-                    expected: PLACED_LEN,
-                    got: bytes.len(),
-                })?;
+                let id: [u8; PLACED_LEN] = exactly($what, bytes)?;
                 match Class::from_byte(id[CLASS_AT]) {
                     Some($($class)|+) => Ok(Self(id)),
                     _ => Err(IdError::Class { what: $what, class: id[CLASS_AT].to_string() }),

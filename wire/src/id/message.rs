@@ -1,13 +1,9 @@
 //! The two ids of a message: the one from the cluster and the one from the client.
 
-use std::fmt;
-use std::str::FromStr;
-
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 
-use super::{IdError, NodeId};
-use crate::id_text;
+use super::{IdError, NodeId, exactly};
 
 /// The id of a message: the timestamp of the edge that accepted it, and the node of that
 /// edge.
@@ -28,19 +24,10 @@ impl MessageId {
     /// # Errors
     /// If it does not have 12 bytes.
     pub fn from_slice(bytes: &[u8]) -> Result<Self, IdError> {
-        let id: [u8; Self::LEN] = bytes.try_into().map_err(|_| IdError::Length {
-            what: "message id",
-            expected: Self::LEN,
-            got: bytes.len(),
-        })?;
-        let (hlc, node) = id.split_at(8);
-        let mut h = [0; 8];
-        h.copy_from_slice(hlc);
-        let mut n = [0; 4];
-        n.copy_from_slice(node);
+        let [hlc @ .., a, b, c, d]: [u8; Self::LEN] = exactly("message id", bytes)?;
         Ok(Self {
-            hlc: Hlc::from_u64(u64::from_be_bytes(h)),
-            node: NodeId(u32::from_be_bytes(n)),
+            hlc: Hlc::from_u64(u64::from_be_bytes(hlc)),
+            node: NodeId(u32::from_be_bytes([a, b, c, d])),
         })
     }
 
@@ -60,31 +47,7 @@ impl MessageId {
     }
 }
 
-impl fmt::Display for MessageId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "m{}", id_text::encode(&self.to_array()))
-    }
-}
-
-impl fmt::Debug for MessageId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
-
-impl FromStr for MessageId {
-    type Err = IdError;
-    fn from_str(text: &str) -> Result<Self, IdError> {
-        let bad = || IdError::Text {
-            what: "message id",
-            text: text.into(),
-            hint: "use m and 20 of the characters 0-9 a-z without i l o u",
-        };
-        let rest = text.strip_prefix('m').ok_or_else(bad)?;
-        let id: [u8; Self::LEN] = id_text::decode(rest).ok_or_else(bad)?;
-        Self::from_slice(&id)
-    }
-}
+text_form!(MessageId, "message id", 'm', 20, to_array());
 
 /// The idempotency key that a client gives to a message. It consists of a timestamp from an edge,
 /// stored before the first attempt to send, and 8 bytes that the client chooses.
@@ -109,11 +72,7 @@ impl ClientMsgId {
     /// # Errors
     /// If it does not have 16 bytes.
     pub fn from_slice(bytes: &[u8]) -> Result<Self, IdError> {
-        bytes.try_into().map(Self).map_err(|_| IdError::Length {
-            what: "client message id",
-            expected: Self::LEN,
-            got: bytes.len(),
-        })
+        exactly("client message id", bytes).map(Self)
     }
 
     /// The timestamp of the edge.
@@ -137,28 +96,4 @@ impl ClientMsgId {
     }
 }
 
-impl fmt::Display for ClientMsgId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "c{}", id_text::encode(&self.0))
-    }
-}
-
-impl fmt::Debug for ClientMsgId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
-
-impl FromStr for ClientMsgId {
-    type Err = IdError;
-    fn from_str(text: &str) -> Result<Self, IdError> {
-        text.strip_prefix('c')
-            .and_then(id_text::decode)
-            .map(Self)
-            .ok_or_else(|| IdError::Text {
-                what: "client message id",
-                text: text.into(),
-                hint: "use c and 26 of the characters 0-9 a-z without i l o u",
-            })
-    }
-}
+text_form!(ClientMsgId, "client message id", 'c', 26, 0);

@@ -1,12 +1,8 @@
 //! Ids of uploaded files.
 
-use std::fmt;
-use std::str::FromStr;
-
 use bytes::Bytes;
 
-use super::{IdError, NodeId};
-use crate::id_text;
+use super::{IdError, NodeId, exactly};
 
 /// The id of an uploaded file: the node that took the upload, and 16 random bytes. Nobody can
 /// guess it.
@@ -31,12 +27,7 @@ impl ObjectId {
     /// # Errors
     /// If it does not have 20 bytes.
     pub fn from_slice(bytes: &[u8]) -> Result<Self, IdError> {
-        let id = bytes.try_into().map_err(|_| IdError::Length {
-            what: "object id",
-            expected: Self::LEN,
-            got: bytes.len(),
-        })?;
-        Ok(Self(id))
+        exactly("object id", bytes).map(Self)
     }
 
     /// The binary form as a field of a message.
@@ -54,26 +45,4 @@ impl ObjectId {
     }
 }
 
-impl fmt::Display for ObjectId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "f{}", id_text::encode(&self.0))
-    }
-}
-
-impl fmt::Debug for ObjectId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, f)
-    }
-}
-
-impl FromStr for ObjectId {
-    type Err = IdError;
-    fn from_str(text: &str) -> Result<Self, IdError> {
-        let id = text.strip_prefix('f').and_then(id_text::decode);
-        id.map(Self).ok_or_else(|| IdError::Text {
-            what: "object id",
-            text: text.into(),
-            hint: "use f and 32 of the characters 0-9 a-z without i l o u",
-        })
-    }
-}
+text_form!(ObjectId, "object id", 'f', 32, 0);
