@@ -52,9 +52,7 @@ impl ClusterCa {
     /// # Errors
     /// If the system provides no random numbers.
     pub fn generate(cluster: ClusterId, now: Duration) -> Result<Self, PkiError> {
-        let key = Zeroizing::new(
-            KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(cannot_create)?,
-        );
+        let key = generate_key()?;
         let mut params = CertificateParams::default();
         params.distinguished_name = common_name(format!("{CN_PREFIX}{cluster}"));
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
@@ -168,11 +166,8 @@ impl ClusterCa {
         request.params = params;
         let issuer =
             Issuer::from_ca_cert_der(&self.certificate, &*self.key).map_err(cannot_create)?;
-        Ok(request
-            .signed_by(&issuer)
-            .map_err(cannot_create)?
-            .der()
-            .clone())
+        let certificate = request.signed_by(&issuer).map_err(cannot_create)?;
+        Ok(certificate.der().clone())
     }
 }
 
@@ -182,9 +177,7 @@ pub(crate) fn self_signed(
     now: Duration,
     life: Duration,
 ) -> Result<(CertificateDer<'static>, Zeroizing<KeyPair>), PkiError> {
-    let key = Zeroizing::new(
-        KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(cannot_create)?,
-    );
+    let key = generate_key()?;
     let mut params = CertificateParams::new(names).map_err(cannot_create)?;
     params.distinguished_name = edge_subject(&key);
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
@@ -207,6 +200,12 @@ pub(crate) fn ends(certificate: &CertificateDer<'_>) -> Result<Duration, PkiErro
         .map_err(|error| PkiError::Certificate(error.to_string()))?;
     let seconds = parsed.validity().not_after.timestamp();
     Ok(Duration::from_secs(u64::try_from(seconds).unwrap_or(0)))
+}
+
+/// Creates an ECDSA P-256 key.
+pub(super) fn generate_key() -> Result<Zeroizing<KeyPair>, PkiError> {
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256);
+    key.map(Zeroizing::new).map_err(cannot_create)
 }
 
 fn common_name(text: String) -> DistinguishedName {

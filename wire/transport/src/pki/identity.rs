@@ -28,10 +28,7 @@ impl NodeKey {
     /// # Errors
     /// If the system provides no random numbers.
     pub fn generate() -> Result<Self, PkiError> {
-        let key = Zeroizing::new(
-            KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(cannot_create)?,
-        );
-        Ok(Self { key })
+        super::ca::generate_key().map(|key| Self { key })
     }
 
     /// Loads a key.

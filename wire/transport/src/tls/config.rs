@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use folkmoot_wire::version::{ALPN_CLIENT, ALPN_JOIN, ALPN_NODE, ALPN_WEB};
-use rustls::client::{Resumption, danger::ServerCertVerifier};
+use rustls::client::Resumption;
 use rustls::crypto::CryptoProvider;
 use rustls::server::{ClientHello, NoServerSessionStorage, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
@@ -97,21 +97,12 @@ pub fn https_server(edge: &EdgeCertificate) -> Result<ServerConfig, PkiError> {
     Ok(config)
 }
 
-fn builder_with_verifier(
-    verifier: Arc<dyn ServerCertVerifier>,
-) -> Result<ClientConfigBuilder, PkiError> {
-    builder_with_provider_and_verifier(crypto_provider(), verifier)
-}
-
-fn builder_with_provider_and_verifier(
-    provider: CryptoProvider,
-    verifier: Arc<dyn ServerCertVerifier>,
-) -> Result<ClientConfigBuilder, PkiError> {
+fn verifying(provider: CryptoProvider, accepts: Accepts) -> Result<ClientConfigBuilder, PkiError> {
     Ok(ClientConfig::builder_with_provider(provider.into())
         .with_safe_default_protocol_versions()
         .map_err(cannot_create)?
         .dangerous()
-        .with_custom_certificate_verifier(verifier))
+        .with_custom_certificate_verifier(ServerVerifier::new(accepts)))
 }
 
 /// A client configuration whose verification of servers is set, and which still needs its own
@@ -121,7 +112,7 @@ type ClientConfigBuilder = rustls::ConfigBuilder<ClientConfig, rustls::client::W
 fn trusting(trust: &Trust) -> Result<ClientConfigBuilder, PkiError> {
     let roots = match trust {
         Trust::Pinned(fingerprint) => {
-            return builder_with_verifier(ServerVerifier::new(Accepts::Exactly(*fingerprint)));
+            return verifying(crypto_provider(), Accepts::Exactly(*fingerprint));
         }
         Trust::Ca(certificates) => roots(certificates.iter().cloned())?,
         Trust::Public => public_roots(),
@@ -183,22 +174,16 @@ fn node_client_with(
     provider: CryptoProvider,
     identity: &NodeIdentity,
 ) -> Result<ClientConfig, PkiError> {
-    let verifier = ServerVerifier::new(Accepts::Node {
+    let accepts = Accepts::Node {
         credentials: identity.credentials(),
         cluster: identity.cluster(),
-    });
-    Ok(finish(
-        builder_with_provider_and_verifier(provider, verifier)?
-            .with_client_cert_resolver(identity.credentials()),
-        ALPN_NODE,
-    ))
+    };
+    let config = verifying(provider, accepts)?.with_client_cert_resolver(identity.credentials());
+    Ok(finish(config, ALPN_NODE))
 }
 
 /// Creates the configuration for a joining node, which has no certificate yet.
 pub(crate) fn join_client(ca: Fingerprint) -> Result<ClientConfig, PkiError> {
-    let verifier = ServerVerifier::new(Accepts::NodeOfCa(ca));
-    Ok(finish(
-        builder_with_verifier(verifier)?.with_no_client_auth(),
-        ALPN_JOIN,
-    ))
+    let config = verifying(crypto_provider(), Accepts::NodeOfCa(ca))?.with_no_client_auth();
+    Ok(finish(config, ALPN_JOIN))
 }
