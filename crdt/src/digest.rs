@@ -84,20 +84,14 @@ impl<'a> FromIterator<&'a Fingerprint> for RowSetDigest {
 fn add(sum: &mut [u8; LEN], term: &[u8; LEN]) {
     let mut carry = false;
     for (a, b) in sum.iter_mut().zip(term).rev() {
-        let (partial, over) = a.overflowing_add(*b);
-        let (total, over_again) = partial.overflowing_add(u8::from(carry));
-        *a = total;
-        carry = over || over_again;
+        (*a, carry) = a.carrying_add(*b, carry);
     }
 }
 
 fn subtract(sum: &mut [u8; LEN], term: &[u8; LEN]) {
     let mut borrow = false;
     for (a, b) in sum.iter_mut().zip(term).rev() {
-        let (partial, under) = a.overflowing_sub(*b);
-        let (total, under_again) = partial.overflowing_sub(u8::from(borrow));
-        *a = total;
-        borrow = under || under_again;
+        (*a, borrow) = a.borrowing_sub(*b, borrow);
     }
 }
 
