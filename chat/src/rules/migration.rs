@@ -13,7 +13,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, UserId};
 
-use super::history::{self, Past};
+use super::history::{self, ImportedEntry};
 use crate::answer::{Answer, ApplyError, Checked, Failure, answer, refuse};
 use crate::state::group::Group;
 
@@ -26,7 +26,7 @@ struct Plan {
     keep_ms: u64,
     /// No new message may be older than this time, in milliseconds since 1970.
     earliest_ms: u64,
-    entries: Vec<Past>,
+    entries: Vec<ImportedEntry>,
     /// The new `SourceId` rows, by their keys.
     rows: BTreeMap<u64, SourceIdValue>,
 }
@@ -166,11 +166,11 @@ impl Plan {
     }
 }
 
-fn author_of(past: &Past) -> Option<UserId> {
+fn author_of(past: &ImportedEntry) -> Option<UserId> {
     (!past.request.by_application).then_some(past.request.sender)
 }
 
-fn check_author(group: &mut Group, past: &Past) -> Checked<()> {
+fn check_author(group: &mut Group, past: &ImportedEntry) -> Checked<()> {
     let Some(author) = author_of(past) else {
         return Ok(());
     };
@@ -184,7 +184,11 @@ fn check_author(group: &mut Group, past: &Past) -> Checked<()> {
 
 /// Points the authors to this group, so that their exports, holds and erasures find these messages
 /// although their lists of groups may not have it.
-fn note_authors(group: &mut Group, value: &mut GroupValue, entries: &[Past]) -> Checked<()> {
+fn note_authors(
+    group: &mut Group,
+    value: &mut GroupValue,
+    entries: &[ImportedEntry],
+) -> Checked<()> {
     for author in BTreeSet::from_iter(entries.iter().filter_map(author_of)) {
         let member = group.member(author)?;
         if member.status() == MemberStatus::None {

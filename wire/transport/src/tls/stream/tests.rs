@@ -39,7 +39,7 @@ async fn pair() -> (client::TlsStream<TcpStream>, TlsStream) {
 }
 
 fn kept(stream: &TlsStream) -> usize {
-    stream.begun.capacity() + stream.plain.0.capacity() + stream.sealed.0.capacity()
+    stream.incomplete.capacity() + stream.plain.0.capacity() + stream.sealed.0.capacity()
 }
 
 /// Bytes that differ by position.
