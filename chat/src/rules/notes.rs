@@ -218,7 +218,7 @@ pub(crate) fn remove(group: &mut Group, remove: RemoveNote) -> Answer {
     done()
 }
 
-/// Deletes the notes for which `goes(id, row)` returns true, unless they are under a hold.
+/// Deletes the notes for which `should_delete(id, row)` is true, unless they are under a hold.
 pub(super) fn delete_where(
     group: &mut Group,
     held: &HeldItems,

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 
-/// When several addresses compete for handshake slots, each gets at most `1 / PART` of them.
+/// When several addresses compete for handshake slots, each gets at most `1 / SHARES` of them.
 const SHARES: usize = 8;
 
 /// Counts the handshakes in progress for each remote address.
@@ -43,7 +43,7 @@ impl Origins {
     }
 
     /// Returns how many of the `places` handshake slots one address may use. That is one share
-    /// (`1 / PART`) if slots are scarce (`crowded`) and several addresses have handshakes.
+    /// (`1 / SHARES`) if slots are scarce (`crowded`) and several addresses have handshakes.
     /// Otherwise it is all but one share, which stays free for the next address, because a
     /// connection that finds no slot is never counted here.
     #[must_use]

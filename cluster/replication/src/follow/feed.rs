@@ -467,7 +467,7 @@ impl Feed {
         }
     }
 
-    /// Sends the owed heads as far as there is room, then a step of the
+    /// Sends the missed heads as far as there is room, then a step of the
     /// backlog. With `watermark`, also sends a new watermark alone.
     fn send_pending(&mut self, id: SubscriberId, watermark: bool, out: &mut Vec<Send>) {
         let Some(subscriber) = self.subscribers.get_mut(&id) else {

@@ -86,7 +86,7 @@ impl Net {
         }
     }
 
-    /// A network with `count_swim_error` running nodes, all with node 1 as their seed.
+    /// A network with `count` running nodes, all with node 1 as their seed.
     pub(super) fn started(seed: u64, count: u32) -> Self {
         let mut net = Self::new(seed);
         for node in 1..=count {
