@@ -165,7 +165,7 @@ pub(crate) fn forget_user(group: &mut Group, forget: ForgetUser) -> Answer {
         return swept(Swept::default());
     }
     if content_types::is_personal(group, user, &value)? {
-        cut::require_staying(group)?;
+        cut::require_not_moving(group)?;
         let held = holds::HeldItems::of(group, forget.hold_check.as_ref())?;
         content_types::empty_personal(group, &mut value, &held)?;
     }
@@ -208,14 +208,11 @@ fn is_present(group: &mut Group, user: UserId) -> Result<bool, ApplyError> {
 /// group's owner gave them, and the private notices that they sent in the groups `notices_in`.
 fn forget_contact(group: &mut Group, user: UserId, notices_in: &[Bytes]) -> Result<(), ApplyError> {
     if let Some(ContactValue { changed, .. }) = group.row(RowKey::Contact(user))? {
-        contacts::put(
-            group,
-            user,
-            ContactValue {
-                changed,
-                ..ContactValue::default()
-            },
-        )?;
+        let blank = ContactValue {
+            changed,
+            ..ContactValue::default()
+        };
+        contacts::put(group, user, blank)?;
     }
     for about in notices_in
         .iter()
@@ -267,7 +264,7 @@ fn leave(
     }
     if member.rank() == Role::Owner as i32
         && !value.dissolved
-        && !pass_on(group, user, value, heir)?
+        && !transfer_ownership(group, user, value, heir)?
     {
         return Ok(false);
     }
@@ -291,7 +288,7 @@ fn leave(
 /// Makes `heir` the group's owner, or dissolves the group if it has no other member. An empty
 /// `heir` leaves the group without an owner. Returns false, and changes nothing, if an heir is
 /// needed and `heir` is `None`, is the owner, or lacks the rights of `Role::Member`.
-fn pass_on(
+fn transfer_ownership(
     group: &mut Group,
     owner: UserId,
     mut value: GroupValue,

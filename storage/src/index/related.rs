@@ -21,7 +21,7 @@ pub use messages::{messages, messages_from};
 use recalled::After;
 pub use recalled::{Recalled, recalled_entries, without_recalled};
 
-use super::cut::Cut;
+use super::cut::{Cleared, SplitRange};
 use super::outline::{Outline, entry_of, seq_at};
 use crate::keys::related::{self, Related};
 use crate::{
@@ -146,7 +146,7 @@ pub fn latest_change(
 }
 
 /// How an entry refers to another one.
-enum Refers {
+enum Reference {
     /// The entry is a reply in the thread that begins with the message at this seq.
     ToThread(u64),
     Changes {
@@ -157,7 +157,7 @@ enum Refers {
     },
 }
 
-impl Refers {
+impl Reference {
     fn by(outline: &Outline) -> Option<Self> {
         let header = &outline.header;
         match header.kind() {
@@ -176,7 +176,7 @@ impl Refers {
 
 /// Whether an entry refers to another one.
 pub(super) fn concerns(outline: &Outline) -> bool {
-    Refers::by(outline).is_some() || !outline.header.anonymizes.is_empty()
+    Reference::by(outline).is_some() || !outline.header.anonymizes.is_empty()
 }
 
 /// The changes that a batch makes to table Related.
@@ -188,7 +188,7 @@ pub(super) struct RelatedEntries<'a> {
     /// The entries of the batch that are replies, with the first message of their thread.
     roots: HashMap<Bytes, u64>,
     /// Ranges of complete groups that the batch deletes.
-    cleared: Vec<(Bytes, Bytes)>,
+    cleared: Cleared,
     /// The keys of the entries that lose their text.
     withdrawn: BTreeSet<Bytes>,
     /// The keys in `withdrawn` whose entries also lose their sender's nick.
@@ -206,7 +206,7 @@ impl<'a> RelatedEntries<'a> {
             read,
             changed: BTreeMap::new(),
             roots: HashMap::new(),
-            cleared: Vec::new(),
+            cleared: Cleared::default(),
             withdrawn: BTreeSet::new(),
             forgotten: BTreeSet::new(),
             anonymized: BTreeSet::new(),
@@ -217,21 +217,10 @@ impl<'a> RelatedEntries<'a> {
     /// Processes a change. Adds its immediate effects to `out`.
     pub(super) fn index(&mut self, op: &Op, out: &mut Batch) -> Result<(), StoreError> {
         match op {
-            Op::Put {
-                table: Table::Log,
-                key,
-                value,
-            } => self.put(key, value),
-            Op::Delete {
-                table: Table::Log,
-                key,
-            } => self.part(key, &keys::successor(key)),
-            Op::DeleteRange {
-                table: Table::Log,
-                from,
-                to,
-            } => self.range(from, to, out),
-            _ => Ok(()),
+            _ if op.table() != Table::Log => Ok(()),
+            Op::Put { key, value, .. } => self.put(key, value),
+            Op::Delete { key, .. } => self.part(key, &keys::successor(key)),
+            Op::DeleteRange { from, to, .. } => self.range(from, to, out),
         }
     }
 
@@ -244,8 +233,8 @@ impl<'a> RelatedEntries<'a> {
             let versions = self.versions(place, *message)?;
             self.anonymized.extend(versions);
         }
-        match Refers::by(&outline) {
-            Some(Refers::ToThread(root)) => {
+        match Reference::by(&outline) {
+            Some(Reference::ToThread(root)) => {
                 self.roots.insert(key.clone(), root);
                 // A repair of the log writes entries again. The entry may have been recalled
                 // while it was unreadable.
@@ -255,7 +244,7 @@ impl<'a> RelatedEntries<'a> {
                     self.add_reply(place, root, seq)
                 }
             }
-            Some(Refers::Changes { target, recalls }) => {
+            Some(Reference::Changes { target, recalls }) => {
                 let change = Related::Change {
                     target,
                     recalls,
@@ -280,7 +269,7 @@ impl<'a> RelatedEntries<'a> {
     fn get(&self, key: &Bytes) -> Result<Option<Bytes>, StoreError> {
         match self.changed.get(key) {
             Some(value) => Ok(value.clone()),
-            None if self.is_cleared(key) => Ok(None),
+            None if self.cleared.contains(key) => Ok(None),
             None => self.read.get(Table::Related, key),
         }
     }
@@ -299,7 +288,7 @@ impl<'a> RelatedEntries<'a> {
         if written.any(|(_, value)| value.is_some()) {
             return Ok(true);
         }
-        if self.is_cleared(&from) {
+        if self.cleared.contains(&from) {
             return Ok(false);
         }
         let stored = self
@@ -316,13 +305,13 @@ impl<'a> RelatedEntries<'a> {
         if let Some(root) = self.roots.get(&key) {
             return Ok(Some(*root));
         }
-        if self.is_cleared(&key) {
+        if self.cleared.contains(&key) {
             return Ok(None);
         }
         let stored = self.read.get(Table::Log, &key)?;
         let refers = stored.as_ref().and_then(Outline::of);
-        Ok(match refers.as_ref().and_then(Refers::by) {
-            Some(Refers::ToThread(root)) => Some(root),
+        Ok(match refers.as_ref().and_then(Reference::by) {
+            Some(Reference::ToThread(root)) => Some(root),
             _ => None,
         })
     }
@@ -365,15 +354,9 @@ impl<'a> RelatedEntries<'a> {
         Ok(())
     }
 
-    /// Whether the batch has deleted the whole group of this key, so that its stored value is void.
-    fn is_cleared(&self, key: &[u8]) -> bool {
-        let within = |(from, to): &(Bytes, Bytes)| &from[..] <= key && key < &to[..];
-        self.cleared.iter().any(within)
-    }
-
     /// Updates the index for the deletion of the keys `[from, to)` of table Log.
     fn range(&mut self, from: &Bytes, to: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
-        let cut = Cut::of(from, to);
+        let cut = SplitRange::of(from, to);
         for (from, to) in &cut.parts {
             self.part(from, to)?;
         }
@@ -383,7 +366,7 @@ impl<'a> RelatedEntries<'a> {
             self.roots.retain(|key, _| !within(key));
             self.withdrawn.retain(|key| !within(key));
             out.delete_range(Table::Related, from.clone(), to.clone());
-            self.cleared.push((from, to));
+            self.cleared.0.push((from, to));
         }
         Ok(())
     }
@@ -395,11 +378,11 @@ impl<'a> RelatedEntries<'a> {
             return Ok(());
         };
         let place = from.slice(..from.len() - rest.len());
-        let doomed = seq_at(&place, from)..seq_at(&place, to);
+        let deleted = seq_at(&place, from)..seq_at(&place, to);
         self.roots.retain(|key, _| !(from <= key && key < to));
         self.withdrawn.retain(|key| !(from <= key && key < to));
-        for range in related::entries_about(&place, doomed.end) {
-            self.remove_in(&place, range, &doomed)?;
+        for range in related::entries_about(&place, deleted.end) {
+            self.remove_in(&place, range, &deleted)?;
         }
         Ok(())
     }
@@ -409,39 +392,39 @@ impl<'a> RelatedEntries<'a> {
         &mut self,
         place: &[u8],
         (begin, end): (Bytes, Bytes),
-        doomed: &std::ops::Range<u64>,
+        deleted: &std::ops::Range<u64>,
     ) -> Result<(), StoreError> {
         let written = self.changed.range(begin.clone()..end.clone());
         let written = written.filter(|(_, value)| value.is_some());
         for key in written.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
-            self.remove(place, key, doomed)?;
+            self.remove(place, key, deleted)?;
         }
-        if self.is_cleared(&begin) {
+        if self.cleared.contains(&begin) {
             return Ok(());
         }
         for page in scan_pages(self.read, Table::Related, (begin, end), PAGE) {
             for (key, _) in page? {
                 if !self.changed.contains_key(&key) {
-                    self.remove(place, key, doomed)?;
+                    self.remove(place, key, deleted)?;
                 }
             }
         }
         Ok(())
     }
 
-    /// Removes the record of a reply or a change whose seq is in `doomed`, the deleted entries. An
+    /// Removes the record of a reply or a change whose seq is in `deleted`, the deleted entries. An
     /// edit that outlives its message is added to `orphans` instead.
     fn remove(
         &mut self,
         place: &[u8],
         key: Bytes,
-        doomed: &std::ops::Range<u64>,
+        deleted: &std::ops::Range<u64>,
     ) -> Result<(), StoreError> {
         match Related::parse(&key[place.len()..]) {
-            Some(Related::Reply { root, seq }) if doomed.contains(&seq) => {
+            Some(Related::Reply { root, seq }) if deleted.contains(&seq) => {
                 self.withdraw(place, root, seq)
             }
-            Some(Related::Change { seq, .. }) if doomed.contains(&seq) => {
+            Some(Related::Change { seq, .. }) if deleted.contains(&seq) => {
                 self.changed.insert(key, None);
                 Ok(())
             }
@@ -449,7 +432,7 @@ impl<'a> RelatedEntries<'a> {
                 target,
                 recalls: false,
                 seq,
-            }) if doomed.contains(&target) => {
+            }) if deleted.contains(&target) => {
                 let edits = self.orphans.entry(Bytes::copy_from_slice(place));
                 edits.or_default().insert(seq, target);
                 Ok(())
@@ -503,7 +486,7 @@ impl<'a> RelatedEntries<'a> {
         let written = self.changed.range(from.clone()..to.clone());
         let written = written.filter(|(_, value)| value.is_some());
         let mut edits: Vec<Bytes> = written.map(|(key, _)| key.clone()).collect();
-        if !self.is_cleared(&from) {
+        if !self.cleared.contains(&from) {
             let limit = usize::MAX;
             let stored = (self.read).scan(Table::Related, &from, &to, limit, Direction::Forward)?;
             edits.extend(stored.into_iter().map(|(key, _)| key));

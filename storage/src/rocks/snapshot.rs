@@ -25,15 +25,15 @@ self_cell!(
 /// Maximum number of times that a rewrite checks whether the snapshots have ended. It is high
 /// because a leader nearly always holds a snapshot while a voter is down: each attempt to reach the
 /// voter takes seconds.
-const LOOKS: u32 = 6_000;
+const WAIT_CHECKS: u32 = 6_000;
 /// The interval between two of these checks.
-const LOOK_AGAIN: Duration = Duration::from_millis(10);
+const WAIT_INTERVAL: Duration = Duration::from_millis(10);
 
 /// Holds one snapshot. `None` once it has ended.
 type Slot = Arc<RwLock<Option<OwnedSnapshot>>>;
 
 #[derive(Default)]
-struct Alive {
+struct OpenSnapshots {
     /// The id of the next snapshot.
     next: u64,
     slots: BTreeMap<u64, Slot>,
@@ -42,7 +42,7 @@ struct Alive {
 /// The existing snapshots. They keep the database open, so closing the store ends them
 /// first.
 #[derive(Default)]
-pub(super) struct Snapshots(Mutex<Alive>);
+pub(super) struct Snapshots(Mutex<OpenSnapshots>);
 
 impl Snapshots {
     /// Takes a snapshot. If the store is closed, the snapshot has already ended.
@@ -69,11 +69,11 @@ impl Snapshots {
     /// ended.
     pub(super) fn wait_for_existing(&self) -> bool {
         let next = self.0.lock().next;
-        for _ in 0..LOOKS {
+        for _ in 0..WAIT_CHECKS {
             if self.0.lock().slots.range(..next).next().is_none() {
                 return true;
             }
-            std::thread::sleep(LOOK_AGAIN);
+            std::thread::sleep(WAIT_INTERVAL);
         }
         false
     }
@@ -96,6 +96,19 @@ pub(super) struct RocksSnapshot {
     all: Arc<Snapshots>,
 }
 
+impl RocksSnapshot {
+    /// Runs `work` on the snapshot and keeps the database open meanwhile.
+    fn with<T>(
+        &self,
+        work: impl FnOnce(&Db, &Snapshot<'_>) -> Result<T, StoreError>,
+    ) -> Result<T, StoreError> {
+        let held = self.held.read();
+        let held = held.as_ref().ok_or(StoreError::Closed)?;
+        self.health.check()?;
+        work(held.borrow_owner(), held.borrow_dependent())
+    }
+}
+
 impl Drop for RocksSnapshot {
     fn drop(&mut self) {
         // Release the database before removing the snapshot from the list: `end` relies on
@@ -107,15 +120,7 @@ impl Drop for RocksSnapshot {
 
 impl Read for RocksSnapshot {
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Bytes>, StoreError> {
-        let held = self.held.read();
-        let held = held.as_ref().ok_or(StoreError::Closed)?;
-        self.health.check()?;
-        read::get(
-            held.borrow_owner(),
-            Some(held.borrow_dependent()),
-            table,
-            key,
-        )
+        self.with(|db, snapshot| read::get(db, Some(snapshot), table, key))
     }
 
     fn scan(
@@ -126,17 +131,8 @@ impl Read for RocksSnapshot {
         limit: usize,
         direction: Direction,
     ) -> Result<Vec<Pair>, StoreError> {
-        let held = self.held.read();
-        let held = held.as_ref().ok_or(StoreError::Closed)?;
-        self.health.check()?;
-        let snapshot = Some(held.borrow_dependent());
-        read::scan(
-            held.borrow_owner(),
-            snapshot,
-            table,
-            (from, to),
-            limit,
-            direction,
-        )
+        self.with(|db, snapshot| {
+            read::scan(db, Some(snapshot), table, (from, to), limit, direction)
+        })
     }
 }

@@ -7,10 +7,9 @@ use rustls::sign::CertifiedKey;
 use std::sync::Arc;
 use zeroize::Zeroizing;
 
-use super::ca::make;
 use super::chain;
 use super::credentials::Credentials;
-use super::{ClusterId, Fingerprint, NodeName, PkiError};
+use super::{ClusterId, Fingerprint, NodeName, PkiError, cannot_create};
 
 /// The private key of a node. It is created on the node and never sent.
 pub struct NodeKey {
@@ -29,9 +28,7 @@ impl NodeKey {
     /// # Errors
     /// If the system provides no random numbers.
     pub fn generate() -> Result<Self, PkiError> {
-        let key =
-            Zeroizing::new(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).map_err(make)?);
-        Ok(Self { key })
+        super::ca::generate_key().map(|key| Self { key })
     }
 
     /// Loads a key.
@@ -39,10 +36,7 @@ impl NodeKey {
     /// # Errors
     /// If the PEM contains no key.
     pub fn from_pem(pem: &str) -> Result<Self, PkiError> {
-        let key = KeyPair::from_pem(pem).map_err(|error| PkiError::Pem {
-            what: "node key",
-            reason: error.to_string(),
-        })?;
+        let key = KeyPair::from_pem(pem).map_err(|error| PkiError::pem("node key", error))?;
         Ok(Self {
             key: Zeroizing::new(key),
         })
@@ -61,7 +55,7 @@ impl NodeKey {
     pub fn request(&self) -> Result<Vec<u8>, PkiError> {
         let request = CertificateParams::default()
             .serialize_request(&*self.key)
-            .map_err(make)?;
+            .map_err(cannot_create)?;
         Ok(request.der().to_vec())
     }
 }

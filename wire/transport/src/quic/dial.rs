@@ -12,7 +12,7 @@ use super::accept::certificate_name;
 use super::connection::QuicConnection;
 use super::shared::{ACCEPTED, NODE_SERVER_NAME, lost};
 use super::{QuicEndpoint, client_config, options};
-use crate::error::{Result, TransportError};
+use crate::error::{Result, TransportError, within};
 use crate::pki::{Fingerprint, NodeName, PkiError};
 use crate::port::{Connection, Dial, PeerKind};
 use crate::tls;
@@ -37,10 +37,7 @@ impl QuicEndpoint {
         self.endpoints
             .for_dial()
             .connect_with(config, addr, server_name)
-            .map_err(|error| TransportError::Unreachable {
-                addr,
-                reason: error.to_string(),
-            })
+            .map_err(|error| TransportError::unreachable(addr, error))
     }
 
     fn edge_config(&self) -> Result<quinn::ClientConfig> {
@@ -49,19 +46,8 @@ impl QuicEndpoint {
         ))
     }
 
-    async fn in_time<T>(&self, dial: impl Future<Output = Result<T>>) -> Result<T> {
-        let after = self.options.dial_deadline;
-        match tokio::time::timeout(after, dial).await {
-            Ok(dialled) => dialled,
-            Err(_) => Err(TransportError::Deadline {
-                what: "dialling",
-                after,
-            }),
-        }
-    }
-
     /// Wraps a dialled QUIC connection. `max` is the size limit of its frames, in bytes.
-    fn made(&self, quic: quinn::Connection, peer: PeerKind, max: usize) -> Arc<dyn Connection> {
+    fn wrap(&self, quic: quinn::Connection, peer: PeerKind, max: usize) -> Arc<dyn Connection> {
         let counters = self.options.counters.clone();
         let tcp = self.tcp.as_ref();
         Arc::new(QuicConnection::new(quic, peer, max, counters, tcp))
@@ -69,7 +55,7 @@ impl QuicEndpoint {
 }
 
 /// Waits for the byte that says that the server has accepted this side.
-async fn accepted(quic: &quinn::Connection, addr: SocketAddr) -> Result<()> {
+async fn wait_until_accepted(quic: &quinn::Connection, addr: SocketAddr) -> Result<()> {
     let mut word = quic
         .accept_uni()
         .await
@@ -77,9 +63,9 @@ async fn accepted(quic: &quinn::Connection, addr: SocketAddr) -> Result<()> {
     let mut byte = [0];
     match word.read_exact(&mut byte).await {
         Ok(()) if byte == [ACCEPTED] => Ok(()),
-        Ok(()) => Err(TransportError::Protocol {
-            reason: "the peer did not answer like a node".into(),
-        }),
+        Ok(()) => Err(TransportError::protocol(
+            "the peer did not answer like a node",
+        )),
         Err(error) => Err(quic
             .close_reason()
             .map_or_else(|| TransportError::lost(error), |error| failed(addr, error))),
@@ -87,7 +73,7 @@ async fn accepted(quic: &quinn::Connection, addr: SocketAddr) -> Result<()> {
 }
 
 /// The node's name in the certificate that the peer has presented.
-fn shown_name(quic: &quinn::Connection) -> Result<NodeName> {
+fn peer_name(quic: &quinn::Connection) -> Result<NodeName> {
     certificate_name(quic)
         .unwrap_or_else(|| Err(PkiError::Name("the peer presented no certificate".into())))
         .map_err(TransportError::Pki)
@@ -99,9 +85,9 @@ impl Dial for QuicEndpoint {
         let config = self.node.clone().ok_or(TransportError::Unsupported(
             "this endpoint has no node certificate and cannot connect to nodes: join a cluster first",
         ))?;
-        self.in_time(async {
+        within(self.options.dial_deadline, "dialling", async {
             let quic = self.connect(config, addr, NODE_SERVER_NAME).await?;
-            let name = shown_name(&quic)?;
+            let name = peer_name(&quic)?;
             if name.node != node {
                 let code = VarInt::from_u32(Code::WrongCluster as u32);
                 quic.close(code, b"dialled another node");
@@ -110,10 +96,10 @@ impl Dial for QuicEndpoint {
                     got: name.node,
                 });
             }
-            accepted(&quic, addr).await?;
+            wait_until_accepted(&quic, addr).await?;
             let region = name.region;
             let max = self.options.frames.node;
-            Ok(self.made(quic, PeerKind::Node { node, region }, max))
+            Ok(self.wrap(quic, PeerKind::Node { node, region }, max))
         })
         .await
     }
@@ -124,9 +110,9 @@ impl Dial for QuicEndpoint {
         server_name: &str,
     ) -> Result<Arc<dyn Connection>> {
         let config = self.edge_config()?;
-        self.in_time(async {
+        within(self.options.dial_deadline, "dialling", async {
             let quic = self.connect(config, addr, server_name).await?;
-            Ok(self.made(quic, PeerKind::Edge, self.options.frames.client))
+            Ok(self.wrap(quic, PeerKind::Edge, self.options.frames.client))
         })
         .await
     }
@@ -148,17 +134,17 @@ impl Dial for QuicEndpoint {
                 unanswered.close(VarInt::from_u32(code as u32), code.name().as_bytes());
             }
         });
-        Ok(self.made(quic, PeerKind::Edge, self.options.frames.client))
+        Ok(self.wrap(quic, PeerKind::Edge, self.options.frames.client))
     }
 
     async fn dial_join(&self, addr: SocketAddr, ca: Fingerprint) -> Result<Arc<dyn Connection>> {
         let config = client_config(tls::join_client(ca)?, options::client_dial(&self.options))?;
-        self.in_time(async {
+        within(self.options.dial_deadline, "dialling", async {
             let quic = self.connect(config, addr, NODE_SERVER_NAME).await?;
-            let NodeName { node, region, .. } = shown_name(&quic)?;
-            accepted(&quic, addr).await?;
+            let NodeName { node, region, .. } = peer_name(&quic)?;
+            wait_until_accepted(&quic, addr).await?;
             let max = self.options.frames.client;
-            Ok(self.made(quic, PeerKind::Node { node, region }, max))
+            Ok(self.wrap(quic, PeerKind::Node { node, region }, max))
         })
         .await
     }
@@ -184,9 +170,6 @@ fn failed(addr: SocketAddr, error: ConnectionError) -> TransportError {
             }
         }
         ConnectionError::ApplicationClosed(_) | ConnectionError::LocallyClosed => lost(error),
-        _ => TransportError::Unreachable {
-            addr,
-            reason: error.to_string(),
-        },
+        _ => TransportError::unreachable(addr, error),
     }
 }

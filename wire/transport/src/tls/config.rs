@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use folkmoot_wire::version::{ALPN_CLIENT, ALPN_JOIN, ALPN_NODE, ALPN_WEB};
-use rustls::client::{Resumption, danger::ServerCertVerifier};
+use rustls::client::Resumption;
 use rustls::crypto::CryptoProvider;
 use rustls::server::{ClientHello, NoServerSessionStorage, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
@@ -14,11 +14,7 @@ use super::verify::{Accepts, NodeClientVerifier, ServerVerifier};
 use super::{EdgeCertificate, Trust};
 use crate::crypto::crypto_provider;
 use crate::pki::chain::roots;
-use crate::pki::{Credentials, Fingerprint, NodeIdentity, PkiError};
-
-fn make(error: rustls::Error) -> PkiError {
-    PkiError::Make(error.to_string())
-}
+use crate::pki::{Credentials, Fingerprint, NodeIdentity, PkiError, cannot_create};
 
 impl ResolvesServerCert for EdgeCertificate {
     fn resolve(&self, _: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
@@ -56,7 +52,7 @@ pub(crate) fn quic_server(
 ) -> Result<ServerConfig, PkiError> {
     let builder = ServerConfig::builder_with_provider(crypto_provider().into())
         .with_protocol_versions(&[&rustls::version::TLS13])
-        .map_err(make)?;
+        .map_err(cannot_create)?;
     let builder = match identity {
         Some(identity) => builder.with_client_cert_verifier(Arc::new(NodeClientVerifier::new(
             identity.credentials(),
@@ -92,7 +88,7 @@ pub(crate) fn quic_server(
 pub fn https_server(edge: &EdgeCertificate) -> Result<ServerConfig, PkiError> {
     let mut config = ServerConfig::builder_with_provider(crypto_provider().into())
         .with_safe_default_protocol_versions()
-        .map_err(make)?
+        .map_err(cannot_create)?
         .with_no_client_auth()
         .with_cert_resolver(Arc::new(edge.clone()));
     // HTTP/2 is not offered, because its connections could stay open without requests for an
@@ -101,29 +97,22 @@ pub fn https_server(edge: &EdgeCertificate) -> Result<ServerConfig, PkiError> {
     Ok(config)
 }
 
-fn accepting(verifier: Arc<dyn ServerCertVerifier>) -> Result<Dangerous, PkiError> {
-    accepting_with(crypto_provider(), verifier)
-}
-
-fn accepting_with(
-    provider: CryptoProvider,
-    verifier: Arc<dyn ServerCertVerifier>,
-) -> Result<Dangerous, PkiError> {
+fn verifying(provider: CryptoProvider, accepts: Accepts) -> Result<ClientConfigBuilder, PkiError> {
     Ok(ClientConfig::builder_with_provider(provider.into())
         .with_safe_default_protocol_versions()
-        .map_err(make)?
+        .map_err(cannot_create)?
         .dangerous()
-        .with_custom_certificate_verifier(verifier))
+        .with_custom_certificate_verifier(ServerVerifier::new(accepts)))
 }
 
 /// A client configuration whose verification of servers is set, and which still needs its own
 /// certificate or none.
-type Dangerous = rustls::ConfigBuilder<ClientConfig, rustls::client::WantsClientCert>;
+type ClientConfigBuilder = rustls::ConfigBuilder<ClientConfig, rustls::client::WantsClientCert>;
 
-fn trusting(trust: &Trust) -> Result<Dangerous, PkiError> {
+fn trusting(trust: &Trust) -> Result<ClientConfigBuilder, PkiError> {
     let roots = match trust {
         Trust::Pinned(fingerprint) => {
-            return accepting(ServerVerifier::new(Accepts::Exactly(*fingerprint)));
+            return verifying(crypto_provider(), Accepts::Exactly(*fingerprint));
         }
         Trust::Ca(certificates) => roots(certificates.iter().cloned())?,
         Trust::Public => public_roots(),
@@ -131,7 +120,7 @@ fn trusting(trust: &Trust) -> Result<Dangerous, PkiError> {
     Ok(
         ClientConfig::builder_with_provider(crypto_provider().into())
             .with_safe_default_protocol_versions()
-            .map_err(make)?
+            .map_err(cannot_create)?
             .with_root_certificates(roots),
     )
 }
@@ -185,21 +174,16 @@ fn node_client_with(
     provider: CryptoProvider,
     identity: &NodeIdentity,
 ) -> Result<ClientConfig, PkiError> {
-    let verifier = ServerVerifier::new(Accepts::Node {
+    let accepts = Accepts::Node {
         credentials: identity.credentials(),
         cluster: identity.cluster(),
-    });
-    Ok(finish(
-        accepting_with(provider, verifier)?.with_client_cert_resolver(identity.credentials()),
-        ALPN_NODE,
-    ))
+    };
+    let config = verifying(provider, accepts)?.with_client_cert_resolver(identity.credentials());
+    Ok(finish(config, ALPN_NODE))
 }
 
 /// Creates the configuration for a joining node, which has no certificate yet.
 pub(crate) fn join_client(ca: Fingerprint) -> Result<ClientConfig, PkiError> {
-    let verifier = ServerVerifier::new(Accepts::NodeOfCa(ca));
-    Ok(finish(
-        accepting(verifier)?.with_no_client_auth(),
-        ALPN_JOIN,
-    ))
+    let config = verifying(crypto_provider(), Accepts::NodeOfCa(ca))?.with_no_client_auth();
+    Ok(finish(config, ALPN_JOIN))
 }
