@@ -10,7 +10,7 @@ import { Uploads } from "./media/uploads.ts";
 import { NameCache } from "./name_cache.ts";
 import { Online } from "./online.ts";
 import { orLater } from "./or_later.ts";
-import { tell } from "./parts/toasts.tsx";
+import { tell, tellFailure } from "./parts/toasts.tsx";
 import { reason, t } from "./preferences.ts";
 import { Emitter, type Conversation, type Entry, type Folkmoot, type Group, type Message, type Welcome } from "./sdk.ts";
 
@@ -122,7 +122,7 @@ export class Chat {
     // The previews of encrypted pictures are kept opened.
     this.keys.on("change", () => ["ended", "forgotten"].includes(this.keys.encryption?.state ?? "") && void this.previews.forget());
     client.on("state", (state) => state === "closed" && this.uploads.close());
-    client.on("notApplied", ({ error }) => tell(t.somethingFailed(reason(error))));
+    client.on("notApplied", ({ error }) => tellFailure(error));
     client.on("notRecalled", ({ error }) => {
       // Without a target, the message is gone already.
       if (error.name !== "target_not_found") tell(t.notRecalled(reason(error)), undefined, t.close);

@@ -18,8 +18,8 @@ import { useOpened } from "./opened.tsx";
 import { Avatar } from "./parts/avatar.tsx";
 import { IconButton } from "./parts/button.tsx";
 import { lazyPart, optionalPart } from "./parts/lazy.ts";
-import { anchorOf, tell } from "./parts/toasts.tsx";
-import { reason, t } from "./preferences.ts";
+import { anchorOf, tellFailure } from "./parts/toasts.tsx";
+import { t } from "./preferences.ts";
 import { useOnline, useWriters } from "./presence.ts";
 import { useFeatures } from "./rights.ts";
 import type { OpenHit } from "./search/steps.tsx";
@@ -211,7 +211,7 @@ function Dissolved({ group }: { group: Group }) {
   const chat = useChat();
   const { go } = useHost();
   const remove = (): void => {
-    chat.leave(group.id).then(() => go({}), (error: unknown) => tell(t.somethingFailed(reason(error))));
+    chat.leave(group.id).then(() => go({}), tellFailure);
   };
   return <div className="composer-gone"><p>{t.group.dissolved}</p><button className="button is-quiet" onClick={remove}>{t.group.remove}</button></div>;
 }

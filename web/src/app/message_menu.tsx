@@ -7,10 +7,11 @@ import { PHONE, useMedia } from "./hooks.ts";
 import { useHost } from "./host.ts";
 import { isSticker } from "./media/attachments.tsx";
 import { useMe } from "./names.ts";
+import { attempt } from "./parts/attempt.ts";
 import { IconButton } from "./parts/button.tsx";
 import { lazyPart } from "./parts/lazy.ts";
-import { Confirm, copy, Dialog, Menu, tell, type Anchor, type MenuItem } from "./parts/popover.tsx";
-import { reason, t } from "./preferences.ts";
+import { Confirm, copy, Dialog, Menu, tellFailure, type Anchor, type MenuItem } from "./parts/popover.tsx";
+import { t } from "./preferences.ts";
 import { useFeatures, useRights } from "./rights.ts";
 import { isEncrypted, Role, type Group, type Message } from "./sdk.ts";
 import { useActions } from "./timeline/actions.ts";
@@ -57,24 +58,16 @@ export function MessageMenu({ group, message, anchor, shows, inThread = false, o
     onClose();
     actions.react(message, emoji);
   };
-  const recall = (): void => {
-    group.moderation.recall(seq).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
-  };
-  const removePreview = (): void => {
-    group.editText(seq, text, { preview: null }).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
-  };
-  const pin = (): void => {
-    group.set(isPinned ? { unpin: seq } : { pin: seq }).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
-  };
-  const closePoll = (): void => {
-    group.closePoll(seq).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
-  };
+  const recall = (): void => attempt(() => group.moderation.recall(seq));
+  const removePreview = (): void => attempt(() => group.editText(seq, text, { preview: null }));
+  const pin = (): void => attempt(() => group.set(isPinned ? { unpin: seq } : { pin: seq }));
+  const closePoll = (): void => attempt(() => group.closePoll(seq));
   const markUnread = (): void => {
     // On a phone the user sees the mark only in the list.
-    group.setOwn({ markedUnread: true, unreadFrom: seq }).then(() => isPhone && ownsPage && go({}), (error: unknown) => tell(t.somethingFailed(reason(error))));
+    group.setOwn({ markedUnread: true, unreadFrom: seq }).then(() => isPhone && ownsPage && go({}), tellFailure);
   };
   const keepSticker = (): void => {
-    import("./stickers/share.ts").then((share) => share.keepSticker(chat, group, message), (error: unknown) => tell(t.somethingFailed(reason(error))));
+    import("./stickers/share.ts").then((share) => share.keepSticker(chat, group, message), tellFailure);
   };
   switch (shows) {
     case "reactions": return <EmojiPopover group={group} anchor={anchor} onPick={react} onClose={onClose} />;

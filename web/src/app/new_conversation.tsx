@@ -1,5 +1,5 @@
 /** Begins a conversation: with one person, in a new group, or in an existing one. */
-import { Suspense, useState, type FormEvent, type KeyboardEvent, type ReactNode } from "react";
+import { Suspense, useState, type KeyboardEvent, type ReactNode } from "react";
 import { useChat } from "./chat.ts";
 import { useEncryptedChoice } from "./encryption/choice.tsx";
 import { ENCRYPTED_MEMBERS_MOST } from "./encryption/limits.ts";
@@ -13,6 +13,7 @@ import { orLater } from "./or_later.ts";
 import { NotesToSelf } from "./own/to_self.tsx";
 import { lazyPart } from "./parts/lazy.ts";
 import { Dialog, tell } from "./parts/popover.tsx";
+import { Problem, useWork } from "./parts/work.tsx";
 import { addEncrypted, addMember } from "./people/add_member.tsx";
 import { meantBy, useKnownPeople } from "./people/known.ts";
 import { moveInList, PeopleList } from "./people/list.tsx";
@@ -61,24 +62,12 @@ function Form({ action, isReady, work, dialog, children }: {
   /** The form gets none of its events. */
   dialog?: ReactNode;
 }) {
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState("");
-  const submit = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    setBusy(true);
-    setProblem("");
-    try {
-      await work();
-    } catch (error) {
-      setProblem(reason(error));
-    }
-    setBusy(false);
-  };
+  const { isBusy, problem, submit } = useWork();
   return (
     <>
-      <form className="form" onKeyDown={moveInList} onSubmit={(event) => void submit(event)}>
+      <form className="form" onKeyDown={moveInList} onSubmit={submit(work)}>
         {children}
-        {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+        <Problem text={problem} />
         <button className="button" disabled={!isReady || isBusy}>{action}</button>
       </form>
       {dialog}

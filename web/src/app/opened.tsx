@@ -4,8 +4,7 @@ import { useAbout, type About } from "./composer/about.ts";
 import type { Viewed } from "./media/viewer.tsx";
 import type { Opened } from "./message_menu.tsx";
 import { lazyPart } from "./parts/lazy.ts";
-import { tell, type Anchor } from "./parts/toasts.tsx";
-import { reason, t } from "./preferences.ts";
+import { tellFailure, type Anchor } from "./parts/toasts.tsx";
 import type { Group, Message } from "./sdk.ts";
 import type { Actions } from "./timeline/actions.ts";
 import type { TimelineHandle } from "./timeline/timeline.tsx";
@@ -47,7 +46,7 @@ export function useOpened(group: Group, openThread: (root: number) => void): {
     openPicture: (message, object) => setViewed({ message, object }),
     react: (message, emoji) => {
       const isOwn = message.reactions.some((one) => one.emoji === emoji && one.own);
-      group.queueReaction(message.seq, emoji, !isOwn).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
+      group.queueReaction(message.seq, emoji, !isOwn).catch(tellFailure);
     },
     jump: (seq) => void timeline.current?.jump(seq),
   }), [group, setAbout]);

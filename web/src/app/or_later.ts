@@ -1,5 +1,4 @@
-import { tell } from "./parts/toasts.tsx";
-import { reason, t } from "./preferences.ts";
+import { tellFailure } from "./parts/toasts.tsx";
 import type { Folkmoot } from "./sdk.ts";
 
 /** Maximum time that an online user waits for the response to a change. */
@@ -13,7 +12,7 @@ export function orLater(client: Folkmoot, done: Promise<unknown>): Promise<unkno
   return new Promise((resolve, reject) => {
     const goOn = (): void => {
       resolve(undefined);
-      done.catch((error: unknown) => client.state === "closed" || tell(t.somethingFailed(reason(error))));
+      done.catch((error: unknown) => client.state === "closed" || tellFailure(error));
     };
     const timer = setTimeout(goOn, client.state === "online" ? ANSWER_MS : 0);
     done.then(resolve, reject).finally(() => clearTimeout(timer));

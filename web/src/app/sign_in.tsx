@@ -1,24 +1,14 @@
 /** The page for users who are not signed in. */
-import { useState, type FormEvent } from "react";
+import { useState } from "react";
 import { renewed, signInLink, type Account, type Config } from "./account.ts";
-import { reason, t } from "./preferences.ts";
+import { Problem, useWork } from "./parts/work.tsx";
+import { t } from "./preferences.ts";
 
 export function SignIn({ config, onSignedIn, onRetry }: { config: Config | undefined; onSignedIn: (account: Account) => void; onRetry: () => void }) {
   const [name, setName] = useState("");
-  const [problem, setProblem] = useState("");
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, problem, submit } = useWork();
   const signIn = config?.signIn;
-  const submit = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    setBusy(true);
-    setProblem("");
-    try {
-      onSignedIn(await renewed({ subject: name.trim() }, { by: "name" }));
-    } catch (error) {
-      setProblem(reason(error));
-      setBusy(false);
-    }
-  };
+  const signInByName = async (): Promise<void> => onSignedIn(await renewed({ subject: name.trim() }, { by: "name" }));
   return (
     <main className="sign-in">
       <img src="icon.svg" alt="" width={72} height={72} />
@@ -26,13 +16,13 @@ export function SignIn({ config, onSignedIn, onRetry }: { config: Config | undef
       {config === undefined ? (
         <><p>{t.noServer}</p><button className="button" onClick={onRetry}>{t.tryAgain}</button></>
       ) : signIn?.by === "name" ? (
-        <form className="form" onSubmit={(event) => void submit(event)}>
+        <form className="form" onSubmit={submit(signInByName)}>
           <p>{t.signInByName}</p>
           <input
             className="field" autoFocus value={name} placeholder={t.yourName} aria-label={t.yourName} maxLength={64} autoComplete="username"
             autoCapitalize="none" autoCorrect="off" spellCheck={false} onChange={(event) => setName(event.target.value)}
           />
-          {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+          <Problem text={problem} />
           <button className="button" disabled={name.trim() === "" || isBusy}>{t.signIn}</button>
         </form>
       ) : signIn?.by === "url" ? (

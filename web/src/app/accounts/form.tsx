@@ -1,6 +1,7 @@
 /** The parts that the forms for accounts share. */
 import { useId, useState, type FormEvent, type ReactNode } from "react";
 import { IconButton } from "../parts/button.tsx";
+import { Problem, useWork } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
 import { knownRefusal } from "../texts/refusals.ts";
 import { isRefusal, Refusal } from "./api.ts";
@@ -24,17 +25,10 @@ export function problemOf(error: unknown): string {
 /** The same for a form without a field for the name. */
 export const passwordProblem = (error: unknown): string => (isRefusal(error, "wrong_password") ? words().wrongPassword : problemOf(error));
 
-/** Runs one piece of work at a time. `problem` shows why the last one failed. */
-export function useWork(explain = problemOf): { run: (work: () => Promise<unknown>) => void; isBusy: boolean; problem: ReactNode } {
-  const [isBusy, setBusy] = useState(false);
-  const [text, setText] = useState("");
-  const run = (work: () => Promise<unknown>): void => {
-    if (isBusy) return;
-    setBusy(true);
-    setText("");
-    void work().catch((error: unknown) => setText(isCancelled(error) ? words().noPasskey : explain(error))).finally(() => setBusy(false));
-  };
-  return { run, isBusy, problem: text !== "" && <p className="problem" role="alert">{text}</p> };
+/** Like `useWork`, but it also explains a cancelled passkey prompt, and `problem` is ready to render. */
+export function useAccountWork(explain = problemOf): { run: (work: () => Promise<unknown>) => void; isBusy: boolean; problem: ReactNode } {
+  const { run, isBusy, problem } = useWork((error) => (isCancelled(error) ? words().noPasskey : explain(error)));
+  return { run, isBusy, problem: problem !== undefined && <Problem text={problem} /> };
 }
 
 /** The texts of a form, by the names of its fields. Empty fields are missing. */
@@ -44,7 +38,7 @@ export type Fields = Readonly<Partial<Record<string, string>>>;
 export function Form({ action, work, explain, isDanger = false, children }: {
   action: string; isDanger?: boolean; work: (fields: Fields) => Promise<unknown>; explain?: (error: unknown) => string; children: ReactNode;
 }) {
-  const { run, isBusy, problem } = useWork(explain);
+  const { run, isBusy, problem } = useAccountWork(explain);
   const submit = (event: FormEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const filled = [...new FormData(event.currentTarget)].filter(([, text]) => text !== "");

@@ -4,6 +4,7 @@ import { read, write, type AccountLink, type Config } from "../account.ts";
 import { hasScreenKeyboard, useLoaded } from "../hooks.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { tell } from "../parts/popover.tsx";
+import { Problem } from "../parts/work.tsx";
 import { dayAndTime, t } from "../preferences.ts";
 import { useRoute } from "../route.ts";
 import { call, isRefusal, readMethods, type SignedIn } from "./api.ts";
@@ -25,7 +26,7 @@ function useLink<T>(route: string, link: string): { found: T | undefined; hasEnd
   const { value: found, error } = useLoaded(() => call<T>(`sign-in/${route}/check`, { link }), turn);
   const instead = error !== undefined && (
     <Page title={words().notChecked}>
-      <p className="problem" role="alert">{problemOf(error)}</p>
+      <Problem text={problemOf(error)} />
       <button className="button" onClick={() => setTurn(turn + 1)}>{t.tryAgain}</button>
     </Page>
   );

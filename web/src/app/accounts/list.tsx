@@ -2,10 +2,11 @@
 import { type ReactNode, useReducer } from "react";
 import { useLoaded } from "../hooks.ts";
 import { Icon, type IconName } from "../parts/icon.tsx";
+import { Problem } from "../parts/work.tsx";
 import { t } from "../preferences.ts";
 import { call } from "./api.ts";
 import type { SignedInDevice } from "./device_rows.ts";
-import { problemOf, useWork } from "./form.tsx";
+import { problemOf, useAccountWork } from "./form.tsx";
 import { words } from "./texts.ts";
 
 const MINUTE_MS = 60_000;
@@ -33,12 +34,10 @@ export function ago(time: number): string {
 export function useList<T>(read: () => Promise<readonly T[]>, explain = problemOf) {
   const [turn, readAgain] = useReducer((turn: number) => turn + 1, 0);
   const { value: items, error } = useLoaded(read, turn);
-  const { run, isBusy, problem } = useWork(explain);
+  const { run, isBusy, problem } = useAccountWork(explain);
   const state =
     error !== undefined ? (
-      <p className="problem" role="alert">
-        {problemOf(error)}
-      </p>
+      <Problem text={problemOf(error)} />
     ) : items === undefined ? (
       <p className="quiet">{t.loading}</p>
     ) : (

@@ -1,6 +1,6 @@
 /** The buttons that lead to the providers, and what to say when a provider fails. */
 import { call, type Methods, Refusal, type SignedIn } from "./api.ts";
-import { problemOf, useWork } from "./form.tsx";
+import { problemOf, useAccountWork } from "./form.tsx";
 import { goToProvider } from "./providers.ts";
 import { words } from "./texts.ts";
 
@@ -24,7 +24,7 @@ export function finishAtProvider(proof: object): Promise<SignedIn> {
 }
 
 export function ProviderButtons({ providers }: Pick<Methods, "providers">) {
-  const { run, isBusy, problem } = useWork(providerProblem);
+  const { run, isBusy, problem } = useAccountWork(providerProblem);
   if (providers.length === 0) return null;
   return (
     <div className="other-ways">

@@ -5,7 +5,7 @@ import { hasScreenKeyboard, useLoaded } from "../hooks.ts";
 import { Icon } from "../parts/icon.tsx";
 import { t } from "../preferences.ts";
 import { call, isRefusal, readMethods, type SignedIn } from "./api.ts";
-import { Form, NameField, PasswordField, useWork } from "./form.tsx";
+import { Form, NameField, PasswordField, useAccountWork } from "./form.tsx";
 import { Page } from "./page.tsx";
 import { askForPasskey, canUsePasskeys } from "./passkeys.ts";
 import { finishAtProvider, ProviderButtons, providerProblem } from "./provider_buttons.tsx";
@@ -24,7 +24,7 @@ export function SignInPage({ config, notice, onSignedIn }: { config: Config; not
   const w = words();
   const { value: methods, error: unread } = useLoaded(readMethods, "");
   const [isOwner, setOwner] = useState(false);
-  const { run, isBusy, problem } = useWork();
+  const { run, isBusy, problem } = useAccountWork();
   useEffect(() => {
     const proof = takeProviderAnswer();
     const refused = (error: unknown) => Promise.reject(new Error(providerProblem(error)));

@@ -6,6 +6,7 @@ import { useMe, useName } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
+import { Problem } from "../parts/work.tsx";
 import { t } from "../preferences.ts";
 import { isDirect } from "../sdk.ts";
 import { useTitle } from "../title.ts";
@@ -77,9 +78,7 @@ export function Preview({ id, camera }: { id: string; camera: boolean }) {
         </div>
       </div>
       {problemsOf(devices, seq !== undefined).map((text) => (
-        <p key={text} className="problem" role="alert">
-          {text}
-        </p>
+        <Problem key={text} text={text} />
       ))}
       <DeviceChoice devices={devices} />
       {seq === undefined ? !isDirect(id) && <Whom group={group} rung={rung} /> : <strong>{whoIsIn}</strong>}

@@ -16,7 +16,7 @@ import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
-import { anchorOf, tell, type Anchor } from "../parts/toasts.tsx";
+import { anchorOf, tell, tellFailure, type Anchor } from "../parts/toasts.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
 import { isEncrypted, type Group, type LinkPreview, type Message, type Post, type UploadOptions } from "../sdk.ts";
 import type { ScheduledMessage } from "../sdk_extras.ts";
@@ -162,7 +162,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
 
   const selection = (): [number, number] => [area.current?.selectionStart ?? text.length, area.current?.selectionEnd ?? text.length];
   const setMark = (mark: Mark): void => {
-    loadMarks().then(({ toggleMark }) => field.change(toggleMark(area.current?.value ?? text, ...selection(), mark)), (error: unknown) => tell(t.somethingFailed(reason(error))));
+    loadMarks().then(({ toggleMark }) => field.change(toggleMark(area.current?.value ?? text, ...selection(), mark)), tellFailure);
   };
   const insertEmoji = (one: string): void => {
     const [from, to] = emojiPlace.current;
@@ -231,7 +231,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const saveEdit = async (message: Message): Promise<void> => {
     queueEdit(chat, group, message, typed(true))?.catch((error: unknown) => {
       if (client.state === "closed" || client.state === "refused") return; // the outbox keeps it
-      tell(t.somethingFailed(reason(error)));
+      tellFailure(error);
       // The refused text returns, but never in place of what the user has begun since.
       if (area.current?.value || drafts.get(key)?.about !== undefined) return void returnToComposer(group, { ...(thread && { thread }), text });
       onAbout({ kind: "edit", message, isRestored: true });
@@ -274,7 +274,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     sent();
   };
   // A recorder that cannot load would take the whole conversation with it.
-  const record = (): void => void loadRecorder().then(() => setRecording(true), (error: unknown) => tell(t.somethingFailed(reason(error))));
+  const record = (): void => void loadRecorder().then(() => setRecording(true), tellFailure);
   const endRecording = (): void => {
     setRecording(false);
     if (!hasTouch) requestAnimationFrame(() => area.current?.focus());

@@ -5,6 +5,7 @@ import { useRole } from "../group/live.ts";
 import { isolated, useNamesIn } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Confirm, tell } from "../parts/popover.tsx";
+import { useAction } from "../parts/work.tsx";
 import { reason } from "../preferences.ts";
 import { type Encryption, type Group, isDirect, Role } from "../sdk.ts";
 import { words } from "./texts.ts";
@@ -20,22 +21,16 @@ interface Props {
 export function LetIn({ encryption, group, user, isShort = false }: Props & { user: string; isShort?: boolean }) {
   const w = words();
   const name = isolated(useNamesIn(group)(user));
-  const [isBusy, setBusy] = useState(false);
-  const letIn = async (): Promise<void> => {
-    if (isBusy) return;
-    setBusy(true);
-    await encryption
-      .letIn(group.id, [user])
-      .catch((error: unknown) => tell(isWithoutKeys(error) ? w.readsLater(name) : w.notLetIn(name, reason(error))));
-    setBusy(false);
-  };
+  const { isBusy, run } = useAction((error) =>
+    tell(isWithoutKeys(error) ? w.readsLater(name) : w.notLetIn(name, reason(error))),
+  );
   return (
     <button
       type="button"
       className="button"
       aria-label={isShort ? `${w.letRead}: ${name}` : undefined}
       aria-disabled={isBusy}
-      onClick={letIn}
+      onClick={() => run(() => encryption.letIn(group.id, [user]))}
     >
       {isShort ? w.letRead : w.letIn(name)}
     </button>

@@ -2,7 +2,7 @@
  * Gives the user's keys to a new device. Always asks for confirmation, because the link may come from somebody else.
  */
 import { useState } from "react";
-import { Form, useWork } from "../accounts/form.tsx";
+import { Form, useAccountWork } from "../accounts/form.tsx";
 import { words as accountWords } from "../accounts/texts.ts";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
@@ -42,7 +42,7 @@ export function ApproveLink({ link, onClose }: { link: string; onClose: () => vo
   const { client, keys } = useChat();
   const encryption = useEncryption();
   const state = encryption?.state ?? "loading";
-  const { run, isBusy, problem } = useWork(keyProblem);
+  const { run, isBusy, problem } = useAccountWork(keyProblem);
   const { value, error } = useLoaded(
     async () => (state === "ready" ? encryption?.readLink(link) : undefined),
     `${state} ${client.state}`,

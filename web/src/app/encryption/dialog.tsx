@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from "react";
 import { call } from "../accounts/api.ts";
 import { Devices } from "../accounts/devices.tsx";
-import { useWork } from "../accounts/form.tsx";
+import { useAccountWork } from "../accounts/form.tsx";
 import { words as accountWords } from "../accounts/texts.ts";
 import { useChat } from "../chat.ts";
 import { Icon } from "../parts/icon.tsx";
@@ -53,7 +53,7 @@ export function KeysDialog({ onClose }: Props) {
 
 function SetUp({ encryption, onBusy, onClose }: Props & { encryption: Encryption; onBusy(isBusy: boolean): void }) {
   const w = ownWords();
-  const { run, isBusy, problem } = useWork(keyProblem);
+  const { run, isBusy, problem } = useAccountWork(keyProblem);
   const [recoveryKey, setRecoveryKey] = useState<string>();
   const setUp = async (): Promise<void> => {
     onBusy(true);

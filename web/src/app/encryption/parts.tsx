@@ -1,5 +1,6 @@
 /** What the dialogs about the user's keys share. */
 import { Icon, type IconName } from "../parts/icon.tsx";
+import { Problem } from "../parts/work.tsx";
 import { keyProblem, ownWords } from "./own_texts.ts";
 
 /** A placeholder while something loads, or the error if loading has failed. */
@@ -9,9 +10,7 @@ export function Progress({ error }: { error?: unknown }) {
       {ownWords().working}
     </p>
   ) : (
-    <p className="problem" role="alert">
-      {keyProblem(error)}
-    </p>
+    <Problem text={keyProblem(error)} />
   );
 }
 

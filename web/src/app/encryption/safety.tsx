@@ -4,6 +4,7 @@ import { useLoaded } from "../hooks.ts";
 import { isolated, useNamesIn } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
 import { Dialog } from "../parts/popover.tsx";
+import { Problem } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
 import { useEncryption } from "./hooks.ts";
@@ -57,11 +58,7 @@ export function SafetyDialog({ group, user, onClose }: { group: Group; user: str
           {safety.changed && choice(w.accept, false, safety.digits)}
         </>
       )}
-      {problem !== undefined && (
-        <p className="problem" role="alert">
-          {reason(problem)}
-        </p>
-      )}
+      {problem !== undefined && <Problem text={reason(problem)} />}
     </Dialog>
   );
 }

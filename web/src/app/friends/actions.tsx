@@ -5,6 +5,7 @@ import { useHost } from "../host.ts";
 import { useName } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Confirm, Dialog, tell, type MenuItem } from "../parts/popover.tsx";
+import { Problem, useWork } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
 import { Report } from "../reports/report.tsx";
 import { useFeatures, useRights } from "../rights.ts";
@@ -57,26 +58,17 @@ export function AskForm({ user, name, onDone }: { user: string; name: string; on
   const { client, subject, me } = useChat();
   const own = useName(me) ?? subject;
   const [text, setText] = useTyped(`greeting ${user}`, t.friends.greeting(own));
-  const [problem, setProblem] = useState("");
-  const [isBusy, setBusy] = useState(false);
-  const send = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    setBusy(true);
-    setProblem("");
-    try {
-      const { relation } = await client.people.ask(user, text.trim());
-      tell(relation === "friend" ? t.friends.areFriends(name) : t.friends.sent(name));
-      setText(undefined);
-      onDone();
-    } catch (error) {
-      setProblem(t.somethingFailed(reason(error)));
-      setBusy(false);
-    }
+  const { isBusy, problem, submit } = useWork((error) => t.somethingFailed(reason(error)));
+  const send = async (): Promise<void> => {
+    const { relation } = await client.people.ask(user, text.trim());
+    tell(relation === "friend" ? t.friends.areFriends(name) : t.friends.sent(name));
+    setText(undefined);
+    onDone();
   };
   return (
-    <form className="form" onSubmit={(event) => void send(event)}>
+    <form className="form" onSubmit={submit(send)}>
       <label>{t.friends.greetingLabel}<input className="field" value={text} maxLength={GREETING_MOST} onChange={(event) => setText(event.target.value)} /></label>
-      {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+      <Problem text={problem} />
       <button className="button" disabled={isBusy}>{t.friends.send}</button>
     </form>
   );

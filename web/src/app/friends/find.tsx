@@ -1,13 +1,14 @@
 /** Finds a member of a common group, or a person by the name with which they sign in, and sends them a friend request. */
-import { useState, type FormEvent } from "react";
+import { useState } from "react";
 import { useChat } from "../chat.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { Problem, useWork } from "../parts/work.tsx";
 import { meantBy, useKnownPeople } from "../people/known.ts";
 import { moveInList, PeopleList } from "../people/list.tsx";
 import { words } from "../people/texts.ts";
-import { reason, t } from "../preferences.ts";
+import { t } from "../preferences.ts";
 import type { FoundUser } from "../sdk.ts";
 import { AskForm, useWriteTo } from "./actions.tsx";
 import { useContact } from "./contacts.ts";
@@ -16,22 +17,13 @@ export function FindPerson() {
   const { client, subject } = useChat();
   const [text, setText] = useState("");
   const [found, setFound] = useState<FoundUser>();
-  const [problem, setProblem] = useState("");
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, problem, setProblem, submit } = useWork();
   const wanted = text.trim();
   const fitting = useKnownPeople(text);
-  const find = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    setBusy(true);
-    setProblem("");
+  const find = async (): Promise<void> => {
     setFound(undefined);
-    try {
-      if (wanted === subject) throw new Error(t.notYourself);
-      setFound(await meantBy(client, wanted, fitting));
-    } catch (error) {
-      setProblem(reason(error));
-    }
-    setBusy(false);
+    if (wanted === subject) throw new Error(t.notYourself);
+    setFound(await meantBy(client, wanted, fitting));
   };
   const clear = (): void => {
     setFound(undefined);
@@ -39,19 +31,19 @@ export function FindPerson() {
   };
   return (
     <section className="find-person" onKeyDown={moveInList}>
-      <form className="find-form" onSubmit={(event) => void find(event)}>
+      <form className="find-form" onSubmit={submit(find)}>
         <div className="search-box">
           <Icon name="addPerson" size={18} />
           <input
             data-filter value={text} autoCapitalize="none" spellCheck={false} placeholder={t.friends.find} aria-label={t.friends.find}
-            onChange={(event) => { setText(event.target.value); setProblem(""); setFound(undefined); }}
+            onChange={(event) => { setText(event.target.value); setProblem(undefined); setFound(undefined); }}
           />
         </div>
         <button className="button" disabled={wanted === "" || isBusy}>{t.friends.search}</button>
       </form>
       <p className="quiet">{words().findHelp}</p>
       {wanted !== "" && found === undefined && <PeopleList people={fitting} onPick={setFound} />}
-      {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+      <Problem text={problem} />
       {found !== undefined && <Found key={found.user} person={found} onDone={clear} />}
     </section>
   );

@@ -1,21 +1,17 @@
 /** Who can find the user, write to them and add them to groups. */
-import { useState } from "react";
 import { useChat } from "../chat.ts";
+import { useAction } from "../parts/work.tsx";
 import { t } from "../preferences.ts";
 import type { Card } from "../sdk.ts";
-import { attempt } from "../parts/attempt.ts";
 import { useContacts } from "./contacts.ts";
 
 export function Privacy() {
   const { client } = useChat();
   const { card } = useContacts();
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, run } = useAction();
   if (card === undefined) return null;
   const { friendsOnly = false, unlisted = false } = card;
-  const set = (changed: Partial<Card>): void => {
-    setBusy(true);
-    attempt(() => client.people.setCard({ ...card, ...changed }).finally(() => setBusy(false)));
-  };
+  const set = (changed: Partial<Card>): void => run(() => client.people.setCard({ ...card, ...changed }));
   return (
     <section className="privacy">
       <h2>{t.friends.privacy}</h2>

@@ -13,6 +13,7 @@ import { useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
+import { useWork } from "../parts/work.tsx";
 import { bytes, length, reason, short, t } from "../preferences.ts";
 import type { Attachment, Group, Message, SearchPage } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
@@ -49,21 +50,11 @@ function Pages({ group, tab }: { group: Group; tab: Tab }) {
   useEvents(group.view, "change");
   const hasArchive = useConversation(group.id)?.hasArchive === true;
   const [pages, setPages] = useState<readonly SearchPage[]>([]);
-  const [isBusy, setBusy] = useState(true);
-  const [problem, setProblem] = useState<string>();
+  const { isBusy, problem, run } = useWork(reason, true);
   const w = words();
   const next = pages.at(-1)?.next;
-  const load = async (): Promise<void> => {
-    setBusy(true);
-    setProblem(undefined);
-    try {
-      setPages([...pages, await client.search("", { group: group.id, has: FILTERS[tab], limit: PAGE, page: next })]);
-    } catch (error) {
-      setProblem(reason(error));
-    }
-    setBusy(false);
-  };
-  useEffect(() => void load(), []);
+  const load = (): void => run(async () => setPages([...pages, await client.search("", { group: group.id, has: FILTERS[tab], limit: PAGE, page: next })]));
+  useEffect(load, []);
   // The button for older ones presses itself when it comes into view.
   const older = useRef<HTMLButtonElement>(null);
   useEffect(() => {
@@ -97,7 +88,7 @@ function Pages({ group, tab }: { group: Group; tab: Tab }) {
         {problem ?? (isBusy ? t.loading : pages.some(({ isLocal, incompleteRegions }) => isLocal || incompleteRegions.length > 0) ? w.onlyDevice
           : next === undefined && (hasArchive ? w.archived : messages.length === 0 && w.none[tab]))}
       </p>
-      {!isBusy && (next !== undefined || problem !== undefined) && <button ref={older} className="button is-quiet" onClick={() => void load()}>{problem === undefined ? w.older : t.retry}</button>}
+      {!isBusy && (next !== undefined || problem !== undefined) && <button ref={older} className="button is-quiet" onClick={load}>{problem === undefined ? w.older : t.retry}</button>}
       {viewed !== undefined && <Suspense><Viewer group={group} viewed={viewed} among={messages} onView={setViewed} /></Suspense>}
     </div>
   );

@@ -1,11 +1,12 @@
 /** URLs with which other programs write into a group, and the bots that answer there. For admins. */
-import { useReducer, useState, type FormEvent } from "react";
+import { useReducer, useState } from "react";
 import { attempt } from "../parts/attempt.ts";
 import { useLoaded } from "../hooks.ts";
 import { useNamesIn } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
-import { Confirm, copy, tell } from "../parts/popover.tsx";
-import { day, reason, t } from "../preferences.ts";
+import { Confirm, copy } from "../parts/popover.tsx";
+import { useAction } from "../parts/work.tsx";
+import { day } from "../preferences.ts";
 import type { Group, Webhook } from "../sdk.ts";
 import { words } from "./bots_texts.ts";
 
@@ -19,20 +20,13 @@ export function WebhooksAndBots({ group }: { group: Group }) {
   const { value: commands = [] } = useLoaded(() => group.commands(), group);
   const [name, setName] = useState("");
   const [url, setUrl] = useState<string>();
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, submit } = useAction();
   const [leaving, setLeaving] = useState<Webhook>();
   const nameOf = useNamesIn(group);
-  const create = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    setBusy(true);
-    try {
-      setUrl(await group.bots.createWebhook(name.trim()));
-      setName("");
-      again();
-    } catch (error) {
-      tell(t.somethingFailed(reason(error)));
-    }
-    setBusy(false);
+  const create = async (): Promise<void> => {
+    setUrl(await group.bots.createWebhook(name.trim()));
+    setName("");
+    again();
   };
   const revoke = (one: Webhook): void => attempt(async () => {
     await group.bots.revokeWebhook(one.id);
@@ -65,7 +59,7 @@ export function WebhooksAndBots({ group }: { group: Group }) {
           <small>{w.once}</small>
         </div>
       )}
-      <form className="form" onSubmit={(event) => void create(event)}>
+      <form className="form" onSubmit={submit(create)}>
         <label>{w.name}<input className="field" value={name} maxLength={NAME_MOST} dir="auto" placeholder="Jenkins" onChange={(event) => setName(event.target.value)} /></label>
         <button className="button" disabled={isBusy || name.trim() === ""}>{w.create}</button>
       </form>

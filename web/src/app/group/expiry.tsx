@@ -1,7 +1,8 @@
 /** Disappearing messages: the period of a conversation, and the timer of the next message. */
 import { useState } from "react";
-import { Confirm, Dialog, tell } from "../parts/popover.tsx";
-import { reason, t, translated } from "../preferences.ts";
+import { attempt } from "../parts/attempt.ts";
+import { Confirm, Dialog } from "../parts/popover.tsx";
+import { t, translated } from "../preferences.ts";
 import { Role, type Group } from "../sdk.ts";
 import { useRole, useSettings } from "./live.ts";
 import { lengthInWords } from "./slow.ts";
@@ -54,9 +55,7 @@ export function PeriodChoice({ group }: { group: Group }) {
   if (settings === undefined) return null;
   const [text, now] = [words(), settings.keepFor ?? 0];
   const maySet = !settings.dissolved && (settings.direct || role === Role.OWNER);
-  const set = (keepFor: number): void => {
-    group.set({ keepFor }).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
-  };
+  const set = (keepFor: number): void => attempt(() => group.set({ keepFor }));
   const choose = (keepFor: number): void => (keepFor > 0 && keepFor < (now || Infinity) ? setAsked(keepFor) : set(keepFor));
   return (
     <>

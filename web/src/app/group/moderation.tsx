@@ -1,5 +1,5 @@
 /** Admins mute or ban somebody and set slow mode, each with a length and a reason, and end bans. */
-import { useEffect, useState, type FormEvent, type ReactNode } from "react";
+import { useEffect, useState, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
 import { hasScreenKeyboard } from "../hooks.ts";
 import { useDepartureHelp } from "../invites/ending.ts";
@@ -7,6 +7,7 @@ import { useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Dialog } from "../parts/popover.tsx";
+import { Problem, useWork } from "../parts/work.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
 import type { BanPage, Group } from "../sdk.ts";
 import { deleteMessages } from "./delete_messages.ts";
@@ -34,16 +35,10 @@ function Ruling({ title, help, question, lengths, first, zero, action, isHarsh =
   const words = moderationWords();
   const [length, setLength] = useState(first);
   const [why, setWhy] = useState("");
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string>();
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
-    setBusy(true);
-    work(length, why.trim()).then(onClose, (error: unknown) => setProblem(reason(error))).finally(() => setBusy(false));
-  };
+  const { isBusy, problem, submit } = useWork();
   return (
     <Dialog title={title} onClose={onClose} focusField={!hasScreenKeyboard()}>
-      <form className="form" onSubmit={submit}>
+      <form className="form" onSubmit={submit(() => work(length, why.trim()).then(onClose))}>
         <p className="quiet">{help}</p>
         <label>
           {question}
@@ -57,7 +52,7 @@ function Ruling({ title, help, question, lengths, first, zero, action, isHarsh =
           <small>{words.reasonHelp}</small>
         </label>
         {children}
-        {problem !== undefined && <p className="problem" role="alert">{problem}</p>}
+        <Problem text={problem} />
         <button className={isHarsh ? "button is-danger" : "button"} disabled={isBusy}>{action}</button>
       </form>
     </Dialog>
@@ -120,14 +115,8 @@ function Bans({ group }: { group: Group }) {
   const words = moderationWords();
   const nameOf = useNamesIn(group);
   const [found, setFound] = useState<BanPage>({ bans: [], next: undefined });
-  const [isBusy, setBusy] = useState(true);
-  const [problem, setProblem] = useState<string>();
-  const attempt = (work: () => Promise<void>): void => {
-    setBusy(true);
-    setProblem(undefined);
-    work().catch((error: unknown) => setProblem(reason(error))).finally(() => setBusy(false));
-  };
-  const load = (): void => attempt(async () => {
+  const { isBusy, problem, run } = useWork(reason, true);
+  const load = (): void => run(async () => {
     let page = found.next;
     for (let pages = 0; pages < PAGES_AT_ONCE; pages++) {
       const { bans, next } = await group.moderation.bans(page);
@@ -136,7 +125,7 @@ function Bans({ group }: { group: Group }) {
     }
   });
   useEffect(load, [group]);
-  const unban = (user: string): void => attempt(async () => {
+  const unban = (user: string): void => run(async () => {
     await group.moderation.unban(user);
     setFound((now) => ({ ...now, bans: now.bans.filter((ban) => ban.user !== user) }));
   });
@@ -154,7 +143,7 @@ function Bans({ group }: { group: Group }) {
           </li>
         ))}
       </ul>
-      {problem !== undefined ? <p className="problem" role="alert">{problem}</p>
+      {problem !== undefined ? <Problem text={problem} />
         : found.bans.length === 0 && (isBusy || found.next === undefined) && <p className="quiet" role="status">{isBusy ? t.loading : words.nobodyBanned}</p>}
       {found.next !== undefined && <button className="button is-quiet" disabled={isBusy} onClick={load}>{t.more}</button>}
     </>

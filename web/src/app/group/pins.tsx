@@ -3,9 +3,9 @@ import { useExcerpts } from "../friends/blocked.tsx";
 import { PHONE, useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { useNamesIn, withBotLabel } from "../names.ts";
+import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
-import { tell } from "../parts/popover.tsx";
 import { reason, short, t } from "../preferences.ts";
 import { Role, type Group } from "../sdk.ts";
 import { useActions } from "../timeline/actions.ts";
@@ -21,9 +21,7 @@ export function Pins({ group }: { group: Group }) {
   const { go } = useHost();
   const actions = useActions();
   const messages = value?.filter(({ seq }) => pins.includes(seq));
-  const unpin = (seq: number): void => {
-    group.set({ unpin: seq }).catch((thrown: unknown) => tell(t.somethingFailed(reason(thrown))));
-  };
+  const unpin = (seq: number): void => attempt(() => group.set({ unpin: seq }));
   const jump = (seq: number): void => {
     if (matchMedia(PHONE).matches) go({ group: group.id });
     actions.jump(seq);

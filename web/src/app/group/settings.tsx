@@ -3,11 +3,13 @@ import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
 import { ENCRYPTED_MEMBERS_MOST } from "../encryption/limits.ts";
 import { words as encryptionWords } from "../encryption/texts.ts";
+import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
-import { Confirm, copy, tell } from "../parts/popover.tsx";
+import { Confirm, copy, tell, tellFailure } from "../parts/popover.tsx";
 import { Switch } from "../parts/switch.tsx";
+import { useAction } from "../parts/work.tsx";
 import { PictureChoice } from "../people/picture.tsx";
-import { reason, t } from "../preferences.ts";
+import { t } from "../preferences.ts";
 import { isEncrypted, Role, type Group, type GroupSettings, type Rules, type SettingsChange } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
 import { WebhooksAndBots } from "./bots.tsx";
@@ -34,15 +36,13 @@ export function GroupSettingsForm({ group, title }: { group: Group; title: strin
       await group.set(change);
       return true;
     } catch (error) {
-      tell(t.somethingFailed(reason(error)));
+      tellFailure(error);
       return false;
     }
   };
   const isAdmin = role >= Role.ADMIN && !settings.dissolved;
   const isOwner = role === Role.OWNER && !settings.dissolved;
-  const dissolve = (): void => {
-    group.moderation.dissolve().catch((error: unknown) => tell(t.somethingFailed(reason(error))));
-  };
+  const dissolve = (): void => attempt(() => group.moderation.dissolve());
   return (
     <div className="group-settings">
       {settings.dissolved ? <p className="quiet">{t.group.dissolved}</p> : !isAdmin && <p className="quiet">{t.group.onlyAdmins}</p>}
@@ -86,19 +86,16 @@ function About({ group, settings, isAdmin, set }: Part & { group: Group; isAdmin
   const [edited, setEdited] = useTyped<Partial<Texts>>(`about ${group.id}`, {});
   /** The settings from which the user began to edit. */
   const [since, setSince] = useTyped<GroupSettings | undefined>(`about since ${group.id}`, undefined);
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, submit } = useAction();
   const shown = { ...settings, ...edited };
   const write = (field: keyof Texts) => (event: { target: { value: string } }): void => {
     setSince(since ?? settings);
     setEdited({ ...edited, [field]: event.target.value });
   };
   const isChanged = (["name", "topic", "announcement"] as const).some((field) => shown[field].trim() !== settings[field].trim());
-  const save = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    setBusy(true);
+  const save = async (): Promise<void> => {
     const { name, topic, announcement } = edited;
     const isSaved = await set({ name: name?.trim(), topic: topic?.trim(), announcement: announcement?.trim(), since });
-    setBusy(false);
     if (!isSaved) return;
     setEdited(undefined);
     setSince(undefined);
@@ -106,7 +103,7 @@ function About({ group, settings, isAdmin, set }: Part & { group: Group; isAdmin
   };
   const readOnly = !isAdmin;
   return (
-    <form className="form" onSubmit={(event) => void save(event)}>
+    <form className="form" onSubmit={submit(save)}>
       <label>{t.groupName}<input className="field" value={shown.name} maxLength={NAME_MOST} dir="auto" readOnly={readOnly} onChange={write("name")} /></label>
       {isEncrypted(group.id) ? <small className="quiet">{encryptionWords().lacks}</small> : (
         <>

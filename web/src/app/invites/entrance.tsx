@@ -1,5 +1,5 @@
 /** What somebody sees of a group before joining it: after opening a link, or the address of a group. */
-import { useEffect, useState, type FormEvent } from "react";
+import { useEffect, useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
 import { words as keyWords } from "../encryption/texts.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
@@ -8,6 +8,7 @@ import { isolated, useMe, useName } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
+import { Problem, useWork } from "../parts/work.tsx";
 import { reason as inWords, t } from "../preferences.ts";
 import { Code, FolkmootError, isEncrypted } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
@@ -52,8 +53,7 @@ export function Entrance({ link, mayWatch = false, onName }: { link: string; may
   const { value: found, error } = useLoaded(async () => (isOnline ? client.preview(link) : undefined), `${link} ${isOnline} ${turn} ${refusal?.time}`);
   const nick = useName(useMe()) ?? subject;
   const [reason, setReason] = useTyped(`reason ${link}`, "");
-  const [problem, setProblem] = useState("");
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, problem, submit } = useWork(problemOf);
   const isListed = useConversations().some((one) => one.group === group);
   const isMember = isListed || found?.member === true;
   useEffect(() => {
@@ -65,17 +65,9 @@ export function Entrance({ link, mayWatch = false, onName }: { link: string; may
     onName?.(found.name);
     if (mayWatch && found.watchable) client.group(group, { watch: true });
   }, [found]);
-  const join = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    setBusy(true);
-    setProblem("");
-    try {
-      await client.joinBy(link, nick, reason.trim());
-      setTurn(turn + 1); // the answer says what this user is now
-    } catch (thrown) {
-      setProblem(problemOf(thrown));
-    }
-    setBusy(false);
+  const join = async (): Promise<void> => {
+    await client.joinBy(link, nick, reason.trim());
+    setTurn(turn + 1); // the answer says what this user is now
   };
   const ban = useBan(group, codeOf(error) === Code.Banned);
   if (ban !== undefined) return <div className="empty" role="alert"><Icon name="block" size={48} /><strong dir="auto">{ban.name}</strong><p>{banInWords(ban)}</p></div>;
@@ -92,7 +84,7 @@ export function Entrance({ link, mayWatch = false, onName }: { link: string; may
   }
   if (found === undefined || isMember) return <div className="empty"><p>{isOnline ? t.loading : t.notHere}</p></div>;
   return (
-    <form className="empty entrance" onSubmit={(event) => void join(event)}>
+    <form className="empty entrance" onSubmit={submit(join)}>
       {secret !== undefined && refusal === undefined && <p>{w.invitedTo}</p>}
       {found.picture === undefined ? <Avatar id={group} name={found.name} size={96} group />
         : <img className="avatar is-group" src={found.picture} alt="" width={96} height={96} style={{ objectFit: "cover" }} />}
@@ -109,7 +101,7 @@ export function Entrance({ link, mayWatch = false, onName }: { link: string; may
               <small className="quiet">{w.approvalHelp}</small>
             </label>
           )}
-          {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+          <Problem text={problem} />
           <button className="button" disabled={isBusy}>{found.approval ? w.ask : w.join}</button>
         </>
       )}

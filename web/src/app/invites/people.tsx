@@ -1,5 +1,5 @@
 /** Brings people into a group: those who ask, those who get a link, and friends. */
-import { Suspense, useReducer, useState, type FormEvent } from "react";
+import { Suspense, useReducer, useState } from "react";
 import { useChat } from "../chat.ts";
 import { attempt } from "../parts/attempt.ts";
 import { useRole, useSettings } from "../group/live.ts";
@@ -8,7 +8,8 @@ import { useHost } from "../host.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { lazyPart } from "../parts/lazy.ts";
-import { Confirm, copy, tell } from "../parts/popover.tsx";
+import { Confirm, copy } from "../parts/popover.tsx";
+import { Problem, useAction } from "../parts/work.tsx";
 import { AddMember } from "../people/add_member.tsx";
 import { useOutsiders } from "../people/outsiders.ts";
 import { words as peopleWords } from "../people/texts.ts";
@@ -41,7 +42,7 @@ export function InvitePeople({ group }: { group: Group }) {
   return (
     <div className="group-settings">
       {isAdmin && <Applicants group={group} revision={revision} />}
-      {error !== undefined && mayInvite && <p className="problem" role="alert">{reason(error)}</p>}
+      {error !== undefined && mayInvite && <Problem text={reason(error)} />}
       {!mayInvite ? <p className="quiet">{w.notAllowed}</p> : (
         <>
           {isOpen && (
@@ -107,21 +108,14 @@ function Links({ group, isOpen, links, onChange }: { group: Group; isOpen: boole
   const hasTeam = useRights().team !== undefined;
   const [isForGuests, setForGuests] = useState(false);
   const [guestDays, setGuestDays] = useState(30);
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, submit } = useAction();
   const [leaving, setLeaving] = useState<Invitation>();
   const [shown, setShown] = useState<string>();
-  const create = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    setBusy(true);
-    try {
-      const guests = accounts && isForGuests && { accountKind: "guest", accountUntil: guestDays && Date.now() + guestDays * DAY };
-      // A link must not outlast the accounts that it creates.
-      await group.invites.link({ validFor: Math.min(days, (guests && guestDays) || days) * DAY, uses, approval, accounts, ...guests });
-      onChange();
-    } catch (error) {
-      tell(t.somethingFailed(reason(error)));
-    }
-    setBusy(false);
+  const create = async (): Promise<void> => {
+    const guests = accounts && isForGuests && { accountKind: "guest", accountUntil: guestDays && Date.now() + guestDays * DAY };
+    // A link must not outlast the accounts that it creates.
+    await group.invites.link({ validFor: Math.min(days, (guests && guestDays) || days) * DAY, uses, approval, accounts, ...guests });
+    onChange();
   };
   const withdraw = (one: Invitation): void => attempt(async () => {
     await group.invites.withdraw(one);
@@ -148,7 +142,7 @@ function Links({ group, isOpen, links, onChange }: { group: Group; isOpen: boole
           );
         })}
       </ul>
-      <form className="form" onSubmit={(event) => void create(event)} aria-label={w.newLink}>
+      <form className="form" onSubmit={submit(create)} aria-label={w.newLink}>
         <div className="pair">
           <label>{w.validFor}
             <select className="field" value={days} onChange={(event) => setDays(Number(event.target.value))}>

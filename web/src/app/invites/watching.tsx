@@ -1,7 +1,7 @@
 /** What users see of a group that they read without being members. */
 import { useState } from "react";
 import { useChat } from "../chat.ts";
-import { attempt } from "../parts/attempt.ts";
+import { useAction } from "../parts/work.tsx";
 import { t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
 import { words } from "./texts.ts";
@@ -9,17 +9,14 @@ import { words } from "./texts.ts";
 /** Replaces the composer for a watcher, with a button to join. */
 export function JoinBar({ group }: { group: Group }) {
   const { client } = useChat();
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, run } = useAction();
   const [hasAsked, setAsked] = useState(false);
-  const join = async (): Promise<void> => {
-    setBusy(true);
-    setAsked((await client.joinBy(group.id).finally(() => setBusy(false))) === undefined);
-  };
+  const join = (): void => run(async () => setAsked((await client.joinBy(group.id)) === undefined));
   return (
     <div className="composer-gone">
       <p role="status">{hasAsked ? words().asked : words().watching}</p>
       {!hasAsked && (
-        <button type="button" className="button" disabled={isBusy} onClick={() => attempt(join)}>
+        <button type="button" className="button" disabled={isBusy} onClick={join}>
           {t.joinGroup}
         </button>
       )}

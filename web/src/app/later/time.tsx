@@ -1,6 +1,7 @@
 /** Asks for a time in the future. */
 import { useState, type FormEvent } from "react";
 import { Dialog } from "../parts/popover.tsx";
+import { Problem, useWork } from "../parts/work.tsx";
 import { clock, dayAndTime, isSameDay, reason } from "../preferences.ts";
 import { Code, FolkmootError } from "../sdk.ts";
 import { scheduledChanges } from "./changes.ts";
@@ -34,24 +35,15 @@ export function ChooseTime({ title, help, initial = 0, onTime, onClose }: {
   onTime: (time: number) => Promise<void>; onClose: () => void;
 }) {
   const [typed, setTyped] = useState(() => (initial > Date.now() ? fieldText(initial) : fieldText(Date.now() + 120 * MINUTE).replace(/\d\d$/, "00")));
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string>();
-  const choose = async (time: number): Promise<void> => {
+  const { isBusy, problem, setProblem, run } = useWork(whyFailed);
+  const choose = (time: number): void => {
     if (!(time > Date.now() && time < Date.now() + YEAR)) return setProblem(words().inThePast);
-    setBusy(true);
-    try {
-      await onTime(time);
-      onClose();
-    } catch (error) {
-      setProblem(whyFailed(error));
-      setBusy(false);
-    }
-    scheduledChanges.report();
+    run(() => onTime(time).then(onClose).finally(() => scheduledChanges.report()));
   };
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     event.stopPropagation(); // React would also submit the message that the user is writing
-    void choose(new Date(typed).getTime());
+    choose(new Date(typed).getTime());
   };
   const untilMonday = (8 - new Date().getDay()) % 7 || 7;
   const usual: [string, () => number][] = [
@@ -62,7 +54,7 @@ export function ChooseTime({ title, help, initial = 0, onTime, onClose }: {
     <Dialog title={title} onClose={onClose} focusField={false}>
       <div className="usual-times">
         {usual.slice(0, untilMonday === 1 ? 3 : 4).map(([label, time]) => (
-          <button key={label} type="button" className="menu-item" disabled={isBusy} onClick={() => void choose(time())}>
+          <button key={label} type="button" className="menu-item" disabled={isBusy} onClick={() => choose(time())}>
             <span className="grow">{label}</span><span className="quiet">{timeInWords(time())}</span>
           </button>
         ))}
@@ -71,7 +63,7 @@ export function ChooseTime({ title, help, initial = 0, onTime, onClose }: {
         <label>{words().otherTime}<input className="field" type="datetime-local" step="any" value={typed} onChange={({ target }) => setTyped(target.value)} /></label>
         <button className="button" disabled={isBusy}>{words().set}</button>
       </form>
-      {problem === undefined ? <small className="quiet">{help}</small> : <p className="problem" role="alert">{problem}</p>}
+      {problem === undefined ? <small className="quiet">{help}</small> : <Problem text={problem} />}
     </Dialog>
   );
 }

@@ -4,8 +4,8 @@ import { useChat } from "../chat.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { Icon } from "../parts/icon.tsx";
 import { optionalPart } from "../parts/lazy.ts";
-import { tell } from "../parts/toasts.tsx";
-import { bytes, length, reason, t } from "../preferences.ts";
+import { tell, tellFailure } from "../parts/toasts.tsx";
+import { bytes, length, t } from "../preferences.ts";
 import { STICKER_KIND, type Attachment, type Extras, type Group, type Message } from "../sdk.ts";
 import { StickerPicture } from "../stickers/emoji.tsx";
 import { useActions } from "../timeline/actions.ts";
@@ -114,7 +114,7 @@ function Player({ group, file, isVideo }: { group: Group; file: Attachment; isVi
         setCdnVideo(<CdnVideo address={cached} name={file.name} onFailure={play} />);
       } else setAddress(await group.media.url(file.object) + (position ? `#t=${position}` : ""));
     } catch (error) {
-      tell(t.somethingFailed(reason(error)));
+      tellFailure(error);
     }
     setLoading(false);
   };

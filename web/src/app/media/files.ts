@@ -1,7 +1,7 @@
 /** Files that are not pictures: their addresses, and downloads. */
 import { plain } from "../markup.ts";
-import { tell } from "../parts/toasts.tsx";
-import { reason, t } from "../preferences.ts";
+import { tellFailure } from "../parts/toasts.tsx";
+import { t } from "../preferences.ts";
 import { CALL_TEXT, isEncrypted, type Attachment, type Group, type LastLine, type Message } from "../sdk.ts";
 
 /** Downloads a file, under its own name. */
@@ -10,7 +10,7 @@ export async function download(group: Group, { object, name }: Attachment): Prom
     // Another node may show the file instead: not in this tab.
     Object.assign(document.createElement("a"), { href: await group.media.url(object), download: name, target: "_blank", rel: "noopener" }).click();
   } catch (error) {
-    tell(t.somethingFailed(reason(error)));
+    tellFailure(error);
   }
 }
 

@@ -7,7 +7,8 @@ import { contains } from "../matching.ts";
 import { withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
-import { reason, t, translated } from "../preferences.ts";
+import { Problem, useWork } from "../parts/work.tsx";
+import { t, translated } from "../preferences.ts";
 import { isEncrypted, FORWARDED_OFTEN, FORWARDS, forwardedCopies, type Conversation, type Group, type Message } from "../sdk.ts";
 import { shareEmojiIn } from "../stickers/share.ts";
 import { useTitle } from "../title.ts";
@@ -32,38 +33,31 @@ export function Forward({ group, messages, onClose, onSent = onClose }: { group:
   const conversations = useConversations();
   const [text, setText] = useState("");
   const [chosen, setChosen] = useState<readonly string[]>([]);
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string>();
+  const { isBusy, problem, submit } = useWork();
   /** A second attempt continues where the first one failed. */
   const [forwarded] = useState(() => new Set<number>());
   const most = messages.some(({ forwarded }) => forwarded >= FORWARDED_OFTEN) ? 1 : FORWARDS;
   const found = conversations.filter(({ name, peer }) => contains(peer === undefined ? name : chat.names.known(peer) ?? name, text));
   const leavesEncryption = isEncrypted(group.id) && !chosen.every(isEncrypted);
   const send = async (): Promise<void> => {
-    setBusy(true);
-    try {
-      const groups = await Promise.all(chosen.map((id) => chat.ready(id)));
-      for (const shown of messages.filter(({ seq }) => !forwarded.has(seq))) {
-        const { seq, text, sender, nick } = shown;
-        await shareEmojiIn(chat, text, group, groups);
-        // Not the name that this user has given a friend: that one is private.
-        const [author] = sender === "" ? [] : (await chat.client.people.get([sender]).catch(() => undefined))?.values() ?? [];
-        const current = await group.message(seq);
-        // A node could put another encrypted message in its place, and read the copy.
-        const copies = await forwardedCopies(isEncrypted(group.id) && current?.recalled === false ? shown : current, group.media, groups, author || withBotLabel(sender, nick));
-        for (const copy of copies) copy.group.post(copy.post);
-        forwarded.add(seq);
-      }
-      tell(t.forwardedTo(groups.length));
-      onSent();
-    } catch (error) {
-      setProblem(reason(error));
-      setBusy(false);
+    const groups = await Promise.all(chosen.map((id) => chat.ready(id)));
+    for (const shown of messages.filter(({ seq }) => !forwarded.has(seq))) {
+      const { seq, text, sender, nick } = shown;
+      await shareEmojiIn(chat, text, group, groups);
+      // Not the name that this user has given a friend: that one is private.
+      const [author] = sender === "" ? [] : (await chat.client.people.get([sender]).catch(() => undefined))?.values() ?? [];
+      const current = await group.message(seq);
+      // A node could put another encrypted message in its place, and read the copy.
+      const copies = await forwardedCopies(isEncrypted(group.id) && current?.recalled === false ? shown : current, group.media, groups, author || withBotLabel(sender, nick));
+      for (const copy of copies) copy.group.post(copy.post);
+      forwarded.add(seq);
     }
+    tell(t.forwardedTo(groups.length));
+    onSent();
   };
   return (
     <Dialog title={t.forwardTo} onClose={onClose} focusField={!hasScreenKeyboard()}>
-      <form className="form" onSubmit={(event) => { event.preventDefault(); void send(); }}>
+      <form className="form" onSubmit={submit(send)}>
         <input className="field" type="search" value={text} placeholder={t.search} aria-label={t.search} onChange={(event) => setText(event.target.value)} />
         <ul className="targets">
           {found.slice(0, SHOWN_MOST).map((one) => {
@@ -80,7 +74,7 @@ export function Forward({ group, messages, onClose, onSent = onClose }: { group:
         {chosen.length >= most && <p className="quiet">{t.forwardMost(most)}</p>}
         {messages.some(isDoubtful) && <p className="notice">{translated("forward", en, zh).doubtful}</p>}
         {leavesEncryption && <p className="notice" role="alert">{translated("forward", en, zh).warning}</p>}
-        {problem !== undefined && <p className="problem" role="alert">{problem}</p>}
+        <Problem text={problem} />
         <div className="dialog-buttons"><button className="button" disabled={chosen.length === 0 || isBusy}>{leavesEncryption ? translated("forward", en, zh).unencrypted : t.forward}</button></div>
       </form>
     </Dialog>

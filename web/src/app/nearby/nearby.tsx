@@ -1,9 +1,10 @@
 /** Makes a group face to face: people nearby type the same four digits, see each other, and enter. */
-import { useEffect, useRef, useState, type FormEvent, type ReactNode } from "react";
+import { useEffect, useRef, useState, type ReactNode } from "react";
 import { useChat } from "../chat.ts";
 import { useEvents } from "../hooks.ts";
 import { useMe, useName } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
+import { Problem, useWork } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
 import { Code, FolkmootError, type Attendee, type Meeting } from "../sdk.ts";
 import { positionOf } from "./position.ts";
@@ -21,34 +22,26 @@ export function Nearby({ onDone }: { onDone: (group: string) => void }) {
   const { client } = useChat();
   const [digits, setDigits] = useState("");
   const [meeting, setMeeting] = useState<Meeting>();
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState("");
+  const { isBusy, problem, run, submit } = useWork(whyNot);
   const isShown = useRef(true);
   // The others no longer see a user who closes the dialog.
   useEffect(() => () => void (isShown.current = false), []);
   useEffect(() => () => meeting?.leave(), [meeting]);
   const find = async (): Promise<void> => {
-    setBusy(true);
-    setProblem("");
     try {
       const found = await client.meet(digits, await positionOf());
       if (isShown.current) setMeeting(found);
       else found.leave();
     } catch (error) {
       setMeeting(undefined);
-      setProblem(whyNot(error));
+      throw error;
     }
-    setBusy(false);
   };
   if (meeting !== undefined) {
-    return <Together key={digits} digits={digits} meeting={meeting} isBusy={isBusy} onAgain={() => void find()} onBack={() => setMeeting(undefined)} onDone={onDone} />;
+    return <Together key={digits} digits={digits} meeting={meeting} isBusy={isBusy} onAgain={() => run(find)} onBack={() => setMeeting(undefined)} onDone={onDone} />;
   }
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
-    void find();
-  };
   return (
-    <form className="form" onSubmit={submit}>
+    <form className="form" onSubmit={submit(find)}>
       <p>{texts().help}</p>
       <label>
         {texts().digits}
@@ -58,7 +51,7 @@ export function Nearby({ onDone }: { onDone: (group: string) => void }) {
         />
       </label>
       <p className="quiet">{texts().why}</p>
-      {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+      <Problem text={problem} />
       <button className="button" disabled={digits.length !== 4 || isBusy}>{isBusy ? texts().finding : texts().find}</button>
     </form>
   );
@@ -70,21 +63,11 @@ function Together({ digits, meeting, isBusy, onAgain, onBack, onDone }: {
 }) {
   const { subject } = useChat();
   const me = useMe();
-  const [isEntering, setEntering] = useState(false);
-  const [problem, setProblem] = useState("");
+  const { isBusy: isEntering, problem, run } = useWork(whyNot);
   useEvents(meeting, "change");
   const { people, count, error, over } = meeting;
-  const enter = async (): Promise<void> => {
-    setEntering(true);
-    setProblem("");
-    try {
-      onDone((await meeting.enter()).id);
-    } catch (thrown) {
-      setProblem(whyNot(thrown));
-      setEntering(false);
-    }
-  };
-  const notice = problem !== "" ? problem : error === undefined ? "" : error.temporary ? texts().unreachable : whyNot(error);
+  const enter = (): void => run(async () => onDone((await meeting.enter()).id));
+  const notice = problem ?? (error && (error.temporary ? texts().unreachable : whyNot(error)));
   const hasEnded = over && !isEntering;
   return (
     <div className="form">
@@ -95,10 +78,10 @@ function Together({ digits, meeting, isBusy, onAgain, onBack, onDone }: {
         {people.map((one) => <Other key={one.user} person={one} />)}
       </ul>
       <p role="status">{hasEnded && error === undefined ? texts().over : count > 1 ? texts().people(count) : texts().waiting}</p>
-      {notice !== "" && <p className="problem" role="alert">{notice}</p>}
+      <Problem text={notice} />
       {hasEnded
         ? <button className="button" disabled={isBusy} onClick={onAgain}>{isBusy ? texts().finding : texts().again}</button>
-        : <button className="button" disabled={isEntering} onClick={() => void enter()}>{isEntering ? texts().entering : texts().enter}</button>}
+        : <button className="button" disabled={isEntering} onClick={enter}>{isEntering ? texts().entering : texts().enter}</button>}
       <button className="button is-quiet" disabled={isEntering || isBusy} onClick={onBack}>{texts().otherDigits}</button>
     </div>
   );

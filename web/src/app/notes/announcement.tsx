@@ -1,9 +1,9 @@
 /** The announcement as a page. Admins publish it when it is ready, because each change appears in the conversation. */
-import { useState } from "react";
 import { useRole, useSettings } from "../group/live.ts";
 import { Markdown } from "../markdown.tsx";
 import { tell } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
+import { useAction } from "../parts/work.tsx";
+import { t } from "../preferences.ts";
 import { Role, type Group, type GroupSettings } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
 import { words } from "./texts.ts";
@@ -13,7 +13,7 @@ export function Announcement({ group }: { group: Group }) {
   const isAdmin = useRole(group) >= Role.ADMIN && settings?.dissolved === false;
   // What other admins have published since the first key remains.
   const [edited, setEdited] = useTyped<{ text: string; since: GroupSettings } | undefined>(`announcement ${group.id}`, undefined);
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, run } = useAction();
   if (settings === undefined) return <p className="panel-help">{t.loading}</p>;
   if (!isAdmin) {
     return (
@@ -24,15 +24,9 @@ export function Announcement({ group }: { group: Group }) {
     );
   }
   const publish = async (): Promise<void> => {
-    setBusy(true);
-    try {
-      await group.set({ announcement: edited?.text.trim(), since: edited?.since });
-      setEdited(undefined);
-      tell(words().published);
-    } catch (error) {
-      tell(t.somethingFailed(reason(error)));
-    }
-    setBusy(false);
+    await group.set({ announcement: edited?.text.trim(), since: edited?.since });
+    setEdited(undefined);
+    tell(words().published);
   };
   return (
     <>
@@ -42,7 +36,7 @@ export function Announcement({ group }: { group: Group }) {
       />
       <footer className="page-bar">
         <span className="page-status">{words().onlyAdmins}</span>
-        <button className="button" disabled={edited === undefined || isBusy} onClick={() => void publish()}>{words().publish}</button>
+        <button className="button" disabled={edited === undefined || isBusy} onClick={() => run(publish)}>{words().publish}</button>
       </footer>
     </>
   );

@@ -11,7 +11,7 @@ import { isolated, useMe, useNamesIn } from "../names.ts";
 import { colorOf } from "../parts/avatar.tsx";
 import { IconButton } from "../parts/button.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
-import { anchorOf, Confirm, copy, Menu, tell, type Anchor } from "../parts/popover.tsx";
+import { anchorOf, Confirm, copy, Menu, tell, tellFailure, type Anchor } from "../parts/popover.tsx";
 import { reason, t } from "../preferences.ts";
 import { Code, isDirect, Role, type Group } from "../sdk.ts";
 import type { Note } from "../sdk_extras.ts";
@@ -89,7 +89,7 @@ function OpenNote({ group, note }: { group: Group; note: Note }) {
 
   const leave = (work: Promise<void>): void => {
     unannounced.delete(note);
-    work.then(() => back({ group: group.id, panel: "notes" }), (failure: unknown) => tell(t.somethingFailed(reason(failure))));
+    work.then(() => back({ group: group.id, panel: "notes" }), tellFailure);
   };
   // All edits go through the editor, also while it is hidden, so that undo knows them.
   const toggle = ({ number, text }: TaskLine): void => {

@@ -1,9 +1,9 @@
 /** Asks before messages are deleted for this user, and writes a private notice. They come with their own texts. */
-import { useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Confirm, Dialog, tell } from "../parts/popover.tsx";
-import { reason, t, translated } from "../preferences.ts";
+import { useAction } from "../parts/work.tsx";
+import { t, translated } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
 
@@ -51,24 +51,17 @@ export function Clear({ group: id, title, onClose }: { group: string; title: str
 export function WriteNotice({ group, user, name, onClose }: { group: Group; user: string; name: string; onClose: () => void }) {
   const own = texts();
   const [text, setText] = useTyped(`notice ${group.id} ${user}`, "");
-  const [isBusy, setBusy] = useState(false);
-  const send = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
+  const { isBusy, submit } = useAction();
+  const send = async (): Promise<void> => {
     if ([...text.trim()].length > NOTICE_MOST) return tell(own.tooLong);
-    setBusy(true);
-    try {
-      await group.tell(user, text.trim());
-      setText(undefined);
-      tell(own.sent);
-      onClose();
-    } catch (error) {
-      tell(t.somethingFailed(reason(error)));
-      setBusy(false);
-    }
+    await group.tell(user, text.trim());
+    setText(undefined);
+    tell(own.sent);
+    onClose();
   };
   return (
     <Dialog title={own.noticeTo(name)} onClose={onClose}>
-      <form className="form" onSubmit={(event) => void send(event)}>
+      <form className="form" onSubmit={submit(send)}>
         <label>{own.notice}<input className="field" value={text} onChange={(event) => setText(event.target.value)} /></label>
         <p className="quiet">{own.noticeHelp}</p>
         <button className="button" disabled={isBusy || text.trim() === ""}>{t.send}</button>

@@ -2,8 +2,9 @@
 import { useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
 import { useEncryption } from "../encryption/hooks.ts";
-import { tell } from "../parts/popover.tsx";
-import { reason, t, translated } from "../preferences.ts";
+import { tellFailure } from "../parts/popover.tsx";
+import { Problem } from "../parts/work.tsx";
+import { translated } from "../preferences.ts";
 import { saveFile } from "../save_file.ts";
 import { isEncrypted } from "../sdk.ts";
 
@@ -38,7 +39,7 @@ export function DownloadData() {
     try {
       saveFile("my-data.zip", (await client.exportData(() => setIncomplete(true))) as Blob);
     } catch (error) {
-      tell(t.somethingFailed(reason(error)));
+      tellFailure(error);
     }
     setWaiting(false);
   };
@@ -47,7 +48,7 @@ export function DownloadData() {
       <button type="button" className="button is-quiet" aria-disabled={isWaiting} aria-live="polite" onClick={() => void download()}>{isWaiting ? words.preparing : words.download}</button>
       <small className="quiet">{words.help} {hasEncrypted && hasKeys && words.encrypted}</small>
       {hasEncrypted && !hasKeys && <p className="notice">{words.withoutKeys}</p>}
-      {isIncomplete && <p className="problem" role="alert">{words.incomplete}</p>}
+      {isIncomplete && <Problem text={words.incomplete} />}
     </div>
   );
 }

@@ -1,10 +1,9 @@
 /** Opens the user's saved messages: a group that has room for nobody else. */
-import { useState } from "react";
 import { useChat, type Chat } from "../chat.ts";
 import { isOnlyForOwner } from "../group/live.ts";
 import { Icon } from "../parts/icon.tsx";
-import { tell } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
+import { useAction } from "../parts/work.tsx";
+import { t } from "../preferences.ts";
 import { isMarkedAsSaved, SAVED_MARK, SAVED_NAMES } from "../title.ts";
 
 /** The id of the group, if the user has one. */
@@ -31,10 +30,7 @@ export async function findOrCreate(chat: Chat): Promise<string> {
 
 export function NotesToSelf({ onDone }: { onDone: (group: string) => void }) {
   const chat = useChat();
-  const [isBusy, setBusy] = useState(false);
-  const open = (): void => {
-    setBusy(true);
-    findOrCreate(chat).then(onDone, (error: unknown) => tell(t.somethingFailed(reason(error)))).finally(() => setBusy(false));
-  };
+  const { isBusy, run } = useAction();
+  const open = (): void => run(() => findOrCreate(chat).then(onDone));
   return <button className="button is-quiet" disabled={isBusy} onClick={open}><Icon name="bookmark" />{t.savedMessages}</button>;
 }

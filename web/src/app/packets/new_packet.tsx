@@ -3,6 +3,7 @@ import { useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 import { Dialog } from "../parts/popover.tsx";
+import { Problem } from "../parts/work.tsx";
 import { t } from "../preferences.ts";
 import { PACKET_SHARE_MAX, PACKET_SHARES_MAX, type Group } from "../sdk.ts";
 import { centsOf, money } from "./money.ts";
@@ -62,7 +63,7 @@ export function NewPacketDialog({ group, onSent, onClose }: { group: Group; onSe
         <label>{t.greeting}
           <input className="field" value={greeting} maxLength={GREETING_MOST} dir="auto" placeholder={t.bestWishes} onChange={(event) => setGreeting(event.target.value)} />
         </label>
-        {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+        <Problem text={problem} />
         <button className="button packet-send" disabled={amount.trim() === "" || count.trim() === ""}>
           {cents === undefined || cents === 0 ? t.sendPacket : t.sendAmount(money(cents))}
         </button>

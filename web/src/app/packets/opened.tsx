@@ -5,6 +5,7 @@ import { useEvents, useLoaded } from "../hooks.ts";
 import { useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Dialog } from "../parts/popover.tsx";
+import { Problem } from "../parts/work.tsx";
 import { reason, short, t } from "../preferences.ts";
 import { FolkmootError, LocalCode, type Group, type Message, type Packet, type Reactor } from "../sdk.ts";
 import { money } from "./money.ts";
@@ -73,7 +74,7 @@ function Opened({ group, seq, packet, from, isOwn }: {
             </button>
           )}
       </div>
-      {problem !== "" && !isOpen && <p className="problem" role="alert">{problem}</p>}
+      {problem !== "" && !isOpen && <Problem text={problem} />}
       {isOpen && <Shares group={group} seq={seq} packet={packet} />}
     </div>
   );

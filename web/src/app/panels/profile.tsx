@@ -14,11 +14,12 @@ import { useHost } from "../host.ts";
 import { countEnding, useDepartureHelp } from "../invites/ending.ts";
 import { words as inviteWords } from "../invites/texts.ts";
 import { useMe, useNamesIn, useStatus } from "../names.ts";
+import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
-import { Confirm, Popover, tell, type Anchor } from "../parts/popover.tsx";
-import { dayAndTime, reason, t } from "../preferences.ts";
+import { Confirm, Popover, type Anchor } from "../parts/popover.tsx";
+import { dayAndTime, t } from "../preferences.ts";
 import { useOnline, useWatched } from "../presence.ts";
 import { useRights } from "../rights.ts";
 import { isEncrypted, Role, type Group, type Member } from "../sdk.ts";
@@ -63,20 +64,13 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   const mayRule = mayBan && (member !== undefined || mayBeMember(group, user));
   const isMuted = (member?.mutedUntil ?? 0) > Date.now();
   const moderation = moderationWords();
-  const attempt = (work: () => Promise<unknown>) => async (): Promise<void> => {
+  const closeAndAttempt = (work: () => Promise<unknown>): void => {
     onClose();
-    try {
-      await work();
-    } catch (error) {
-      tell(t.somethingFailed(reason(error)));
-    }
+    attempt(work);
   };
-  const write = attempt(async () => go({ group: await openDirect(chat, user, isEncrypted(group.id)) }));
-  const setRole = (next: number): void => void attempt(() => group.moderation.setRole(user, next))();
-  const demote = (): void => void countEnding(group, user, "demote").then(
-    (count) => (count === 0 ? setRole(Role.MEMBER) : setEnding(count)),
-    (error: unknown) => tell(t.somethingFailed(reason(error))),
-  );
+  const write = (): void => closeAndAttempt(async () => go({ group: await openDirect(chat, user, isEncrypted(group.id)) }));
+  const setRole = (next: number): void => closeAndAttempt(() => group.moderation.setRole(user, next));
+  const demote = (): void => attempt(() => countEnding(group, user, "demote").then((count) => (count === 0 ? setRole(Role.MEMBER) : setEnding(count))));
   const friends = useFriendActions(user, shown);
   if (names.isErased(user)) {
     return <Popover anchor={anchor} onClose={onClose} className="profile" label={t.profile}><Avatar id={user} name={shown} size={72} /><strong>{shown}</strong></Popover>;
@@ -86,7 +80,7 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
   if (asks === "mute" || asks === "ban") return <MuteOrBan group={group} user={user} name={shown} kind={asks} onClose={onClose} />;
   if (asks === "owner") return <Confirm title={t.group.makeOwnerSure(shown)} help={t.group.makeOwnerHelp} action={t.group.makeOwner} onClose={onClose} onConfirm={() => setRole(Role.OWNER)} />;
   if (ending > 0) return <Confirm title={`${t.makeMember}: ${shown}`} help={inviteWords().ending(ending)} action={t.makeMember} onClose={onClose} onConfirm={() => setRole(Role.MEMBER)} />;
-  if (asks === "remove") return <Remove group={group} user={user} name={shown} onClose={onClose} onConfirm={() => void attempt(() => group.moderation.remove(user))()} />;
+  if (asks === "remove") return <Remove group={group} user={user} name={shown} onClose={onClose} onConfirm={() => closeAndAttempt(() => group.moderation.remove(user))} />;
   const ban = <button className="menu-item is-danger" onClick={() => setAsks("ban")}><Icon name="block" />{moderation.ban}</button>;
   return (
     <Popover anchor={anchor} onClose={onClose} className="profile" label={t.profile}>
@@ -116,7 +110,7 @@ export function ProfileCard({ group, user, name, anchor, onClose }: { group: Gro
             </button>
           )}
           {own === Role.OWNER && <button className="menu-item" onClick={() => setAsks("owner")}><Icon name="key" />{t.group.makeOwner}</button>}
-          <button className="menu-item" onClick={() => (isMuted ? void attempt(() => group.moderation.mute(user, new Date(0)))() : setAsks("mute"))}>
+          <button className="menu-item" onClick={() => (isMuted ? closeAndAttempt(() => group.moderation.mute(user, new Date(0))) : setAsks("mute"))}>
             <Icon name="silence" />{isMuted ? moderation.unmute : moderation.mute}
           </button>
           <button className="menu-item is-danger" onClick={() => setAsks("remove")}><Icon name="leave" />{t.removeMember}</button>

@@ -11,10 +11,11 @@ import { PHONE, useEvents, useMedia, useReading } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import type { Opened } from "../message_menu.tsx";
 import { useMe } from "../names.ts";
+import { attempt } from "../parts/attempt.ts";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { tell, type Anchor } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
+import { t } from "../preferences.ts";
 import { useFeatures } from "../rights.ts";
 import { isEncrypted, type Group, type Message } from "../sdk.ts";
 import { ActionsProvider, useActions, type Actions } from "../timeline/actions.ts";
@@ -213,9 +214,7 @@ function Following({ group, root, mayFollow }: { group: Group; root: number; may
   const { threads } = group;
   useEvents(threads, "change");
   const isFollowed = threads.followed.get(root)?.isFollowed === true;
-  const toggle = (): void => {
-    threads.follow(root, !isFollowed).catch((error: unknown) => tell(t.somethingFailed(reason(error))));
-  };
+  const toggle = (): void => attempt(() => threads.follow(root, !isFollowed));
   return (
     <div className="following">
       {threads.loaded && (

@@ -10,7 +10,7 @@ import { showExit } from "./exit.ts";
 import { Icon, type IconName } from "./icon.tsx";
 import type { Anchor } from "./toasts.tsx";
 
-export { anchorOf, copy, pointOf, retract, tell, type Anchor } from "./toasts.tsx";
+export { anchorOf, copy, pointOf, retract, tell, tellFailure, type Anchor } from "./toasts.tsx";
 
 const EDGE = 8;
 

@@ -49,6 +49,8 @@ export function tell(text: string, action?: Note["action"], otherwise?: string):
     setTimeout(() => close(key), Math.max(NOTE_MS, text.length * CHARACTER_MS));
 }
 
+export const tellFailure = (error: unknown): void => tell(t.somethingFailed(reason(error)));
+
 /** Closes the toast with this text. Returns whether it was open. */
 export function retract(text: string): boolean {
   const note = notes.find((one) => one.text === text);
@@ -68,7 +70,7 @@ export async function copy(text: string): Promise<void> {
     await navigator.clipboard.writeText(text);
     tell(t.copied);
   } catch (error) {
-    tell(t.somethingFailed(reason(error)));
+    tellFailure(error);
   }
 }
 

@@ -1,11 +1,11 @@
 /** What others see of the user: picture, name, status and receipts. */
-import { useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { useName, useNames, useStatus } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
 import { tell } from "../parts/popover.tsx";
 import { Switch } from "../parts/switch.tsx";
-import { reason, t } from "../preferences.ts";
+import { Problem, useAction, useWork } from "../parts/work.tsx";
+import { t } from "../preferences.ts";
 import { useRights } from "../rights.ts";
 import { useTyped } from "../typed.ts";
 import { PictureChoice } from "./picture.tsx";
@@ -25,21 +25,15 @@ export function OwnCard() {
   const [name, setName] = useTyped("own name", savedName);
   const [status, setStatus] = useTyped("own status", savedStatus);
   const [newName, newStatus] = [name.trim(), status.trim()];
-  const [problem, setProblem] = useState("");
-  const save = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    setProblem("");
-    try {
-      if (newName !== savedName) await people.setCard({ name: newName });
-      names.set(me, newName);
-      if (newStatus !== savedStatus) await people.setStatus(newStatus);
-      names.setOwn({ status: newStatus });
-      setName(undefined);
-      setStatus(undefined);
-      tell(t.saved);
-    } catch (error) {
-      setProblem(reason(error));
-    }
+  const { problem, submit } = useWork();
+  const save = async (): Promise<void> => {
+    if (newName !== savedName) await people.setCard({ name: newName });
+    names.set(me, newName);
+    if (newStatus !== savedStatus) await people.setStatus(newStatus);
+    names.setOwn({ status: newStatus });
+    setName(undefined);
+    setStatus(undefined);
+    tell(t.saved);
   };
   const changePicture = async (picture: File | null): Promise<void> => {
     await people.setPicture(picture);
@@ -52,12 +46,12 @@ export function OwnCard() {
         <Avatar id={me || subject} name={name} size={72} />
         <PictureChoice hasPicture={names.extras(me).picture !== undefined} onChange={changePicture} />
       </div>
-      <form className="own-name" onSubmit={(event) => void save(event)}>
+      <form className="own-name" onSubmit={submit(save)}>
         <label>{t.name}<input className="field" value={name} readOnly={!mayRename} maxLength={64} dir="auto" onChange={(event) => setName(event.target.value)} /></label>
         <label>{w.status}<input className="field" name="status" value={status} maxLength={STATUS_MOST} dir="auto" placeholder={w.statusHint} onChange={(event) => setStatus(event.target.value)} /></label>
         <button className="button" disabled={newName === "" || (newName === savedName && newStatus === savedStatus)}>{t.save}</button>
       </form>
-      {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+      <Problem text={problem} />
     </>
   );
 }
@@ -66,16 +60,10 @@ export function ReceiptsSetting() {
   const { client } = useChat();
   const names = useNames();
   const w = words();
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, run } = useAction();
   const set = async (on: boolean): Promise<void> => {
-    setBusy(true);
-    try {
-      await client.people.setReceipts(on);
-      names.setOwn({ hidesReceipts: on ? undefined : true });
-    } catch (error) {
-      tell(t.somethingFailed(reason(error)));
-    }
-    setBusy(false);
+    await client.people.setReceipts(on);
+    names.setOwn({ hidesReceipts: on ? undefined : true });
   };
-  return <Switch name="receipts" label={w.receipts} help={w.receiptsHelp} disabled={isBusy} isOn={names.hasReceipts} onChange={(isOn) => void set(isOn)} />;
+  return <Switch name="receipts" label={w.receipts} help={w.receiptsHelp} disabled={isBusy} isOn={names.hasReceipts} onChange={(isOn) => run(() => set(isOn))} />;
 }

@@ -1,6 +1,7 @@
 /** Lets the user choose a picture for themselves or a group, and the square of it that others see. */
 import { useEffect, useRef, useState, type KeyboardEvent, type PointerEvent } from "react";
 import { Dialog, tell } from "../parts/popover.tsx";
+import { useAction } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
 import { FolkmootError } from "../sdk.ts";
 import { words } from "./texts.ts";
@@ -17,21 +18,15 @@ export function PictureChoice({ hasPicture, isGroup = false, onChange }: {
 }) {
   const picker = useRef<HTMLInputElement>(null);
   const [source, setSource] = useState<ImageBitmap>();
-  const [isBusy, setBusy] = useState(false);
-  const change = async (picture: File | null): Promise<void> => {
+  const { isBusy, run } = useAction((error) => tell((error instanceof FolkmootError && t.fileErrors[error.name]) || t.somethingFailed(reason(error))));
+  const change = (picture: File | null): void => {
     setSource(undefined);
-    setBusy(true);
-    try {
-      await onChange(picture);
-    } catch (error) {
-      tell((error instanceof FolkmootError && t.fileErrors[error.name]) || t.somethingFailed(reason(error)));
-    }
-    setBusy(false);
+    run(() => onChange(picture));
   };
   return (
     <div className="picture-choice">
       <button type="button" className="link-button" disabled={isBusy} onClick={() => picker.current?.click()}>{isBusy ? t.loading : t.group.choosePicture}</button>
-      {hasPicture && !isBusy && <button type="button" className="link-button" onClick={() => void change(null)}>{t.group.removePicture}</button>}
+      {hasPicture && !isBusy && <button type="button" className="link-button" onClick={() => change(null)}>{t.group.removePicture}</button>}
       <input
         ref={picker} type="file" accept="image/*" hidden
         onChange={({ target }) => {
@@ -40,7 +35,7 @@ export function PictureChoice({ hasPicture, isGroup = false, onChange }: {
           target.value = ""; // the same file can be chosen again
         }}
       />
-      {source !== undefined && <Crop source={source} isGroup={isGroup} onDone={(picture) => void change(picture)} onClose={() => setSource(undefined)} />}
+      {source !== undefined && <Crop source={source} isGroup={isGroup} onDone={(picture) => change(picture)} onClose={() => setSource(undefined)} />}
     </div>
   );
 }

@@ -1,6 +1,7 @@
 /** Writes a new poll. */
 import { useState, type FormEvent } from "react";
 import { Dialog } from "../parts/popover.tsx";
+import { Problem } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
 import { POLL_OPTIONS_MAX, POLL_OPTIONS_MIN, type NewPoll } from "../sdk.ts";
 import { useTyped } from "../typed.ts";
@@ -62,7 +63,7 @@ export function NewPollDialog({ place, initial, onPost, onClose }: { place: stri
           <span>{t.allowAnonymous}<small>{t.anonymousHelp}</small></span>
         </label>
         <label>{t.closesLabel}<input className="field" type="datetime-local" value={end} min={written(Date.now())} onChange={(event) => setEnd(event.target.value)} /></label>
-        {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+        <Problem text={problem} />
         <button className="button" disabled={question.trim() === "" || options.length < POLL_OPTIONS_MIN}>{t.send}</button>
       </form>
     </Dialog>

@@ -1,6 +1,6 @@
 /** The form with which the user writes to the moderators. */
-import { type FormEvent, type ReactNode, useState } from "react";
-import { reason } from "../preferences.ts";
+import type { ReactNode } from "react";
+import { Problem, useWork } from "../parts/work.tsx";
 import { REPORT_TEXT_MAX } from "../sdk.ts";
 
 interface FormProps {
@@ -12,25 +12,11 @@ interface FormProps {
 }
 
 export function ModeratorForm({ action, isComplete, send, children }: FormProps) {
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState("");
-  const submit = (event: FormEvent): void => {
-    event.preventDefault();
-    if (isBusy) return;
-    setBusy(true);
-    setProblem("");
-    send()
-      .catch((error: unknown) => setProblem(reason(error)))
-      .finally(() => setBusy(false));
-  };
+  const { isBusy, problem, submit } = useWork();
   return (
-    <form className="form to-moderators" onSubmit={submit}>
+    <form className="form to-moderators" onSubmit={submit(send)}>
       {children}
-      {problem !== "" && (
-        <p className="problem" role="alert">
-          {problem}
-        </p>
-      )}
+      <Problem text={problem} />
       <button type="submit" className="button" disabled={!isComplete} aria-disabled={isBusy}>
         {action}
       </button>

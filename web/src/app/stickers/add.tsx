@@ -3,6 +3,7 @@ import { useEffect, useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { hasScreenKeyboard, useLoaded } from "../hooks.ts";
 import { Dialog } from "../parts/popover.tsx";
+import { Problem, useWork } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
 import { useRights } from "../rights.ts";
 import { Code, FolkmootError, type Group } from "../sdk.ts";
@@ -28,8 +29,7 @@ export function AddSticker({ group, file, wantsEmoji, onAdded, onClose }: {
   const [isForGroup, setForGroup] = useState(!mayOwn);
   const [typed, setTyped] = useState(nameOf(file.name.replace(/\.\w+$/, "")));
   const [isEmoji, setEmoji] = useState(wantsEmoji);
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string>();
+  const { isBusy, problem, run } = useWork((failure) => (failure instanceof FolkmootError && failure.code === Code.AlreadyExists ? words().taken : reason(failure)));
   const [address, setAddress] = useState<string>();
   const { value: small, error } = useLoaded(() => shrink(file, isEmoji), isEmoji);
   const name = nameOf(typed.trim());
@@ -39,25 +39,21 @@ export function AddSticker({ group, file, wantsEmoji, onAdded, onClose }: {
     setAddress(made);
     return () => URL.revokeObjectURL(made);
   }, [small]);
-  const add = async (event: FormEvent): Promise<void> => {
+  const add = (event: FormEvent): void => {
     event.preventDefault();
     event.stopPropagation(); // React would also submit the message that the user is writing
     if (small === undefined) return;
-    setBusy(true);
-    try {
+    run(async () => {
       const stickers = isForGroup && group !== undefined ? stickersOf(chat.client, group) : await makeOwnStickers(chat);
       await stickers.requests.add({ name, isEmoji, file: await stickers.group.media.upload(small).done });
       await stickers.refresh();
       onAdded();
       onClose();
-    } catch (failure) {
-      setProblem(failure instanceof FolkmootError && failure.code === Code.AlreadyExists ? words().taken : reason(failure));
-      setBusy(false);
-    }
+    });
   };
   return (
     <Dialog title={words().addTitle} onClose={onClose} focusField={!hasScreenKeyboard()}>
-      <form className="form" onSubmit={(event) => void add(event)}>
+      <form className="form" onSubmit={add}>
         {error === undefined && (
           <>
             <div className="sticker-sample">{address !== undefined && <img className={isEmoji ? "is-emoji" : undefined} src={address} alt="" />}</div>
@@ -76,7 +72,7 @@ export function AddSticker({ group, file, wantsEmoji, onAdded, onClose }: {
             )}
           </>
         )}
-        {(error ?? problem) !== undefined && <p className="problem" role="alert">{error?.message ?? problem}</p>}
+        <Problem text={error?.message ?? problem} />
         <div className="dialog-buttons">
           <button type="button" className="button is-quiet" onClick={onClose}>{t.cancel}</button>
           <button className="button" disabled={small === undefined || name === "" || isBusy}>{words().add}</button>

@@ -6,7 +6,8 @@ import { useMayWrite } from "../group/may_write.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { useMe } from "../names.ts";
 import { Icon } from "../parts/icon.tsx";
-import { Confirm, tell } from "../parts/popover.tsx";
+import { Confirm, tellFailure } from "../parts/popover.tsx";
+import { useAction } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
 import { isDirect, Role, type Group, type Post } from "../sdk.ts";
 import { copySticker, stickerPost, type Sticker } from "../sdk_extras.ts";
@@ -35,9 +36,8 @@ export function StickerPicker({ group, isForText, onEmoji, onSticker }: {
   const chooser = useRef<HTMLInputElement>(null);
   const [file, setFile] = useState<File>();
   const [isRemoving, setRemoving] = useState(false);
-  const [isBusy, setBusy] = useState(false);
+  const { isBusy, run } = useAction();
   const [asked, setAsked] = useState<{ from: KnownStickers; name: string }>();
-  const failed = (failure: unknown): void => tell(t.somethingFailed(reason(failure)));
 
   const isOffered = ({ isEmoji }: Sticker): boolean => isEmoji || onSticker !== undefined;
   const ofGroup = own === here ? [] : (here.all ?? []).filter(isOffered);
@@ -51,9 +51,7 @@ export function StickerPicker({ group, isForText, onEmoji, onSticker }: {
   };
   const choose = (from: KnownStickers, sticker: Sticker): void => {
     if (isRemoving) return setAsked({ from, name: sticker.name });
-    if (isBusy) return;
-    setBusy(true);
-    use(from, sticker).catch(failed).finally(() => setBusy(false));
+    run(() => use(from, sticker));
   };
   const section = (title: string, from: KnownStickers, all: readonly Sticker[]) => all.length > 0 && (
     <section>
@@ -104,7 +102,7 @@ export function StickerPicker({ group, isForText, onEmoji, onSticker }: {
       {asked !== undefined && (
         <Confirm
           title={asked.from === own ? words().removeOwnSure(asked.name) : words().removeSure(asked.name)} action={words().remove} onClose={() => setAsked(undefined)}
-          onConfirm={() => void asked.from.requests.remove(asked.name).then(() => asked.from.refresh()).catch(failed)}
+          onConfirm={() => void asked.from.requests.remove(asked.name).then(() => asked.from.refresh()).catch(tellFailure)}
         />
       )}
     </div>

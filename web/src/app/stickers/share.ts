@@ -6,8 +6,8 @@
 import type { Chat } from "../chat.ts";
 import { emojiCodesIn } from "../composer/emoji_codes.ts";
 import { findNotesToSelf, findOrCreate } from "../own/to_self.tsx";
-import { tell } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
+import { tell, tellFailure } from "../parts/popover.tsx";
+import { reason } from "../preferences.ts";
 import { type Group, isEncrypted, type Message } from "../sdk.ts";
 import { copySticker, type Sticker } from "../sdk_extras.ts";
 import { type KnownStickers, stickersOf } from "./known.ts";
@@ -96,7 +96,7 @@ export async function keepSticker(chat: Chat, group: Group, { text, attachments:
     }
     tell(words().kept);
   } catch (error) {
-    tell(t.somethingFailed(reason(error)));
+    tellFailure(error);
   }
 }
 

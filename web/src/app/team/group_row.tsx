@@ -1,10 +1,9 @@
 /** An open group of the team, with the button that joins it. */
-import { useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
 import { isolated } from "../names.ts";
 import { orLater } from "../or_later.ts";
-import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
+import { useAction } from "../parts/work.tsx";
 import { t } from "../preferences.ts";
 import { useRights } from "../rights.ts";
 import type { OpenGroup } from "../sdk_extras.ts";
@@ -15,12 +14,8 @@ export function GroupRow({ entry, onOpen }: { entry: OpenGroup; onOpen: (group: 
   const { client } = useChat();
   const { may } = useRights();
   const isMember = useConversation(group) !== undefined;
-  const [isBusy, setBusy] = useState(false);
-  const join = async (): Promise<void> => {
-    setBusy(true);
-    await orLater(client, client.joinBy(group)).finally(() => setBusy(false));
-    onOpen(group);
-  };
+  const { isBusy, run } = useAction();
+  const join = (): void => run(() => orLater(client, client.joinBy(group)).then(() => onOpen(group)));
   return (
     <div className="friend is-listed">
       <button type="button" className="friend-name" onClick={() => onOpen(group)}>
@@ -40,7 +35,7 @@ export function GroupRow({ entry, onOpen }: { entry: OpenGroup; onOpen: (group: 
           className="button is-soft"
           aria-label={`${t.join}: ${name}`}
           disabled={isBusy}
-          onClick={() => attempt(join)}
+          onClick={join}
         >
           {t.join}
         </button>

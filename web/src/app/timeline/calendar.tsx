@@ -1,7 +1,8 @@
 /** The date picker that jumps to the first message of a day. */
 import { useState } from "react";
 import { Dialog } from "../parts/popover.tsx";
-import { reason, t } from "../preferences.ts";
+import { Problem, useWork } from "../parts/work.tsx";
+import { t } from "../preferences.ts";
 import type { Group, Message } from "../sdk.ts";
 import { isInTimeline } from "./rows.ts";
 import { words } from "./texts.ts";
@@ -40,17 +41,14 @@ export function Calendar({
   onClose: () => void;
 }) {
   const [value, setValue] = useState(fieldValue(time));
-  const [problem, setProblem] = useState<string>();
+  const { problem, setProblem, run, submit } = useWork();
   const find = async (since: number): Promise<void> => {
-    try {
-      const seq = await firstSince(group, since);
-      if (seq === undefined) return setProblem(t.nothingFound);
-      onClose();
-      onFound(seq);
-    } catch (error) {
-      setProblem(reason(error));
-    }
+    const seq = await firstSince(group, since);
+    if (seq === undefined) return setProblem(t.nothingFound);
+    onClose();
+    onFound(seq);
   };
+  const chosen = new Date(`${value}T00:00`).getTime();
   const choices = [
     [t.yesterday, daysAgo(1)],
     [words().lastWeek, daysAgo(7)],
@@ -61,19 +59,12 @@ export function Calendar({
     <Dialog title={t.jumpToDate} onClose={onClose} focusField={false}>
       <div className="date-choices">
         {choices.map(([text, since]) => (
-          <button key={text} type="button" className="button is-quiet" onClick={() => void find(since)}>
+          <button key={text} type="button" className="button is-quiet" onClick={() => run(() => find(since))}>
             {text}
           </button>
         ))}
       </div>
-      <form
-        className="date-form"
-        onSubmit={(event) => {
-          event.preventDefault();
-          const since = new Date(`${value}T00:00`).getTime();
-          if (Number.isFinite(since)) void find(since);
-        }}
-      >
+      <form className="date-form" onSubmit={submit(async () => Number.isFinite(chosen) && find(chosen))}>
         <input
           className="field"
           type="date"
@@ -87,11 +78,7 @@ export function Calendar({
           {words().go}
         </button>
       </form>
-      {problem !== undefined && (
-        <p className="problem" role="alert">
-          {problem}
-        </p>
-      )}
+      <Problem text={problem} />
     </Dialog>
   );
 }

@@ -7,8 +7,8 @@ import { useHost } from "../host.ts";
 import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
-import { tell } from "../parts/toasts.tsx";
-import { reason, t } from "../preferences.ts";
+import { tellFailure } from "../parts/toasts.tsx";
+import { t } from "../preferences.ts";
 import { Emitter, type Group } from "../sdk.ts";
 import { useActions } from "./actions.ts";
 import { unreadThreads, type UnreadThreads } from "./unread.ts";
@@ -68,7 +68,7 @@ export function markAllThreadsRead(group: Group): void {
   visitOf(group).change(group.tip?.seq);
   // The mark below misses the replies that count in the group.
   group.markMentionsSeen(group.view.messages.flatMap(({ seq, thread, alsoInGroup }) => (thread === undefined || alsoInGroup ? [] : [seq])));
-  if (group.threads.followed.size > 0) group.threads.markAllRead().catch((error: unknown) => tell(t.somethingFailed(reason(error))));
+  if (group.threads.followed.size > 0) group.threads.markAllRead().catch(tellFailure);
 }
 
 export function UnreadThreadsLine({ group, threads }: { group: Group; threads: UnreadThreads }) {

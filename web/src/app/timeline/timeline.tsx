@@ -8,9 +8,9 @@ import { shownWindows } from "../group/members.ts";
 import { isLarge, SILENT_JOINS_ABOVE } from "../group/size.ts";
 import { useEvents, useReading } from "../hooks.ts";
 import { useMe } from "../names.ts";
-import { tell } from "../parts/toasts.tsx";
+import { tellFailure } from "../parts/toasts.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
-import { reason, t } from "../preferences.ts";
+import { t } from "../preferences.ts";
 import { useOnline } from "../presence.ts";
 import { useFeatures } from "../rights.ts";
 import { isEncrypted, type Group } from "../sdk.ts";
@@ -238,7 +238,7 @@ export function Timeline({ group, handle, onWrite, isReplay = false, stayAtEnd =
     try {
       await move(isWanted);
     } catch (error) {
-      tell(t.somethingFailed(reason(error)));
+      tellFailure(error);
     }
     void list.landed().then(() => isWanted() && setLeap("landed"));
   };
