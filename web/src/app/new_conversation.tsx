@@ -11,6 +11,7 @@ import { isComposing } from "./keys.ts";
 import { isolated, useMe, useName } from "./names.ts";
 import { orLater } from "./or_later.ts";
 import { NotesToSelf } from "./own/to_self.tsx";
+import { Button } from "./parts/button.tsx";
 import { lazyPart } from "./parts/lazy.ts";
 import { Dialog, tell } from "./parts/popover.tsx";
 import { Problem, useWork } from "./parts/work.tsx";
@@ -105,7 +106,7 @@ function Direct({ onDone }: { onDone: (group: string) => void }) {
         <>
           <p className="notice" role="alert">{ownWords().hasNoKeys(isolated(withoutKeys.name))}</p>
           <AskForKeys user={withoutKeys.user} onAsked={onDone} />
-          <button type="button" className="button is-quiet" onClick={() => void openChosenDirect(client, withoutKeys.user, false).then(onDone, fail)}>{ownWords().openNormal}</button>
+          <Button label={ownWords().openNormal} look="quiet" onClick={() => void openChosenDirect(client, withoutKeys.user, false).then(onDone, fail)} />
         </>
       )}
       <PeopleList people={fitting} onPick={(person) => void openWith(person).catch(fail)} />
@@ -196,7 +197,7 @@ function JoinGroup({ onDone, onClose }: { onDone: (group: string) => void; onClo
   return (
     <Form action={t.join} isReady={id !== ""} work={join}>
       <FoundGroups text="" onOpen={onDone} />
-      {hasDirectory && <button type="button" className="button is-soft" onClick={() => { onClose(); go({ page: "groups" }); }}>{teamWords().browseGroups}</button>}
+      {hasDirectory && <Button label={teamWords().browseGroups} look="soft" onClick={() => { onClose(); go({ page: "groups" }); }} />}
       <label>{t.groupId}<input className="field" autoFocus={!hasDirectory} value={text} autoCapitalize="none" spellCheck={false} onChange={(event) => setText(event.target.value)} /></label>
     </Form>
   );

@@ -3,6 +3,7 @@ import { useState } from "react";
 import { useChat, useConversation } from "../chat.ts";
 import { useEncryption } from "../encryption/hooks.ts";
 import { keyProblem, ownWords } from "../encryption/own_texts.ts";
+import { Button } from "../parts/button.tsx";
 import { Confirm, Dialog } from "../parts/popover.tsx";
 import { dayAndTime, t } from "../preferences.ts";
 import { go } from "../route.ts";
@@ -73,15 +74,13 @@ export function Devices({ onClose }: { onClose: () => void }) {
         {rows.map((row) => (
           <Item key={row.key} icon="device" title={titleOf(row)} below={below(row)}>
             {!row.isThis && (
-              <button
-                type="button"
-                className="button is-quiet"
+              <Button
+                label={w.end}
+                look="quiet"
                 aria-label={`${w.end}: ${titleOf(row)}`}
                 aria-disabled={isBusy}
                 onClick={() => setAsked({ title: `${w.end}: ${titleOf(row)}`, onConfirm: () => end(row) })}
-              >
-                {w.end}
-              </button>
+              />
             )}
           </Item>
         ))}
@@ -96,14 +95,12 @@ export function Devices({ onClose }: { onClose: () => void }) {
         </div>
       )}
       {rows.length > 2 && (
-        <button
-          type="button"
-          className="button is-quiet is-bad"
+        <Button
+          label={w.endOthers}
+          look="risky"
           aria-disabled={isBusy}
           onClick={() => setAsked({ title: w.endOthers, onConfirm: endOthers })}
-        >
-          {w.endOthers}
-        </button>
+        />
       )}
       {asked && <Confirm {...asked} help={w.endWarning} action={w.end} onClose={() => setAsked(undefined)} />}
     </Dialog>
@@ -117,9 +114,5 @@ function Unfinished({ group, onOpen }: { group: string; onOpen: () => void }) {
     onOpen();
     go({ group });
   };
-  return (
-    <button type="button" className="link-button" dir="auto" onClick={open}>
-      {title || t.noName}
-    </button>
-  );
+  return <Button label={title || t.noName} look="link" dir="auto" onClick={open} />;
 }

@@ -1,6 +1,6 @@
 /** The parts that the forms for accounts share. */
 import { useId, useState, type FormEvent, type ReactNode } from "react";
-import { IconButton } from "../parts/button.tsx";
+import { Button, IconButton } from "../parts/button.tsx";
 import { Problem, useWork } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
 import { knownRefusal } from "../texts/refusals.ts";
@@ -84,6 +84,6 @@ export function PasswordField({ name = "password", label, isNew = false, autoFoc
 export function EmailField() {
   const w = words();
   const [isOpen, setOpen] = useState(false);
-  if (!isOpen) return <button type="button" className="link-button optional" onClick={() => setOpen(true)}>{w.addEmail}</button>;
+  if (!isOpen) return <Button label={w.addEmail} look="optionalLink" onClick={() => setOpen(true)} />;
   return <label>{w.email}<input className="field" name="email" type="email" autoFocus autoComplete="email" /><small>{w.emailHelp}</small></label>;
 }

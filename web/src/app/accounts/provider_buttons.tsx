@@ -1,4 +1,5 @@
 /** The buttons that lead to the providers, and what to say when a provider fails. */
+import { Button } from "../parts/button.tsx";
 import { call, type Methods, Refusal, type SignedIn } from "./api.ts";
 import { problemOf, useAccountWork } from "./form.tsx";
 import { goToProvider } from "./providers.ts";
@@ -29,15 +30,12 @@ export function ProviderButtons({ providers }: Pick<Methods, "providers">) {
   return (
     <div className="other-ways">
       {providers.map(({ name, label }) => (
-        <button
+        <Button
           key={name}
-          type="button"
-          className="button"
+          label={words().signInWith(label || name)}
           aria-disabled={isBusy}
           onClick={() => run(() => goToProvider(name, "app"))}
-        >
-          {words().signInWith(label || name)}
-        </button>
+        />
       ))}
       {problem}
     </div>

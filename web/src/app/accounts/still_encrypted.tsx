@@ -1,4 +1,5 @@
 /** Shown in place of the chat while the keys and unsent messages in the user's store cannot be decrypted. */
+import { Button } from "../parts/button.tsx";
 import { t } from "../preferences.ts";
 import { Page } from "./page.tsx";
 import { words } from "./texts.ts";
@@ -7,12 +8,8 @@ export function StillEncrypted({ onSkip }: { onSkip: () => void }) {
   return (
     <Page title={words().stillEncrypted}>
       <p>{words().stillEncryptedHelp}</p>
-      <button type="button" className="button" onClick={() => location.reload()}>
-        {t.tryAgain}
-      </button>
-      <button type="button" className="link-button" onClick={onSkip}>
-        {words().skipStore}
-      </button>
+      <Button label={t.tryAgain} onClick={() => location.reload()} />
+      <Button label={words().skipStore} look="link" onClick={onSkip} />
     </Page>
   );
 }

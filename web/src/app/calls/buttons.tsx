@@ -9,6 +9,7 @@ import { isLarge } from "../group/size.ts";
 import { PHONE, useMedia } from "../hooks.ts";
 import { useSenderNames } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
+import { Button } from "../parts/button.tsx";
 import { type Anchor, anchorOf, Popover } from "../parts/popover.tsx";
 import type { Group } from "../sdk.ts";
 import { CallButton, CallIcon } from "./icon.tsx";
@@ -73,9 +74,7 @@ export function CallBanner({ group }: { group: Group }) {
     <div className="above call-banner">
       <CallIcon name={running.camera ? "video" : "phone"} size={18} />
       <strong className="above-line grow">{text}</strong>
-      <button type="button" className="button" onClick={() => attempt(() => phone.open(group, running.camera))}>
-        {words().join}
-      </button>
+      <Button label={words().join} onClick={() => attempt(() => phone.open(group, running.camera))} />
     </div>
   );
 }
@@ -88,9 +87,5 @@ export function CallAction({ group, camera, isRunning }: { group: Group; camera:
   // It was the other person who chose video, so the user first sees their own picture in the preview.
   const open = (): void =>
     camera || isRunning ? phone.setPreview({ group: group.id, camera }) : attempt(() => phone.open(group, false));
-  return (
-    <button type="button" className="link-button" onClick={open}>
-      {isRunning ? words().join : words().callBack}
-    </button>
-  );
+  return <Button label={isRunning ? words().join : words().callBack} look="link" onClick={open} />;
 }

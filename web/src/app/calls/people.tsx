@@ -5,7 +5,7 @@ import type { CallPerson } from "../../../../client-sdk/web/src/calls/types.ts";
 import { useRole } from "../group/live.ts";
 import { isolated, useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
-import { IconButton } from "../parts/button.tsx";
+import { Button, IconButton } from "../parts/button.tsx";
 import { Confirm, Dialog } from "../parts/popover.tsx";
 import type { Group } from "../sdk.ts";
 import { CallButton, CallIcon } from "./icon.tsx";
@@ -71,9 +71,7 @@ export function People({ group, call, onClose }: { group: Group; call: Call; onC
       {call.seats > people.length && <p className="quiet">{w.more(call.seats - people.length)}</p>}
       {rules && (
         <div className="dialog-buttons">
-          <button type="button" className="button is-danger" onClick={() => setAsks("end")}>
-            {w.endForAll}
-          </button>
+          <Button label={w.endForAll} look="danger" onClick={() => setAsks("end")} />
         </div>
       )}
     </Dialog>

@@ -5,6 +5,7 @@ import { useEvents } from "../hooks.ts";
 import { useMe, useName } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
+import { Button } from "../parts/button.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
 import { Problem } from "../parts/work.tsx";
 import { t } from "../preferences.ts";
@@ -88,17 +89,12 @@ export function Preview({ id, camera }: { id: string; camera: boolean }) {
         </p>
       )}
       <div className="dialog-buttons call-enter">
-        <button type="button" className="button is-quiet" onClick={close}>
-          {t.cancel}
-        </button>
-        <button
-          type="button"
-          className="button"
+        <Button label={t.cancel} look="quiet" onClick={close} />
+        <Button
+          label={seq === undefined ? w.start : joinText}
           disabled={(seq === undefined ? microphone : running) === undefined}
           onClick={enter}
-        >
-          {seq === undefined ? w.start : joinText}
-        </button>
+        />
       </div>
     </Dialog>
   );

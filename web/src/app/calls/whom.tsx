@@ -3,6 +3,7 @@ import { useState } from "react";
 import { RUNG_MAX } from "../../../../client-sdk/web/src/limits.ts";
 import { useEvents } from "../hooks.ts";
 import { useMe } from "../names.ts";
+import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/popover.tsx";
 import { moveInList, PeopleList } from "../people/list.tsx";
 import { useFoundMembers } from "../people/members.ts";
@@ -46,9 +47,7 @@ export function RingMore({ own, onClose }: { own: OwnCall; onClose: () => void }
       <Whom group={own.group} rung={{ users, others, choose, inside }} />
       <small className="quiet">{w.ringsOnce}</small>
       <div className="dialog-buttons call-enter">
-        <button type="button" className="button" disabled={users.length === 0} onClick={ring}>
-          {w.ringNow}
-        </button>
+        <Button label={w.ringNow} disabled={users.length === 0} onClick={ring} />
       </div>
     </Dialog>
   );
@@ -72,13 +71,9 @@ export function Whom({ group, rung: { users, others, choose, inside = [] } }: { 
           {w.rung(users.length, RUNG_MAX)}
         </span>
         {group.hasAllMembers && others.length <= RUNG_MAX && (
-          <button type="button" className="link-button" onClick={() => choose(others)}>
-            {w.everybody}
-          </button>
+          <Button label={w.everybody} look="link" onClick={() => choose(others)} />
         )}
-        <button type="button" className="link-button" onClick={() => choose([])}>
-          {w.nobody}
-        </button>
+        <Button label={w.nobody} look="link" onClick={() => choose([])} />
       </p>
       {(group.memberCount ?? 0) > SMALL_MOST && (
         <input

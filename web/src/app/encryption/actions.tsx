@@ -4,6 +4,7 @@ import { isWithoutKeys } from "../friends/direct.ts";
 import { useRole } from "../group/live.ts";
 import { isolated, useNamesIn } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
+import { Button } from "../parts/button.tsx";
 import { Confirm, tell } from "../parts/popover.tsx";
 import { useAction } from "../parts/work.tsx";
 import { reason } from "../preferences.ts";
@@ -25,15 +26,12 @@ export function LetIn({ encryption, group, user, isShort = false }: Props & { us
     tell(isWithoutKeys(error) ? w.readsLater(name) : w.notLetIn(name, reason(error))),
   );
   return (
-    <button
-      type="button"
-      className="button"
+    <Button
+      label={isShort ? w.letRead : w.letIn(name)}
       aria-label={isShort ? `${w.letRead}: ${name}` : undefined}
       aria-disabled={isBusy}
       onClick={() => run(() => encryption.letIn(group.id, [user]))}
-    >
-      {isShort ? w.letRead : w.letIn(name)}
-    </button>
+    />
   );
 }
 

@@ -7,6 +7,7 @@ import { words as accountWords } from "../accounts/texts.ts";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 import { isolated } from "../names.ts";
+import { Button } from "../parts/button.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { pastedLink } from "./device_link.ts";
@@ -67,12 +68,8 @@ export function ApproveLink({ link, onClose }: { link: string; onClose: () => vo
       <p className="notice">{w.addWarning}</p>
       {problem}
       <div className="dialog-buttons">
-        <button type="button" className="button is-quiet" onClick={onClose}>
-          {t.cancel}
-        </button>
-        <button type="button" className="button" aria-disabled={isBusy} onClick={() => run(approve)}>
-          {w.add}
-        </button>
+        <Button label={t.cancel} look="quiet" onClick={onClose} />
+        <Button label={w.add} aria-disabled={isBusy} onClick={() => run(approve)} />
       </div>
     </Dialog>
   );

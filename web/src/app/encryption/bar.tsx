@@ -4,6 +4,7 @@ import { useChat, useConversation } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { isolated, useNamesIn } from "../names.ts";
+import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import type { Encryption, Group } from "../sdk.ts";
 import { LetIn, Restart, useMayRestart } from "./actions.tsx";
@@ -22,14 +23,6 @@ function Bar({ text, children }: { text: string; children?: ReactNode }) {
   );
 }
 
-function button(text: string, run: () => void): ReactNode {
-  return (
-    <button type="button" className="button" onClick={run}>
-      {text}
-    </button>
-  );
-}
-
 export function KeyBar({ group }: { group: Group }) {
   const { keys, client } = useChat();
   const { openKeys } = useHost();
@@ -41,7 +34,11 @@ export function KeyBar({ group }: { group: Group }) {
   if (encryption === undefined) return keys.isMissing && <Bar text={w.device.missing} />;
   if (state === "ready") return <Access encryption={encryption} group={group} />;
   if (state === "loading") return encryption.problem !== undefined && <Bar text={w.device.loading} />;
-  return <Bar text={w.device[state]}>{openKeys && button(state === "none" ? w.setUp : w.unlock, openKeys)}</Bar>;
+  return (
+    <Bar text={w.device[state]}>
+      {openKeys && <Button label={state === "none" ? w.setUp : w.unlock} onClick={openKeys} />}
+    </Bar>
+  );
 }
 
 function Access({ encryption, group }: { encryption: Encryption; group: Group }) {
@@ -58,11 +55,15 @@ function Access({ encryption, group }: { encryption: Encryption; group: Group })
   const [firstWaiting, firstUnconfirmed] = [waiting[0], unconfirmed[0]];
   const restart = mayRestart && <Restart encryption={encryption} group={group} className="button is-quiet" />;
   const absent = access === "ready" ? chosen.filter((user) => !waiting.includes(user)).length : 0;
-  const show = button(w.show, () => go({ group: group.id, panel: "encryption" }));
+  const show = <Button label={w.show} onClick={() => go({ group: group.id, panel: "encryption" })} />;
   const bar = (): ReactNode => {
     if (firstUnconfirmed !== undefined) {
       const text = w.unconfirmed(isolated(nameOf(firstUnconfirmed)));
-      return <Bar text={text}>{button(w.check, () => setChecked(firstUnconfirmed))}</Bar>;
+      return (
+        <Bar text={text}>
+          <Button label={w.check} onClick={() => setChecked(firstUnconfirmed)} />
+        </Bar>
+      );
     }
     // While offline, a conversation that was never checked also has the access "waiting".
     if (access === "waiting")

@@ -5,6 +5,7 @@ import { Devices } from "../accounts/devices.tsx";
 import { useAccountWork } from "../accounts/form.tsx";
 import { words as accountWords } from "../accounts/texts.ts";
 import { useChat } from "../chat.ts";
+import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
@@ -80,9 +81,7 @@ function SetUp({ encryption, onBusy, onClose }: Props & { encryption: Encryption
           <p className="quiet">{w.setUpNext}</p>
           {encryption.mode === "off" && <p className="notice">{w.isOff}</p>}
           {problem}
-          <button type="button" className="button" aria-disabled={isBusy} onClick={() => run(setUp)}>
-            {words().setUp}
-          </button>
+          <Button label={words().setUp} aria-disabled={isBusy} onClick={() => run(setUp)} />
         </>
       ) : (
         <SaveRecoveryKey recoveryKey={recoveryKey} onSaved={saved} />

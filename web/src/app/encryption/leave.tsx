@@ -8,6 +8,7 @@ import { readDevices } from "../accounts/list.tsx";
 import { words as accountWords } from "../accounts/texts.ts";
 import { useChat } from "../chat.ts";
 import { isolated } from "../names.ts";
+import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import type { Encryption } from "../sdk.ts";
@@ -29,6 +30,15 @@ async function otherDevices({ devices }: Encryption, hasSessions: boolean): Prom
   const sessions = hasSessions ? await readDevices().catch(() => []) : [];
   return deviceRows(sessions, devices).flatMap(({ isThis, session, keys }) =>
     !isThis && session && keys ? [keys.name] : [],
+  );
+}
+
+function LeaveOrRetry({ onLeave, onRetry }: { onLeave: () => void; onRetry: () => void }) {
+  return (
+    <div className="dialog-buttons">
+      <Button label={ownWords().leaveAnyway} look="risky" onClick={onLeave} />
+      <Button label={ownWords().tryAgain} onClick={onRetry} />
+    </div>
   );
 }
 
@@ -78,14 +88,7 @@ export function LeaveKeys({ hasSessions, onEnd }: { hasSessions: boolean; onEnd:
           <Progress error={step.error} />
           <p>{w.notEnded}</p>
           {keys.encryption?.isRecoveryKeyUnsaved && <p className="notice">{w.unsaved}</p>}
-          <div className="dialog-buttons">
-            <button type="button" className="button is-quiet is-bad" onClick={() => onEnd(true)}>
-              {w.leaveAnyway}
-            </button>
-            <button type="button" className="button" onClick={() => begin().catch(fail)}>
-              {w.tryAgain}
-            </button>
-          </div>
+          <LeaveOrRetry onLeave={() => onEnd(true)} onRetry={() => begin().catch(fail)} />
         </>
       );
     }
@@ -94,14 +97,7 @@ export function LeaveKeys({ hasSessions, onEnd }: { hasSessions: boolean; onEnd:
       return (
         <>
           <p>{w.leavesUnfinished}</p>
-          <div className="dialog-buttons">
-            <button type="button" className="button is-quiet is-bad" onClick={() => endAtOnce(encryption)}>
-              {w.leaveAnyway}
-            </button>
-            <button type="button" className="button" onClick={() => end(encryption)}>
-              {w.tryAgain}
-            </button>
-          </div>
+          <LeaveOrRetry onLeave={() => endAtOnce(encryption)} onRetry={() => end(encryption)} />
         </>
       );
     }
@@ -110,12 +106,8 @@ export function LeaveKeys({ hasSessions, onEnd }: { hasSessions: boolean; onEnd:
       return (
         <>
           <p>{w.otherDevices(step.names.map((name) => isolated(accountWords().deviceName(name))))}</p>
-          <button type="button" className="button" onClick={() => end(encryption)}>
-            {t.signOut}
-          </button>
-          <button type="button" className="link-button optional" onClick={() => setStep({ kind: "enter", encryption })}>
-            {w.noOtherDevice}
-          </button>
+          <Button label={t.signOut} onClick={() => end(encryption)} />
+          <Button label={w.noOtherDevice} look="optionalLink" onClick={() => setStep({ kind: "enter", encryption })} />
         </>
       );
     }
@@ -127,9 +119,7 @@ export function LeaveKeys({ hasSessions, onEnd }: { hasSessions: boolean; onEnd:
       <>
         <p>{w.lastDevice}</p>
         <EnterRecoveryKey action={t.signOut} use={(typed) => encryption.recover(typed).then(() => end(encryption))} />
-        <button type="button" className="link-button optional" onClick={() => setStep({ kind: "draw", encryption })}>
-          {w.lostRecoveryKey}
-        </button>
+        <Button label={w.lostRecoveryKey} look="optionalLink" onClick={() => setStep({ kind: "draw", encryption })} />
       </>
     );
   };

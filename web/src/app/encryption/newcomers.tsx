@@ -5,6 +5,7 @@ import { useLoaded } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { isolated } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
+import { Button } from "../parts/button.tsx";
 import type { FoundUser } from "../sdk.ts";
 import { useEncryption } from "./hooks.ts";
 import { words } from "./texts.ts";
@@ -29,9 +30,5 @@ export function AskForKeys({ user, onAsked }: { user: string; onAsked?: (group: 
     if (onAsked === undefined) go({ group });
     else onAsked(group);
   };
-  return (
-    <button type="button" className="button is-quiet" onClick={() => attempt(ask)}>
-      {words().askForKeys}
-    </button>
-  );
+  return <Button label={words().askForKeys} look="quiet" onClick={() => attempt(ask)} />;
 }

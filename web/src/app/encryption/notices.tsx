@@ -12,6 +12,7 @@ import { useHost } from "../host.ts";
 import { isolated } from "../names.ts";
 import { showNotification } from "../notifications.ts";
 import { attempt } from "../parts/attempt.ts";
+import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart } from "../parts/lazy.ts";
 import { preferencesNow, t } from "../preferences.ts";
@@ -42,9 +43,7 @@ function Notice({ text, actions = [] }: { text: string; actions?: [string, (() =
       <div>
         <p role="status">{text}</p>
         {actions.map(([label, run]) => (
-          <button key={label} type="button" className="link-button" onClick={run}>
-            {label}
-          </button>
+          <Button key={label} label={label} look="link" onClick={run} />
         ))}
       </div>
     </div>

@@ -3,6 +3,7 @@ import { type ReactNode, useState } from "react";
 import { useHost } from "../host.ts";
 import { useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
+import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { copy } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
@@ -109,11 +110,7 @@ export function EncryptionPanel({ group }: { group: Group }) {
           <small className="quiet">{isDirect(group.id) ? w.restartChatHelp : w.restartHelp}</small>
         </section>
       )}
-      {events.length > 0 && (
-        <button type="button" className="link-button optional" onClick={copyEvents}>
-          {w.copyEvents}
-        </button>
-      )}
+      {events.length > 0 && <Button label={w.copyEvents} look="optionalLink" onClick={copyEvents} />}
       {checked !== undefined && <SafetyDialog group={group} user={checked} onClose={() => setChecked(undefined)} />}
     </div>
   );

@@ -1,4 +1,5 @@
 /** What the dialogs about the user's keys share. */
+import { Button } from "../parts/button.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { Problem } from "../parts/work.tsx";
 import { keyProblem, ownWords } from "./own_texts.ts";
@@ -35,9 +36,7 @@ export function Effects({ effects, action, onAccept }: { effects: string[]; acti
           <li key={effect}>{effect}</li>
         ))}
       </ul>
-      <button type="button" className="button is-danger" onClick={onAccept}>
-        {action}
-      </button>
+      <Button label={action} look="danger" onClick={onAccept} />
     </>
   );
 }

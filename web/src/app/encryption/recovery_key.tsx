@@ -7,6 +7,7 @@ import { Form } from "../accounts/form.tsx";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 import { useMe, useName } from "../names.ts";
+import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { copy } from "../parts/popover.tsx";
 import { saveFile } from "../save_file.ts";
@@ -59,9 +60,7 @@ export function SaveRecoveryKey({ recoveryKey, replaces = false, onSaved }: Save
           </button>
         </div>
         {replaces && <p className="notice">{w.keepOld}</p>}
-        <button type="button" className="button" onClick={() => setChecking(true)}>
-          {w.saved}
-        </button>
+        <Button label={w.saved} onClick={() => setChecking(true)} />
       </>
     );
   }
@@ -86,9 +85,7 @@ export function SaveRecoveryKey({ recoveryKey, replaces = false, onSaved }: Save
           <input className="field key-field" name="part" required autoFocus {...PRIVATE_FIELD} />
         </label>
       </Form>
-      <button type="button" className="link-button optional" onClick={() => setChecking(false)}>
-        {w.showAgain}
-      </button>
+      <Button label={w.showAgain} look="optionalLink" onClick={() => setChecking(false)} />
     </>
   );
 }

@@ -2,7 +2,7 @@
 import { useState } from "react";
 import { useLoaded } from "../hooks.ts";
 import { QrCode } from "../invites/qr.tsx";
-import { IconButton } from "../parts/button.tsx";
+import { Button, IconButton } from "../parts/button.tsx";
 import { copy, Dialog } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import type { Encryption } from "../sdk.ts";
@@ -41,11 +41,7 @@ export function Unlock({ encryption, why, onClose }: Props) {
         <Effects effects={Object.values(w.lossEffects)} action={w.giveUp} onAccept={() => setWay("new")} />
       )}
       {way === "new" && <DrawRecoveryKey encryption={encryption} use={(key) => encryption.newKeys(key)} />}
-      {way !== undefined && (
-        <button type="button" className="button is-quiet" onClick={() => setWay(undefined)}>
-          {t.back}
-        </button>
-      )}
+      {way !== undefined && <Button label={t.back} look="quiet" onClick={() => setWay(undefined)} />}
     </Dialog>
   );
 }

@@ -1,6 +1,7 @@
 /** Disappearing messages: the period of a conversation, and the timer of the next message. */
 import { useState } from "react";
 import { attempt } from "../parts/attempt.ts";
+import { Button } from "../parts/button.tsx";
 import { Confirm, Dialog } from "../parts/popover.tsx";
 import { t, translated } from "../preferences.ts";
 import { Role, type Group } from "../sdk.ts";
@@ -87,7 +88,7 @@ export function ExpiryDialog({ group, timer, onTimer, onClose }: { group: Group;
           <small className="quiet">{text.timerHelp}</small>
         </label>
         <PeriodChoice group={group} />
-        <button type="button" className="button" onClick={onClose}>{text.done}</button>
+        <Button label={text.done} onClick={onClose} />
       </div>
     </Dialog>
   );

@@ -5,6 +5,7 @@ import { ENCRYPTED_MEMBERS_MOST } from "../encryption/limits.ts";
 import { words as encryptionWords } from "../encryption/texts.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
+import { Button } from "../parts/button.tsx";
 import { Confirm, copy, tell, tellFailure } from "../parts/popover.tsx";
 import { Switch } from "../parts/switch.tsx";
 import { useAction } from "../parts/work.tsx";
@@ -170,7 +171,7 @@ function WhoMay({ settings, most, isOwner, hasCalls, set }: Part & { most: numbe
       {hasCalls && choice(t.group.whoCalls, settings.callers ?? "everybody", [["everybody", t.group.everybody], ["admins", t.group.admins], ["nobody", t.group.nobody]], (callers) => void set({ callers }))}
       {isOwner && settings.threadsApart === false && (
         <div className="question">
-          <button type="button" className="button is-quiet" onClick={() => void set({ threadsApart: true })}>{t.group.countThreadsApart}</button>
+          <Button label={t.group.countThreadsApart} look="quiet" onClick={() => void set({ threadsApart: true })} />
           <small className="quiet">{t.group.threadsApartHelp}</small>
         </div>
       )}

@@ -10,6 +10,7 @@ import { useLoaded } from "../hooks.ts";
 import { useParser } from "../markup.ts";
 import { isolated, useMe, useNames, withBotLabel } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
+import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { reason, short, t } from "../preferences.ts";
 import { go } from "../route.ts";
@@ -92,11 +93,7 @@ export function Items() {
       )}
       {section(words().unread, true)}
       {section(words().earlier, false)}
-      {items.length > shown && (
-        <button type="button" className="link-button" onClick={() => setShown(shown + SHOWN_AT_ONCE)}>
-          {t.more}
-        </button>
-      )}
+      {items.length > shown && <Button label={t.more} look="link" onClick={() => setShown(shown + SHOWN_AT_ONCE)} />}
       {page !== undefined && items.length === 0 && help === undefined && (
         <div className="empty">
           <Icon name="inbox" size={48} />

@@ -6,6 +6,7 @@ import { useHost } from "../host.ts";
 import { isolated } from "../names.ts";
 import { orLater } from "../or_later.ts";
 import { attempt } from "../parts/attempt.ts";
+import { Button } from "../parts/button.tsx";
 import { omit } from "../parts/toasts.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
 import { useRights } from "../rights.ts";
@@ -57,11 +58,7 @@ export function Departure({ group }: { group: string }) {
   return (
     <div className="composer-gone" role="status">
       <p>{ban === undefined ? t.lost : banInWords(ban)}</p>
-      {found?.member === false && !found.approval && may("join") && (
-        <button type="button" className="button" onClick={join}>
-          {t.joinGroup}
-        </button>
-      )}
+      {found?.member === false && !found.approval && may("join") && <Button label={t.joinGroup} onClick={join} />}
     </div>
   );
 }

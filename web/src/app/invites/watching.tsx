@@ -1,6 +1,7 @@
 /** What users see of a group that they read without being members. */
 import { useState } from "react";
 import { useChat } from "../chat.ts";
+import { Button } from "../parts/button.tsx";
 import { useAction } from "../parts/work.tsx";
 import { t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
@@ -15,11 +16,7 @@ export function JoinBar({ group }: { group: Group }) {
   return (
     <div className="composer-gone">
       <p role="status">{hasAsked ? words().asked : words().watching}</p>
-      {!hasAsked && (
-        <button type="button" className="button" disabled={isBusy} onClick={join}>
-          {t.joinGroup}
-        </button>
-      )}
+      {!hasAsked && <Button label={t.joinGroup} disabled={isBusy} onClick={join} />}
     </div>
   );
 }

@@ -3,7 +3,7 @@ import { useEffect, useState } from "react";
 import { useChat } from "../chat.ts";
 import { returnToComposer } from "../composer/returned.ts";
 import { useEvents } from "../hooks.ts";
-import { IconButton } from "../parts/button.tsx";
+import { Button, IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { tell } from "../parts/popover.tsx";
 import { bytes, reason, t } from "../preferences.ts";
@@ -98,11 +98,7 @@ export function WaitingContent({ group, outgoing }: { group: Group; outgoing: Ou
       {isHeldUp && earlier.length > 0 && (client.state === "online" || isBehindRefused) && (
         <p className="behind-upload">
           {isBehindRefused ? words().behindRefused : words().behindUpload}{" "}
-          {files === undefined && (
-            <button type="button" className="link-button" onClick={() => group.sendNow(outgoing)}>
-              {t.sendNow}
-            </button>
-          )}
+          {files === undefined && <Button label={t.sendNow} look="link" onClick={() => group.sendNow(outgoing)} />}
         </p>
       )}
       {files !== undefined && (

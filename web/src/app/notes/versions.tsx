@@ -1,6 +1,7 @@
 /** The earlier versions of a note: their list, and one of them to look at and restore. */
 import { useState } from "react";
 import { useLoaded } from "../hooks.ts";
+import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/popover.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
 import type { Note, NoteVersion } from "../sdk_extras.ts";
@@ -61,14 +62,8 @@ export function Versions({ note, onRestore, onClose }: VersionsProps) {
             ))}
           </div>
           <div className="dialog-buttons">
-            <button type="button" className="button is-quiet" onClick={() => setChosen(undefined)}>
-              {t.back}
-            </button>
-            {onRestore !== undefined && (
-              <button type="button" className="button" onClick={() => onRestore(chosen.text)}>
-                {words().restore}
-              </button>
-            )}
+            <Button label={t.back} look="quiet" onClick={() => setChosen(undefined)} />
+            {onRestore !== undefined && <Button label={words().restore} onClick={() => onRestore(chosen.text)} />}
           </div>
         </Dialog>
       )}

@@ -2,6 +2,7 @@
 import { useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
 import { useEncryption } from "../encryption/hooks.ts";
+import { Button } from "../parts/button.tsx";
 import { tellFailure } from "../parts/popover.tsx";
 import { Problem } from "../parts/work.tsx";
 import { translated } from "../preferences.ts";
@@ -45,7 +46,7 @@ export function DownloadData() {
   };
   return (
     <div className="setting">
-      <button type="button" className="button is-quiet" aria-disabled={isWaiting} aria-live="polite" onClick={() => void download()}>{isWaiting ? words.preparing : words.download}</button>
+      <Button label={isWaiting ? words.preparing : words.download} look="quiet" aria-disabled={isWaiting} aria-live="polite" onClick={() => void download()} />
       <small className="quiet">{words.help} {hasEncrypted && hasKeys && words.encrypted}</small>
       {hasEncrypted && !hasKeys && <p className="notice">{words.withoutKeys}</p>}
       {isIncomplete && <Problem text={words.incomplete} />}

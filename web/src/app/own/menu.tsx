@@ -7,6 +7,7 @@ import { PHONE, useMedia } from "../hooks.ts";
 import { useHost } from "../host.ts";
 import { useDepartureHelp } from "../invites/ending.ts";
 import { attempt } from "../parts/attempt.ts";
+import { Button } from "../parts/button.tsx";
 import { type Anchor, Confirm, Dialog, Menu } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { words } from "../reports/texts.ts";
@@ -34,33 +35,17 @@ export function Leave({
   const isOn = useFeatures(group);
   const help = useDepartureHelp(group, chat.me, settings?.open ? undefined : t.leaveHelp);
   const leave = (): void => attempt(() => chat.leave(id).then(() => go({})));
+  const openPanel = (panel: "settings" | "members"): void => {
+    onClose();
+    go({ group: id, panel });
+  };
   if (role === Role.OWNER && settings?.dissolved !== true) {
     return (
       <Dialog title={t.group.ownerStays} onClose={onClose}>
         <p className="quiet">{t.group.ownerStaysHelp}</p>
         <div className="dialog-buttons">
-          <button
-            type="button"
-            className="button is-quiet"
-            onClick={() => {
-              onClose();
-              go({ group: id, panel: "settings" });
-            }}
-          >
-            {t.group.settings}
-          </button>
-          {isOn("members") && (
-            <button
-              type="button"
-              className="button"
-              onClick={() => {
-                onClose();
-                go({ group: id, panel: "members" });
-              }}
-            >
-              {t.members}
-            </button>
-          )}
+          <Button label={t.group.settings} look="quiet" onClick={() => openPanel("settings")} />
+          {isOn("members") && <Button label={t.members} onClick={() => openPanel("members")} />}
         </div>
       </Dialog>
     );
@@ -104,6 +89,7 @@ export function ConversationMenu({
   const mayReport = isOn("reports") && !isOwn && !chat.names.isErased(peer ?? "");
   // Only embedded components list the moderators' notices here; the app has them in its settings.
   const listsNotices = !ownsPage && isOn("reports") && chat.client.reports.notices.length > 0;
+  const open = (panel: "search" | "threads" | "notes" | "settings") => () => go({ group: id, panel });
   const set = (own: Parameters<Group["setOwn"]>[0]) => () => attempt(async () => (await chat.ready(id)).setOwn(own));
   return (
     <Menu
@@ -111,16 +97,10 @@ export function ConversationMenu({
       label={title}
       onClose={onClose}
       items={[
-        isInPhoneHeader &&
-          isOn("search") && { icon: "search", text: t.searchHere, run: () => go({ group: id, panel: "search" }) },
-        isOn("threads") && { icon: "thread", text: t.threads, run: () => go({ group: id, panel: "threads" }) },
-        isInPhoneHeader &&
-          isOn("notes") && { icon: "note", text: t.notes, run: () => go({ group: id, panel: "notes" }) },
-        peer === undefined && {
-          icon: "settings",
-          text: t.group.settings,
-          run: () => go({ group: id, panel: "settings" }),
-        },
+        isInPhoneHeader && isOn("search") && { icon: "search", text: t.searchHere, run: open("search") },
+        isOn("threads") && { icon: "thread", text: t.threads, run: open("threads") },
+        isInPhoneHeader && isOn("notes") && { icon: "note", text: t.notes, run: open("notes") },
+        peer === undefined && { icon: "settings", text: t.group.settings, run: open("settings") },
         "separator",
         isUnread(conversation)
           ? {

@@ -1,5 +1,6 @@
 /** Lets the user choose a picture for themselves or a group, and the square of it that others see. */
 import { useEffect, useRef, useState, type KeyboardEvent, type PointerEvent } from "react";
+import { Button } from "../parts/button.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
 import { useAction } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
@@ -25,8 +26,8 @@ export function PictureChoice({ hasPicture, isGroup = false, onChange }: {
   };
   return (
     <div className="picture-choice">
-      <button type="button" className="link-button" disabled={isBusy} onClick={() => picker.current?.click()}>{isBusy ? t.loading : t.group.choosePicture}</button>
-      {hasPicture && !isBusy && <button type="button" className="link-button" onClick={() => change(null)}>{t.group.removePicture}</button>}
+      <Button label={isBusy ? t.loading : t.group.choosePicture} look="link" disabled={isBusy} onClick={() => picker.current?.click()} />
+      {hasPicture && !isBusy && <Button label={t.group.removePicture} look="link" onClick={() => change(null)} />}
       <input
         ref={picker} type="file" accept="image/*" hidden
         onChange={({ target }) => {
@@ -107,8 +108,8 @@ function Crop({ source, isGroup, onDone, onClose }: { source: ImageBitmap; isGro
         <input type="range" min={1} max={ZOOM_MOST} step={0.05} value={square.zoom} onChange={({ target: { valueAsNumber } }) => move(0, 0, () => valueAsNumber)} />
       </label>
       <div className="dialog-buttons">
-        <button type="button" className="button is-quiet" onClick={onClose}>{t.cancel}</button>
-        <button type="button" className="button" onClick={finish}>{w.usePicture}</button>
+        <Button label={t.cancel} look="quiet" onClick={onClose} />
+        <Button label={w.usePicture} onClick={finish} />
       </div>
     </Dialog>
   );

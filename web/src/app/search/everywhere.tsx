@@ -4,6 +4,7 @@
  */
 import { useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
+import { Button } from "../parts/button.tsx";
 import { FoundPeople } from "../people/found.tsx";
 import { isEncrypted } from "../sdk.ts";
 import { Hits } from "./hits.tsx";
@@ -32,9 +33,7 @@ export function Everywhere({ text, onText, onOpen, onFound }: Props) {
       <Hits text={text} onDevice={onDevice} onText={filter} onOpen={onFound} />
       {onDevice && (
         <div className="search-server">
-          <button type="button" className="button is-quiet" onClick={() => setAllowed(text)}>
-            {words().onServer}
-          </button>
+          <Button label={words().onServer} look="quiet" onClick={() => setAllowed(text)} />
           <small className="quiet">{words().onServerHelp}</small>
         </div>
       )}

@@ -2,6 +2,7 @@
 import { useEffect, useState, type FormEvent } from "react";
 import { useChat } from "../chat.ts";
 import { hasScreenKeyboard, useLoaded } from "../hooks.ts";
+import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/popover.tsx";
 import { Problem, useWork } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
@@ -74,7 +75,7 @@ export function AddSticker({ group, file, wantsEmoji, onAdded, onClose }: {
         )}
         <Problem text={error?.message ?? problem} />
         <div className="dialog-buttons">
-          <button type="button" className="button is-quiet" onClick={onClose}>{t.cancel}</button>
+          <Button label={t.cancel} look="quiet" onClick={onClose} />
           <button className="button" disabled={small === undefined || name === "" || isBusy}>{words().add}</button>
         </div>
       </form>

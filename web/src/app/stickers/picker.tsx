@@ -5,6 +5,7 @@ import { useRole } from "../group/live.ts";
 import { useMayWrite } from "../group/may_write.ts";
 import { useEvents, useLoaded } from "../hooks.ts";
 import { useMe } from "../names.ts";
+import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Confirm, tellFailure } from "../parts/popover.tsx";
 import { useAction } from "../parts/work.tsx";
@@ -82,7 +83,7 @@ export function StickerPicker({ group, isForText, onEmoji, onSticker }: {
       </div>
       <div className="dialog-buttons">
         {(isRemoving || ofUser.length > 0 || ofGroup.some((one) => mayRemove(here, one))) && (
-          <button type="button" className="button is-quiet" onClick={() => setRemoving(!isRemoving)}>{isRemoving ? words().done : words().remove}</button>
+          <Button label={isRemoving ? words().done : words().remove} look="quiet" onClick={() => setRemoving(!isRemoving)} />
         )}
         <button type="button" className="button" onClick={() => chooser.current?.click()}><Icon name="plus" />{words().add}</button>
       </div>

@@ -3,6 +3,7 @@ import { useChat, useConversation } from "../chat.ts";
 import { isolated } from "../names.ts";
 import { orLater } from "../or_later.ts";
 import { Avatar } from "../parts/avatar.tsx";
+import { Button } from "../parts/button.tsx";
 import { useAction } from "../parts/work.tsx";
 import { t } from "../preferences.ts";
 import { useRights } from "../rights.ts";
@@ -30,15 +31,7 @@ export function GroupRow({ entry, onOpen }: { entry: OpenGroup; onOpen: (group: 
         </span>
       </button>
       {!isMember && may("join") && (
-        <button
-          type="button"
-          className="button is-soft"
-          aria-label={`${t.join}: ${name}`}
-          disabled={isBusy}
-          onClick={join}
-        >
-          {t.join}
-        </button>
+        <Button label={t.join} look="soft" aria-label={`${t.join}: ${name}`} disabled={isBusy} onClick={join} />
       )}
     </div>
   );

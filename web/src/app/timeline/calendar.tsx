@@ -1,5 +1,6 @@
 /** The date picker that jumps to the first message of a day. */
 import { useState } from "react";
+import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/popover.tsx";
 import { Problem, useWork } from "../parts/work.tsx";
 import { t } from "../preferences.ts";
@@ -59,9 +60,7 @@ export function Calendar({
     <Dialog title={t.jumpToDate} onClose={onClose} focusField={false}>
       <div className="date-choices">
         {choices.map(([text, since]) => (
-          <button key={text} type="button" className="button is-quiet" onClick={() => run(() => find(since))}>
-            {text}
-          </button>
+          <Button key={text} label={text} look="quiet" onClick={() => run(() => find(since))} />
         ))}
       </div>
       <form className="date-form" onSubmit={submit(async () => Number.isFinite(chosen) && find(chosen))}>

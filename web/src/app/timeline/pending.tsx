@@ -8,6 +8,7 @@ import { TOUCH } from "../hooks.ts";
 import { Attachments, isSticker } from "../media/attachments.tsx";
 import { useMe, useNamesIn } from "../names.ts";
 import { Avatar } from "../parts/avatar.tsx";
+import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
 import { type Anchor, anchorOf, pointOf } from "../parts/toasts.tsx";
@@ -117,17 +118,9 @@ function Failure({ text, onEdit, onRetry, onDiscard }: FailureProps) {
       <span role="alert">
         <Icon name="alert" size={16} /> {text}
       </span>
-      {onEdit !== undefined && (
-        <button type="button" className="link-button" onClick={onEdit}>
-          {t.edit}
-        </button>
-      )}
-      <button type="button" className="link-button" onClick={onRetry}>
-        {t.retry}
-      </button>
-      <button type="button" className="link-button" onClick={onDiscard}>
-        {t.discard}
-      </button>
+      {onEdit !== undefined && <Button label={t.edit} look="link" onClick={onEdit} />}
+      <Button label={t.retry} look="link" onClick={onRetry} />
+      <Button label={t.discard} look="link" onClick={onDiscard} />
     </p>
   );
 }

@@ -5,6 +5,7 @@
 import type { MouseEvent } from "react";
 import { useRole } from "../group/live.ts";
 import { useMe } from "../names.ts";
+import { Button } from "../parts/button.tsx";
 import { useAction } from "../parts/work.tsx";
 import { type Group, type Message, Role } from "../sdk.ts";
 import { words } from "./texts.ts";
@@ -24,11 +25,7 @@ export function StreamLine({ group, message }: { group: Group; message: Message 
   return (
     <p className="stream-line">
       {words()[streaming]}
-      {mayStop && (
-        <button type="button" className="link-button" disabled={isBusy} onClick={stop}>
-          {words().stop}
-        </button>
-      )}
+      {mayStop && <Button label={words().stop} look="link" disabled={isBusy} onClick={stop} />}
     </p>
   );
 }
