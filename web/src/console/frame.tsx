@@ -112,7 +112,7 @@ export function Frame({ session }: { session: Session }) {
         </a>
       </nav>
       <main ref={main} tabIndex={-1}>
-        {!session.checked && <div className="page is-banner"><Notice tone="warning" title={t.outage} isAlert><p>{t.outageHelp}</p></Notice></div>}
+        {!session.checked && <div className="page is-banner"><Notice tone="warning" title={t.outage} isAlert text={t.outageHelp} /></div>}
         <Boundary key={place}>{lacking === undefined ? content : <Refused right={lacking} session={session} />}</Boundary>
       </main>
     </div>

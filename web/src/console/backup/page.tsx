@@ -130,11 +130,7 @@ function Periods() {
         {({ periods, problems }) => (
           <>
             {problems.map((problem) => (
-              <Notice key={problem} tone="critical" title={words.notUsable}>
-                <p>
-                  <NodeError error={problem} />
-                </p>
-              </Notice>
+              <Notice key={problem} tone="critical" title={words.notUsable} text={<NodeError error={problem} />} />
             ))}
             <Table
               rows={periods}

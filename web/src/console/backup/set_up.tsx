@@ -4,7 +4,7 @@ import { saveFile } from "../../app/save_file.ts";
 import type { BackupPlace, BackupStatus, NewBackup, RegionList } from "../answers.ts";
 import { change, useAnswer, useWork } from "../api.ts";
 import { type Body, messageOf, statusOf } from "../http.ts";
-import { Button, Choice, Field, textOf } from "../parts/controls.tsx";
+import { Button, Checkbox, Choice, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Failure, Notice } from "../parts/page.tsx";
 import { backup as words } from "../texts/backup.ts";
@@ -106,13 +106,7 @@ function PlaceFields({ current }: { current: string | null }) {
       <Residency url={url} />
       {isUnchanged && <p className="quiet">{words.keyStays}</p>}
       {!isUnchanged && current !== null && (
-        <Choice
-          type="checkbox"
-          label={words.keepKey}
-          help={words.keepKeyHelp}
-          checked={keepsKey}
-          onChange={(event) => setKeepsKey(event.target.checked)}
-        />
+        <Checkbox label={words.keepKey} help={words.keepKeyHelp} checked={keepsKey} onToggle={setKeepsKey} />
       )}
       {isCurrent && <input type="hidden" name="is_current" />}
       {needsKey && <input type="hidden" name="needs_key" />}
@@ -143,14 +137,7 @@ async function save(form: FormData) {
     <>
       <p>{place.known && publicKey === undefined ? words.continues : words.begun}</p>
       {publicKey !== undefined && <p>{words.keepFile(fileName(publicKey))}</p>}
-      {warnings.map(
-        (warning) =>
-          warning && (
-            <Notice key={warning} tone="warning">
-              <p>{warning}</p>
-            </Notice>
-          ),
-      )}
+      {warnings.map((warning) => warning && <Notice key={warning} tone="warning" text={warning} />)}
     </>
   );
 }

@@ -12,13 +12,7 @@ function Awaited({ erasure: { state, nodes, backup_error } }: { erasure: Erasure
   return (
     <>
       <Notice tone="plain" title={words.purging} />
-      {backup_error && (
-        <Notice tone="warning" title={words.backupLacks}>
-          <p>
-            <NodeError error={backup_error} />
-          </p>
-        </Notice>
-      )}
+      {backup_error && <Notice tone="warning" title={words.backupLacks} text={<NodeError error={backup_error} />} />}
       <Facts
         facts={Object.entries(nodes).map(([node, { purged_ms, detail }]) => [
           words.node(node),

@@ -3,7 +3,7 @@ import type { ChangedCheck, CheckSettings, ModerationRules, NewPeopleChange } fr
 import { change, useAnswer } from "../api.ts";
 import { milliseconds } from "../format.ts";
 import { TestButton } from "../pages/calls.tsx";
-import { Choice, Copyable, Field, Select, textOf } from "../parts/controls.tsx";
+import { Choice, Field, NewSecret, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Card, Facts, Loaded, NotReached, Page } from "../parts/page.tsx";
 import { useMay } from "../session.ts";
@@ -21,16 +21,7 @@ function CheckButtons({ check }: { check: CheckSettings | null }) {
       on_failure: textOf(form, "on_failure"),
       new_secret: form.has("new_secret"),
     });
-    return secret === null ? (
-      words.saved
-    ) : (
-      <>
-        <p>
-          {words.secret} {t.shownOnce}
-        </p>
-        <Copyable value={secret} />
-      </>
-    );
+    return secret === null ? words.saved : <NewSecret about={words.secret} value={secret} />;
   };
   return (
     <>

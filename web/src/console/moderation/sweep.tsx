@@ -3,24 +3,22 @@ import type { HoldList, NewErasure, NewSweep, PersonName, PersonSweep, Sweep } f
 import { change, path, useAnswer } from "../api.ts";
 import { list, moment } from "../format.ts";
 import type { Body } from "../http.ts";
-import { Choice, Field, Select, textOf } from "../parts/controls.tsx";
+import { Choice, ReasonField, reasonOf, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { nameOf } from "../parts/names.tsx";
 import { Card, Facts, Failure, Loaded, Notice, Tag } from "../parts/page.tsx";
-import { t } from "../texts/common.ts";
 import { erasure as words } from "../texts/erasure.ts";
 import { Certificate } from "./certificate.tsx";
 import { SWEEP_SPANS } from "./terms.tsx";
 
 const TONES = { running: "plain", waiting: "warning", done: "good" } as const;
-const REASON = <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />;
 
 export function SweepButton({ person }: { person: PersonName }) {
   const begin = async (form: FormData) => {
     const span = textOf(form, "seconds");
     await change(path`/people/${person.id}/sweep`, {
       seconds: span === "0" ? null : Number(span),
-      reason: textOf(form, "reason") || undefined,
+      reason: reasonOf(form),
     } satisfies Body<NewSweep>);
     return words.sweepBegun;
   };
@@ -33,7 +31,7 @@ export function SweepButton({ person }: { person: PersonName }) {
       submit={begin}
     >
       <Select label={words.sweepSpan} name="seconds" options={SWEEP_SPANS} />
-      {REASON}
+      <ReasonField />
     </FormButton>
   );
 }
@@ -43,19 +41,13 @@ function HoldWarning({ user }: { user: string }) {
   const holds = useAnswer<HoldList>("/holds", false).value?.holds ?? [];
   if (holds.length === 0) return null;
   const names = holds.filter(({ users }) => users.includes(user)).map(({ hold }) => hold);
-  return (
-    <Notice tone="warning">
-      <p>{names.length > 0 ? words.held(list(names)) : words.mayBeHeld}</p>
-    </Notice>
-  );
+  return <Notice tone="warning" text={names.length > 0 ? words.held(list(names)) : words.mayBeHeld} />;
 }
 
 export function EraseButton({ person }: { person: PersonName }) {
   const begin = async (form: FormData) => {
     const route = form.has("keep") ? path`/people/${person.id}/anonymize` : path`/people/${person.id}/erase`;
-    await change(route, {
-      reason: textOf(form, "reason") || undefined,
-    } satisfies Body<NewErasure>);
+    await change(route, { reason: reasonOf(form) } satisfies Body<NewErasure>);
     return words.erasureBegun;
   };
   return (
@@ -67,7 +59,7 @@ export function EraseButton({ person }: { person: PersonName }) {
       submit={begin}
     >
       <HoldWarning user={person.id} />
-      {REASON}
+      <ReasonField />
       <Choice type="checkbox" name="keep" label={words.keepMessages} help={words.keepMessagesHelp} />
       <Choice type="checkbox" name="understood" label={words.understood} required />
     </FormButton>

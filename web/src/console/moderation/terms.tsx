@@ -3,7 +3,7 @@ import { useRef } from "react";
 import type { Decision, NewDecision } from "../answers.ts";
 import { duration } from "../format.ts";
 import type { Body } from "../http.ts";
-import { Choice, Field, Select } from "../parts/controls.tsx";
+import { Checkbox, Field, Select } from "../parts/controls.tsx";
 import { Card } from "../parts/page.tsx";
 import { erasure } from "../texts/erasure.ts";
 import { reports as words } from "../texts/reports.ts";
@@ -92,17 +92,15 @@ export function SweepTerms({ terms, onTerms }: TermsProps) {
   return (
     <>
       <Span label={erasure.sweepSpan} decision="remove_all" terms={terms} onTerms={onTerms} />
-      <Choice
-        type="checkbox"
+      <Checkbox
         label={words.alsoDisable}
         checked={terms.disable}
-        onChange={(event) => onTerms({ ...terms, disable: event.target.checked })}
+        onToggle={(disable) => onTerms({ ...terms, disable })}
       />
-      <Choice
-        type="checkbox"
+      <Checkbox
         label={words.alsoDissolve}
         checked={terms.dissolve}
-        onChange={(event) => onTerms({ ...terms, dissolve: event.target.checked })}
+        onToggle={(dissolve) => onTerms({ ...terms, dissolve })}
       />
     </>
   );
@@ -134,12 +132,7 @@ export function TermsCard({ allowed, hasItems, ...props }: TermsCardProps) {
       </div>
       {allowed.includes("remove_all") && <SweepTerms {...props} />}
       {hasItems && (
-        <Choice
-          type="checkbox"
-          label={words.alsoItems}
-          checked={terms.items}
-          onChange={(event) => onTerms({ ...terms, items: event.target.checked })}
-        />
+        <Checkbox label={words.alsoItems} checked={terms.items} onToggle={(items) => onTerms({ ...terms, items })} />
       )}
     </Card>
   );

@@ -154,7 +154,7 @@ export function WordLists({ filters }: { filters: ModerationRules }) {
   const { lists } = filters;
   const [tried, setTried] = useState("");
   const add = (
-    <FormButton label={words.addList} title={words.addList} action={t.save} submit={save}>
+    <FormButton label={words.addList} action={t.save} submit={save}>
       <ListFields stored={NEW_LIST} />
     </FormButton>
   );

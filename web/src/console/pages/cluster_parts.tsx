@@ -79,7 +79,7 @@ export function AddNode({ region }: { region: string }) {
     return <><p>{words.joinHelp}</p><Copyable value={command} /></>;
   };
   return useMay()("manage_access") && (
-    <FormButton label={words.addNode} title={words.addNode} help={words.addNodeHelp} action={words.makeCommand} submit={makeCommand}>
+    <FormButton label={words.addNode} help={words.addNodeHelp} action={words.makeCommand} submit={makeCommand}>
       <Field label={t.region} name="region" defaultValue={region} required />
     </FormButton>
   );

@@ -4,7 +4,7 @@ import type { GroupDetails, GroupFreeze, GroupMember, GroupMemberList, NewGroupO
 import { change, path, useAnswer } from "../api.ts";
 import type { Body } from "../http.ts";
 import { bytes, exactDuration, list, number, UNKNOWN } from "../format.ts";
-import { ActionButton, Field, Select, textOf } from "../parts/controls.tsx";
+import { ActionButton, ReasonField, reasonOf, Select, textOf } from "../parts/controls.tsx";
 import { DialogButton, FormButton } from "../parts/dialog.tsx";
 import { Avatar, nameOf, PersonLink } from "../parts/names.tsx";
 import { Card, Facts, Loaded, NotReached, Page, Pending, Tag, When, type Crumb } from "../parts/page.tsx";
@@ -33,10 +33,10 @@ function MoveDialog({ group, regions, onClose }: { group: GroupDetails; regions:
 function Freeze({ group }: { group: GroupDetails }) {
   const route = path`/groups/${group.id}/freeze`;
   if (group.frozen === true) return <ActionButton act={() => change(route, { frozen: false } satisfies GroupFreeze).then(() => words.isUnfrozen)}>{words.unfreeze}</ActionButton>;
-  const freeze = (form: FormData) => change(route, { frozen: true, reason: textOf(form, "reason") || undefined } satisfies Body<GroupFreeze>).then(() => words.isFrozen);
+  const freeze = (form: FormData) => change(route, { frozen: true, reason: reasonOf(form) } satisfies Body<GroupFreeze>).then(() => words.isFrozen);
   return (
     <FormButton label={words.freeze} title={words.freezeTitle(nameOf(group))} help={words.freezeHelp} submit={freeze}>
-      <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
+      <ReasonField />
     </FormButton>
   );
 }
@@ -46,19 +46,19 @@ function Actions({ group }: { group: GroupDetails }) {
   const regions = useAnswer<RegionList>(may("operate_cluster") ? "/regions" : undefined, false).value?.regions ?? [];
   const elsewhere = regions.map(({ region }) => region).filter((region) => region !== group.home);
   const give = (form: FormData) => change(path`/groups/${group.id}/owner`, { user: textOf(form, "user") } satisfies NewGroupOwner).then(() => words.givenToColleague);
-  const dissolve = (form: FormData) => change(path`/groups/${group.id}/dissolve`, { reason: textOf(form, "reason") || undefined }).then(() => words.isDissolved);
+  const dissolve = (form: FormData) => change(path`/groups/${group.id}/dissolve`, { reason: reasonOf(form) }).then(() => words.isDissolved);
   return (
     <>
       {elsewhere.length > 0 && <DialogButton label={words.move}>{(close) => <MoveDialog group={group} regions={elsewhere} onClose={close} />}</DialogButton>}
       {may("moderate") && group.dissolved !== true && (
-        <FormButton label={words.giveToColleague} title={words.giveToColleague} help={words.giveToColleagueHelp} submit={give}>
+        <FormButton label={words.giveToColleague} help={words.giveToColleagueHelp} submit={give}>
           <Picker of="person" label={people.person} name="user" required />
         </FormButton>
       )}
       {may("moderate") && group.dissolved !== true && <Freeze group={group} />}
       {may("moderate") && (
         <FormButton label={words.dissolve} look="risky" title={words.dissolveTitle(nameOf(group))} help={words.dissolveHelp} submit={dissolve}>
-          <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
+          <ReasonField />
         </FormButton>
       )}
     </>

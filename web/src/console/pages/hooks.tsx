@@ -5,7 +5,7 @@ import { duration, itemsOf, number } from "../format.ts";
 import { isSameAddress } from "../hook_address.ts";
 import { Paused } from "../parts/adoption.tsx";
 import { GroupById } from "../parts/by_id.tsx";
-import { Copyable, Field, textOf } from "../parts/controls.tsx";
+import { Field, NewSecret, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Maker } from "../parts/maker.tsx";
 import { Card, NodeError, Tag } from "../parts/page.tsx";
@@ -69,16 +69,7 @@ async function addHook(form: FormData) {
     if (twin !== undefined) throw new Error(`${hookWords.sameAddress(twin.hook)} ${t.tickToGoOn}`);
   }
   const { secret } = await change<AddedHook>("/hooks", hook);
-  return secret === null ? (
-    words.hookAdded
-  ) : (
-    <>
-      <p>
-        {words.hookSecret} {t.shownOnce}
-      </p>
-      <Copyable value={secret} />
-    </>
-  );
+  return secret === null ? words.hookAdded : <NewSecret about={words.hookSecret} value={secret} />;
 }
 
 function GroupOfEvent({ id }: { id: string }) {
@@ -138,7 +129,7 @@ function about({ hook, url, kinds, groups, made_by: maker, direct_chats: getsDir
 export function Hooks({ hooks }: Pick<Connections, "hooks">) {
   const mayOperate = useMay()("operate_cluster");
   const add = mayOperate && (
-    <FormButton label={words.addHook} title={words.addHook} submit={addHook}>
+    <FormButton label={words.addHook} submit={addHook}>
       <Field label={t.address} name="url" type="url" placeholder="https://" required />
       <Field label={words.kinds} help={words.kindsHelp} name="kinds" />
       <Picker of="group" label={keys.groups} help={keys.groupsHelp} name="groups" multiple />

@@ -6,7 +6,7 @@ import { type Body, statusOf } from "../http.ts";
 import { ROLES } from "../choices.ts";
 import { date } from "../format.ts";
 import { Paused } from "../parts/adoption.tsx";
-import { Choice, Copyable, Field, Select, textOf } from "../parts/controls.tsx";
+import { Choice, Field, NewSecret, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Maker } from "../parts/maker.tsx";
 import { Card, Loaded, Tag } from "../parts/page.tsx";
@@ -28,7 +28,7 @@ async function create(form: FormData) {
     throw list?.keys.some((listed) => listed.name === name) ? new Error(t.keyExists(name)) : error;
   };
   const { key } = await change<CreatedKey>("/keys", { name, seconds: Number(textOf(form, "days")) * 86_400 || undefined, ...rights } satisfies Body<NewKey>).catch(explain);
-  return <><p>{t.shownOnce}</p><Copyable value={key} /></>;
+  return <NewSecret value={key} />;
 }
 
 function KeyFields() {
@@ -59,7 +59,7 @@ function revokeButton({ name }: KeyDetails) {
 export function Keys() {
   const answer = useAnswer<KeyList>("/keys");
   return (
-    <Card title={words.title} help={words.help} actions={<FormButton label={words.create} title={words.create} submit={create}><KeyFields /></FormButton>}>
+    <Card title={words.title} help={words.help} actions={<FormButton label={words.create} submit={create}><KeyFields /></FormButton>}>
       <Loaded answer={answer}>
         {({ keys }) => (
           <Table rows={keys} keyOf={(key) => key.name} empty={words.none} columns={[

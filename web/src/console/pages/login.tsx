@@ -22,11 +22,11 @@ export function LoginPage() {
   return (
     <Page title={t.pages.login} help={words.help}>
       <div className="narrow" aria-live="polite">
-        {key !== undefined ? <Notice tone="good" title={words.confirmed}><p>{words.confirmedHelp(key.name, date(key.expires_ms))}</p></Notice>
+        {key !== undefined ? <Notice tone="good" title={words.confirmed} text={words.confirmedHelp(key.name, date(key.expires_ms))} />
           : request !== undefined ? (
             <Card title={words.question}>
               <Facts facts={[[words.device, <bdi>{request.device}</bdi>], [t.address, request.address], [words.asked, <When time={request.asked_ms} />], [t.role, t.roles[request.role]]]} />
-              <Notice tone="warning"><p>{words.warning}</p></Notice>
+              <Notice tone="warning" text={words.warning} />
               <Failure error={error} />
               <div className="row is-end">
                 <Button autoFocus onClick={() => setRequest(undefined)}>{t.cancel}</Button>

@@ -54,7 +54,7 @@ function Retirement({ node, survivesRestart }: { node: MapNode; survivesRestart:
                   title={words.removeTitle(node.name)} plan={{ action: "remove", node: String(node.node) }} note={words.removed(node.name)}
                   onClose={close} onDone={() => replaceAddress(addressOf("map"))}
                 >
-                  {node.is_this_node && <Notice tone="warning"><p>{words.removesConsole}</p></Notice>}
+                  {node.is_this_node && <Notice tone="warning" text={words.removesConsole} />}
                 </PreviewDialog>
               )}
             </DialogButton>

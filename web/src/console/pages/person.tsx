@@ -7,7 +7,7 @@ import { Holds } from "../retention/holds.tsx";
 import { DecidedCases } from "../moderation/queue.tsx";
 import { EraseButton, SweepButton, SweepStatus } from "../moderation/sweep.tsx";
 import { useSettingNames } from "../parts/adoption.tsx";
-import { ActionButton, Choice, Copyable, Field, textOf } from "../parts/controls.tsx";
+import { ActionButton, Choice, Copyable, ReasonField, reasonOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Avatar, GroupLink, nameOf } from "../parts/names.tsx";
 import { Card, Loaded, Notice, NotReached, OutOfDate, Page, Pending, Tag, When, type Crumb } from "../parts/page.tsx";
@@ -56,12 +56,12 @@ function LeftBehind({ left }: { left: PersonDetails["leaves_behind"] }) {
   const unknown = [...keys, ...hooks.map((hook) => words.hookNumber(hook)), ...(join_tokens > 0 ? [words.joinTokens(join_tokens)] : []), ...(owner_link ? [words.ownerLink] : [])];
   return (
     <>
-      {left.revoked_keys.length > 0 && <Notice tone="warning" title={words.keysRevoked}><p>{left.revoked_keys.join(", ")}</p></Notice>}
-      {pausing.length > 0 && <Notice tone="warning" title={words.willPause}><p>{pausing.join(", ")}</p></Notice>}
+      {left.revoked_keys.length > 0 && <Notice tone="warning" title={words.keysRevoked} text={left.revoked_keys.join(", ")} />}
+      {pausing.length > 0 && <Notice tone="warning" title={words.willPause} text={pausing.join(", ")} />}
       {pausing.length > 0 && may("manage_access") && <Choice type="checkbox" name="adopt" label={adoption.instead} help={adoption.insteadHelp} />}
-      {unknown.length > 0 && <Notice tone="warning" title={words.withoutMaker}><p>{unknown.join(", ")}</p></Notice>}
-      {settings.length > 0 && <Notice tone="warning" title={words.settingsInDoubt}><p>{settings.map(inWords).join(", ")}</p></Notice>}
-      {backup !== null && <Notice tone="warning" title={words.backupInDoubt}><p>{backup}</p></Notice>}
+      {unknown.length > 0 && <Notice tone="warning" title={words.withoutMaker} text={unknown.join(", ")} />}
+      {settings.length > 0 && <Notice tone="warning" title={words.settingsInDoubt} text={settings.map(inWords).join(", ")} />}
+      {backup !== null && <Notice tone="warning" title={words.backupInDoubt} text={backup} />}
     </>
   );
 }
@@ -82,17 +82,16 @@ function Actions({ person }: { person: PersonDetails }) {
   // A password link would end this sign-in before the link is copied, and a disabled person cannot undo it.
   const isSelf = useSession()?.user === person.id;
   const name = nameOf(person);
-  const send = <T,>(action: string, form: FormData, body = {}) => change<T>(path`/people/${person.id}/${action}`, { ...body, reason: textOf(form, "reason") || undefined });
-  const reason = <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />;
+  const send = <T,>(action: string, form: FormData, body = {}) => change<T>(path`/people/${person.id}/${action}`, { ...body, reason: reasonOf(form) });
   const makeLink = async (form: FormData) => {
     const { link, expires_ms } = await send<PasswordLink>("password-link", form);
     return <><p>{words.passOn(name, moment(expires_ms))}</p><Copyable value={link} /></>;
   };
   return (
     <>
-      <FormButton label={words.signOut} title={words.signOut} help={words.signOutHelp(name)} submit={(form) => send("sign-out", form).then(() => words.signedOut(name))}>{reason}</FormButton>
+      <FormButton label={words.signOut} help={words.signOutHelp(name)} submit={(form) => send("sign-out", form).then(() => words.signedOut(name))}><ReasonField /></FormButton>
       {!isSelf && may("make_password_links") && person.has_account && person.sign_in_name !== null && (
-        <FormButton label={words.passwordLink} title={words.passwordLink} help={words.passwordLinkHelp(name)} action={words.makeLink} submit={makeLink}>{reason}</FormButton>
+        <FormButton label={words.passwordLink} help={words.passwordLinkHelp(name)} action={words.makeLink} submit={makeLink}><ReasonField /></FormButton>
       )}
       {person.disabled
         ? <ActionButton act={() => send("disable", new FormData(), { disabled: false } satisfies DisabledChange).then(() => words.isEnabled(name))}>{words.enable}</ActionButton>
@@ -100,7 +99,7 @@ function Actions({ person }: { person: PersonDetails }) {
           <FormButton label={words.disable} look="risky" title={words.disableTitle(name)} help={words.disableHelp} submit={(form) => send("disable", form, { disabled: true, ...(form.has("adopt") && { adopt: true }) } satisfies DisabledChange).then(() => words.isDisabled(name))}>
             <OwnedGroups id={person.id} />
             <LeftBehind left={person.leaves_behind} />
-            {reason}
+            <ReasonField />
           </FormButton>
         )}
       {!isSelf && may("moderate") && <SweepButton person={person} />}

@@ -32,7 +32,7 @@ function Outcome({ preview, advice }: { preview: Preview; advice: ReactNode }) {
     <>
       <p className="quiet">{words.intro}</p>
       <ul className="sentences">{sentences(preview).map((sentence) => <li key={sentence}>{sentence}</li>)}</ul>
-      {preview.warnings.map((warning) => <Notice key={warning} tone="warning"><p><NodeError error={warning} /></p></Notice>)}
+      {preview.warnings.map((warning) => <Notice key={warning} tone="warning" text={<NodeError error={warning} />} />)}
       {preview.disks.length > 0 && (
         <Table rows={preview.disks} keyOf={(disk) => disk.node} empty="" isNarrow columns={[
           { title: cluster.node, cell: (disk) => <span className="row">{disk.name}{disk.has_room === false && <Tag tone="critical">{words.noRoom}</Tag>}</span> },

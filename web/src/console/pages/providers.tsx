@@ -128,7 +128,7 @@ export function Providers() {
   const actions = (
     <>
       {(!areOpen || (answer.value?.providers.length ?? 0) > 0) && <Passwords areOpen={areOpen} />}
-      <FormButton label={words.add} title={words.add} action={t.save} submit={(form) => save(form)}><ProviderFields /></FormButton>
+      <FormButton label={words.add} action={t.save} submit={(form) => save(form)}><ProviderFields /></FormButton>
     </>
   );
   return (

@@ -4,7 +4,7 @@ import { change, path, useAnswer } from "../api.ts";
 import type { Body } from "../http.ts";
 import { ROLES } from "../choices.ts";
 import { date, moment, number } from "../format.ts";
-import { Choice, Copyable, Field, textOf } from "../parts/controls.tsx";
+import { Choice, Copyable, ReasonField, reasonOf, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { nameOf, PersonLink } from "../parts/names.tsx";
 import { Card, Loaded, Tag } from "../parts/page.tsx";
@@ -15,7 +15,7 @@ import { t } from "../texts/common.ts";
 import { people } from "../texts/people.ts";
 
 async function save(user: string, form: FormData): Promise<string> {
-  const request: Body<NewRole> = { user, role: textOf(form, "role"), reason: textOf(form, "reason") || undefined, accept_loss: form.get("credentials") === "pause" || form.has("consent") || undefined, adopt: form.get("credentials") === "adopt" || undefined };
+  const request: Body<NewRole> = { user, role: textOf(form, "role"), reason: reasonOf(form), accept_loss: form.get("credentials") === "pause" || form.has("consent") || undefined, adopt: form.get("credentials") === "adopt" || undefined };
   const { returns } = await change<ChangedRole>("/roles", request);
   return returns ? words.returns(t.roles[returns.role], returns.group, returns.provider) : words.saved;
 }
@@ -36,7 +36,7 @@ function RoleFields({ present }: { present?: Role | "none" }) {
           <Choice type="radio" name="credentials" value="adopt" label={adoption.instead} help={adoption.insteadHelp} />
         </fieldset>
       )}
-      <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
+      <ReasonField />
     </>
   );
 }
@@ -54,18 +54,18 @@ function PasskeyLinkButton({ person }: { person: PersonName }) {
     const { link, expires_ms } = await change<PasskeyLink>(path`/people/${person.id}/passkey-link`);
     return <><p>{people.passOn(nameOf(person), moment(expires_ms))}</p><Copyable value={link} /></>;
   };
-  return <FormButton label={words.passkeyLink} title={words.passkeyLink} help={words.passkeyLinkHelp(nameOf(person))} action={people.makeLink} submit={make} />;
+  return <FormButton label={words.passkeyLink} help={words.passkeyLinkHelp(nameOf(person))} action={people.makeLink} submit={make} />;
 }
 
 function PasskeyRuleButton({ isOn }: { isOn: boolean }) {
   const [label, help] = isOn ? [words.allowPasswords, words.allowPasswordsHelp] : [words.demandPasskey, words.demandPasskeyHelp];
-  return <FormButton label={label} title={label} help={help} submit={() => change("/roles/passkey", { required: !isOn } satisfies PasskeyRule).then(() => words.ruleSaved)} />;
+  return <FormButton label={label} help={help} submit={() => change("/roles/passkey", { required: !isOn } satisfies PasskeyRule).then(() => words.ruleSaved)} />;
 }
 
 export function Roles() {
   const answer = useAnswer<RoleList>("/roles");
   const give = (
-    <FormButton label={words.give} title={words.give} action={t.save} submit={(form) => save(textOf(form, "user"), form)}>
+    <FormButton label={words.give} action={t.save} submit={(form) => save(textOf(form, "user"), form)}>
       <Picker of="person" label={people.person} name="user" required />
       <RoleFields />
     </FormButton>

@@ -58,7 +58,7 @@ function ChangeTeam({ team }: { team: TeamDetails }) {
     return words.saved;
   };
   return (
-    <FormButton label={label} title={label} action={t.save} submit={save}>
+    <FormButton label={label} action={t.save} submit={save}>
       <Field label={t.name} name="name" defaultValue={team.name ?? ""} required />
       <fieldset className="stack">
         <legend>{words.features}</legend>
@@ -140,22 +140,10 @@ export function Team() {
       <ChangeTeam team={answer.value} />
       {answer.value.name !== null && (
         <>
-          <FormButton
-            label={words.addGroup}
-            title={words.addGroup}
-            help={words.addGroupHelp}
-            action={t.save}
-            submit={addGroup}
-          >
+          <FormButton label={words.addGroup} help={words.addGroupHelp} action={t.save} submit={addGroup}>
             <GroupFields />
           </FormButton>
-          <FormButton
-            label={words.turnOff}
-            look="risky"
-            title={words.turnOff}
-            help={words.turnOffHelp}
-            submit={turnOff}
-          />
+          <FormButton label={words.turnOff} look="risky" help={words.turnOffHelp} submit={turnOff} />
         </>
       )}
     </>
@@ -214,7 +202,7 @@ export function ChangeKind({ person }: { person: Person }) {
     return words.kindSaved;
   };
   return (
-    <FormButton label={words.changeKind} title={words.changeKind} help={words.kindHelp} action={t.save} submit={save}>
+    <FormButton label={words.changeKind} help={words.kindHelp} action={t.save} submit={save}>
       <KindFields person={person} />
     </FormButton>
   );

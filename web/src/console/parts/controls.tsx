@@ -52,6 +52,15 @@ export function Choice({ label, help, ...rest }: ComponentProps<"input"> & { typ
   return <label className="check"><input {...rest} /><span>{label}{help !== undefined && <small>{help}</small>}</span></label>;
 }
 
+/** A checkbox whose state the caller keeps. */
+export function Checkbox({ onToggle, ...rest }: { label: string; help?: string; checked: boolean; onToggle: (checked: boolean) => void }) {
+  return <Choice type="checkbox" {...rest} onChange={(event) => onToggle(event.target.checked)} />;
+}
+
+/** The optional reason of a change, for the audit log. `reasonOf` reads it. */
+export const ReasonField = () => <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />;
+export const reasonOf = (form: FormData): string | undefined => textOf(form, "reason") || undefined;
+
 /** The text of a field in a submitted form. */
 export const textOf = (form: FormData, name: string): string => String(form.get(name) ?? "").trim();
 
@@ -76,4 +85,9 @@ export function Copyable({ value }: { value: string }) {
       </button>
     </div>
   );
+}
+
+/** A secret that the node has just made and never shows again. `about` says what it is for. */
+export function NewSecret({ about, value }: { about?: string; value: string }) {
+  return <><p>{about} {t.shownOnce}</p><Copyable value={value} /></>;
 }

@@ -76,7 +76,7 @@ export function FormDialog({ title, help, action, submit, children, isRisky, onC
   );
 }
 
-/** A button that asks before it acts. */
-export function FormButton({ label, look = "quiet", action = label, ...form }: FormProps & { label: string; look?: Look }) {
-  return <DialogButton label={label} look={look}>{(close) => <FormDialog {...form} action={action} isRisky={look === "risky"} onClose={close} />}</DialogButton>;
+/** A button that opens a form, whose title is by default the button's label. */
+export function FormButton({ label, look = "quiet", title = label, action = label, ...form }: Omit<FormProps, "title"> & { label: string; title?: string; look?: Look }) {
+  return <DialogButton label={label} look={look}>{(close) => <FormDialog {...form} title={title} action={action} isRisky={look === "risky"} onClose={close} />}</DialogButton>;
 }

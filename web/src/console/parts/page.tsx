@@ -55,11 +55,12 @@ export function Tag({ tone = "plain", children }: { tone?: Tone; children: React
   return <span className={`tag is-${tone}`}>{children}</span>;
 }
 
-export function Notice({ tone, title, action, isAlert = false, children }: { tone: Tone; title?: ReactNode; action?: ReactNode; isAlert?: boolean; children?: ReactNode }) {
+/** A coloured box. `text` becomes its first paragraph. */
+export function Notice({ tone, title, text, action, isAlert = false, children }: { tone: Tone; title?: ReactNode; text?: ReactNode; action?: ReactNode; isAlert?: boolean; children?: ReactNode }) {
   return (
     <div className={`notice is-${tone}`} role={isAlert ? "alert" : undefined}>
       <Icon name={tone === "good" ? "check" : "alert"} />
-      <div>{title && <strong>{title}</strong>}{children}</div>
+      <div>{title && <strong>{title}</strong>}{text && <p>{text}</p>}{children}</div>
       {action}
     </div>
   );
@@ -97,7 +98,7 @@ export function Loaded<T>({ answer: { value, error, receivedAt = 0 }, children }
   if (value === undefined) return error === undefined ? <p className="loading" role="status">{t.loading}</p> : <Failure error={error} />;
   return (
     <>
-      {error !== undefined && <Notice tone="critical" title={t.outOfDate(clock(receivedAt))} isAlert><p>{error}</p></Notice>}
+      {error !== undefined && <Notice tone="critical" title={t.outOfDate(clock(receivedAt))} isAlert text={error} />}
       <OutOfDate value={error !== undefined}>{children(value)}</OutOfDate>
     </>
   );

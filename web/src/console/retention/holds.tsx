@@ -5,7 +5,7 @@ import { change, path, useAnswer } from "../api.ts";
 import { date } from "../format.ts";
 import type { Body } from "../http.ts";
 import { GroupById, PersonById } from "../parts/by_id.tsx";
-import { Button, Choice, Copyable, Field, textOf } from "../parts/controls.tsx";
+import { Button, Choice, Copyable, Field, ReasonField, reasonOf, textOf } from "../parts/controls.tsx";
 import { Dialog, DialogButton, FormButton } from "../parts/dialog.tsx";
 import { Card, Failure, Loaded, Page, Tag } from "../parts/page.tsx";
 import { Picker } from "../parts/picker.tsx";
@@ -52,13 +52,7 @@ async function add(form: FormData): Promise<string> {
   const [users, groups] = [form.getAll("users").map(String), form.getAll("groups").map(String)];
   // The node would take empty lists for "all groups".
   if (textOf(form, "scope") === "chosen" && users.length + groups.length === 0) throw new Error(words.chooseSome);
-  const hold: Body<NewHold> = {
-    name: textOf(form, "name"),
-    users,
-    groups,
-    reason: textOf(form, "reason") || undefined,
-  };
-  await change("/holds", hold);
+  await change("/holds", { name: textOf(form, "name"), users, groups, reason: reasonOf(form) } satisfies Body<NewHold>);
   return words.added;
 }
 
@@ -93,15 +87,14 @@ function HoldFields() {
           <Picker of="group" label={t.pages.groups} name="groups" multiple />
         </>
       )}
-      <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
+      <ReasonField />
     </>
   );
 }
 
 function Buttons({ hold }: { hold: Hold }) {
   const name = hold.hold;
-  const end = (form: FormData) =>
-    change(path`/holds/${name}/end`, { reason: textOf(form, "reason") || undefined }).then(() => words.ended);
+  const end = (form: FormData) => change(path`/holds/${name}/end`, { reason: reasonOf(form) }).then(() => words.ended);
   return (
     <>
       <DialogButton label={words.export}>
@@ -114,7 +107,7 @@ function Buttons({ hold }: { hold: Hold }) {
       </DialogButton>
       <FormButton label={words.end} look="risky" title={words.endTitle(name)} help={words.endHelp} submit={end}>
         <Covered hold={hold} />
-        <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
+        <ReasonField />
         <Choice type="checkbox" label={erasure.understood} required />
       </FormButton>
     </>
@@ -124,7 +117,7 @@ function Buttons({ hold }: { hold: Hold }) {
 export function HoldsPage() {
   const answer = useAnswer<HoldList>("/holds");
   const addButton = (
-    <FormButton label={words.add} look="main" title={words.add} help={words.addHelp} submit={add}>
+    <FormButton label={words.add} look="main" help={words.addHelp} submit={add}>
       <HoldFields />
     </FormButton>
   );

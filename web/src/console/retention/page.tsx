@@ -4,7 +4,7 @@ import type { AgeLimits, ArchiveAge, BackupStatus, ExpiredData, RetentionReport 
 import { ask, change, useAnswer } from "../api.ts";
 import { stateOf } from "../backup/state.ts";
 import { exactDuration, list, number } from "../format.ts";
-import { ActionButton, Button, Choice, Field, textOf } from "../parts/controls.tsx";
+import { ActionButton, Button, Choice, ReasonField, reasonOf } from "../parts/controls.tsx";
 import { FormButton, FormDialog } from "../parts/dialog.tsx";
 import { Card, Facts, Loaded, Missing, Notice, Page } from "../parts/page.tsx";
 import { Table } from "../parts/table.tsx";
@@ -26,13 +26,7 @@ function ChangeLimits({ limits }: { limits: AgeLimits }) {
     return proposed === null ? words.unchanged : words.proposedNote;
   };
   return (
-    <FormButton
-      label={words.change}
-      title={words.change}
-      help={words.changeHelp}
-      action={words.preview}
-      submit={propose}
-    >
+    <FormButton label={words.change} help={words.changeHelp} action={words.preview} submit={propose}>
       {LIMITS.map((name) => (
         <AgeField
           key={name}
@@ -66,11 +60,7 @@ function Expired({ title, expired }: { title: string; expired: ExpiredData }) {
 function BackupWarning() {
   const backup = useAnswer<BackupStatus>("/backup").value;
   if (backup === undefined || stateOf(backup) === "working") return null;
-  return (
-    <Notice tone="warning" title={words.noBackup}>
-      <p>{words.noBackupHelp}</p>
-    </Notice>
-  );
+  return <Notice tone="warning" title={words.noBackup} text={words.noBackupHelp} />;
 }
 
 /**
@@ -86,7 +76,7 @@ function EnforceDialog({ proposal, onClose }: { proposal: Proposal; onClose: () 
       setExpired(report.expired);
       throw new Error(words.outdated);
     }
-    await change("/retention/enforce", { ...limits, reason: textOf(form, "reason") || undefined });
+    await change("/retention/enforce", { ...limits, reason: reasonOf(form) });
     return words.enforced;
   };
   return (
@@ -95,7 +85,7 @@ function EnforceDialog({ proposal, onClose }: { proposal: Proposal; onClose: () 
       <p>{words.enforceHelp(expired.messages, expired.dissolved_groups)}</p>
       {expired.missing_shards.length > 0 && <p>{words.mayBeMore(list(expired.missing_shards.map(String)))}</p>}
       <BackupWarning />
-      <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
+      <ReasonField />
       {/* New numbers need a new tick. */}
       <Choice key={JSON.stringify(expired)} type="checkbox" label={erasure.understood} required />
     </FormDialog>
