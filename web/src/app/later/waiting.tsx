@@ -26,9 +26,11 @@ function useScheduled(group: Group, scheduled: Scheduled): readonly ScheduledMes
   const [messages, setMessages] = useState<readonly ScheduledMessage[]>([]);
   const [turn, askAgain] = useReducer((count: number) => count + 1, 0);
   useEvents(client, "state");
+  const isOnline = client.state === "online";
   useEffect(() => scheduledChanges.on("change", askAgain), []);
   useEffect(() => group.on("scheduled", askAgain), [group]);
   useEffect(() => {
+    if (!isOnline) return; // a request would wait for the session, whose opening of the group may have the answer
     let [isCurrent, timer] = [true, 0];
     const show = (list: readonly ScheduledMessage[]): void => {
       if (!isCurrent) return;
@@ -41,7 +43,7 @@ function useScheduled(group: Group, scheduled: Scheduled): readonly ScheduledMes
       isCurrent = false;
       clearTimeout(timer);
     };
-  }, [scheduled, turn, client.state === "online"]);
+  }, [scheduled, turn, isOnline]);
   return messages;
 }
 
