@@ -20,12 +20,6 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
   const ann = await User.start(t, Browser, `${server.url}#name=ann`, 390, 780, true);
   const { browser } = ann;
   const hasUnread = `document.title.startsWith("(")`;
-  /** A reload ends the writes that still wait. */
-  const hasStored = (table, text) => ann.sees(`new Promise((resolve) => (indexedDB.open("folkmoot of ann").onsuccess = ({ target: { result: db } }) => {
-    const hasText = (bytes) => bytes instanceof Uint8Array && new TextDecoder().decode(bytes).includes("${text}");
-    db.transaction("${table}").objectStore("${table}").getAll().onsuccess = ({ target }) => resolve(target.result.some((row) => hasText(row.bytes ?? row)));
-    db.close();
-  }))`, `${text} in the table ${table}`);
   const leave = () => ann.press("Back", ".conversation-head");
 
   await step("a program cannot pass for a member, and numbers stay as they are", async () => {
@@ -66,7 +60,7 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     const seq = await post("For the train");
     await ann.reads("For the train", ".entry");
     await ann.sees(hasUnread, "the badge");
-    for (const table of ["entries", "state"]) await hasStored(table, "For the train");
+    for (const table of ["entries", "state"]) await ann.hasStored("ann", table, "For the train");
     await browser.keepsApp();
     server.cut = true;
     await ann.reload();
@@ -80,7 +74,7 @@ test("ann reads", { timeout: 600_000 }, async (t) => {
     await ann.click(".composer .send");
     await ann.reads("Good morning all", ".message");
     await ann.lacks(".about");
-    await hasStored("state", "Good morning all");
+    await ann.hasStored("ann", "state", "Good morning all");
     await ann.reload();
     await ann.reads("Good morning all", ".message");
     await ann.sees(`!${hasUnread}`, "that it is still read");

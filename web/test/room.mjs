@@ -106,7 +106,7 @@ async function findsMembers({ server, api }, app, room) {
     server.cut = true;
     await app.say("Ask @Xena Mute, please\n");
     await app.reads("@Xena", ".is-pending");
-    await app.sees(`dispatchEvent(new Event("beforeunload", { cancelable: true }))`, "that the browser keeps it");
+    await app.hasStored(room.subs.app, "outbox", "@Xena");
     await app.reload();
     server.cut = false;
     assert.deepEqual(await mentioned("@Xena"), [await idOf("xena")]);

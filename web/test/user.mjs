@@ -176,6 +176,15 @@ export class User {
     await this.browser.screenshot(join(shots, `app-${name}.png`));
   }
 
+  /** Waits until a table in the store of this subject has the text. A reload would end a write that is still under way. */
+  hasStored(subject, table, text) {
+    return this.sees(`new Promise((resolve) => (indexedDB.open("folkmoot of ${subject}").onsuccess = ({ target: { result: db } }) => {
+      const hasText = (bytes) => bytes instanceof Uint8Array && new TextDecoder().decode(bytes).includes(${json(text)});
+      db.transaction("${table}").objectStore("${table}").getAll().onsuccess = ({ target }) => resolve(target.result.some((row) => hasText(row.bytes ?? row)));
+      db.close();
+    }))`, `${text} in the table ${table}`);
+  }
+
   async reload() {
     await this.browser.value("void (window.isOld = true)");
     await this.browser.reload();
