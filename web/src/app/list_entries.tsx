@@ -41,7 +41,7 @@ export function isBegun(conversation: Conversation, current: string | undefined)
   return peer === undefined || isEmpty !== true || group === current || isUsed;
 }
 
-/** A conversation that the user has hidden comes back while it is unread, or somebody wants to join it. */
+/** Whether the list shows a conversation. A hidden one returns while it is unread or has requests to join. */
 export const isListed = (conversation: Conversation): boolean =>
   !conversation.hidden || isUnread(conversation) || conversation.applicants > 0;
 

@@ -15,7 +15,7 @@ const PAUSE_MS = 400;
  * First interval at which a row polls for readers; it then grows. No server reports readers in a group that is not
  * open.
  */
-const AGAIN_MS = 30_000;
+const POLL_MS = 30_000;
 
 /** The last message that is known to be read, by the id of the group. */
 const readSeqs = new WeakMap<Folkmoot, Map<string, number>>();
@@ -34,7 +34,7 @@ export function Ticks({ group: id, seq }: { group: string; seq: number }) {
   const asks = useLooking(client) && client.state === "online" && hasReceipts && !isRead;
   useEffect(() => {
     if (!asks) return;
-    let [wait, isOver] = [AGAIN_MS, false];
+    let [wait, isOver] = [POLL_MS, false];
     const ask = async (): Promise<void> => {
       const answer = await readReceipts(client, groupIdBytes(id), [seq]).catch(() => undefined);
       if (isOver) return;
@@ -44,7 +44,7 @@ export function Ticks({ group: id, seq }: { group: string; seq: number }) {
         return setAnswered(seq);
       }
       timer = setTimeout(ask, wait);
-      wait = Math.min(2 * wait, 20 * AGAIN_MS);
+      wait = Math.min(2 * wait, 20 * POLL_MS);
     };
     let timer = setTimeout(ask, PAUSE_MS);
     return () => {

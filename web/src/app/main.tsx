@@ -6,7 +6,7 @@ import {
   type Account, type Config, type Ending,
 } from "./account.ts";
 import type { SignedIn } from "./accounts/api.ts";
-import { leaveConsole } from "./accounts/console_cookie.ts";
+import { signOutOfConsole } from "./accounts/console_cookie.ts";
 import { accountOfCookie, beginSession, endSession, finishSignOut } from "./accounts/cookie.ts";
 import { decryptStore, isStoreEncrypted, resumeEncryption, StillEncryptedError } from "./accounts/encrypted_store.ts";
 import { hasAnswerToAttach, hasProviderAnswer, takeProviderAnswer } from "./accounts/providers.ts";
@@ -139,7 +139,7 @@ function Start() {
     location.replace(location.pathname);
   };
   const signedIn = async (answer: SignedIn): Promise<void> => {
-    const [account, consoleLeft] = [beginSession(answer), leaveConsole(answer.user)];
+    const [account, consoleLeft] = [beginSession(answer), signOutOfConsole(answer.user)];
     // A link that was used leaves the address. Whoever waits for the admins keeps it, and reads there that they have asked.
     if (answer.asked !== true && (link !== undefined || answer.group)) go({ group: answer.group ?? undefined });
     if (session === undefined) {

@@ -13,7 +13,7 @@ type Node = ReturnType<typeof lowlight.highlight>["children"][number];
  * page for a moment, and guessing takes longer still.
  */
 const LONGEST = { named: 10_000, guessed: 2_000 };
-const GUESSED = ["javascript", "python", "rust", "go", "java", "sql", "json", "bash", "xml"];
+const GUESSED_LANGUAGES = ["javascript", "python", "rust", "go", "java", "sql", "json", "bash", "xml"];
 /** Minimum relevance of a guessed language. Below it, the text is more likely a log or a list than code. */
 const RELEVANCE_LEAST = 5;
 
@@ -33,7 +33,9 @@ function elements(nodes: readonly Node[]): ReactNode[] {
 export function withColors(code: string, language: string): ReactNode {
   const isNamed = language !== "";
   if (code.length > LONGEST[isNamed ? "named" : "guessed"] || (isNamed && !lowlight.registered(language))) return code;
-  const tree = isNamed ? lowlight.highlight(language, code) : lowlight.highlightAuto(code, { subset: GUESSED });
+  const tree = isNamed
+    ? lowlight.highlight(language, code)
+    : lowlight.highlightAuto(code, { subset: GUESSED_LANGUAGES });
   return isNamed || (tree.data?.relevance ?? 0) >= RELEVANCE_LEAST
     ? createElement(Fragment, null, ...elements(tree.children))
     : code;

@@ -38,7 +38,7 @@ export function useRights(): Rights {
 }
 
 /** Features that encrypted conversations lack, because the server would read their content. */
-const UNENCRYPTED: readonly string[] = ["notes", "packets", "scheduling", "stickers"];
+const PLAINTEXT_ONLY: readonly string[] = ["notes", "packets", "scheduling", "stickers"];
 
 /** The only features that watchers get. They only read, but see the reactions of members. */
 const FOR_WATCHERS: readonly string[] = ["events", "header", "reactions"];
@@ -48,7 +48,7 @@ export function useFeatures(group?: Group): (feature: keyof Features) => boolean
   const { isOnInTeam } = useRights();
   const { features } = useHost();
   useEvents(group, "settings", "watching");
-  const off = [...(group?.knownSettings?.off ?? []), ...(group && isEncrypted(group.id) ? UNENCRYPTED : [])];
+  const off = [...(group?.knownSettings?.off ?? []), ...(group && isEncrypted(group.id) ? PLAINTEXT_ONLY : [])];
   const isForUser = (feature: string): boolean => group?.watching !== true || FOR_WATCHERS.includes(feature);
   return (feature) =>
     isForUser(feature) && features?.[feature] !== false && isOnInTeam(feature) && !off.includes(feature);

@@ -43,9 +43,9 @@ export const PHRASES: readonly (readonly [string, string])[] = [
   ["repeat the command", "try again"],
 ];
 
-/** The console has a page for each of these lists. */
+/** Matches the node's advice to run a command that lists things. The console has a page for each list. */
 const SEE_A_LIST = /: see `folkmoot [a-z ]+`/g;
-/** Whatever is paused has a button that adopts it. */
+/** Matches the node's advice to adopt something by a command. The console has a button for that. */
 const ADOPT = /(An owner can adopt it): `folkmoot adopt [^`]+`/g;
 
 export function inConsoleWords(message: string): string {

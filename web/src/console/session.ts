@@ -1,6 +1,6 @@
 /** Who is signed in to the console, and what they may do. The node checks each call again: this only decides what to show. */
 import { useSyncExternalStore } from "react";
-import { consoleIsSettled, isConsoleLeft } from "../app/accounts/console_cookie.ts";
+import { clearPendingSignOut, isSignOutPending } from "../app/accounts/console_cookie.ts";
 import type { Right, Session, SignInProof } from "./answers.ts";
 import { type Body, call, messageOf, statusOf } from "./http.ts";
 import { t } from "./texts/common.ts";
@@ -45,7 +45,7 @@ export const callerName = (session: Session): string => session.name ?? (session
 export async function checkSession(): Promise<void> {
   const asked = generation;
   try {
-    if (isConsoleLeft()) return await signOut();
+    if (isSignOutPending()) return await signOut();
     const session = await call<Session>(`${ADMIN}/session`);
     if (asked === generation) show({ session });
   } catch (error) {
@@ -65,14 +65,14 @@ export function showSignIn(notice?: string): void {
 /** `proof` is a password, a passkey, the answer of a provider, or the key of a development cluster. */
 export async function signIn(proof: Body<SignInProof>): Promise<void> {
   const session = await call<Session>(`${ADMIN}/sign-in`, proof);
-  consoleIsSettled();
+  clearPendingSignOut();
   generation++;
   show({ session });
 }
 
 export async function signOut(): Promise<void> {
   await call(`${ADMIN}/sign-out`, {});
-  consoleIsSettled();
+  clearPendingSignOut();
   generation++;
   show({});
 }

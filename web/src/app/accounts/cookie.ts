@@ -1,7 +1,7 @@
 /** The session that the browser's cookie stands for: the page cannot read the cookie, only use it. */
 import { accountFrom, read, storeName, withKeptStore, write, type Account } from "../account.ts";
 import { call, isRefusal, type Refusal, type SignedIn } from "./api.ts";
-import { isConsoleLeft, leaveConsole } from "./console_cookie.ts";
+import { isSignOutPending, signOutOfConsole } from "./console_cookie.ts";
 
 /** The user has signed out without a connection, so the cookie is still valid. */
 const UNFINISHED = "folkmoot unfinished sign-out";
@@ -30,7 +30,7 @@ export async function endSession(): Promise<string | undefined> {
   write(PROVIDER_SIGN_OUT, undefined);
   write(UNFINISHED, true);
   const ended = call("sign-out", {}).then(() => undefined, (error: unknown) => error);
-  const [refusal] = await Promise.all([ended, leaveConsole()]);
+  const [refusal] = await Promise.all([ended, signOutOfConsole()]);
   if (isRefusal(refusal, "no_answer")) return undefined;
   write(UNFINISHED, undefined);
   write(DELAYED, refusal && true, sessionStorage);
@@ -41,7 +41,7 @@ export async function endSession(): Promise<string | undefined> {
 /** Repeats a sign-out that has not reached the node. Only its answer can remove the cookies. */
 export async function finishSignOut(): Promise<void> {
   if (read(UNFINISHED) !== undefined) await endSession();
-  else if (isConsoleLeft()) await leaveConsole();
+  else if (isSignOutPending()) await signOutOfConsole();
 }
 
 /** The account of the cookie, for browsers that have deleted everything else. */

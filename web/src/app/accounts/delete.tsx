@@ -64,7 +64,7 @@ function Consequences({ title, lines }: { title: string; lines: readonly string[
   );
 }
 
-/** `name`: the sign-in name, if the person can use a password. */
+/** The dialog that deletes the account. `name` is the sign-in name, if the user can use a password. */
 export function DeleteAccount({ name }: { name: string | undefined }) {
   const session = useSession();
   const [isOpen, setOpen] = useState(false);

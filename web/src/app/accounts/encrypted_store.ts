@@ -171,7 +171,7 @@ export function forgetAccountKey(store: string, keyInUse: string | undefined): v
   write(KEY + store, undefined);
 }
 
-/** Call this when a store is deleted. */
+/** Removes the notes in `localStorage` about the encryption of a store. Call it when the store is deleted. */
 export const forgetEncryption = (store: string): void => write(ENCRYPTED + store, undefined);
 
 /** Encrypts the records of a store. Each tab calls it after its last write. If it fails, the next start of the app retries. */

@@ -5,13 +5,13 @@ import { IconButton } from "../parts/button.tsx";
 import { isQuiet } from "./quiet_time.ts";
 import { words } from "./texts.ts";
 
-const LOOK_MS = 30_000;
+const CLOCK_CHECK_MS = 30_000;
 
 export function QuietMark({ onClick }: { onClick: () => void }) {
   const { quietTime } = useNames();
   const [now, setNow] = useState(() => new Date());
   useEffect(() => {
-    const timer = setInterval(() => setNow(new Date()), LOOK_MS);
+    const timer = setInterval(() => setNow(new Date()), CLOCK_CHECK_MS);
     return () => clearInterval(timer);
   }, []);
   return isQuiet(quietTime, now) && <IconButton icon="moon" label={words().isQuiet} onClick={onClick} />;

@@ -14,8 +14,8 @@ import { hasQuietHours } from "./quiet_time.ts";
 import { playSound } from "./sound.ts";
 import { words } from "./texts.ts";
 
-const NIGHT = { from: 22 * 60, to: 7 * 60 };
-const PAUSE_MS = 3_600_000;
+const DEFAULT_QUIET_MINUTES = { from: 22 * 60, to: 7 * 60 };
+const SNOOZE_MS = 3_600_000;
 
 export function AlertSettings() {
   const session = useSession();
@@ -74,7 +74,7 @@ function QuietSettings() {
         label={w.quiet}
         help={w.quietHelp}
         isOn={hasQuietHours(quiet)}
-        onChange={(isOn) => set(isOn ? NIGHT : { from: 0, to: 0 })}
+        onChange={(isOn) => set(isOn ? DEFAULT_QUIET_MINUTES : { from: 0, to: 0 })}
       />
       {hasQuietHours(quiet) && (
         <div className="form">
@@ -97,7 +97,7 @@ function QuietSettings() {
       <button
         type="button"
         className="button is-quiet"
-        onClick={() => set({ until: isPaused ? 0 : Date.now() + PAUSE_MS })}
+        onClick={() => set({ until: isPaused ? 0 : Date.now() + SNOOZE_MS })}
       >
         <Icon name="moon" size={18} />
         {isPaused ? w.resume(clock(quiet.until)) : w.pause}

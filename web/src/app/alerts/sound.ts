@@ -22,18 +22,18 @@ export function prepareSound(): void {
     .catch(() => {});
 }
 
-let users = 0;
+let runningSounds = 0;
 
 /** Keeps the audio context running while `work` runs. Does nothing if the user has not interacted with the page yet. */
-export async function withOutput(work: (output: AudioContext) => Promise<unknown>): Promise<void> {
+export async function withAudioContext(work: (output: AudioContext) => Promise<unknown>): Promise<void> {
   const output = audio;
   if (output === undefined) return;
-  users++;
+  runningSounds++;
   void output.resume().catch(() => {});
   try {
     await work(output);
   } finally {
-    if (--users === 0) await output.suspend(); // a running output costs battery
+    if (--runningSounds === 0) await output.suspend(); // a running output costs battery
   }
 }
 
@@ -57,8 +57,9 @@ export async function playSound(): Promise<void> {
   if (audio === undefined || isPlaying) return;
   isPlaying = true;
   try {
-    if (navigator.locks === undefined) await withOutput(play);
-    else await navigator.locks.request("folkmoot sound", { ifAvailable: true }, (lock) => lock && withOutput(play));
+    if (navigator.locks === undefined) await withAudioContext(play);
+    else
+      await navigator.locks.request("folkmoot sound", { ifAvailable: true }, (lock) => lock && withAudioContext(play));
   } finally {
     isPlaying = false;
   }

@@ -18,7 +18,7 @@ const CallScreen = lazyPart(() => import("./screen.tsx"), "CallScreen");
  * An error boundary that calls `onFailed` to end what the failed part showed: no microphone may stay on without its
  * buttons.
  */
-class Part extends Component<{ onFailed: () => void; children: ReactNode }, { hasFailed: boolean }> {
+class CallBoundary extends Component<{ onFailed: () => void; children: ReactNode }, { hasFailed: boolean }> {
   override state = { hasFailed: false };
 
   static getDerivedStateFromError(): { hasFailed: boolean } {
@@ -42,20 +42,20 @@ export function Calls() {
   return (
     <>
       {current && (
-        <Part key={`in ${current.group.id}`} onFailed={() => current.hangUp()}>
+        <CallBoundary key={`in ${current.group.id}`} onFailed={() => current.hangUp()}>
           <CallScreen own={current} />
-        </Part>
+        </CallBoundary>
       )}
       <VoiceBar />
       {preview && (
-        <Part key={`before ${preview.group}`} onFailed={() => phone.setPreview(undefined)}>
+        <CallBoundary key={`before ${preview.group}`} onFailed={() => phone.setPreview(undefined)}>
           <Preview id={preview.group} camera={preview.camera} />
-        </Part>
+        </CallBoundary>
       )}
       {hasCalls && ringing && (
-        <Part key={`ring ${ringing.group} ${ringing.seq}`} onFailed={() => phone.rings.ignore(ringing)}>
+        <CallBoundary key={`ring ${ringing.group} ${ringing.seq}`} onFailed={() => phone.rings.ignore(ringing)}>
           <Incoming call={ringing} />
-        </Part>
+        </CallBoundary>
       )}
     </>
   );

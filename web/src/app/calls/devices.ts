@@ -7,10 +7,19 @@ export type Kind = Input | "speaker";
 export type Problem = "refused" | "missing" | "busy";
 
 const KINDS = { microphone: "audioinput", camera: "videoinput", speaker: "audiooutput" } as const;
-const VOICE = { echoCancellation: true, noiseSuppression: true, autoGainControl: true };
-const PICTURE = { width: { ideal: 1280 }, height: { ideal: 720 }, frameRate: { ideal: 24 }, facingMode: "user" };
+const MICROPHONE_CONSTRAINTS = { echoCancellation: true, noiseSuppression: true, autoGainControl: true };
+const CAMERA_CONSTRAINTS = {
+  width: { ideal: 1280 },
+  height: { ideal: 720 },
+  frameRate: { ideal: 24 },
+  facingMode: "user",
+};
 /** Constraints for screen sharing. System audio is excluded, because it would contain the voices of the call. */
-const SCREEN = { video: { height: { max: 1440 }, frameRate: { max: 15 } }, audio: true, systemAudio: "exclude" };
+const SCREEN_CONSTRAINTS = {
+  video: { height: { max: 1440 }, frameRate: { max: 15 } },
+  audio: true,
+  systemAudio: "exclude",
+};
 
 export const canShareScreen = (): boolean => navigator.mediaDevices?.getDisplayMedia !== undefined;
 export const canChooseSpeaker = (): boolean => "setSinkId" in HTMLMediaElement.prototype;
@@ -24,7 +33,10 @@ function problemOf(error: unknown): Problem {
 
 /** Opens the device with this id, or else the default device. */
 async function open(input: Input, id: string): Promise<MediaStreamTrack | undefined> {
-  const wanted = { ...(input === "camera" ? PICTURE : VOICE), ...(id !== "" && { deviceId: { exact: id } }) };
+  const wanted = {
+    ...(input === "camera" ? CAMERA_CONSTRAINTS : MICROPHONE_CONSTRAINTS),
+    ...(id !== "" && { deviceId: { exact: id } }),
+  };
   try {
     return (
       await navigator.mediaDevices.getUserMedia({ [input === "camera" ? "video" : "audio"]: wanted })
@@ -71,7 +83,7 @@ export class Devices extends Emitter<{ change: undefined }> {
   choose(kind: Kind, id: string): void {
     this.#choices.update(kind, { id: id || undefined });
     if (kind === "microphone" || (kind === "camera" && this.isOn(kind))) void this.turnOn(kind);
-    this.#tell();
+    this.#emitChange();
   }
 
   /** Whether an input is on. Also true while the browser is asking the user for permission. */
@@ -86,7 +98,7 @@ export class Devices extends Emitter<{ change: undefined }> {
     this.#requests[input] = request;
     this.problems[input] = undefined;
     this.#stop(input); // phones open only one camera at a time
-    this.#tell();
+    this.#emitChange();
     try {
       const track = await open(input, this.#choices.get(input)?.id ?? "");
       if (this.#requests[input] !== request) return track?.stop();
@@ -106,19 +118,19 @@ export class Devices extends Emitter<{ change: undefined }> {
     this.#requests[input] = undefined;
     this.problems[input] = undefined;
     this.#stop(input);
-    this.#tell();
+    this.#emitChange();
   }
 
   /** Mutes or unmutes. Unmuting also retries a microphone that has failed. */
   setMuted(isMuted: boolean): void {
     this.isMuted = isMuted;
     if (!isMuted && !this.isOn("microphone")) void this.turnOn("microphone");
-    this.#tell();
+    this.#emitChange();
   }
 
   /** Starts sharing the screen. Rejects if the operating system refuses, but not if the user does. */
   async shareScreen(): Promise<void> {
-    const stream = await navigator.mediaDevices.getDisplayMedia(SCREEN).catch((error: Error) => {
+    const stream = await navigator.mediaDevices.getDisplayMedia(SCREEN_CONSTRAINTS).catch((error: Error) => {
       if (error.name !== "NotAllowedError" || error.message.includes("system")) throw error;
     });
     if (!stream) return;
@@ -128,13 +140,13 @@ export class Devices extends Emitter<{ change: undefined }> {
     if (this.tracks.screen !== undefined) this.tracks.screen.contentHint = "detail";
     this.tracks.screen?.addEventListener("ended", () => this.stopSharing());
     if (this.#closed.signal.aborted) this.stopSharing();
-    this.#tell();
+    this.#emitChange();
   }
 
   stopSharing(): void {
     this.#stop("screen");
     this.#stop("screenSound");
-    this.#tell();
+    this.#emitChange();
   }
 
   close(): void {
@@ -169,12 +181,12 @@ export class Devices extends Emitter<{ change: undefined }> {
   }
 
   async #readList(): Promise<void> {
-    this.#tell();
+    this.#emitChange();
     this.#all = (await navigator.mediaDevices?.enumerateDevices().catch(() => undefined)) ?? [];
-    this.#tell();
+    this.#emitChange();
   }
 
-  #tell(): void {
+  #emitChange(): void {
     this.emit("change", undefined);
   }
 }

@@ -6,15 +6,15 @@ const PHONE =
 const VIDEO = "M5 6.5h8.5a2 2 0 012 2v7a2 2 0 01-2 2H5a2 2 0 01-2-2v-7a2 2 0 012-2zM15.5 10.5L21 7.5v9l-5.5-3";
 const MICROPHONE = "M12 3.5a3 3 0 00-3 3V12a3 3 0 006 0V6.5a3 3 0 00-3-3zM5.5 11.5a6.5 6.5 0 0013 0M12 18v3";
 const SPEAKER = "M4 9.5v5h3.5l5 4v-13l-5 4z";
-const STRUCK = "M3.5 3.5l17 17";
+const STRIKE_THROUGH = "M3.5 3.5l17 17";
 
 const PATHS = {
   phone: PHONE,
   hangUp: "M2.6 12.2c5.2-4.7 13.6-4.7 18.8 0l-.6 3.1-4.3-.8-.3-2.7a12 12 0 00-8.4 0l-.3 2.7-4.3.8z",
   video: VIDEO,
-  videoOff: VIDEO + STRUCK,
+  videoOff: VIDEO + STRIKE_THROUGH,
   microphone: MICROPHONE,
-  microphoneOff: MICROPHONE + STRUCK,
+  microphoneOff: MICROPHONE + STRIKE_THROUGH,
   soundOff: `${SPEAKER}M16 9.5l5 5M21 9.5l-5 5`,
   screen: "M3.5 5h17v11.5h-17zM8 20h8M12 13.5V8M9.5 10.5L12 8l2.5 2.5",
   hand: "M8 13V6a1.5 1.5 0 013 0v5M11 11V4.5a1.5 1.5 0 013 0V11M14 11V6a1.5 1.5 0 013 0v6M17 12V9a1.5 1.5 0 013 0v5.5a6.5 6.5 0 01-11.9 3.6L4.3 13a1.5 1.5 0 012.3-1.9L8 13",

@@ -13,9 +13,9 @@ import { outcomeOf } from "./outcome.ts";
  * Interval at which a row in the list of conversations polls its call. No server reports the end of a call in a group
  * that is not open.
  */
-const AGAIN_MS = 5_000;
+const POLL_MS = 5_000;
 /** Factor by which the polling interval grows each time, except in direct chats, because a group can be huge. */
-const SLOWER = 1.25;
+const POLL_BACKOFF = 1.25;
 
 export function CallLine({ group, message, call }: { group: Group; message: Message; call: CallSummary }) {
   const me = useMe() ?? "";
@@ -61,13 +61,13 @@ function useSummary(id: string, seq: number): CallSummary | undefined {
     if (!asks) return;
     let timer: ReturnType<typeof setTimeout>;
     const ask = (pause: number): void => {
-      timer = setTimeout(() => ask(isDirect(id) ? pause : SLOWER * pause), pause);
+      timer = setTimeout(() => ask(isDirect(id) ? pause : POLL_BACKOFF * pause), pause);
       readCallSummary(client, id, seq).then(
         (call) => setRead({ call }),
         () => {}, // the timer asks again
       );
     };
-    ask(AGAIN_MS);
+    ask(POLL_MS);
     return () => clearTimeout(timer);
   }, [client, id, seq, asks]);
   return live?.people ? live : read?.call;

@@ -2,7 +2,7 @@
 import type { CallSummary } from "../sdk.ts";
 import { lineWords } from "./line_texts.ts";
 
-export interface Reader {
+export interface Viewer {
   readonly isCaller: boolean;
   readonly isDirect: boolean;
   /** The call has rung this user. */
@@ -24,7 +24,7 @@ function lengthInWords(ms: number): string {
 /** Whether the user missed the call. Meaningful only if the call has rung this user. */
 export const isMissed = ({ own, busy }: CallSummary): boolean => own === undefined || (own === "declined" && !!busy);
 
-export function outcomeOf(call: CallSummary, { isCaller, isDirect, wasRung }: Reader): Outcome {
+export function outcomeOf(call: CallSummary, { isCaller, isDirect, wasRung }: Viewer): Outcome {
   const w = lineWords();
   const name = call.camera ? w.video : w.call;
   const named = (...parts: (string | false)[]): string => [name, ...parts].filter(Boolean).join(w.comma);

@@ -14,6 +14,7 @@ import { holdCallLock } from "./tabs.ts";
 import { words } from "./texts.ts";
 import { playRinging, playSignal } from "./tones.ts";
 
+/** The options with which this page starts or joins a call. */
 export interface Plan {
   readonly group: string;
   /** The seq of the call to join. Without it, a new call starts. */
@@ -36,7 +37,7 @@ const RING_MS = 45_000;
 /** Maximum number of seats at which a tone announces that somebody has joined. */
 const TONE_SEATS_MOST = 10;
 /** Error codes that, between two people, can mean that the peer has blocked the user, which the user must not learn. */
-const SHUT_OUT: readonly number[] = [Code.Muted, Code.Forbidden, Code.Banned];
+const BLOCK_CODES: readonly number[] = [Code.Muted, Code.Forbidden, Code.Banned];
 
 /**
  * Keeps the screen on until `until` aborts. Requests the wake lock repeatedly, because browsers release it whenever the
@@ -59,7 +60,7 @@ function explainFailure(error: unknown, group: Group): string {
   if (error.code === Code.SlowMode) return w.mustWait(Math.ceil(error.retryAfterMs / 60_000));
   if (error.code === Code.GroupFull) return w.full;
   const notSealed: Record<string, string> = w.notSealed;
-  const isShutOut = canBlockStop(group) && SHUT_OUT.includes(error.code);
+  const isShutOut = canBlockStop(group) && BLOCK_CODES.includes(error.code);
   return notSealed[error.name] ?? (isShutOut ? w.cannotCall : t.somethingFailed(reason(error)));
 }
 
@@ -103,7 +104,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
       this.devices.on("change", () => this.#follow()),
       this.group.view.on("change", () => this.#follow()),
       chat.client.on("state", (state) => state === "closed" && this.hangUp()),
-      onAudioUse((use) => this.#giveWay(use)),
+      onAudioUse((use) => this.#yieldMicrophone(use)),
     ];
     announce({ kind: "call", group: plan.group });
     holdCallLock(this.#hungUp.signal);
@@ -145,7 +146,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
 
   ring(users: readonly string[]): void {
     this.call?.ring(users).then(
-      () => this.#expect(users),
+      () => this.#trackRinging(users),
       (error: unknown) => tell(explainFailure(error, this.group)),
     );
   }
@@ -198,10 +199,10 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
         tell(words().mutedByAdmin);
       }),
     );
-    this.#expect(seq === undefined ? (ring ?? []) : []);
+    this.#trackRinging(seq === undefined ? (ring ?? []) : []);
   }
 
-  #expect(users: readonly string[]): void {
+  #trackRinging(users: readonly string[]): void {
     for (const user of users) this.#rung.set(user, Date.now() + RING_MS);
     setTimeout(() => this.#follow(), RING_MS + 100);
     this.#follow();
@@ -211,7 +212,7 @@ export class OwnCall extends Emitter<{ change: undefined; ended: undefined }> {
    * Hangs up or mutes when something else, in any tab, needs the microphone, which serves one purpose at a time. A
    * second tab in the same call counts as a second device.
    */
-  #giveWay(use: AudioUse): void {
+  #yieldMicrophone(use: AudioUse): void {
     if (use.kind === "call" && use.group !== this.group.id) {
       tell(words().otherTab);
       this.hangUp();

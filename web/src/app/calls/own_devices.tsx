@@ -8,7 +8,7 @@ import { canChooseSpeaker, type Devices, type Kind } from "./devices.ts";
 import { CallButton } from "./icon.tsx";
 import { words } from "./texts.ts";
 
-const LEVEL_MS = 100;
+const METER_REFRESH_MS = 100;
 
 export function Video({ track, isMirrored = false }: { track: MediaStreamTrack; isMirrored?: boolean }) {
   const video = useRef<HTMLVideoElement>(null);
@@ -52,7 +52,7 @@ export function Switches({ devices, disabled = false }: { devices: Devices; disa
   );
 }
 
-/** Why the microphone or the camera is not there. */
+/** The texts that explain why the microphone or the camera is unavailable. */
 export function problemsOf({ problems: { microphone, camera } }: Devices, isListening: boolean): string[] {
   const w = words();
   const all = [
@@ -62,7 +62,7 @@ export function problemsOf({ problems: { microphone, camera } }: Devices, isList
   return all.filter((text) => text !== undefined);
 }
 
-function Level({ track }: { track: MediaStreamTrack | undefined }) {
+function LevelMeter({ track }: { track: MediaStreamTrack | undefined }) {
   const meter = useRef<HTMLMeterElement>(null);
   useEffect(() => {
     const element = meter.current;
@@ -75,7 +75,7 @@ function Level({ track }: { track: MediaStreamTrack | undefined }) {
       analyser.getFloatTimeDomainData(samples);
       const peak = samples.reduce((most, sample) => Math.max(most, Math.abs(sample)), 0);
       element.value = Math.max(Math.sqrt(peak), 0.7 * element.value);
-    }, LEVEL_MS);
+    }, METER_REFRESH_MS);
     return () => {
       clearInterval(timer);
       element.value = 0;
@@ -108,7 +108,7 @@ export function DeviceChoice({ devices }: { devices: Devices }) {
     );
   return (
     <div className="call-devices">
-      <Level track={devices.tracks.microphone} />
+      <LevelMeter track={devices.tracks.microphone} />
       {choice("microphone")}
       {choice("camera")}
       {canChooseSpeaker() && choice("speaker")}

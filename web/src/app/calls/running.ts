@@ -8,8 +8,8 @@ import { type Group, type GroupSettings, isDirect } from "../sdk.ts";
 import { words } from "./texts.ts";
 
 /** Polling interval for the participants, because the server does not push who joins and leaves. */
-const AGAIN_MS = 4_000;
-const NAMED_MOST = 2;
+const POLL_MS = 4_000;
+const NAMES_SHOWN = 2;
 
 /** The running call of a group. The call's message can show its end before the group's settings do. */
 export function callIn(group: Group): GroupSettings["call"] {
@@ -33,7 +33,7 @@ export function useRunningCall(group: Group, seq: number | undefined): CallInfo 
     // The timer retries after a failure.
     const ask = (): void => void readCall(client, group.id).then(setCall, () => {});
     ask();
-    const timer = isLooking ? setInterval(ask, AGAIN_MS) : undefined;
+    const timer = isLooking ? setInterval(ask, POLL_MS) : undefined;
     return () => clearInterval(timer);
   }, [client, group, seq, isLooking]);
   return call?.seq === seq ? call : undefined;
@@ -45,7 +45,7 @@ export function useWhoIsIn(group: Group, call: CallInfo | undefined): string {
   const peer = useConversation(group.id)?.peer;
   const { people = [], seats = 0 } = call ?? {};
   const users = [...new Map(people.map(({ user, name }) => [user, name]))];
-  const names = users.slice(0, NAMED_MOST).map(([user, name]) => isolated(nameOf(user, name)));
+  const names = users.slice(0, NAMES_SHOWN).map(([user, name]) => isolated(nameOf(user, name)));
   if (isDirect(group.id)) {
     const waits = users.length === 1 && users[0]?.[0] === peer;
     return waits ? words().calls(names.join("")) : words().isRunning;

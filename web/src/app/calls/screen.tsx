@@ -57,7 +57,7 @@ function stateInWords({ call, devices, isRinging, isDirect, rung }: OwnCall): st
   return call.seats > 1 ? "" : isDirect ? w.connecting : rung.length > 0 ? w.ringing : w.alone;
 }
 
-/** What the user has to know: why somebody is not heard or seen. */
+/** The notices in a call: why somebody is not heard or seen, and who has raised a hand. */
 function Notices({ own }: { own: OwnCall }) {
   const { call, devices } = own;
   const w = words();

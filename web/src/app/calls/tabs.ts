@@ -6,7 +6,7 @@ import { useEffect, useState } from "react";
 
 const LOCK = "folkmoot call";
 /** Polling interval for the lock, because no event reports its changes. */
-const AGAIN_MS = 1_000;
+const POLL_MS = 1_000;
 
 export function holdCallLock(until: AbortSignal): void {
   const hold = async (): Promise<void> => {
@@ -25,7 +25,7 @@ export function useBrowserInCall(): boolean {
   useEffect(() => {
     const look = (): void => void isBrowserInCall().then(set);
     look();
-    const timer = setInterval(look, AGAIN_MS);
+    const timer = setInterval(look, POLL_MS);
     return () => clearInterval(timer);
   }, []);
   return isInCall;

@@ -13,9 +13,9 @@ import { words } from "./texts.ts";
 /** Maximum number of other participants' tiles beside the large one. */
 const STRIP_MOST = 3;
 /** Number of most recent speakers who keep their tiles. */
-const SPOKEN_MOST = 4;
+const RECENT_SPEAKERS_MOST = 4;
 /** People who are being rung get tiles only until the other participants' tiles and theirs reach this number. */
-const AWAITED_MOST = 8;
+const RINGING_TILES_MOST = 8;
 
 interface ParticipantTileProps {
   user: string;
@@ -64,11 +64,11 @@ function ParticipantTile({
 }
 
 /** The seats of others that have spoken, the latest first. */
-function useSpoken(call: Call | undefined): readonly bigint[] {
+function useRecentSpeakers(call: Call | undefined): readonly bigint[] {
   const [spoken, setSpoken] = useState<readonly bigint[]>([]);
   const loudest = call?.speaking.find((seat) => seat !== call.seat);
   if (loudest !== undefined && loudest !== spoken[0]) {
-    setSpoken([loudest, ...spoken.filter((seat) => seat !== loudest)].slice(0, SPOKEN_MOST));
+    setSpoken([loudest, ...spoken.filter((seat) => seat !== loudest)].slice(0, RECENT_SPEAKERS_MOST));
   }
   return spoken;
 }
@@ -94,14 +94,14 @@ export function Tiles({ own, showsSpeaker }: { own: OwnCall; showsSpeaker: boole
   const peer = useConversation(group.id)?.peer;
   const list = useRef<HTMLUListElement>(null);
   const [room, setRoom] = useState({ width: 0, height: 0 });
-  const spoken = useSpoken(call);
+  const spoken = useRecentSpeakers(call);
   const others = call?.people.filter(({ seat }) => seat !== call.seat) ?? [];
   const all = tilesOf(others, spoken, showsSpeaker ? 1 + STRIP_MOST : own.pictures - 1);
   const main = all.find(({ screen }) => screen) ?? all.find(({ person }) => person.seat === spoken[0]) ?? all[0];
   const tiles = showsSpeaker && main !== undefined ? [main, ...all.filter((tile) => tile !== main)] : all;
   // The peer of a direct call has a tile even before they join.
   const expected = peer === undefined ? own.rung : [peer];
-  const most = isDirect ? 1 : showsSpeaker ? 1 + STRIP_MOST : AWAITED_MOST;
+  const most = isDirect ? 1 : showsSpeaker ? 1 + STRIP_MOST : RINGING_TILES_MOST;
   const awaited = expected.slice(0, Math.max(0, most - tiles.length));
   const count = tiles.length + awaited.length + 1;
   const hidden = (call?.seats ?? 0) - 1 - tiles.filter(({ screen }) => !screen).length;

@@ -1,5 +1,5 @@
 /** The ring of an incoming call, the tone that the caller hears meanwhile, and the signals of a call. */
-import { withOutput } from "../alerts/sound.ts";
+import { withAudioContext } from "../alerts/sound.ts";
 
 interface Melody {
   /** Interval at which the melody repeats. Without it, the melody plays once. */
@@ -15,7 +15,7 @@ const RING: Melody = {
   tones: [0, 0.8].flatMap((start) => [659, 784, 988].map((pitch, at) => [pitch, start + 0.16 * at, 0.22] as const)),
 };
 /** The call-waiting tone, for a call that rings during another one. */
-const WAITING: Melody = {
+const CALL_WAITING: Melody = {
   everyMs: 4_000,
   volume: 0.07,
   tones: [
@@ -23,7 +23,7 @@ const WAITING: Melody = {
     [425, 0.4, 0.2],
   ],
 };
-const RINGING: Melody = { everyMs: 4_000, volume: 0.07, tones: [[425, 0, 1]] };
+const RINGBACK: Melody = { everyMs: 4_000, volume: 0.07, tones: [[425, 0, 1]] };
 const SIGNALS = {
   joined: [523, 784],
   ended: [784, 523],
@@ -31,7 +31,7 @@ const SIGNALS = {
 };
 const SIGNAL_SECONDS = 0.2;
 /** Duration of a tone's fade-in and fade-out, without which it would click. */
-const EDGE_SECONDS = 0.03;
+const FADE_SECONDS = 0.03;
 
 async function repeat(output: AudioContext, { everyMs, volume, tones }: Melody, signal: AbortSignal): Promise<void> {
   if (signal.aborted) return;
@@ -41,8 +41,8 @@ async function repeat(output: AudioContext, { everyMs, volume, tones }: Melody, 
     for (const [frequency, delay, seconds] of tones) {
       const [start, end] = [output.currentTime + delay, output.currentTime + delay + seconds];
       const [tone, edges] = [new OscillatorNode(output, { frequency }), new GainNode(output, { gain: 0 })];
-      edges.gain.setValueAtTime(0, start).linearRampToValueAtTime(1, start + EDGE_SECONDS);
-      edges.gain.setValueAtTime(1, end - EDGE_SECONDS).linearRampToValueAtTime(0, end);
+      edges.gain.setValueAtTime(0, start).linearRampToValueAtTime(1, start + FADE_SECONDS);
+      edges.gain.setValueAtTime(1, end - FADE_SECONDS).linearRampToValueAtTime(0, end);
       tone.connect(edges).connect(all);
       tone.start(start);
       tone.stop(end);
@@ -61,7 +61,7 @@ type Play = (output: AudioContext, signal: AbortSignal) => Promise<unknown>;
  * Plays through a new audio context, on a page that the user has not touched yet. Browsers allow sound there if the
  * site is used often, or from the first touch on.
  */
-async function withNewOutput(play: Play, signal: AbortSignal): Promise<void> {
+async function withNewAudioContext(play: Play, signal: AbortSignal): Promise<void> {
   const output = new AudioContext();
   signal.addEventListener("abort", () => void output.close());
   for (const touch of ["click", "keydown"]) addEventListener(touch, () => void output.resume(), { signal });
@@ -73,11 +73,11 @@ async function withNewOutput(play: Play, signal: AbortSignal): Promise<void> {
 function begin(play: Play): () => void {
   const ended = new AbortController();
   let hasOutput = false;
-  withOutput((output) => {
+  withAudioContext((output) => {
     hasOutput = true;
     return play(output, ended.signal);
   })
-    .then(() => (hasOutput || ended.signal.aborted ? undefined : withNewOutput(play, ended.signal)))
+    .then(() => (hasOutput || ended.signal.aborted ? undefined : withNewAudioContext(play, ended.signal)))
     .catch(() => {}); // the page shows the call anyway
   return () => ended.abort();
 }
@@ -87,7 +87,7 @@ function begin(play: Play): () => void {
  * the ring.
  */
 export function playRing(isInCall: boolean): () => void {
-  const melody = isInCall ? WAITING : RING;
+  const melody = isInCall ? CALL_WAITING : RING;
   return begin(
     (output, signal) =>
       navigator.locks?.request("folkmoot ring", { signal }, () => repeat(output, melody, signal)) ??
@@ -102,4 +102,4 @@ export function playSignal(name: keyof typeof SIGNALS): void {
   setTimeout(end, 1_000 * (1 + pitches.length * SIGNAL_SECONDS));
 }
 
-export const playRinging = (): (() => void) => begin((output, signal) => repeat(output, RINGING, signal));
+export const playRinging = (): (() => void) => begin((output, signal) => repeat(output, RINGBACK, signal));

@@ -5,8 +5,8 @@ import { t } from "../preferences.ts";
 import type { Group, LinkPreview, Message, Post } from "../sdk.ts";
 import { emojiCodesIn } from "./emoji_codes.ts";
 import { removedByEdit } from "./mentions.ts";
-import { findUnchosen, mentionsIn, namesToFind, type TypedNames } from "./typed_names.ts";
-import { pickedAgain, tryMarkup, tryPreview, type Unfinished } from "./unfinished.ts";
+import { mentionsIn, namesToFind, searchTypedNames, type TypedNames } from "./typed_names.ts";
+import { restorePicked, tryMarkup, tryPreview, type Unfinished } from "./unfinished.ts";
 
 /** Maximum size of a text in bytes: the servers' limit, minus room for the rest of the message. */
 const TEXT_MOST = 60_000;
@@ -20,7 +20,7 @@ export interface Typed extends TypedNames {
 
 export type Composed = Post & { readonly text: string; readonly mentions: readonly string[] };
 
-const ifAny = (unfinished: Unfinished): Unfinished | undefined =>
+const unlessEmpty = (unfinished: Unfinished): Unfinished | undefined =>
   Object.values(unfinished).some((part) => part !== undefined) ? unfinished : undefined;
 
 /** Builds the message without waiting. `unfinished` says what it still lacks. Errors are worded for the user. */
@@ -47,7 +47,7 @@ export function composeNow(
   const needsNames = namesToFind(group, typed.text, picked).length > 0;
   const unchosen = needsNames ? { text: typed.text, picked, mayMentionAll } : undefined;
   const markup = isTextFinal ? undefined : { written, before: before ?? "" };
-  return { post, unfinished: ifAny({ markup, unchosen }) };
+  return { post, unfinished: unlessEmpty({ markup, unchosen }) };
 }
 
 /** Puts an edit into the outbox without waiting, unless it changes nothing. Throws like `composeNow`. */
@@ -61,8 +61,8 @@ export function queueEdit(chat: Chat, group: Group, message: Message, typed: Typ
     edited: { text: message.text, mentions: message.mentions },
   };
   return group.editText(message.seq, text, {
-    ...{ preview, mentions, ...removedByEdit(message.text, post, pickedAgain(chat, group, message.mentions)) },
-    unfinished: ifAny({ ...unfinished, ...names, linked: typed.preview === true ? text : undefined }),
+    ...{ preview, mentions, ...removedByEdit(message.text, post, restorePicked(chat, group, message.mentions)) },
+    unfinished: unlessEmpty({ ...unfinished, ...names, linked: typed.preview === true ? text : undefined }),
   });
 }
 
@@ -72,7 +72,7 @@ export async function compose(chat: Chat, group: Group, typed: Typed): Promise<C
   const markup = now.unfinished?.markup;
   const [text = now.post.text] = await Promise.all([
     markup && tryMarkup(chat, group, markup),
-    findUnchosen(group, typed.text, typed.picked),
+    searchTypedNames(group, typed.text, typed.picked),
   ]);
   const post = { ...now.post, text, ...mentionsIn(chat.names, group, typed) };
   return typed.preview === true ? { ...post, preview: await tryPreview(chat.client, text) } : post;

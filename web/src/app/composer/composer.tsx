@@ -33,7 +33,7 @@ import { acceptReturned, returnToComposer } from "./returned.ts";
 import { markOf } from "./shortcuts.ts";
 import { Suggestions } from "./suggestions.tsx";
 import { mentionsIn } from "./typed_names.ts";
-import { pickedAgain } from "./unfinished.ts";
+import { restorePicked } from "./unfinished.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
@@ -141,7 +141,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   useEffect(() => (isEdit ? undefined : acceptReturned(group, thread, (post) => {
     const both = [text, `${post.action ? "/me " : ""}${post.text ?? ""}`].filter((part) => part !== "").join("\n");
     field.write(both, both.length);
-    field.addPicked(pickedAgain(chat, group, post.mentions ?? []));
+    field.addPicked(restorePicked(chat, group, post.mentions ?? []));
     if (post.keepFor) setTimer(post.keepFor);
     setAlsoInGroup(post.alsoInGroup === true);
     const message = post.replyTo === undefined ? undefined : group.view.get(post.replyTo);

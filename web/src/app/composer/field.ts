@@ -8,7 +8,7 @@ import { draftKey } from "./drafts.ts";
 import type { TextChange } from "./marks.ts";
 import { afterEdit, type Picked } from "./mentions.ts";
 import { MENTIONS_MOST } from "./typed_names.ts";
-import { pickedAgain } from "./unfinished.ts";
+import { restorePicked } from "./unfinished.ts";
 
 /** A sent or scheduled message that the user edits. */
 export interface Original {
@@ -92,7 +92,7 @@ export function useField(group: Group, thread: number | undefined, original: Ori
   const picked = (): readonly Picked[] =>
     original === undefined
       ? (drafts.get(key)?.picked ?? [])
-      : (drafts.get(key)?.editedPicked ?? pickedAgain(chat, group, original.mentions));
+      : (drafts.get(key)?.editedPicked ?? restorePicked(chat, group, original.mentions));
   const setPicked = (all: readonly Picked[]): void => {
     const latest = all.length === 0 ? undefined : all.slice(-2 * MENTIONS_MOST);
     drafts.update(key, original === undefined ? { picked: latest } : { editedPicked: latest });

@@ -8,7 +8,7 @@ import { t } from "../preferences.ts";
 import type { Group } from "../sdk.ts";
 import { shareOwnEmoji } from "../stickers/share.ts";
 import { emojiCodesIn, replaceEmojiCodes } from "./emoji_codes.ts";
-import { ifSoon } from "./soon.ts";
+import { withinTime } from "./soon.ts";
 
 const CODES_MOST = 50;
 
@@ -22,7 +22,10 @@ export async function finishText(chat: Chat, group: Group, typed: string, before
     .filter((name) => !before.includes(`:${name}:`))
     .slice(0, CODES_MOST);
   if (names.length === 0) return text;
-  const [own, { emojiNamed }] = await Promise.all([ifSoon(shareOwnEmoji(chat, group, names)), import("./picker.ts")]);
+  const [own, { emojiNamed }] = await Promise.all([
+    withinTime(shareOwnEmoji(chat, group, names)),
+    import("./picker.ts"),
+  ]);
   const usual = names.filter((name) => !own?.has(name));
   const found = await Promise.all(usual.map((name) => emojiNamed(t.language, name).catch(() => undefined)));
   return replaceEmojiCodes(text, (name) => found[usual.indexOf(name)]);

@@ -11,8 +11,8 @@ export interface TextChange {
   readonly selected: readonly [number, number];
 }
 
-const AROUND = { bold: "**", italic: "_", strike: "~~", code: "`" };
-const BEFORE_LINE = { quote: "> ", list: "- " };
+const INLINE_MARKERS = { bold: "**", italic: "_", strike: "~~", code: "`" };
+const LINE_PREFIXES = { quote: "> ", list: "- " };
 const FENCE = "```";
 const LETTER = /[\p{L}\p{N}]/u;
 const SPACED_LETTER = new RegExp(`(?![${UNSPACED}])[\\p{L}\\p{N}]`, "u");
@@ -65,7 +65,7 @@ function toggleLines(text: string, start: number, end: number, sign: string): Te
 
 /** Sets a mark for the text from `from` to `to`, or removes it if it is there. */
 export function toggleMark(text: string, from: number, to: number, mark: Mark): TextChange {
-  if (mark === "quote" || mark === "list") return toggleLines(text, from, to, BEFORE_LINE[mark]);
+  if (mark === "quote" || mark === "list") return toggleLines(text, from, to, LINE_PREFIXES[mark]);
   const words = text.slice(from, to);
   if (mark === "link") {
     const isAddress = /^https?:\/\/\S+$/i.test(words);
@@ -78,7 +78,7 @@ export function toggleMark(text: string, from: number, to: number, mark: Mark): 
     };
   }
   if (mark !== "codeBlock" && !(mark === "code" && words.trim().includes("\n")))
-    return toggleAround(text, from, to, AROUND[mark]);
+    return toggleAround(text, from, to, INLINE_MARKERS[mark]);
   const [opening, closing] = [`${FENCE}\n`, `\n${FENCE}`];
   if (text.endsWith(opening, from) && text.startsWith(closing, to)) {
     return {

@@ -5,7 +5,7 @@ import { draftKey } from "./drafts.ts";
 /** The composers on the page, by their group and their `draftKey`. */
 const composers = new WeakMap<Group, Map<string, (post: Post) => void>>();
 
-/** Returns false if the page shows no composer for this message. The caller must keep it then. */
+/** Puts an unsent message back into its composer. Returns false if the page shows none. */
 export function returnToComposer(group: Group, post: Post): boolean {
   const accept = composers.get(group)?.get(draftKey(group, post.thread));
   accept?.(post);

@@ -46,7 +46,7 @@ export function namesToFind(group: Group, text: string, picked: readonly Picked[
  * Searches for the members whom a text may mention, so that `knownMembers` has them. Rejects only if a retry can help.
  * A retry skips the prefixes in `answered`, because the server may never allow all searches at once.
  */
-export async function findUnchosen(
+export async function searchTypedNames(
   group: Group,
   text: string,
   picked: readonly Picked[],
@@ -80,7 +80,7 @@ export function mentionsIn(names: NameCache, group: Group, { text, picked, mayMe
   };
 }
 
-/** Never resolves if the client has stopped. */
+/** Resolves when the client is online, and never if the client has stopped. */
 export async function whenOnline(client: Folkmoot): Promise<void> {
   if (client.state === "online") return;
   await new Promise((resolve) => {
@@ -101,7 +101,7 @@ export async function findMentions(
     await whenOnline(client);
     const group = open();
     try {
-      await findUnchosen(group, typed.text, typed.picked, answered);
+      await searchTypedNames(group, typed.text, typed.picked, answered);
       // A client that is stopping fails its requests permanently. That is no result, because the next visit can still
       // ask.
       if (client.state === "online") return mentionsIn(names, group, typed);

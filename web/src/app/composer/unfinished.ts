@@ -4,7 +4,7 @@ import { knownMembers } from "../group/members.ts";
 import type { Finisher, Folkmoot, Group, LinkPreview } from "../sdk.ts";
 import { emojiCodesIn } from "./emoji_codes.ts";
 import { type Picked, removedByEdit } from "./mentions.ts";
-import { ifSoon } from "./soon.ts";
+import { withinTime } from "./soon.ts";
 import { findMentions, type TypedNames, whenOnline } from "./typed_names.ts";
 
 /**
@@ -35,7 +35,7 @@ export interface Unfinished {
  * Restores the chosen mentions of a message that is back in the composer, so that the names still mean these users, not
  * their namesakes.
  */
-export function pickedAgain(chat: Chat, group: Group, users: readonly string[]): Picked[] {
+export function restorePicked(chat: Chat, group: Group, users: readonly string[]): Picked[] {
   const members = knownMembers(group);
   return users.flatMap((user) =>
     [chat.names.known(user), members.get(user)?.nick].flatMap((nick) => (nick ? [{ user, nick, at: -1 }] : [])),
@@ -45,13 +45,13 @@ export function pickedAgain(chat: Chat, group: Group, users: readonly string[]):
 /** Resolves with the final text, or with undefined if the emoji do not load. */
 export function tryMarkup(chat: Chat, group: Group, { written, before }: Markup): Promise<string | undefined> {
   const finished = import("./finish_text.ts").then(({ finishText }) => finishText(chat, group, written, before));
-  return ifSoon(finished, EMOJI_WAIT_MS);
+  return withinTime(finished, EMOJI_WAIT_MS);
 }
 
 export const tryPreview = (client: Folkmoot, text: string): Promise<LinkPreview | undefined> =>
-  ifSoon(import("../links/previews.ts").then(({ previewIn }) => previewIn(client, text)));
+  withinTime(import("../links/previews.ts").then(({ previewIn }) => previewIn(client, text)));
 
-/** A code stays in the text only if it was looked up while the server was reachable. */
+/** Returns the final text. An unknown emoji code is retried until a reachable server was asked for it. */
 async function finishMarkup(chat: Chat, open: () => Group, markup: Markup): Promise<string | undefined> {
   const { client } = chat;
   for (;;) {
@@ -65,7 +65,7 @@ async function finishMarkup(chat: Chat, open: () => Group, markup: Markup): Prom
   }
 }
 
-/** Waits for a connection if it needs one: the message could not be sent earlier anyway. */
+/** Computes the missing parts of a message. Waits for a connection if it needs one, as sending does. */
 export async function finish(chat: Chat, open: () => Group, unfinished: Unfinished): ReturnType<Finisher> {
   const { markup, unchosen, edited, linked } = unfinished;
   const [text, found] = await Promise.all([
@@ -77,7 +77,7 @@ export async function finish(chat: Chat, open: () => Group, unfinished: Unfinish
     edited &&
     unchosen &&
     found &&
-    removedByEdit(edited.text, { ...unchosen, ...found }, pickedAgain(chat, open(), edited.mentions));
+    removedByEdit(edited.text, { ...unchosen, ...found }, restorePicked(chat, open(), edited.mentions));
   const preview = linked === undefined ? undefined : await tryPreview(chat.client, linked);
   return { ...(text !== undefined && { text }), ...found, ...removed, ...(preview && { preview }) };
 }

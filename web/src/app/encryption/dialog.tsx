@@ -14,7 +14,7 @@ import { useSession } from "../session.ts";
 import { PasteLink } from "./add_device.tsx";
 import { useEncryption } from "./hooks.ts";
 import { keyProblem, ownWords, whyMissing } from "./own_texts.ts";
-import { Effects, Progress, Way } from "./parts.tsx";
+import { Effects, OptionRow, Progress } from "./parts.tsx";
 import { DrawRecoveryKey, SaveRecoveryKey } from "./recovery_key.tsx";
 import { words } from "./texts.ts";
 import { Unlock } from "./unlock.tsx";
@@ -120,15 +120,15 @@ function Manage({ encryption, onClose }: Props & { encryption: Encryption }) {
             <Icon name="check" /> {w.isReady}
           </p>
           <div className="account-rows">
-            <Way icon="device" text={accountWords().devices} onClick={() => setShown("devices")} />
-            <Way icon="qr" text={w.addDevice} onClick={() => setShown("add")} />
-            <Way
+            <OptionRow icon="device" text={accountWords().devices} onClick={() => setShown("devices")} />
+            <OptionRow icon="qr" text={w.addDevice} onClick={() => setShown("add")} />
+            <OptionRow
               icon="key"
               text={w.newRecoveryKey}
               help={w.newRecoveryKeyHelp}
               onClick={() => setShown("recoveryKey")}
             />
-            <Way icon="alert" text={w.afterTheft} help={w.afterTheftHelp} onClick={() => setShown("theft")} />
+            <OptionRow icon="alert" text={w.afterTheft} help={w.afterTheftHelp} onClick={() => setShown("theft")} />
           </div>
         </>
       )}

@@ -70,7 +70,8 @@ function useLinkInAddress(): [string | undefined, () => void] {
   return [link, () => setLink(undefined)];
 }
 
-function useLasts(isTrue: boolean, ms: number): boolean {
+/** Whether `isTrue` has held for `ms` without a break. */
+function useTrueFor(isTrue: boolean, ms: number): boolean {
   const [lasts, setLasts] = useState(false);
   useEffect(() => {
     const timer = setTimeout(() => setLasts(isTrue), isTrue ? ms : 0);
@@ -79,7 +80,7 @@ function useLasts(isTrue: boolean, ms: number): boolean {
   return isTrue && lasts;
 }
 
-function useLackOfKeys(encryption: Encryption | undefined): ReactNode {
+function useMissingKeysNotice(encryption: Encryption | undefined): ReactNode {
   const { me } = useChat();
   const { openKeys } = useHost();
   const isNeeded = useConversations().some(({ group }) => isEncrypted(group));
@@ -122,7 +123,7 @@ function Waiting({ encryption, conversation }: { encryption: Encryption; convers
   const [closed, setClosed] = useState(() => read<readonly string[]>(key) ?? []);
   const waiting = status?.access === "ready" ? status.waiting.filter((user) => !status.chosen.includes(user)) : [];
   const hasNew = waiting.some((user) => !closed.includes(user));
-  const isShown = useLasts(hasNew, WAITING_MS);
+  const isShown = useTrueFor(hasNew, WAITING_MS);
   const text = ownWords().waitToRead(waiting.length, isolated(name || t.noName));
   const notified = useRef("");
   useEffect(() => {
@@ -150,14 +151,14 @@ export function KeyNotices() {
   const { openKeys } = useHost();
   const groups = useConversations().filter(({ group }) => isEncrypted(group) && !isDirect(group));
   const encryption = useEncryption();
-  const lack = useLackOfKeys(encryption);
+  const lack = useMissingKeysNotice(encryption);
   const [link, endLink] = useLinkInAddress();
   const [showsDevices, setShowsDevices] = useState(false);
   const isReady = encryption?.state === "ready";
   // If the user is still waiting to be let in, only another member can renew the keys.
   const canFinish = (group: string): boolean => keys.statuses.get(group)?.access !== "waiting";
   const unfinished = isReady ? encryption.unfinished.filter(canFinish).length : 0;
-  const isSlow = useLasts(unfinished > 0, UNFINISHED_MS);
+  const isSlow = useTrueFor(unfinished > 0, UNFINISHED_MS);
   const { withheld } = client.conversations;
   const seeDevices: [string, () => void] = [w.seeDevices, () => setShowsDevices(true)];
   return (

@@ -15,7 +15,17 @@ export function Progress({ error }: { error?: unknown }) {
   );
 }
 
-export function Way({ icon, text, help, onClick }: { icon: IconName; text: string; help?: string; onClick(): void }) {
+export function OptionRow({
+  icon,
+  text,
+  help,
+  onClick,
+}: {
+  icon: IconName;
+  text: string;
+  help?: string;
+  onClick(): void;
+}) {
   return (
     <button type="button" className="menu-item key-way" onClick={onClick}>
       <Icon name={icon} />

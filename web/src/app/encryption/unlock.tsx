@@ -8,7 +8,7 @@ import { t } from "../preferences.ts";
 import type { Encryption } from "../sdk.ts";
 import { addressOfLink } from "./device_link.ts";
 import { ownWords } from "./own_texts.ts";
-import { Effects, Progress, Way } from "./parts.tsx";
+import { Effects, OptionRow, Progress } from "./parts.tsx";
 import { DrawRecoveryKey, EnterRecoveryKey } from "./recovery_key.tsx";
 
 interface Props {
@@ -28,9 +28,9 @@ export function Unlock({ encryption, why, onClose }: Props) {
         <>
           <p className="quiet">{w.why[why]}</p>
           <div className="account-rows">
-            <Way icon="qr" text={w.byLink} help={w.byLinkHelp} onClick={() => setWay("link")} />
-            <Way icon="key" text={w.byRecoveryKey} help={w.byRecoveryKeyHelp} onClick={() => setWay("key")} />
-            <Way icon="alert" text={w.neither} help={w.neitherHelp} onClick={() => setWay("loss")} />
+            <OptionRow icon="qr" text={w.byLink} help={w.byLinkHelp} onClick={() => setWay("link")} />
+            <OptionRow icon="key" text={w.byRecoveryKey} help={w.byRecoveryKeyHelp} onClick={() => setWay("key")} />
+            <OptionRow icon="alert" text={w.neither} help={w.neitherHelp} onClick={() => setWay("loss")} />
           </div>
         </>
       )}

@@ -4,7 +4,7 @@
  */
 import type { Message } from "../sdk.ts";
 
-export const opensLater = ({ unreadable, recalled }: Message): boolean =>
+export const mayDecryptLater = ({ unreadable, recalled }: Message): boolean =>
   !recalled && unreadable !== undefined && unreadable.next !== "ask_sender";
 
 /**
@@ -13,5 +13,5 @@ export const opensLater = ({ unreadable, recalled }: Message): boolean =>
  */
 export function hasUnopened(messages: readonly Message[], read: number): boolean {
   const newest = messages.findLast(({ kind, recalled }) => kind === "message" && !recalled);
-  return messages.some((message) => (message.seq > read || message === newest) && opensLater(message));
+  return messages.some((message) => (message.seq > read || message === newest) && mayDecryptLater(message));
 }

@@ -6,7 +6,7 @@ import { type Entry, type Group, isEncrypted, type Member, type MemberPage, type
 import type { HistoryWindow } from "../sdk_extras.ts";
 
 /** Number of newest entries that are scanned for senders. */
-const LOOKED_AT = 1_000;
+const SCANNED_ENTRIES = 1_000;
 /** Maximum number of members from searches that the page caches for each group. */
 const FOUND_MOST = 2_000;
 /** Delay between the last keystroke and the search request. */
@@ -32,7 +32,7 @@ export async function findMembers(group: Group, query: MemberQuery): Promise<Mem
   return page;
 }
 
-const latestEntries = (group: Group): readonly Entry[] => group.entries.slice(-LOOKED_AT);
+const latestEntries = (group: Group): readonly Entry[] => group.entries.slice(-SCANNED_ENTRIES);
 
 /** The part of the history that a group's timeline shows while the user has scrolled far back. */
 export const shownWindows = new WeakMap<Group, HistoryWindow>();
@@ -73,7 +73,7 @@ export function knownMembers(group: Group): ReadonlyMap<string, Member> {
   return known;
 }
 
-/** Those who have left, as far as the newest entries show it. */
+/** The ids of the users who have left the group, as far as the newest entries show it. */
 export const formerMembers = (group: Group): ReadonlySet<string> =>
   new Set([...nicksInLog(group)].flatMap(([user, nick]) => (nick === undefined ? [user] : [])));
 

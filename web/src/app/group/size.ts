@@ -9,7 +9,7 @@ import type { Group } from "../sdk.ts";
  */
 export const SMALL_GROUP_MOST = 200;
 
-/** False until a server has told the number of members. */
+/** Whether the group has more than `SMALL_GROUP_MOST` members. False while their number is unknown. */
 export const isLarge = (group: Group): boolean => (group.memberCount ?? 0) > SMALL_GROUP_MOST;
 
 /**

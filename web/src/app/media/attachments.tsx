@@ -82,7 +82,7 @@ export function Preview({ group, file, mayCut = false }: { group: Group; file: A
   const object = file.thumbnail ?? (isPicture(file) ? file.object : undefined);
   const beginning = mayCut && showsBeginning(file) ? beginningKey(file) : undefined;
   const load = async (): Promise<string | undefined> => {
-    const read = async (): Promise<Blob> => (await import("./long_picture.ts")).readBeginning(group, file);
+    const read = async (): Promise<Blob> => (await import("./long_picture.ts")).previewOfLongPicture(group, file);
     const cut = beginning && (await previews.load({ media: { read } }, beginning).catch(() => undefined));
     return cut ?? (object && previews.load(group, object));
   };

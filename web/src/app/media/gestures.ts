@@ -10,7 +10,7 @@ const SWIPE_PX = { step: 56, close: 96 };
 /** After a drag, the picture glides as far as the finger would have moved in this time. */
 const GLIDE_MS = 240;
 /** If the finger has rested this long before it lifts, the picture does not glide. */
-const RESTED_MS = 80;
+const NO_GLIDE_AFTER_MS = 80;
 const KEY_STEP = { px: 120, factor: 1.5 };
 const MIDDLE: Point = { x: 0, y: 0 };
 
@@ -140,7 +140,7 @@ export function useGestures(object: string, picture: Size, onStep: (by: number) 
     if (now.kind === "step" && Math.abs(point.x - now.start.x) >= SWIPE_PX.step) onStep(point.x < now.start.x ? 1 : -1);
     else if (now.kind !== "tap") {
       const time =
-        now.kind === "move" && event.pointerType !== "mouse" && event.timeStamp - now.movedAt < RESTED_MS
+        now.kind === "move" && event.pointerType !== "mouse" && event.timeStamp - now.movedAt < NO_GLIDE_AFTER_MS
           ? GLIDE_MS
           : 0;
       update((last) => frame.move(last, now.speed.x * time, now.speed.y * time), true);

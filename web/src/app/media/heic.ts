@@ -4,7 +4,7 @@
 const SIDE_MOST = 4_096;
 const QUALITY = 0.9;
 
-/** Rejects if this browser cannot read the photo. */
+/** Converts a HEIC photo to JPEG. Rejects if this browser cannot read the photo. */
 export async function asJpeg(file: File): Promise<File> {
   const picture = await createImageBitmap(file);
   const scale = Math.min(1, SIDE_MOST / Math.max(picture.width, picture.height));

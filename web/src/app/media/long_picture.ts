@@ -7,7 +7,7 @@ import { sizeInTimeline } from "./pictures.ts";
 /** Pixels of the preview for each CSS pixel. */
 const DENSITY = 2;
 
-export async function readBeginning({ media }: Group, file: Attachment): Promise<Blob> {
+export async function previewOfLongPicture({ media }: Group, file: Attachment): Promise<Blob> {
   const picture = await createImageBitmap(await media.read(file.object));
   try {
     const box = sizeInTimeline(file);

@@ -20,7 +20,7 @@ const ASKED_MEMBERS_MOST = 500;
  * first.
  */
 const PAGES_MOST = 3;
-const ID_SHOWN = 4;
+const ID_SUFFIX_LENGTH = 4;
 
 export interface FoundMember extends Member, Candidate {
   /** Tells apart the members who have the same name. */
@@ -76,7 +76,9 @@ export function membersFor(chat: Chat, group: Group, wanted: string, entries: re
   for (const one of hinted) alike.set(keyOf(one), (alike.get(keyOf(one)) ?? 0) + 1);
   // Members who still look the same are told apart by the end of their id.
   return hinted.map((one) =>
-    alike.get(keyOf(one)) === 1 ? one : { ...one, hint: `${one.hint ?? ""} #${one.user.slice(-ID_SHOWN)}`.trim() },
+    alike.get(keyOf(one)) === 1
+      ? one
+      : { ...one, hint: `${one.hint ?? ""} #${one.user.slice(-ID_SUFFIX_LENGTH)}`.trim() },
   );
 }
 

@@ -33,7 +33,7 @@ export function NewNotices() {
   return isOpen && <Notices onClose={() => setOpen(false)} />;
 }
 
-/** The row in the settings. */
+/** The row in the settings that opens the moderators' notices. */
 export function NoticesSetting() {
   const notices = useNotices();
   const [isOpen, setOpen] = useState(false);

@@ -14,7 +14,7 @@ import { words } from "./texts.ts";
 
 const DEADLINE_MS = 40_000;
 
-async function askConsole(path: string, body?: object): Promise<void> {
+async function callAdminApi(path: string, body?: object): Promise<void> {
   const post = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(body ?? {}) };
   const signal = AbortSignal.timeout(DEADLINE_MS);
   const response = await fetch(`/admin/v1${path}`, { ...(body === undefined ? {} : post), cache: "no-store", signal });
@@ -32,11 +32,11 @@ export function RemoveMessage({ group, message, onClose }: { group: Group; messa
   const send = async (): Promise<void> => {
     // Checks the console session first. Otherwise the report would create a case that nobody wanted, and it would stay
     // open.
-    await askConsole("/session");
+    await callAdminApi("/session");
     await client.reports.send(target, "other", "").catch((error: unknown) => {
       if (!(error instanceof FolkmootError) || error.code !== Code.AlreadyExists) throw error;
     });
-    await askConsole(`/cases/${group.id}/${message.seq}/decide`, { decision: "remove", reason: reason.trim() });
+    await callAdminApi(`/cases/${group.id}/${message.seq}/decide`, { decision: "remove", reason: reason.trim() });
     onClose();
   };
   return (

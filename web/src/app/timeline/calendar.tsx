@@ -9,7 +9,7 @@ import { isInTimeline } from "./rows.ts";
 import { words } from "./texts.ts";
 
 /** Number of entries after a day's first entry that are searched for a message. */
-const REACH = 49;
+const SEARCHED_ENTRIES = 49;
 
 const daysAgo = (days: number): number =>
   new Date(new Date().setHours(0, 0, 0, 0)).setDate(new Date().getDate() - days);
@@ -27,7 +27,7 @@ async function firstSince(group: Group, time: number): Promise<number | undefine
   }
   // The entry may be an edit or a reply, which has no row.
   const seq = await group.seqAt(time);
-  return seq && ((await group.around(seq + REACH, REACH)).find(isWanted)?.seq ?? seq);
+  return seq && ((await group.around(seq + SEARCHED_ENTRIES, SEARCHED_ENTRIES)).find(isWanted)?.seq ?? seq);
 }
 
 export function Calendar({

@@ -19,7 +19,7 @@ const ARRIVAL_MS = 10_000;
 const CONNECTING_MS = 3_000;
 const POLL_MS = 100;
 /** Maximum number of lost connections after which one jump is retried. */
-const BREAKS_MOST = 3;
+const RECONNECTS_MOST = 3;
 /** Maximum number of frames that a jump waits for the rows, which render a moment after the messages arrive. */
 const FRAMES_MOST = 30;
 
@@ -49,16 +49,16 @@ async function until({ isWanted }: Jump, isDone: () => boolean, mostMs = Infinit
   while (!isDone() && isWanted() && Date.now() < end) await new Promise((resolve) => setTimeout(resolve, POLL_MS));
 }
 
-const firstOf = (group: Group): number => group.entries[0]?.seq ?? 0;
-const tipOf = (group: Group): number => group.tip?.seq ?? 0;
+const firstSeqOf = (group: Group): number => group.entries[0]?.seq ?? 0;
+const tipSeqOf = (group: Group): number => group.tip?.seq ?? 0;
 const isOnline = ({ client }: Jump): boolean => client.state === "online";
 const isIn = (past: HistoryWindow | undefined, seq: number): boolean =>
   past !== undefined && seq >= past.first && seq <= past.last;
 const isLoaded = ({ group, shown }: Jump, seq: number): boolean =>
-  isIn(shown.current.past, seq) || (seq <= tipOf(group) && (seq >= firstOf(group) || group.complete));
+  isIn(shown.current.past, seq) || (seq <= tipSeqOf(group) && (seq >= firstSeqOf(group) || group.complete));
 
 async function loadPages({ group, isWanted }: Jump, seq: number): Promise<void> {
-  for (let pages = 0; firstOf(group) > seq && pages < PAGES_MOST && isWanted(); pages++) {
+  for (let pages = 0; firstSeqOf(group) > seq && pages < PAGES_MOST && isWanted(); pages++) {
     if (!(await group.loadOlder(PAGE))) break;
   }
 }
@@ -67,7 +67,7 @@ async function loadPages({ group, isWanted }: Jump, seq: number): Promise<void> 
 async function load(jump: Jump, seq: number): Promise<HistoryWindow | undefined> {
   const { client, group, shown } = jump;
   if (isIn(shown.current.past, seq)) return shown.current.past;
-  if (firstOf(group) - seq > FAR_BACK && isOnline(jump)) return HistoryWindow.open(client, group, seq);
+  if (firstSeqOf(group) - seq > FAR_BACK && isOnline(jump)) return HistoryWindow.open(client, group, seq);
   await loadPages(jump, seq);
   return undefined;
 }
@@ -94,7 +94,7 @@ async function findSource(jump: Jump, seq: number): Promise<boolean> {
     if (isCancelled) return false;
   }
   // A new device has no messages yet, and a store may have only older ones.
-  const isReady = (): boolean => isActive(group) && tipOf(group) >= seq;
+  const isReady = (): boolean => isActive(group) && tipSeqOf(group) >= seq;
   await until(jump, () => isReady() || group.lost !== undefined, ARRIVAL_MS);
   return isWanted();
 }
@@ -107,13 +107,13 @@ export async function jumpTo(jump: Jump, seq: number, aim: Aim): Promise<number 
   const { group, isWanted } = jump;
   // Jumps again after a reset: a group that is far behind restarts at its newest page, which undoes the jump.
   const end = group.on("reset", () => isWanted() && jump.again());
-  void until(jump, () => isOnline(jump) && isActive(group) && tipOf(group) >= group.head.seq).then(end);
+  void until(jump, () => isOnline(jump) && isActive(group) && tipSeqOf(group) >= group.head.seq).then(end);
   await frame();
   for (let breaks = 0; await findSource(jump, seq); breaks++) {
     try {
       return await land(jump, seq, aim);
     } catch (error) {
-      if (isOnline(jump) || breaks >= BREAKS_MOST) throw error;
+      if (isOnline(jump) || breaks >= RECONNECTS_MOST) throw error;
     }
   }
   return undefined;

@@ -5,7 +5,7 @@ import { badge, type UnreadMention } from "../sdk.ts";
 import { useActions } from "./actions.ts";
 import { words } from "./texts.ts";
 
-/** `onLeave` runs before each jump: a quick user presses again before the mention on the screen counts as seen. */
+/** The "@" button. `onLeave` marks the mentions on the screen before each jump, for users who press quickly. */
 export function NextMention({ mentions, onLeave }: { mentions: readonly UnreadMention[]; onLeave: () => void }) {
   const { jump } = useActions();
   const visited = useRef(0);

@@ -7,7 +7,7 @@ import type { List } from "./list.tsx";
 import { firstUnread, seqOf } from "./rows.ts";
 import { isCovered } from "./seen.ts";
 
-/** Rows have their real heights after this time. */
+/** Time after a scroll until the rows have their measured heights. */
 const SETTLE_MS = 150;
 /**
  * A message that takes longer than this to arrive counts as missed, as on a sleeping device whose connection has

@@ -1,7 +1,7 @@
 /** Tells the server what was on the screen. */
 import { type RefObject, useEffect, useRef } from "react";
 import { useChat } from "../chat.ts";
-import { opensLater } from "../encryption/unopened.ts";
+import { mayDecryptLater } from "../encryption/unopened.ts";
 import type { Group } from "../sdk.ts";
 import type { List } from "./list.tsx";
 
@@ -65,7 +65,7 @@ export function messagesOnScreen({ box: { current: box }, rows }: List): number[
     // The last child is the message, without the lines above it.
     const { top, bottom, height } = (element.lastElementChild ?? element).getBoundingClientRect();
     const shown = Math.min(bottom, screen.bottom) - Math.max(top, screen.top);
-    const isReadable = row?.kind === "message" && !opensLater(row.message);
+    const isReadable = row?.kind === "message" && !mayDecryptLater(row.message);
     return isReadable && shown >= Math.min(SEEN_PX, height / 2) ? [row.message.seq] : [];
   });
 }

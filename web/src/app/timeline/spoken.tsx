@@ -11,7 +11,7 @@ import { EventText } from "./events.tsx";
 import { isInvisible, isText } from "./rows.ts";
 
 /** Number of newest messages that are checked for streamed messages in progress. */
-const LOOKED_AT = 200;
+const SCANNED_MESSAGES = 200;
 
 /** The live region for announcements. `isLive` is true once the list has loaded the messages from before it opened. */
 export function Spoken({ group, messages, isLive }: { group: Group; messages: readonly Message[]; isLive: boolean }) {
@@ -19,7 +19,7 @@ export function Spoken({ group, messages, isLive }: { group: Group; messages: re
   const senderName = useSenderNames(group);
   const excerptOf = useExcerpts(group.id);
   const state = useRef({ newest: Infinity, writing: [] as number[], spoken: 0 }).current;
-  const latest = messages.slice(-LOOKED_AT);
+  const latest = messages.slice(-SCANNED_MESSAGES);
   const isWriting = ({ streaming }: Message): boolean => streaming === "writing";
   const isNews = (one: Message): boolean => one.seq > state.newest || state.writing.includes(one.seq);
   state.spoken = latest.findLast((one) => isNews(one) && !isWriting(one))?.seq ?? state.spoken;

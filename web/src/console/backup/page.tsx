@@ -32,7 +32,7 @@ const PAUSED = /the backup is paused, because .*/;
 const ROUND_POLLS = 20;
 const ROUND_POLL_MS = 500;
 
-/** The node answers as soon as the round has begun, so its errors come later. */
+/** Starts a round of the backup, and polls for its errors. Returns the note to show. */
 async function saveNow(): Promise<string> {
   let status = await change<BackupStatus>("/backup/now");
   for (let polls = 0; status.busy && polls < ROUND_POLLS; polls++) {
@@ -70,7 +70,7 @@ function Verdict({ backup }: { backup: BackupStatus }) {
   );
 }
 
-/** A check can take hours, so the page shows its state, and no dialog waits for it. */
+/** The state of the backup's integrity check. It can take hours, so no dialog waits for it. */
 function useCheck() {
   const { isBusy, error, run } = useWork();
   const [read, setRead] = useState<BackupCheck>();

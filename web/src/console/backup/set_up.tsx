@@ -13,10 +13,10 @@ import { keyFile, newRecoveryKey, type RecoveryKey } from "./recovery_key.ts";
 
 const placeOf = (written: string): string => written.trim().replace(/^(\/.*[^/])\/+$/, "$1");
 const needsAccessKey = (url: string): boolean => url.startsWith("s3://") && !/[?&]credentials=role(&|$)/.test(url);
-/** The end of the public key tells the files of several attempts apart. */
+/** The name of the recovery file. The end of the public key tells several attempts apart. */
 const fileName = (publicKey: string): string => `folkmoot-recovery-${publicKey.slice(-6)}.txt`;
 
-/** The form gets the public key only after the download, so that no backup begins whose key nobody has. */
+/** Makes a recovery key. The form gets it only after its download, so no backup begins whose key is lost. */
 function NewKey({ url }: { url: string }) {
   const [saved, setSaved] = useState<{ key: RecoveryKey; url: string }>();
   const { isBusy, error, run } = useWork();
@@ -50,7 +50,7 @@ function NewKey({ url }: { url: string }) {
   );
 }
 
-/** The node cannot check where a place lies, so the owner states it. With several jurisdictions, it refuses every place. */
+/** The checkbox by which the owner states that the backup is in the cluster's one jurisdiction. */
 function Residency({ url }: { url: string }) {
   const regions = useAnswer<RegionList>("/regions", false).value?.regions ?? [];
   const [name, ...others] = new Set(regions.flatMap(({ jurisdiction }) => jurisdiction ?? []));

@@ -1,6 +1,6 @@
 import type { BackupStatus } from "../answers.ts";
 
-/** The node's findings use the same time. */
+/** The age from which a backup counts as behind. The node's findings use the same time. */
 const BEHIND_MS = 15 * 60_000;
 
 export type State = "none" | "off" | "restored" | "failing" | "unsaved" | "behind" | "partial" | "working";

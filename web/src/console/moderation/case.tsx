@@ -10,10 +10,10 @@ import { addressOf } from "../route.ts";
 import { t } from "../texts/common.ts";
 import { reports as words } from "../texts/reports.ts";
 import { Decisions } from "./decisions.tsx";
-import { Context, Evidence, Said } from "./evidence.tsx";
+import { Context, Evidence, QuotedText } from "./evidence.tsx";
 import { MissingDecisions } from "./missing_decisions.tsx";
 import { LastDecision, Reasons, titleOf } from "./queue.tsx";
-import { leaveCase, outcomeBefore, routeOfCase } from "./round.ts";
+import { leaveCase, previousDecision, routeOfCase } from "./round.ts";
 import { SweepStatus } from "./sweep.tsx";
 import { TermsCard, USUAL_TERMS } from "./terms.tsx";
 
@@ -37,7 +37,7 @@ function Comments({ of: { comments, reports } }: { of: CaseDetails }) {
                 <When time={at_ms} />
               </small>
             </div>
-            <Said text={text} />
+            <QuotedText text={text} />
           </li>
         ))}
       </ul>
@@ -68,7 +68,7 @@ function History({ decisions }: { decisions: readonly (Verdict & Partial<Earlier
               .filter(Boolean)
               .join(" · ")}
           </small>
-          <Said text={reason} />
+          <QuotedText text={reason} />
         </li>
       ))}
     </ul>
@@ -110,12 +110,12 @@ export function CasePage({ id }: { id: string }) {
         </>
       }
       help={<Place of={shown} />}
-      actions={outcomeBefore() && <LastDecision />}
+      actions={previousDecision() && <LastDecision />}
     >
       <Loaded answer={answer}>{() => <NotReached answer={shown} />}</Loaded>
       {shown.answer !== null && (
         <Notice tone="warning" title={words.objects}>
-          <Said text={shown.answer.text} />
+          <QuotedText text={shown.answer.text} />
         </Notice>
       )}
       <MissingDecisions of={shown} />

@@ -7,7 +7,7 @@ import { Button } from "../parts/controls.tsx";
 import { Card, Facts, Loaded, NodeError, Notice } from "../parts/page.tsx";
 import { erasure as words } from "../texts/erasure.ts";
 
-function Awaited({ erasure: { state, nodes, backup_error } }: { erasure: Erasure }) {
+function PendingPurges({ erasure: { state, nodes, backup_error } }: { erasure: Erasure }) {
   if (state !== "purging") return <p className="nothing">{words.afterRemoval}</p>;
   return (
     <>
@@ -23,7 +23,7 @@ function Awaited({ erasure: { state, nodes, backup_error } }: { erasure: Erasure
   );
 }
 
-function Issued({ user, certificate }: { user: string; certificate: NonNullable<Erasure["certificate"]> }) {
+function IssuedCertificate({ user, certificate }: { user: string; certificate: NonNullable<Erasure["certificate"]> }) {
   const { region, seq, hash, purged_ms, stays } = certificate;
   const times = typeof purged_ms === "string" ? [] : Object.entries(purged_ms);
   const save = () =>
@@ -56,9 +56,9 @@ export function Certificate({ user }: { user: string }) {
       <Loaded answer={answer}>
         {(erasure) =>
           erasure.certificate === null ? (
-            <Awaited erasure={erasure} />
+            <PendingPurges erasure={erasure} />
           ) : (
-            <Issued user={user} certificate={erasure.certificate} />
+            <IssuedCertificate user={user} certificate={erasure.certificate} />
           )
         }
       </Loaded>

@@ -10,7 +10,7 @@ import { Card, Notice, Tag, When } from "../parts/page.tsx";
 import { ADMIN } from "../session.ts";
 import { reports as words } from "../texts/reports.ts";
 
-export const Said = ({ text }: { text: string }) =>
+export const QuotedText = ({ text }: { text: string }) =>
   text !== "" && (
     <p className="said" dir="auto">
       {text}
@@ -69,9 +69,9 @@ function Message({ line, tag, isMarked = false }: { line: CaseMessage; tag?: str
         {line.deleted && <Tag>{words.deleted}</Tag>}
         {line.encrypted && <Tag>{words.encrypted}</Tag>}
       </div>
-      <Said text={line.text} />
+      <QuotedText text={line.text} />
       <div className="quiet">
-        <Said text={line.extras.join("\n")} />
+        <QuotedText text={line.extras.join("\n")} />
       </div>
       {line.files.map((file, at) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: files have no id here, and their order never changes
@@ -92,7 +92,7 @@ export function Evidence({ of: { versions, items, profile, quote } }: { of: Case
       {items.map(({ text, picture }) => (
         <div key={picture?.path ?? text}>
           <Tag>{picture === null ? words.note : words.sticker}</Tag>
-          <Said text={text} />
+          <QuotedText text={text} />
           {picture && <Attachment file={picture} />}
         </div>
       ))}
@@ -101,13 +101,13 @@ export function Evidence({ of: { versions, items, profile, quote } }: { of: Case
           <strong>
             <bdi>{profile.name}</bdi>
           </strong>
-          <Said text={profile.text} />
+          <QuotedText text={profile.text} />
           {profile.picture && <Attachment file={profile.picture} />}
         </div>
       )}
       {quote && (
         <Notice tone="warning" title={words.quote}>
-          <Said text={quote} />
+          <QuotedText text={quote} />
         </Notice>
       )}
       {versions.length === 0 && profile === null && !quote && <p className="nothing">{words.noCopy}</p>}

@@ -10,7 +10,7 @@ import { type Column, Table } from "../parts/table.tsx";
 import { addressOf, withQuery } from "../route.ts";
 import { t } from "../texts/common.ts";
 import { reports as words } from "../texts/reports.ts";
-import { beginRound, outcomeBefore } from "./round.ts";
+import { beginRound, previousDecision } from "./round.ts";
 
 export function titleOf({ kind, group, author }: CaseSummary): string {
   const name = kind === "group" && group !== null ? placeOf(group) : author.name || author.id || words.application;
@@ -37,7 +37,7 @@ export function Reasons({ of }: { of: CaseSummary }) {
 
 /** Shows the last decision, with a link back to its case. A pop-up notice would cover the buttons of the next case. */
 export function LastDecision() {
-  const outcome = outcomeBefore();
+  const outcome = previousDecision();
   if (outcome === undefined) return null;
   return (
     <div className="last-decision" role="status">

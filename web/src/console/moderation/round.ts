@@ -9,7 +9,7 @@ const passed = new Set<string>();
 let arrival: { address: string; outcome: DecidedCase | undefined } | undefined;
 
 export const beginRound = (): void => passed.clear();
-export const outcomeBefore = (): DecidedCase | undefined =>
+export const previousDecision = (): DecidedCase | undefined =>
   arrival?.address === location.hash ? arrival.outcome : undefined;
 
 export function routeOfCase(id: string): string {
@@ -21,7 +21,7 @@ export function routeOfCase(id: string): string {
  * Returns the id of the oldest open case that is not in `passed`. Asks the node each time, because other moderators
  * also decide cases.
  */
-async function oldestWaiting(): Promise<string | undefined> {
+async function oldestOpenCase(): Promise<string | undefined> {
   let page: string | undefined;
   do {
     const { cases, next } = await ask<CaseList>(withQuery("/cases", { page }));
@@ -38,7 +38,7 @@ export async function leaveCase(id: string, deciding?: Promise<DecidedCase>): Pr
   const outcome = await deciding;
   passed.add(id);
   // Ignore errors: the decision has taken effect anyway, and the queue's page shows why the queue cannot be read.
-  const next = await oldestWaiting().catch(() => undefined);
+  const next = await oldestOpenCase().catch(() => undefined);
   if (location.hash !== from) return;
   arrival = { address: addressOf("reports", next), outcome };
   location.hash = arrival.address;

@@ -2,9 +2,9 @@
 import { useEffect, useState } from "react";
 
 /** Minimum time on the screen before a decision is accepted. Longer than the pause within a double click. */
-const LOOK_MS = 600;
+const MIN_VIEW_MS = 600;
 /** Timeout for loading pictures, so that one that never arrives does not block its case. */
-const PICTURES_MS = 10_000;
+const PICTURES_TIMEOUT_MS = 10_000;
 
 /**
  * `isSeen` says whether `shown` has been on the screen for a moment, with its pictures. Call `startAgain` to restart
@@ -18,10 +18,10 @@ export function useSeen(shown: string): { isSeen: boolean; startAgain: () => voi
     let isCurrent = true;
     const wait = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
     const pictures = [...document.querySelectorAll<HTMLImageElement>(".evidence img")];
-    void Promise.race([Promise.allSettled(pictures.map((picture) => picture.decode())), wait(PICTURES_MS)])
+    void Promise.race([Promise.allSettled(pictures.map((picture) => picture.decode())), wait(PICTURES_TIMEOUT_MS)])
       // This waits until the page is visible, because a hidden page gets no animation frames.
       .then(() => new Promise(requestAnimationFrame))
-      .then(() => wait(LOOK_MS))
+      .then(() => wait(MIN_VIEW_MS))
       .then(() => isCurrent && setSeen(look));
     return () => {
       isCurrent = false;

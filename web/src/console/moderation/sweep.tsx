@@ -36,7 +36,7 @@ export function SweepButton({ person }: { person: PersonName }) {
   );
 }
 
-/** Only the nodes know whether a hold of groups or of other people covers some of this person's messages. */
+/** Warns that a legal hold names this person, or may cover their messages, which only the nodes know. */
 function HoldWarning({ user }: { user: string }) {
   const holds = useAnswer<HoldList>("/holds", false).value?.holds ?? [];
   if (holds.length === 0) return null;
@@ -88,7 +88,7 @@ function Progress({ sweep }: { sweep: Sweep }) {
   );
 }
 
-/** Shows nothing for a person who has had no sweep. */
+/** The progress of removing a person's messages. Renders nothing if no removal has begun. */
 export function SweepStatus({ user }: { user: string }) {
   const answer = useAnswer<PersonSweep>(path`/people/${user}/sweep`);
   const sweep = answer.value?.sweep;

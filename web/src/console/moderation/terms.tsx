@@ -30,7 +30,7 @@ export const USUAL_TERMS: Terms = {
 };
 
 type Spans = readonly (readonly [string, string])[];
-const LASTING: Spans = [HOUR, DAY, WEEK, 30 * DAY].map((seconds) => [String(seconds), duration(seconds * 1_000)]);
+const PENALTY_SPANS: Spans = [HOUR, DAY, WEEK, 30 * DAY].map((seconds) => [String(seconds), duration(seconds * 1_000)]);
 export const SWEEP_SPANS: Spans = [
   [String(HOUR), erasure.lastHour],
   [String(DAY), erasure.lastDay],
@@ -38,8 +38,8 @@ export const SWEEP_SPANS: Spans = [
   ["0", erasure.allTime],
 ];
 const SPANS: Partial<Record<Decision, Spans>> = {
-  mute: LASTING,
-  ban: [...LASTING, ["0", words.forEver]],
+  mute: PENALTY_SPANS,
+  ban: [...PENALTY_SPANS, ["0", words.forEver]],
   remove_all: SWEEP_SPANS,
 };
 

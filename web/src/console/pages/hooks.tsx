@@ -20,7 +20,7 @@ import { CALL_COLUMNS, stateOf, TestButton } from "./calls.tsx";
 
 type Hook = Connections["hooks"][number];
 
-/** Each listed event costs a request for the name of its group. */
+/** Maximum number of listed stuck events, because each costs a request for the name of its group. */
 const STUCK_SHOWN = 10;
 
 function stateOfHook(hook: Hook) {

@@ -71,7 +71,7 @@ export function PausedScriptKeys() {
   );
 }
 
-/** `why` is the node's text about the pause, in English. */
+/** Shows that something is paused, with the button that adopts it. `why` is the node's text, in English. */
 export function Paused({ name, why, request }: { name: string; why: string | null; request: Adoption }) {
   return (
     <div className="paused">

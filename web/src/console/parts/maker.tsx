@@ -7,7 +7,7 @@ import { PersonLink } from "./names.tsx";
 
 const KEY = "key:";
 
-/** `id` is that of a person, or `key:NAME` for the key of a script. */
+/** Names the creator of something. `id` is that of a person, or `key:NAME` for the key of a script. */
 export function Maker({ id }: { id: string | null }) {
   const user = id === null || id.startsWith(KEY) ? undefined : id;
   const may = useMay();

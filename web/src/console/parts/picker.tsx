@@ -39,7 +39,7 @@ const ofGroup = (group: GroupName): Option => ({
   detail: joined(group.members === null ? null : words.members(group.members), group.home, group.id.slice(-6)),
 });
 
-/** In a large cluster a page can be empty although later ones have matches, so this reads on until the list is full. */
+/** Searches for people or groups. Reads on until the list is full, because a page can be empty. */
 async function find(of: Subject, search: string, isWanted: () => boolean): Promise<Found> {
   const options: Option[] = [];
   let isComplete = true;
@@ -75,7 +75,7 @@ function useFound(of: Subject, search: string): Answer<Found> {
   return newest.search === search ? newest : {};
 }
 
-/** An id that the search does not find is offered only during an outage, in which nobody can tell whether it exists. */
+/** The options for a search. An id that was not found is offered only during an outage, as it may exist. */
 function optionsFor(of: Subject, search: string, { value, error }: Answer<Found>): readonly Option[] {
   if (value !== undefined && value.options.length > 0) return value.options;
   const isUncertain = error !== undefined || value?.isComplete === false;

@@ -16,7 +16,7 @@ import { t } from "../texts/common.ts";
 import { erasure } from "../texts/erasure.ts";
 import { holds as words } from "../texts/retention.ts";
 
-/** Each name takes requests, and a hold can have 200. */
+/** Number of names shown before "more". Each takes requests, and a hold can have 200. */
 const NAMES_AT_FIRST = 4;
 
 function HeldPerson({ id }: { id: string }) {
@@ -30,7 +30,7 @@ function HeldPerson({ id }: { id: string }) {
   );
 }
 
-function Covered({ hold }: { hold: Hold }) {
+function HoldScope({ hold }: { hold: Hold }) {
   const [showsAll, setShowsAll] = useState(false);
   if (hold.all_groups) return erasure.allGroups;
   const all = [
@@ -106,7 +106,7 @@ function Buttons({ hold }: { hold: Hold }) {
         )}
       </DialogButton>
       <FormButton label={words.end} look="risky" title={words.endTitle(name)} help={words.endHelp} submit={end}>
-        <Covered hold={hold} />
+        <HoldScope hold={hold} />
         <ReasonField />
         <Choice type="checkbox" label={erasure.understood} required />
       </FormButton>
@@ -132,7 +132,7 @@ export function HoldsPage() {
               empty={words.none}
               columns={[
                 { title: t.name, cell: ({ hold }) => hold },
-                { title: words.covers, kind: "address", cell: (hold) => <Covered hold={hold} /> },
+                { title: words.covers, kind: "address", cell: (hold) => <HoldScope hold={hold} /> },
                 { title: erasure.begun, cell: (hold) => date(hold.since_ms) },
                 { title: t.actions, kind: "buttons", cell: (hold) => <Buttons hold={hold} /> },
               ]}
