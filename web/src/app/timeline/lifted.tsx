@@ -10,7 +10,7 @@ import { MessageRow } from "./message.tsx";
 /** Distance to the menu and to the top of the screen. */
 const GAP_PX = 12;
 
-/** A copy of the touched message, shown with its menu. `anchor` is where the user has touched it. */
+/** A copy of the touched message. Render it inside the menu. `anchor` is where the user has touched it. */
 export function Lifted({ group, message, anchor }: { group: Group; message: Message; anchor: Anchor }) {
   const { root, overlays } = useHost();
   const bubbles = useBubbles(group);
