@@ -46,7 +46,9 @@ function watchMedia(camera) {
     await window.permissionPrompt;
     if (window.refusesDevices) throw new DOMException("Permission denied", "NotAllowedError");
     if (window.lacksDevices) throw new DOMException("Requested device not found", "NotFoundError");
-    const stream = await open(wanted.video ? { video: camera } : wanted);
+    // All fake microphones make the same beep, which the echo canceller takes for the echo of the other voices.
+    const audio = { ...wanted.audio, echoCancellation: false, noiseSuppression: false };
+    const stream = await open(wanted.video ? { video: camera } : { audio });
     window.tracks.push(...stream.getTracks());
     return stream;
   };
@@ -65,7 +67,7 @@ async function receives(user, counter, tracks = 1) {
     if ((await read()).filter(([id, count]) => count > (before.get(id) ?? 0)).length >= tracks) return;
     await sleep(200);
   }
-  assert.fail(`${counter} does not grow in ${tracks} tracks: ${JSON.stringify(await read())}`);
+  assert.fail(`${counter} does not grow in ${tracks} tracks: ${JSON.stringify(await statsOf(user, "inbound-rtp"))}`);
 }
 
 export const hears = (user, voices) => receives(user, "totalAudioEnergy", voices);
