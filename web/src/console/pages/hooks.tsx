@@ -1,4 +1,5 @@
 /** The hooks, and the events that their receivers refuse. */
+import type { ReactNode } from "react";
 import type { AddedHook, Connections, EventToSkip, NewHook, StuckDelivery } from "../answers.ts";
 import { ask, change, path } from "../api.ts";
 import { duration, itemsOf, number } from "../format.ts";
@@ -23,35 +24,20 @@ type Hook = Connections["hooks"][number];
 /** Maximum number of listed stuck events, because each costs a request for the name of its group. */
 const STUCK_SHOWN = 10;
 
+const failure = (state: string, detail: ReactNode) => (
+  <>
+    <Tag tone="critical">{state}</Tag>
+    <small>{detail}</small>
+  </>
+);
+
 function stateOfHook(hook: Hook) {
-  // The last request says little: a test or another group's event can arrive while an event is stuck.
-  if (hook.state === "on" && hook.stuck_groups > 0)
-    return (
-      <>
-        <Tag tone="critical">{hookWords.stuck}</Tag>
-        <small>{keys.inGroups(hook.stuck_groups)}</small>
-      </>
-    );
-  if (hook.state === "on" && hook.error !== null)
-    return (
-      <>
-        <Tag tone="critical">{words.failing}</Tag>
-        <small>
-          <NodeError error={hook.error} />
-        </small>
-      </>
-    );
-  if (hook.state === "on") return stateOf(hook);
   if (hook.state.startsWith("paused"))
     return <Paused name={hook.url} why={hook.state.replace(/^paused:? ?/, "")} request={{ hooks: [hook.hook] }} />;
-  return (
-    <>
-      <Tag tone="critical">{words.off}</Tag>
-      <small>
-        <NodeError error={hook.state.replace(/^off: /, "")} />
-      </small>
-    </>
-  );
+  if (hook.state !== "on") return failure(words.off, <NodeError error={hook.state.replace(/^off: /, "")} />);
+  // The last request says little: a test or another group's event can arrive while an event is stuck.
+  if (hook.stuck_groups > 0) return failure(hookWords.stuck, keys.inGroups(hook.stuck_groups));
+  return hook.error === null ? stateOf(hook) : failure(words.failing, <NodeError error={hook.error} />);
 }
 
 async function addHook(form: FormData) {
