@@ -2,8 +2,8 @@
 import { useState } from "react";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/popover.tsx";
-import { Problem, useWork } from "../parts/work.tsx";
-import { t } from "../preferences.ts";
+import { Problem } from "../parts/work.tsx";
+import { reason, t } from "../preferences.ts";
 import type { Group, Message } from "../sdk.ts";
 import { isInTimeline } from "./rows.ts";
 import { words } from "./texts.ts";
@@ -42,14 +42,18 @@ export function Calendar({
   onClose: () => void;
 }) {
   const [value, setValue] = useState(fieldValue(time));
-  const { problem, setProblem, run, submit } = useWork();
+  const [problem, setProblem] = useState<string>();
+  // Not with `useWork`, which would ignore a second choice while the first one waits for the server.
   const find = async (since: number): Promise<void> => {
-    const seq = await firstSince(group, since);
-    if (seq === undefined) return setProblem(t.nothingFound);
-    onClose();
-    onFound(seq);
+    try {
+      const seq = await firstSince(group, since);
+      if (seq === undefined) return setProblem(t.nothingFound);
+      onClose();
+      onFound(seq);
+    } catch (error) {
+      setProblem(reason(error));
+    }
   };
-  const chosen = new Date(`${value}T00:00`).getTime();
   const choices = [
     [t.yesterday, daysAgo(1)],
     [words().lastWeek, daysAgo(7)],
@@ -60,10 +64,17 @@ export function Calendar({
     <Dialog title={t.jumpToDate} onClose={onClose} focusField={false}>
       <div className="date-choices">
         {choices.map(([text, since]) => (
-          <Button key={text} label={text} look="quiet" onClick={() => run(() => find(since))} />
+          <Button key={text} label={text} look="quiet" onClick={() => void find(since)} />
         ))}
       </div>
-      <form className="date-form" onSubmit={submit(async () => Number.isFinite(chosen) && find(chosen))}>
+      <form
+        className="date-form"
+        onSubmit={(event) => {
+          event.preventDefault();
+          const since = new Date(`${value}T00:00`).getTime();
+          if (Number.isFinite(since)) void find(since);
+        }}
+      >
         <input
           className="field"
           type="date"
