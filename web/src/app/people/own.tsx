@@ -25,7 +25,7 @@ export function OwnCard() {
   const [name, setName] = useTyped("own name", savedName);
   const [status, setStatus] = useTyped("own status", savedStatus);
   const [newName, newStatus] = [name.trim(), status.trim()];
-  const { problem, submit } = useWork();
+  const { isBusy, problem, submit } = useWork();
   const save = async (): Promise<void> => {
     if (newName !== savedName) await people.setCard({ name: newName });
     names.set(me, newName);
@@ -47,9 +47,9 @@ export function OwnCard() {
         <PictureChoice hasPicture={names.extras(me).picture !== undefined} onChange={changePicture} />
       </div>
       <form className="own-name" onSubmit={submit(save)}>
-        <label>{t.name}<input className="field" value={name} readOnly={!mayRename} maxLength={64} dir="auto" onChange={(event) => setName(event.target.value)} /></label>
-        <label>{w.status}<input className="field" name="status" value={status} maxLength={STATUS_MOST} dir="auto" placeholder={w.statusHint} onChange={(event) => setStatus(event.target.value)} /></label>
-        <button className="button" disabled={newName === "" || (newName === savedName && newStatus === savedStatus)}>{t.save}</button>
+        <label>{t.name}<input className="field" value={name} readOnly={!mayRename || isBusy} maxLength={64} dir="auto" onChange={(event) => setName(event.target.value)} /></label>
+        <label>{w.status}<input className="field" name="status" value={status} readOnly={isBusy} maxLength={STATUS_MOST} dir="auto" placeholder={w.statusHint} onChange={(event) => setStatus(event.target.value)} /></label>
+        <button className="button" disabled={newName === "" || (newName === savedName && newStatus === savedStatus)} aria-disabled={isBusy}>{t.save}</button>
       </form>
       <Problem text={problem} />
     </>
