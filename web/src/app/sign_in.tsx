@@ -4,7 +4,7 @@ import { renewed, signInLink, type Account, type Config } from "./account.ts";
 import { Problem, useWork } from "./parts/work.tsx";
 import { t } from "./preferences.ts";
 
-export function SignIn({ config, onSignedIn, onRetry }: { config: Config | undefined; onSignedIn: (account: Account) => void; onRetry: () => void }) {
+export function SignIn({ config, onSignedIn, onRetry }: { config: Config | undefined; onSignedIn: (account: Account) => Promise<void>; onRetry: () => void }) {
   const [name, setName] = useState("");
   const { isBusy, problem, submit } = useWork();
   const signIn = config?.signIn;
