@@ -5,7 +5,7 @@ import { draftKey } from "./drafts.ts";
 /** The composers on the page, by their group and their `draftKey`. */
 const composers = new WeakMap<Group, Map<string, (post: Post) => void>>();
 
-/** Puts an unsent message back into its composer. Returns false if the page shows none. */
+/** Puts an unsent message back into its composer. Returns false if the page shows none: the caller must keep it. */
 export function returnToComposer(group: Group, post: Post): boolean {
   const accept = composers.get(group)?.get(draftKey(group, post.thread));
   accept?.(post);

@@ -19,7 +19,10 @@ export const Problem = ({ text }: { text: string | undefined }) =>
     </p>
   ) : null;
 
-/** Runs one task at a time, and passes its error to `onError`. `startsBusy` suits a task that starts on mount. */
+/**
+ * Runs a task, and passes its error to `onError`. A task that is started while another one runs is dropped, so the
+ * controls must show `isBusy`. `startsBusy` suits a task that starts on mount.
+ */
 export function useAction(onError: (error: unknown) => void = tellFailure, startsBusy = false) {
   const [isBusy, setBusy] = useState(startsBusy);
   const isRunning = useRef(false);

@@ -50,7 +50,10 @@ function NewKey({ url }: { url: string }) {
   );
 }
 
-/** The checkbox by which the owner states that the backup is in the cluster's one jurisdiction. */
+/**
+ * The checkbox by which the owner states the backup's jurisdiction, which the node cannot check. With several
+ * jurisdictions there is none, because the node refuses every place.
+ */
 function Residency({ url }: { url: string }) {
   const regions = useAnswer<RegionList>("/regions", false).value?.regions ?? [];
   const [name, ...others] = new Set(regions.flatMap(({ jurisdiction }) => jurisdiction ?? []));
