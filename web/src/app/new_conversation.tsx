@@ -1,5 +1,5 @@
 /** Begins a conversation: with one person, in a new group, or in an existing one. */
-import { Suspense, useState, type FormEvent, type KeyboardEvent, type ReactNode } from "react";
+import { Suspense, useState, type KeyboardEvent, type ReactNode } from "react";
 import { useChat } from "./chat.ts";
 import { useEncryptedChoice } from "./encryption/choice.tsx";
 import { ENCRYPTED_MEMBERS_MOST } from "./encryption/limits.ts";
@@ -11,8 +11,10 @@ import { isComposing } from "./keys.ts";
 import { isolated, useMe, useName } from "./names.ts";
 import { orLater } from "./or_later.ts";
 import { NotesToSelf } from "./own/to_self.tsx";
+import { Button } from "./parts/button.tsx";
 import { lazyPart } from "./parts/lazy.ts";
 import { Dialog, tell } from "./parts/popover.tsx";
+import { Problem, useWork } from "./parts/work.tsx";
 import { addEncrypted, addMember } from "./people/add_member.tsx";
 import { meantBy, useKnownPeople } from "./people/known.ts";
 import { moveInList, PeopleList } from "./people/list.tsx";
@@ -61,24 +63,12 @@ function Form({ action, isReady, work, dialog, children }: {
   /** The form gets none of its events. */
   dialog?: ReactNode;
 }) {
-  const [isBusy, setBusy] = useState(false);
-  const [problem, setProblem] = useState("");
-  const submit = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    setBusy(true);
-    setProblem("");
-    try {
-      await work();
-    } catch (error) {
-      setProblem(reason(error));
-    }
-    setBusy(false);
-  };
+  const { isBusy, problem, submit } = useWork();
   return (
     <>
-      <form className="form" onKeyDown={moveInList} onSubmit={(event) => void submit(event)}>
+      <form className="form" onKeyDown={moveInList} onSubmit={submit(work)}>
         {children}
-        {problem !== "" && <p className="problem" role="alert">{problem}</p>}
+        <Problem text={problem} />
         <button className="button" disabled={!isReady || isBusy}>{action}</button>
       </form>
       {dialog}
@@ -116,7 +106,7 @@ function Direct({ onDone }: { onDone: (group: string) => void }) {
         <>
           <p className="notice" role="alert">{ownWords().hasNoKeys(isolated(withoutKeys.name))}</p>
           <AskForKeys user={withoutKeys.user} onAsked={onDone} />
-          <button type="button" className="button is-quiet" onClick={() => void openChosenDirect(client, withoutKeys.user, false).then(onDone, fail)}>{ownWords().openNormal}</button>
+          <Button label={ownWords().openNormal} look="quiet" onClick={() => void openChosenDirect(client, withoutKeys.user, false).then(onDone, fail)} />
         </>
       )}
       <PeopleList people={fitting} onPick={(person) => void openWith(person).catch(fail)} />
@@ -207,7 +197,7 @@ function JoinGroup({ onDone, onClose }: { onDone: (group: string) => void; onClo
   return (
     <Form action={t.join} isReady={id !== ""} work={join}>
       <FoundGroups text="" onOpen={onDone} />
-      {hasDirectory && <button type="button" className="button is-soft" onClick={() => { onClose(); go({ page: "groups" }); }}>{teamWords().browseGroups}</button>}
+      {hasDirectory && <Button label={teamWords().browseGroups} look="soft" onClick={() => { onClose(); go({ page: "groups" }); }} />}
       <label>{t.groupId}<input className="field" autoFocus={!hasDirectory} value={text} autoCapitalize="none" spellCheck={false} onChange={(event) => setText(event.target.value)} /></label>
     </Form>
   );

@@ -1,6 +1,7 @@
 /** The buttons that lead to the providers, and what to say when a provider fails. */
+import { Button } from "../parts/button.tsx";
 import { call, type Methods, Refusal, type SignedIn } from "./api.ts";
-import { problemOf, useWork } from "./form.tsx";
+import { problemOf, useAccountWork } from "./form.tsx";
 import { goToProvider } from "./providers.ts";
 import { words } from "./texts.ts";
 
@@ -24,20 +25,17 @@ export function finishAtProvider(proof: object): Promise<SignedIn> {
 }
 
 export function ProviderButtons({ providers }: Pick<Methods, "providers">) {
-  const { run, isBusy, problem } = useWork(providerProblem);
+  const { run, isBusy, problem } = useAccountWork(providerProblem);
   if (providers.length === 0) return null;
   return (
     <div className="other-ways">
       {providers.map(({ name, label }) => (
-        <button
+        <Button
           key={name}
-          type="button"
-          className="button"
+          label={words().signInWith(label || name)}
           aria-disabled={isBusy}
           onClick={() => run(() => goToProvider(name, "app"))}
-        >
-          {words().signInWith(label || name)}
-        </button>
+        />
       ))}
       {problem}
     </div>

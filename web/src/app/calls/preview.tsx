@@ -5,7 +5,9 @@ import { useEvents } from "../hooks.ts";
 import { useMe, useName } from "../names.ts";
 import { attempt } from "../parts/attempt.ts";
 import { Avatar } from "../parts/avatar.tsx";
+import { Button } from "../parts/button.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
+import { Problem } from "../parts/work.tsx";
 import { t } from "../preferences.ts";
 import { isDirect } from "../sdk.ts";
 import { useTitle } from "../title.ts";
@@ -77,9 +79,7 @@ export function Preview({ id, camera }: { id: string; camera: boolean }) {
         </div>
       </div>
       {problemsOf(devices, seq !== undefined).map((text) => (
-        <p key={text} className="problem" role="alert">
-          {text}
-        </p>
+        <Problem key={text} text={text} />
       ))}
       <DeviceChoice devices={devices} />
       {seq === undefined ? !isDirect(id) && <Whom group={group} rung={rung} /> : <strong>{whoIsIn}</strong>}
@@ -89,17 +89,12 @@ export function Preview({ id, camera }: { id: string; camera: boolean }) {
         </p>
       )}
       <div className="dialog-buttons call-enter">
-        <button type="button" className="button is-quiet" onClick={close}>
-          {t.cancel}
-        </button>
-        <button
-          type="button"
-          className="button"
+        <Button label={t.cancel} look="quiet" onClick={close} />
+        <Button
+          label={seq === undefined ? w.start : joinText}
           disabled={(seq === undefined ? microphone : running) === undefined}
           onClick={enter}
-        >
-          {seq === undefined ? w.start : joinText}
-        </button>
+        />
       </div>
     </Dialog>
   );

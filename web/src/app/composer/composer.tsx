@@ -16,7 +16,7 @@ import { useMe, useSenderNames } from "../names.ts";
 import { IconButton } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { lazyPart, optionalPart } from "../parts/lazy.ts";
-import { anchorOf, tell, type Anchor } from "../parts/toasts.tsx";
+import { anchorOf, tell, tellFailure, type Anchor } from "../parts/toasts.tsx";
 import { dayAndTime, reason, t } from "../preferences.ts";
 import { isEncrypted, type Group, type LinkPreview, type Message, type Post, type UploadOptions } from "../sdk.ts";
 import type { ScheduledMessage } from "../sdk_extras.ts";
@@ -33,7 +33,7 @@ import { acceptReturned, returnToComposer } from "./returned.ts";
 import { markOf } from "./shortcuts.ts";
 import { Suggestions } from "./suggestions.tsx";
 import { mentionsIn } from "./typed_names.ts";
-import { pickedAgain } from "./unfinished.ts";
+import { restorePicked } from "./unfinished.ts";
 
 // Loaded when somebody opens them, so that the app starts sooner.
 const AddMenu = lazyPart(() => import("./add_menu.tsx"), "AddMenu");
@@ -141,7 +141,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   useEffect(() => (isEdit ? undefined : acceptReturned(group, thread, (post) => {
     const both = [text, `${post.action ? "/me " : ""}${post.text ?? ""}`].filter((part) => part !== "").join("\n");
     field.write(both, both.length);
-    field.addPicked(pickedAgain(chat, group, post.mentions ?? []));
+    field.addPicked(restorePicked(chat, group, post.mentions ?? []));
     if (post.keepFor) setTimer(post.keepFor);
     setAlsoInGroup(post.alsoInGroup === true);
     const message = post.replyTo === undefined ? undefined : group.view.get(post.replyTo);
@@ -162,7 +162,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
 
   const selection = (): [number, number] => [area.current?.selectionStart ?? text.length, area.current?.selectionEnd ?? text.length];
   const setMark = (mark: Mark): void => {
-    loadMarks().then(({ toggleMark }) => field.change(toggleMark(area.current?.value ?? text, ...selection(), mark)), (error: unknown) => tell(t.somethingFailed(reason(error))));
+    loadMarks().then(({ toggleMark }) => field.change(toggleMark(area.current?.value ?? text, ...selection(), mark)), tellFailure);
   };
   const insertEmoji = (one: string): void => {
     const [from, to] = emojiPlace.current;
@@ -231,7 +231,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
   const saveEdit = async (message: Message): Promise<void> => {
     queueEdit(chat, group, message, typed(true))?.catch((error: unknown) => {
       if (client.state === "closed" || client.state === "refused") return; // the outbox keeps it
-      tell(t.somethingFailed(reason(error)));
+      tellFailure(error);
       // The refused text returns, but never in place of what the user has begun since.
       if (area.current?.value || drafts.get(key)?.about !== undefined) return void returnToComposer(group, { ...(thread && { thread }), text });
       onAbout({ kind: "edit", message, isRestored: true });
@@ -274,7 +274,7 @@ export function Composer({ group, about, onAbout, thread, placeholder, onSent, l
     sent();
   };
   // A recorder that cannot load would take the whole conversation with it.
-  const record = (): void => void loadRecorder().then(() => setRecording(true), (error: unknown) => tell(t.somethingFailed(reason(error))));
+  const record = (): void => void loadRecorder().then(() => setRecording(true), tellFailure);
   const endRecording = (): void => {
     setRecording(false);
     if (!hasTouch) requestAnimationFrame(() => area.current?.focus());

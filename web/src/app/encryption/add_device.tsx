@@ -2,11 +2,12 @@
  * Gives the user's keys to a new device. Always asks for confirmation, because the link may come from somebody else.
  */
 import { useState } from "react";
-import { Form, useWork } from "../accounts/form.tsx";
+import { Form, useAccountWork } from "../accounts/form.tsx";
 import { words as accountWords } from "../accounts/texts.ts";
 import { useChat } from "../chat.ts";
 import { useLoaded } from "../hooks.ts";
 import { isolated } from "../names.ts";
+import { Button } from "../parts/button.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
 import { pastedLink } from "./device_link.ts";
@@ -42,7 +43,7 @@ export function ApproveLink({ link, onClose }: { link: string; onClose: () => vo
   const { client, keys } = useChat();
   const encryption = useEncryption();
   const state = encryption?.state ?? "loading";
-  const { run, isBusy, problem } = useWork(keyProblem);
+  const { run, isBusy, problem } = useAccountWork(keyProblem);
   const { value, error } = useLoaded(
     async () => (state === "ready" ? encryption?.readLink(link) : undefined),
     `${state} ${client.state}`,
@@ -67,12 +68,8 @@ export function ApproveLink({ link, onClose }: { link: string; onClose: () => vo
       <p className="notice">{w.addWarning}</p>
       {problem}
       <div className="dialog-buttons">
-        <button type="button" className="button is-quiet" onClick={onClose}>
-          {t.cancel}
-        </button>
-        <button type="button" className="button" aria-disabled={isBusy} onClick={() => run(approve)}>
-          {w.add}
-        </button>
+        <Button label={t.cancel} look="quiet" onClick={onClose} />
+        <Button label={w.add} aria-disabled={isBusy} onClick={() => run(approve)} />
       </div>
     </Dialog>
   );

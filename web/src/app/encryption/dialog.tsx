@@ -2,9 +2,10 @@
 import { useEffect, useRef, useState } from "react";
 import { call } from "../accounts/api.ts";
 import { Devices } from "../accounts/devices.tsx";
-import { useWork } from "../accounts/form.tsx";
+import { useAccountWork } from "../accounts/form.tsx";
 import { words as accountWords } from "../accounts/texts.ts";
 import { useChat } from "../chat.ts";
+import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
 import { t } from "../preferences.ts";
@@ -13,7 +14,7 @@ import { useSession } from "../session.ts";
 import { PasteLink } from "./add_device.tsx";
 import { useEncryption } from "./hooks.ts";
 import { keyProblem, ownWords, whyMissing } from "./own_texts.ts";
-import { Effects, Progress, Way } from "./parts.tsx";
+import { Effects, OptionRow, Progress } from "./parts.tsx";
 import { DrawRecoveryKey, SaveRecoveryKey } from "./recovery_key.tsx";
 import { words } from "./texts.ts";
 import { Unlock } from "./unlock.tsx";
@@ -53,7 +54,7 @@ export function KeysDialog({ onClose }: Props) {
 
 function SetUp({ encryption, onBusy, onClose }: Props & { encryption: Encryption; onBusy(isBusy: boolean): void }) {
   const w = ownWords();
-  const { run, isBusy, problem } = useWork(keyProblem);
+  const { run, isBusy, problem } = useAccountWork(keyProblem);
   const [recoveryKey, setRecoveryKey] = useState<string>();
   const setUp = async (): Promise<void> => {
     onBusy(true);
@@ -80,9 +81,7 @@ function SetUp({ encryption, onBusy, onClose }: Props & { encryption: Encryption
           <p className="quiet">{w.setUpNext}</p>
           {encryption.mode === "off" && <p className="notice">{w.isOff}</p>}
           {problem}
-          <button type="button" className="button" aria-disabled={isBusy} onClick={() => run(setUp)}>
-            {words().setUp}
-          </button>
+          <Button label={words().setUp} aria-disabled={isBusy} onClick={() => run(setUp)} />
         </>
       ) : (
         <SaveRecoveryKey recoveryKey={recoveryKey} onSaved={saved} />
@@ -121,15 +120,15 @@ function Manage({ encryption, onClose }: Props & { encryption: Encryption }) {
             <Icon name="check" /> {w.isReady}
           </p>
           <div className="account-rows">
-            <Way icon="device" text={accountWords().devices} onClick={() => setShown("devices")} />
-            <Way icon="qr" text={w.addDevice} onClick={() => setShown("add")} />
-            <Way
+            <OptionRow icon="device" text={accountWords().devices} onClick={() => setShown("devices")} />
+            <OptionRow icon="qr" text={w.addDevice} onClick={() => setShown("add")} />
+            <OptionRow
               icon="key"
               text={w.newRecoveryKey}
               help={w.newRecoveryKeyHelp}
               onClick={() => setShown("recoveryKey")}
             />
-            <Way icon="alert" text={w.afterTheft} help={w.afterTheftHelp} onClick={() => setShown("theft")} />
+            <OptionRow icon="alert" text={w.afterTheft} help={w.afterTheftHelp} onClick={() => setShown("theft")} />
           </div>
         </>
       )}

@@ -1,5 +1,7 @@
 /** What the dialogs about the user's keys share. */
+import { Button } from "../parts/button.tsx";
 import { Icon, type IconName } from "../parts/icon.tsx";
+import { Problem } from "../parts/work.tsx";
 import { keyProblem, ownWords } from "./own_texts.ts";
 
 /** A placeholder while something loads, or the error if loading has failed. */
@@ -9,13 +11,21 @@ export function Progress({ error }: { error?: unknown }) {
       {ownWords().working}
     </p>
   ) : (
-    <p className="problem" role="alert">
-      {keyProblem(error)}
-    </p>
+    <Problem text={keyProblem(error)} />
   );
 }
 
-export function Way({ icon, text, help, onClick }: { icon: IconName; text: string; help?: string; onClick(): void }) {
+export function OptionRow({
+  icon,
+  text,
+  help,
+  onClick,
+}: {
+  icon: IconName;
+  text: string;
+  help?: string;
+  onClick(): void;
+}) {
   return (
     <button type="button" className="menu-item key-way" onClick={onClick}>
       <Icon name={icon} />
@@ -36,9 +46,7 @@ export function Effects({ effects, action, onAccept }: { effects: string[]; acti
           <li key={effect}>{effect}</li>
         ))}
       </ul>
-      <button type="button" className="button is-danger" onClick={onAccept}>
-        {action}
-      </button>
+      <Button label={action} look="danger" onClick={onAccept} />
     </>
   );
 }

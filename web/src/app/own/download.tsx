@@ -2,8 +2,10 @@
 import { useState } from "react";
 import { useChat, useConversations } from "../chat.ts";
 import { useEncryption } from "../encryption/hooks.ts";
-import { tell } from "../parts/popover.tsx";
-import { reason, t, translated } from "../preferences.ts";
+import { Button } from "../parts/button.tsx";
+import { tellFailure } from "../parts/popover.tsx";
+import { Problem } from "../parts/work.tsx";
+import { translated } from "../preferences.ts";
 import { saveFile } from "../save_file.ts";
 import { isEncrypted } from "../sdk.ts";
 
@@ -38,16 +40,16 @@ export function DownloadData() {
     try {
       saveFile("my-data.zip", (await client.exportData(() => setIncomplete(true))) as Blob);
     } catch (error) {
-      tell(t.somethingFailed(reason(error)));
+      tellFailure(error);
     }
     setWaiting(false);
   };
   return (
     <div className="setting">
-      <button type="button" className="button is-quiet" aria-disabled={isWaiting} aria-live="polite" onClick={() => void download()}>{isWaiting ? words.preparing : words.download}</button>
+      <Button label={isWaiting ? words.preparing : words.download} look="quiet" aria-disabled={isWaiting} aria-live="polite" onClick={() => void download()} />
       <small className="quiet">{words.help} {hasEncrypted && hasKeys && words.encrypted}</small>
       {hasEncrypted && !hasKeys && <p className="notice">{words.withoutKeys}</p>}
-      {isIncomplete && <p className="problem" role="alert">{words.incomplete}</p>}
+      {isIncomplete && <Problem text={words.incomplete} />}
     </div>
   );
 }

@@ -1,6 +1,8 @@
 /** Lets the user choose a picture for themselves or a group, and the square of it that others see. */
 import { useEffect, useRef, useState, type KeyboardEvent, type PointerEvent } from "react";
+import { Button } from "../parts/button.tsx";
 import { Dialog, tell } from "../parts/popover.tsx";
+import { useAction } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
 import { FolkmootError } from "../sdk.ts";
 import { words } from "./texts.ts";
@@ -17,21 +19,15 @@ export function PictureChoice({ hasPicture, isGroup = false, onChange }: {
 }) {
   const picker = useRef<HTMLInputElement>(null);
   const [source, setSource] = useState<ImageBitmap>();
-  const [isBusy, setBusy] = useState(false);
-  const change = async (picture: File | null): Promise<void> => {
+  const { isBusy, run } = useAction((error) => tell((error instanceof FolkmootError && t.fileErrors[error.name]) || t.somethingFailed(reason(error))));
+  const change = (picture: File | null): void => {
     setSource(undefined);
-    setBusy(true);
-    try {
-      await onChange(picture);
-    } catch (error) {
-      tell((error instanceof FolkmootError && t.fileErrors[error.name]) || t.somethingFailed(reason(error)));
-    }
-    setBusy(false);
+    run(() => onChange(picture));
   };
   return (
     <div className="picture-choice">
-      <button type="button" className="link-button" disabled={isBusy} onClick={() => picker.current?.click()}>{isBusy ? t.loading : t.group.choosePicture}</button>
-      {hasPicture && !isBusy && <button type="button" className="link-button" onClick={() => void change(null)}>{t.group.removePicture}</button>}
+      <Button label={isBusy ? t.loading : t.group.choosePicture} look="link" disabled={isBusy} onClick={() => picker.current?.click()} />
+      {hasPicture && !isBusy && <Button label={t.group.removePicture} look="link" onClick={() => change(null)} />}
       <input
         ref={picker} type="file" accept="image/*" hidden
         onChange={({ target }) => {
@@ -40,7 +36,7 @@ export function PictureChoice({ hasPicture, isGroup = false, onChange }: {
           target.value = ""; // the same file can be chosen again
         }}
       />
-      {source !== undefined && <Crop source={source} isGroup={isGroup} onDone={(picture) => void change(picture)} onClose={() => setSource(undefined)} />}
+      {source !== undefined && <Crop source={source} isGroup={isGroup} onDone={(picture) => change(picture)} onClose={() => setSource(undefined)} />}
     </div>
   );
 }
@@ -112,8 +108,8 @@ function Crop({ source, isGroup, onDone, onClose }: { source: ImageBitmap; isGro
         <input type="range" min={1} max={ZOOM_MOST} step={0.05} value={square.zoom} onChange={({ target: { valueAsNumber } }) => move(0, 0, () => valueAsNumber)} />
       </label>
       <div className="dialog-buttons">
-        <button type="button" className="button is-quiet" onClick={onClose}>{t.cancel}</button>
-        <button type="button" className="button" onClick={finish}>{w.usePicture}</button>
+        <Button label={t.cancel} look="quiet" onClick={onClose} />
+        <Button label={w.usePicture} onClick={finish} />
       </div>
     </Dialog>
   );

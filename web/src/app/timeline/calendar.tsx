@@ -1,13 +1,15 @@
 /** The date picker that jumps to the first message of a day. */
 import { useState } from "react";
+import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/popover.tsx";
+import { Problem } from "../parts/work.tsx";
 import { reason, t } from "../preferences.ts";
 import type { Group, Message } from "../sdk.ts";
 import { isInTimeline } from "./rows.ts";
 import { words } from "./texts.ts";
 
 /** Number of entries after a day's first entry that are searched for a message. */
-const REACH = 49;
+const SEARCHED_ENTRIES = 49;
 
 const daysAgo = (days: number): number =>
   new Date(new Date().setHours(0, 0, 0, 0)).setDate(new Date().getDate() - days);
@@ -25,7 +27,7 @@ async function firstSince(group: Group, time: number): Promise<number | undefine
   }
   // The entry may be an edit or a reply, which has no row.
   const seq = await group.seqAt(time);
-  return seq && ((await group.around(seq + REACH, REACH)).find(isWanted)?.seq ?? seq);
+  return seq && ((await group.around(seq + SEARCHED_ENTRIES, SEARCHED_ENTRIES)).find(isWanted)?.seq ?? seq);
 }
 
 export function Calendar({
@@ -41,6 +43,7 @@ export function Calendar({
 }) {
   const [value, setValue] = useState(fieldValue(time));
   const [problem, setProblem] = useState<string>();
+  // Not with `useWork`, which would ignore a second choice while the first one waits for the server.
   const find = async (since: number): Promise<void> => {
     try {
       const seq = await firstSince(group, since);
@@ -61,9 +64,7 @@ export function Calendar({
     <Dialog title={t.jumpToDate} onClose={onClose} focusField={false}>
       <div className="date-choices">
         {choices.map(([text, since]) => (
-          <button key={text} type="button" className="button is-quiet" onClick={() => void find(since)}>
-            {text}
-          </button>
+          <Button key={text} label={text} look="quiet" onClick={() => void find(since)} />
         ))}
       </div>
       <form
@@ -87,11 +88,7 @@ export function Calendar({
           {words().go}
         </button>
       </form>
-      {problem !== undefined && (
-        <p className="problem" role="alert">
-          {problem}
-        </p>
-      )}
+      <Problem text={problem} />
     </Dialog>
   );
 }

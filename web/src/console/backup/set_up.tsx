@@ -4,7 +4,7 @@ import { saveFile } from "../../app/save_file.ts";
 import type { BackupPlace, BackupStatus, NewBackup, RegionList } from "../answers.ts";
 import { change, useAnswer, useWork } from "../api.ts";
 import { type Body, messageOf, statusOf } from "../http.ts";
-import { Button, Choice, Field, textOf } from "../parts/controls.tsx";
+import { Button, Checkbox, Choice, Field, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Failure, Notice } from "../parts/page.tsx";
 import { backup as words } from "../texts/backup.ts";
@@ -13,10 +13,10 @@ import { keyFile, newRecoveryKey, type RecoveryKey } from "./recovery_key.ts";
 
 const placeOf = (written: string): string => written.trim().replace(/^(\/.*[^/])\/+$/, "$1");
 const needsAccessKey = (url: string): boolean => url.startsWith("s3://") && !/[?&]credentials=role(&|$)/.test(url);
-/** The end of the public key tells the files of several attempts apart. */
+/** The name of the recovery file. The end of the public key tells several attempts apart. */
 const fileName = (publicKey: string): string => `folkmoot-recovery-${publicKey.slice(-6)}.txt`;
 
-/** The form gets the public key only after the download, so that no backup begins whose key nobody has. */
+/** Makes a recovery key. The form gets it only after its download, so no backup begins whose key is lost. */
 function NewKey({ url }: { url: string }) {
   const [saved, setSaved] = useState<{ key: RecoveryKey; url: string }>();
   const { isBusy, error, run } = useWork();
@@ -50,7 +50,10 @@ function NewKey({ url }: { url: string }) {
   );
 }
 
-/** The node cannot check where a place lies, so the owner states it. With several jurisdictions, it refuses every place. */
+/**
+ * The checkbox by which the owner states the backup's jurisdiction, which the node cannot check. With several
+ * jurisdictions there is none, because the node refuses every place.
+ */
 function Residency({ url }: { url: string }) {
   const regions = useAnswer<RegionList>("/regions", false).value?.regions ?? [];
   const [name, ...others] = new Set(regions.flatMap(({ jurisdiction }) => jurisdiction ?? []));
@@ -106,13 +109,7 @@ function PlaceFields({ current }: { current: string | null }) {
       <Residency url={url} />
       {isUnchanged && <p className="quiet">{words.keyStays}</p>}
       {!isUnchanged && current !== null && (
-        <Choice
-          type="checkbox"
-          label={words.keepKey}
-          help={words.keepKeyHelp}
-          checked={keepsKey}
-          onChange={(event) => setKeepsKey(event.target.checked)}
-        />
+        <Checkbox label={words.keepKey} help={words.keepKeyHelp} checked={keepsKey} onToggle={setKeepsKey} />
       )}
       {isCurrent && <input type="hidden" name="is_current" />}
       {needsKey && <input type="hidden" name="needs_key" />}
@@ -143,14 +140,7 @@ async function save(form: FormData) {
     <>
       <p>{place.known && publicKey === undefined ? words.continues : words.begun}</p>
       {publicKey !== undefined && <p>{words.keepFile(fileName(publicKey))}</p>}
-      {warnings.map(
-        (warning) =>
-          warning && (
-            <Notice key={warning} tone="warning">
-              <p>{warning}</p>
-            </Notice>
-          ),
-      )}
+      {warnings.map((warning) => warning && <Notice key={warning} tone="warning" text={warning} />)}
     </>
   );
 }

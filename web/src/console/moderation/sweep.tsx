@@ -3,24 +3,22 @@ import type { HoldList, NewErasure, NewSweep, PersonName, PersonSweep, Sweep } f
 import { change, path, useAnswer } from "../api.ts";
 import { list, moment } from "../format.ts";
 import type { Body } from "../http.ts";
-import { Choice, Field, Select, textOf } from "../parts/controls.tsx";
+import { Choice, ReasonField, reasonOf, Select, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { nameOf } from "../parts/names.tsx";
 import { Card, Facts, Failure, Loaded, Notice, Tag } from "../parts/page.tsx";
-import { t } from "../texts/common.ts";
 import { erasure as words } from "../texts/erasure.ts";
 import { Certificate } from "./certificate.tsx";
 import { SWEEP_SPANS } from "./terms.tsx";
 
 const TONES = { running: "plain", waiting: "warning", done: "good" } as const;
-const REASON = <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />;
 
 export function SweepButton({ person }: { person: PersonName }) {
   const begin = async (form: FormData) => {
     const span = textOf(form, "seconds");
     await change(path`/people/${person.id}/sweep`, {
       seconds: span === "0" ? null : Number(span),
-      reason: textOf(form, "reason") || undefined,
+      reason: reasonOf(form),
     } satisfies Body<NewSweep>);
     return words.sweepBegun;
   };
@@ -33,29 +31,23 @@ export function SweepButton({ person }: { person: PersonName }) {
       submit={begin}
     >
       <Select label={words.sweepSpan} name="seconds" options={SWEEP_SPANS} />
-      {REASON}
+      <ReasonField />
     </FormButton>
   );
 }
 
-/** Only the nodes know whether a hold of groups or of other people covers some of this person's messages. */
+/** Warns that a legal hold names this person, or may cover their messages, which only the nodes know. */
 function HoldWarning({ user }: { user: string }) {
   const holds = useAnswer<HoldList>("/holds", false).value?.holds ?? [];
   if (holds.length === 0) return null;
   const names = holds.filter(({ users }) => users.includes(user)).map(({ hold }) => hold);
-  return (
-    <Notice tone="warning">
-      <p>{names.length > 0 ? words.held(list(names)) : words.mayBeHeld}</p>
-    </Notice>
-  );
+  return <Notice tone="warning" text={names.length > 0 ? words.held(list(names)) : words.mayBeHeld} />;
 }
 
 export function EraseButton({ person }: { person: PersonName }) {
   const begin = async (form: FormData) => {
     const route = form.has("keep") ? path`/people/${person.id}/anonymize` : path`/people/${person.id}/erase`;
-    await change(route, {
-      reason: textOf(form, "reason") || undefined,
-    } satisfies Body<NewErasure>);
+    await change(route, { reason: reasonOf(form) } satisfies Body<NewErasure>);
     return words.erasureBegun;
   };
   return (
@@ -67,7 +59,7 @@ export function EraseButton({ person }: { person: PersonName }) {
       submit={begin}
     >
       <HoldWarning user={person.id} />
-      {REASON}
+      <ReasonField />
       <Choice type="checkbox" name="keep" label={words.keepMessages} help={words.keepMessagesHelp} />
       <Choice type="checkbox" name="understood" label={words.understood} required />
     </FormButton>
@@ -96,7 +88,7 @@ function Progress({ sweep }: { sweep: Sweep }) {
   );
 }
 
-/** Shows nothing for a person who has had no sweep. */
+/** The progress of removing a person's messages. Renders nothing if no removal has begun. */
 export function SweepStatus({ user }: { user: string }) {
   const answer = useAnswer<PersonSweep>(path`/people/${user}/sweep`);
   const sweep = answer.value?.sweep;

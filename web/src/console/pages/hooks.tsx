@@ -1,11 +1,12 @@
 /** The hooks, and the events that their receivers refuse. */
+import type { ReactNode } from "react";
 import type { AddedHook, Connections, EventToSkip, NewHook, StuckDelivery } from "../answers.ts";
 import { ask, change, path } from "../api.ts";
 import { duration, itemsOf, number } from "../format.ts";
 import { isSameAddress } from "../hook_address.ts";
 import { Paused } from "../parts/adoption.tsx";
 import { GroupById } from "../parts/by_id.tsx";
-import { Copyable, Field, textOf } from "../parts/controls.tsx";
+import { Field, NewSecret, textOf } from "../parts/controls.tsx";
 import { FormButton } from "../parts/dialog.tsx";
 import { Maker } from "../parts/maker.tsx";
 import { Card, NodeError, Tag } from "../parts/page.tsx";
@@ -20,38 +21,23 @@ import { CALL_COLUMNS, stateOf, TestButton } from "./calls.tsx";
 
 type Hook = Connections["hooks"][number];
 
-/** Each listed event costs a request for the name of its group. */
+/** Maximum number of listed stuck events, because each costs a request for the name of its group. */
 const STUCK_SHOWN = 10;
 
+const failure = (state: string, detail: ReactNode) => (
+  <>
+    <Tag tone="critical">{state}</Tag>
+    <small>{detail}</small>
+  </>
+);
+
 function stateOfHook(hook: Hook) {
-  // The last request says little: a test or another group's event can arrive while an event is stuck.
-  if (hook.state === "on" && hook.stuck_groups > 0)
-    return (
-      <>
-        <Tag tone="critical">{hookWords.stuck}</Tag>
-        <small>{keys.inGroups(hook.stuck_groups)}</small>
-      </>
-    );
-  if (hook.state === "on" && hook.error !== null)
-    return (
-      <>
-        <Tag tone="critical">{words.failing}</Tag>
-        <small>
-          <NodeError error={hook.error} />
-        </small>
-      </>
-    );
-  if (hook.state === "on") return stateOf(hook);
   if (hook.state.startsWith("paused"))
     return <Paused name={hook.url} why={hook.state.replace(/^paused:? ?/, "")} request={{ hooks: [hook.hook] }} />;
-  return (
-    <>
-      <Tag tone="critical">{words.off}</Tag>
-      <small>
-        <NodeError error={hook.state.replace(/^off: /, "")} />
-      </small>
-    </>
-  );
+  if (hook.state !== "on") return failure(words.off, <NodeError error={hook.state.replace(/^off: /, "")} />);
+  // The last request says little: a test or another group's event can arrive while an event is stuck.
+  if (hook.stuck_groups > 0) return failure(hookWords.stuck, keys.inGroups(hook.stuck_groups));
+  return hook.error === null ? stateOf(hook) : failure(words.failing, <NodeError error={hook.error} />);
 }
 
 async function addHook(form: FormData) {
@@ -69,16 +55,7 @@ async function addHook(form: FormData) {
     if (twin !== undefined) throw new Error(`${hookWords.sameAddress(twin.hook)} ${t.tickToGoOn}`);
   }
   const { secret } = await change<AddedHook>("/hooks", hook);
-  return secret === null ? (
-    words.hookAdded
-  ) : (
-    <>
-      <p>
-        {words.hookSecret} {t.shownOnce}
-      </p>
-      <Copyable value={secret} />
-    </>
-  );
+  return secret === null ? words.hookAdded : <NewSecret about={words.hookSecret} value={secret} />;
 }
 
 function GroupOfEvent({ id }: { id: string }) {
@@ -138,7 +115,7 @@ function about({ hook, url, kinds, groups, made_by: maker, direct_chats: getsDir
 export function Hooks({ hooks }: Pick<Connections, "hooks">) {
   const mayOperate = useMay()("operate_cluster");
   const add = mayOperate && (
-    <FormButton label={words.addHook} title={words.addHook} submit={addHook}>
+    <FormButton label={words.addHook} submit={addHook}>
       <Field label={t.address} name="url" type="url" placeholder="https://" required />
       <Field label={words.kinds} help={words.kindsHelp} name="kinds" />
       <Picker of="group" label={keys.groups} help={keys.groupsHelp} name="groups" multiple />

@@ -5,7 +5,7 @@ import { change, path, useAnswer } from "../api.ts";
 import { date } from "../format.ts";
 import type { Body } from "../http.ts";
 import { GroupById, PersonById } from "../parts/by_id.tsx";
-import { Button, Choice, Copyable, Field, textOf } from "../parts/controls.tsx";
+import { Button, Choice, Copyable, Field, ReasonField, reasonOf, textOf } from "../parts/controls.tsx";
 import { Dialog, DialogButton, FormButton } from "../parts/dialog.tsx";
 import { Card, Failure, Loaded, Page, Tag } from "../parts/page.tsx";
 import { Picker } from "../parts/picker.tsx";
@@ -16,7 +16,7 @@ import { t } from "../texts/common.ts";
 import { erasure } from "../texts/erasure.ts";
 import { holds as words } from "../texts/retention.ts";
 
-/** Each name takes requests, and a hold can have 200. */
+/** Number of names shown before "more". Each takes requests, and a hold can have 200. */
 const NAMES_AT_FIRST = 4;
 
 function HeldPerson({ id }: { id: string }) {
@@ -30,7 +30,7 @@ function HeldPerson({ id }: { id: string }) {
   );
 }
 
-function Covered({ hold }: { hold: Hold }) {
+function HoldScope({ hold }: { hold: Hold }) {
   const [showsAll, setShowsAll] = useState(false);
   if (hold.all_groups) return erasure.allGroups;
   const all = [
@@ -52,13 +52,7 @@ async function add(form: FormData): Promise<string> {
   const [users, groups] = [form.getAll("users").map(String), form.getAll("groups").map(String)];
   // The node would take empty lists for "all groups".
   if (textOf(form, "scope") === "chosen" && users.length + groups.length === 0) throw new Error(words.chooseSome);
-  const hold: Body<NewHold> = {
-    name: textOf(form, "name"),
-    users,
-    groups,
-    reason: textOf(form, "reason") || undefined,
-  };
-  await change("/holds", hold);
+  await change("/holds", { name: textOf(form, "name"), users, groups, reason: reasonOf(form) } satisfies Body<NewHold>);
   return words.added;
 }
 
@@ -93,15 +87,14 @@ function HoldFields() {
           <Picker of="group" label={t.pages.groups} name="groups" multiple />
         </>
       )}
-      <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
+      <ReasonField />
     </>
   );
 }
 
 function Buttons({ hold }: { hold: Hold }) {
   const name = hold.hold;
-  const end = (form: FormData) =>
-    change(path`/holds/${name}/end`, { reason: textOf(form, "reason") || undefined }).then(() => words.ended);
+  const end = (form: FormData) => change(path`/holds/${name}/end`, { reason: reasonOf(form) }).then(() => words.ended);
   return (
     <>
       <DialogButton label={words.export}>
@@ -113,8 +106,8 @@ function Buttons({ hold }: { hold: Hold }) {
         )}
       </DialogButton>
       <FormButton label={words.end} look="risky" title={words.endTitle(name)} help={words.endHelp} submit={end}>
-        <Covered hold={hold} />
-        <Field label={t.reason} help={t.reasonHelp} name="reason" maxLength={200} />
+        <HoldScope hold={hold} />
+        <ReasonField />
         <Choice type="checkbox" label={erasure.understood} required />
       </FormButton>
     </>
@@ -124,7 +117,7 @@ function Buttons({ hold }: { hold: Hold }) {
 export function HoldsPage() {
   const answer = useAnswer<HoldList>("/holds");
   const addButton = (
-    <FormButton label={words.add} look="main" title={words.add} help={words.addHelp} submit={add}>
+    <FormButton label={words.add} look="main" help={words.addHelp} submit={add}>
       <HoldFields />
     </FormButton>
   );
@@ -139,7 +132,7 @@ export function HoldsPage() {
               empty={words.none}
               columns={[
                 { title: t.name, cell: ({ hold }) => hold },
-                { title: words.covers, kind: "address", cell: (hold) => <Covered hold={hold} /> },
+                { title: words.covers, kind: "address", cell: (hold) => <HoldScope hold={hold} /> },
                 { title: erasure.begun, cell: (hold) => date(hold.since_ms) },
                 { title: t.actions, kind: "buttons", cell: (hold) => <Buttons hold={hold} /> },
               ]}
