@@ -46,6 +46,7 @@ answers! {
     Devices(Devices),
     Digest(Digest),
     Directory(Directory),
+    FoundGroup(FoundGroup),
     Group(GroupInfo),
     GroupBots(GroupBots),
     GroupCreated(GroupCreated),

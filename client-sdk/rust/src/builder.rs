@@ -62,8 +62,6 @@ enum Carriers {
 /// Configures a [`Client`].
 pub struct ClientBuilder {
     edges: Vec<String>,
-    /// Whether the client also uses the edges that the cluster recommends.
-    follows_edges: bool,
     token: Option<Arc<dyn TokenProvider>>,
     device: Option<DeviceId>,
     trust: Result<Trust>,
@@ -76,25 +74,16 @@ pub struct ClientBuilder {
     head_start: Duration,
     rng: Option<Box<dyn Rng + Send>>,
     store: Box<dyn LocalStore>,
-    backoff: Backoff,
-    /// Maximum number of messages of one group in flight.
-    window: usize,
+    options: EngineOptions,
     /// Maximum number of entries that are buffered for the reader of a group.
     room: usize,
-    name: String,
-    is_in_front: bool,
-    is_visit: bool,
-    wants_faces: bool,
     wants_signals: bool,
     /// The name of this device, if it has encrypted conversations.
     #[cfg(feature = "encryption")]
     encryption: Option<String>,
     #[cfg(feature = "encryption")]
     has_predictable_keys: bool,
-    keep_alive: Duration,
     connect_deadline: Duration,
-    request_deadline: Duration,
-    call_deadline: Duration,
     events: broadcast::Sender<Event>,
 }
 
@@ -102,7 +91,6 @@ impl Default for ClientBuilder {
     fn default() -> Self {
         Self {
             edges: Vec::new(),
-            follows_edges: false,
             token: None,
             device: None,
             trust: Ok(Trust::Public),
@@ -113,22 +101,25 @@ impl Default for ClientBuilder {
             head_start: HEAD_START,
             rng: None,
             store: Box::new(MemoryStore::default()),
-            backoff: Backoff::default(),
-            window: 1,
+            options: EngineOptions {
+                client: concat!("folkmoot-client/", env!("CARGO_PKG_VERSION")).into(),
+                outbox: OutboxOptions::default(),
+                backoff: Backoff::default(),
+                request_deadline: REQUEST_DEADLINE,
+                call_deadline: CALL_DEADLINE,
+                asks_for_edges: false,
+                is_in_front: true,
+                is_visit: false,
+                wants_faces: false,
+                keep_alive: limits::CLIENT_KEEP_ALIVE,
+            },
             room: 256,
-            name: concat!("folkmoot-client/", env!("CARGO_PKG_VERSION")).into(),
-            is_in_front: true,
-            is_visit: false,
-            wants_faces: false,
             wants_signals: false,
             #[cfg(feature = "encryption")]
             encryption: None,
             #[cfg(feature = "encryption")]
             has_predictable_keys: false,
-            keep_alive: limits::CLIENT_KEEP_ALIVE,
             connect_deadline: CONNECT_DEADLINE,
-            request_deadline: REQUEST_DEADLINE,
-            call_deadline: CALL_DEADLINE,
             events: broadcast::channel(EVENT_QUEUE).0,
         }
     }
@@ -155,7 +146,7 @@ impl ClientBuilder {
             None => format!("{name}:{PORT}"),
         };
         self.edges.push(edge);
-        self.follows_edges = true;
+        self.options.asks_for_edges = true;
         self
     }
 
@@ -319,7 +310,8 @@ impl ClientBuilder {
     /// Sets the backoff between attempts to connect, to send and to call.
     #[must_use]
     pub fn backoff(mut self, backoff: Backoff) -> Self {
-        self.backoff = backoff;
+        self.options.backoff = backoff;
+        self.options.outbox.backoff = backoff;
         self
     }
 
@@ -328,7 +320,7 @@ impl ClientBuilder {
     /// [`crate::core::outbox`].
     #[must_use]
     pub fn pipeline(mut self, window: usize) -> Self {
-        self.window = window.max(1);
+        self.options.outbox.window = window.max(1);
         self
     }
 
@@ -342,7 +334,7 @@ impl ClientBuilder {
     /// Sets the name and version of the application, for the log of the edge.
     #[must_use]
     pub fn name(mut self, name: impl Into<String>) -> Self {
-        self.name = name.into();
+        self.options.client = name.into();
         self
     }
 
@@ -350,7 +342,7 @@ impl ClientBuilder {
     /// [`Client::set_in_front`].
     #[must_use]
     pub fn in_front(mut self, is_in_front: bool) -> Self {
-        self.is_in_front = is_in_front;
+        self.options.is_in_front = is_in_front;
         self
     }
 
@@ -359,7 +351,7 @@ impl ClientBuilder {
     /// [bumps](Event::Bump) nor presence.
     #[must_use]
     pub fn visit(mut self) -> Self {
-        self.is_visit = true;
+        self.options.is_visit = true;
         self
     }
 
@@ -367,7 +359,7 @@ impl ClientBuilder {
     /// members. Turn it on if your screens show them: see [`People::faces`](crate::People::faces).
     #[must_use]
     pub fn faces(mut self, wants_faces: bool) -> Self {
-        self.wants_faces = wants_faces;
+        self.options.wants_faces = wants_faces;
         self
     }
 
@@ -385,7 +377,7 @@ impl ClientBuilder {
     /// use [`PHONE_KEEP_ALIVE`](crate::PHONE_KEEP_ALIVE), so that the radio can sleep.
     #[must_use]
     pub fn keep_alive(mut self, every: Duration) -> Self {
-        self.keep_alive = every;
+        self.options.keep_alive = every;
         self
     }
 
@@ -400,7 +392,7 @@ impl ClientBuilder {
     /// counts as lost and is repeated.
     #[must_use]
     pub fn request_deadline(mut self, deadline: Duration) -> Self {
-        self.request_deadline = deadline;
+        self.options.request_deadline = deadline;
         self
     }
 
@@ -409,7 +401,7 @@ impl ClientBuilder {
     /// once an edge may have received it.
     #[must_use]
     pub fn call_deadline(mut self, deadline: Duration) -> Self {
-        self.call_deadline = deadline;
+        self.options.call_deadline = deadline;
         self
     }
 
@@ -436,11 +428,11 @@ impl ClientBuilder {
             ClientError::Config("no token: call `token` or `token_with` on the builder".into())
         })?;
         let saved = self.store.load().await?;
-        let remembered = match self.follows_edges {
+        let remembered = match self.options.asks_for_edges {
             true => self.store.edges().await,
             false => Vec::new(),
         };
-        let edges = EdgeList::new(self.edges, self.follows_edges, remembered);
+        let edges = EdgeList::new(self.edges, self.options.asks_for_edges, remembered);
         let mut rng = self
             .rng
             .unwrap_or_else(|| Box::new(StdRng::from_rng(&mut UnwrapErr(SysRng))));
@@ -452,22 +444,6 @@ impl ClientBuilder {
         let (tx, commands) = mpsc::channel::<Command>(COMMAND_QUEUE);
         let wakers = Arc::new(Wakers::default());
         let ended = Arc::new(OnceLock::new());
-        let options = EngineOptions {
-            client: self.name,
-            outbox: OutboxOptions {
-                window: self.window,
-                backoff: self.backoff,
-                ..OutboxOptions::default()
-            },
-            backoff: self.backoff,
-            request_deadline: self.request_deadline,
-            call_deadline: self.call_deadline,
-            asks_for_edges: self.follows_edges,
-            is_in_front: self.is_in_front,
-            is_visit: self.is_visit,
-            wants_faces: self.wants_faces,
-            keep_alive: self.keep_alive,
-        };
         let mut failures = events.subscribe();
         let weak_events = events.downgrade();
         let (changed, _) = broadcast::channel(EVENT_QUEUE);
@@ -498,7 +474,7 @@ impl ClientBuilder {
         let keys: Option<Arc<dyn Keys>> = None;
         let own = Arc::new(Own::new(archive.clone(), changed.clone(), keys.clone()));
         #[cfg(feature = "encryption")]
-        if let Some(keyring) = keyring.as_ref().filter(|_| !self.is_visit) {
+        if let Some(keyring) = keyring.as_ref().filter(|_| !self.options.is_visit) {
             keyring.start_upkeep(Events::new(events.subscribe()), own.clone());
         }
         let shared = Shared {
@@ -520,6 +496,7 @@ impl ClientBuilder {
         };
         let ownership = Arc::new(Ownership::new(saved.claim));
         let addresses = edges.all().to_vec();
+        let options = self.options.clone();
         let engine = Engine::new(options, device, saved, rng, events, shared.clone());
         let known: Option<UserId> = engine.identity().map(|identity| identity.user);
         let (ready, readiness) = oneshot::channel();
@@ -534,7 +511,7 @@ impl ClientBuilder {
             token,
             commands,
             wakers,
-            backoff: self.backoff,
+            backoff: self.options.backoff,
             ready: Some(ready),
             ended: Arc::clone(&ended),
             edge,
@@ -572,7 +549,7 @@ impl ClientBuilder {
             stream_calls: Semaphore::new(STREAM_CALLS),
             ended,
         });
-        if client.archive().is_some() && !self.is_visit {
+        if client.archive().is_some() && !self.options.is_visit {
             // `failures` has buffered all events since the start, including that of the first
             // connection.
             let (claims, events) = (Arc::clone(client.note_claims()), Events::new(failures));
@@ -595,8 +572,8 @@ impl ClientBuilder {
                 return Err(ClientError::Config(what));
             }
         }
-        if !limits::CLIENT_KEEP_ALIVES.contains(&self.keep_alive) {
-            let (allowed, every) = (limits::CLIENT_KEEP_ALIVES, self.keep_alive);
+        if !limits::CLIENT_KEEP_ALIVES.contains(&self.options.keep_alive) {
+            let (allowed, every) = (limits::CLIENT_KEEP_ALIVES, self.options.keep_alive);
             let (min, max) = (allowed.start(), allowed.end());
             let what = format!("`keep_alive` is {every:?}: use a time from {min:?} to {max:?}");
             return Err(ClientError::Config(what));
@@ -616,10 +593,11 @@ impl ClientBuilder {
     /// Builds the SDK's default dialers, for an application that has supplied none.
     fn own_dialers(&self) -> Result<Pair> {
         let trust = self.trust.clone()?;
-        let quic = || Arc::new(QuicDialer::new(trust.clone(), self.keep_alive)) as Arc<dyn Dial>;
+        let keep_alive = self.options.keep_alive;
+        let quic = || Arc::new(QuicDialer::new(trust.clone(), keep_alive)) as Arc<dyn Dial>;
         let ws = || -> Result<Arc<dyn Dial>> {
             let options = WsOptions {
-                keep_alive: self.keep_alive,
+                keep_alive,
                 ..WsOptions::default()
             };
             Ok(Arc::new(match self.plain {

@@ -1,7 +1,7 @@
 //! Reads parts of files from a CDN. The CDN gets no credentials, and nothing that it sends is
 //! trusted.
 
-use std::sync::{Mutex, OnceLock};
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use base64::Engine;
@@ -12,6 +12,8 @@ use reqwest::header::RANGE;
 use reqwest::redirect::Policy;
 use ring::digest::{SHA256, digest};
 use tokio::time::{Instant, timeout};
+
+use crate::mutex::Mutex;
 
 /// How long the CDN may take for one part.
 const PART_WAIT: Duration = Duration::from_secs(10);
@@ -40,7 +42,7 @@ impl Cdn {
 
     /// Whether the CDN has had no failure within the last `PAUSE`.
     pub(crate) fn is_usable(&self) -> bool {
-        let failed_at = self.failed_at.lock().ok().and_then(|at| *at);
+        let failed_at = *self.failed_at.lock();
         failed_at.is_none_or(|at| at.elapsed() >= PAUSE)
     }
 
@@ -61,9 +63,7 @@ impl Cdn {
         }
         // Do not log the URL: anybody could read the file with it.
         tracing::warn!("the CDN did not send the right bytes in time: reading from the edge");
-        if let Ok(mut failed_at) = self.failed_at.lock() {
-            *failed_at = Some(Instant::now());
-        }
+        *self.failed_at.lock() = Some(Instant::now());
         None
     }
 

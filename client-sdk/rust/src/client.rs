@@ -3,12 +3,11 @@
 use std::fmt;
 use std::sync::{Arc, OnceLock, Weak};
 
-use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::server_frame::Body;
-use folkmoot_wire::proto::{Contacts, GetUnread, GroupSummary, Groups, ListGroups, Notes, Unread};
+use folkmoot_wire::proto::{GetUnread, GroupSummary, Groups, ListGroups, Unread};
 use folkmoot_wire::{DeviceId, GroupId, UserId, limits};
-use tokio::sync::{Semaphore, broadcast, mpsc, oneshot, watch};
+use tokio::sync::{Semaphore, broadcast, mpsc, oneshot};
 
 use crate::answer::Answer;
 use crate::commands::Command;
@@ -16,18 +15,15 @@ use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::expiry::Expiry;
 use crate::faces::Faces;
-use crate::feed::Wakers;
+use crate::feed::{Entries, Feed, feed};
 use crate::file_requests::FileRequests;
 #[cfg(feature = "encryption")]
 use crate::keyring::Keyring;
-use crate::keys::Keys;
 use crate::note_claims::NoteClaims;
-use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
-use crate::own_state::Own;
+use crate::pages::all_pages;
 use crate::rooms::Rooms;
 use crate::shared::Shared;
 use crate::store::{Archive, StoreError};
-use crate::unsent::Unsents;
 
 /// Maximum number of concurrent requests for streams. It is half of a client's limit, so the rest
 /// stays free for the application.
@@ -113,24 +109,15 @@ impl Client {
     /// # Errors
     /// When the edge refuses the request, or sends an endless list.
     pub async fn list_groups(&self) -> Result<Vec<GroupSummary>> {
-        let mut groups = Vec::new();
-        let mut page = Bytes::new();
-        for _ in 0..limits::PAGE_ROWS {
-            let request = Request::ListGroups(ListGroups {
+        let fetch = |page| {
+            self.request::<Groups>(Request::ListGroups(ListGroups {
                 page,
                 limit: limits::PAGE_ROWS,
                 ..ListGroups::default()
-            });
-            let answer: Groups = self.request(request).await?;
-            groups.extend(answer.groups);
-            page = answer.next;
-            if page.is_empty() {
-                return Ok(groups);
-            }
-        }
-        Err(ClientError::Protocol(
-            "the list of groups does not end".into(),
-        ))
+            }))
+        };
+        let pages = all_pages(fetch, |page: &Groups| &page.next).await?;
+        Ok(pages.into_iter().flat_map(|page| page.groups).collect())
     }
 
     /// The unread counts of all groups in the user's list. The edge counts, so
@@ -139,24 +126,18 @@ impl Client {
     /// # Errors
     /// When the edge refuses the request, or sends an endless list.
     pub async fn unread(&self) -> Result<Unread> {
-        let mut all = Unread::default();
-        let mut page = Bytes::new();
-        for _ in 0..limits::PAGE_ROWS {
-            let request = Request::GetUnread(GetUnread {
+        let fetch = |page| {
+            self.request::<Unread>(Request::GetUnread(GetUnread {
                 page,
                 ..GetUnread::default()
-            });
-            let answer: Unread = self.request(request).await?;
-            all.groups.extend(answer.groups);
-            all.unknown.extend(answer.unknown);
-            page = answer.next;
-            if page.is_empty() {
-                return Ok(all);
-            }
+            }))
+        };
+        let mut all = Unread::default();
+        for page in all_pages(fetch, |page: &Unread| &page.next).await? {
+            all.groups.extend(page.groups);
+            all.unknown.extend(page.unknown);
         }
-        Err(ClientError::Protocol(
-            "the list of groups does not end".into(),
-        ))
+        Ok(all)
     }
 
     /// Why the local store works without its file, or lost a part of it. `None`
@@ -174,40 +155,13 @@ impl Client {
         let _ = self.ask(|reply| Command::Close { reply }).await;
     }
 
-    pub(crate) fn wakers(&self) -> Arc<Wakers> {
-        self.inner.shared.wakers.clone()
-    }
-
-    pub(crate) fn changed_groups(&self) -> &broadcast::Sender<RowChange> {
-        &self.inner.shared.changed
-    }
-
-    /// The channel that tells views about reactions, votes and replies.
-    pub(crate) fn responses(&self) -> &broadcast::Sender<ResponseNews> {
-        &self.inner.shared.responses
-    }
-
-    pub(crate) fn changed_notes(&self) -> &broadcast::Sender<Notes> {
-        &self.inner.shared.notes
+    /// The state that this handle shares with the engine.
+    pub(crate) fn shared(&self) -> &Shared {
+        &self.inner.shared
     }
 
     pub(crate) fn note_claims(&self) -> &Arc<NoteClaims> {
         &self.inner.note_claims
-    }
-
-    /// The channel that announces active groups with a voice or video call that mentions this user.
-    pub(crate) fn called_groups(&self) -> &broadcast::Sender<GroupId> {
-        &self.inner.shared.called
-    }
-
-    pub(crate) fn changed_contacts(&self) -> &broadcast::Sender<Contacts> {
-        &self.inner.shared.contacts
-    }
-
-    /// The user's private state for each group. Prefer [`Client::own`](crate::own), which also
-    /// keeps it up to date.
-    pub(crate) fn own_state(&self) -> &Arc<Own> {
-        &self.inner.shared.own
     }
 
     pub(crate) fn commands(&self) -> mpsc::WeakSender<Command> {
@@ -218,26 +172,12 @@ impl Client {
         &self.inner.shared.expiry
     }
 
-    /// The groups that have an open view. Not to be confused with `open_groups`, which lists the
-    /// groups that everybody can join.
-    pub(crate) fn viewed_groups(&self) -> &OpenGroups {
-        &self.inner.shared.open_groups
-    }
-
-    pub(crate) fn list_limit(&self) -> &watch::Sender<u32> {
-        &self.inner.shared.list_limit
-    }
-
     pub(crate) fn faces(&self) -> &Faces {
         &self.inner.shared.faces
     }
 
     pub(crate) fn rooms(&self) -> &Rooms {
         &self.inner.shared.rooms
-    }
-
-    pub(crate) fn unsents(&self) -> &Arc<Unsents> {
-        &self.inner.shared.unsents
     }
 
     pub(crate) fn files(&self) -> &FileRequests {
@@ -250,10 +190,6 @@ impl Client {
         self.inner.shared.archive.as_ref().filter(|_| !is_foreign)
     }
 
-    pub(crate) fn keys(&self) -> Option<Arc<dyn Keys>> {
-        self.inner.shared.keys.clone()
-    }
-
     #[cfg(feature = "encryption")]
     pub(crate) fn keyring(&self) -> Option<Arc<Keyring>> {
         self.inner.keyring.clone()
@@ -263,9 +199,9 @@ impl Client {
         &self.inner.stream_calls
     }
 
-    /// Maximum number of entries that are buffered for the reader of a group.
-    pub(crate) fn room(&self) -> usize {
-        self.inner.room
+    /// Creates the channel through which the engine passes a group's entries to a reader.
+    pub(crate) fn feed(&self, group: GroupId) -> (Feed, Entries) {
+        feed(group, self.inner.room, self.inner.shared.wakers.clone())
     }
 
     pub(crate) async fn command(&self, command: Command) -> Result<()> {

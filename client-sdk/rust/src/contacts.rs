@@ -6,7 +6,6 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{self, ContactState, GetContacts, UpdateContact};
 use folkmoot_wire::{GroupId, UserId, limits};
 use tokio::sync::broadcast;
@@ -14,7 +13,7 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{Instant, sleep_until};
 
 use crate::client::Client;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::people::People;
 
@@ -193,7 +192,7 @@ impl People {
         let mut contacts = Contacts {
             // Subscribe before the first request, so that no change is lost.
             events: client.events(),
-            changed: client.changed_contacts().subscribe(),
+            changed: client.shared().contacts.subscribe(),
             known: BTreeMap::new(),
             since: 0,
             list: Vec::new(),
@@ -218,16 +217,12 @@ impl People {
 
     /// Sends a change of a contact, and passes the result on to all open [`Contacts`] lists.
     pub(crate) async fn decide(&self, update: UpdateContact) -> Result<Contact> {
-        let answer = self.client.call(Request::UpdateContact(update)).await?;
-        match &answer {
-            Body::Contacts(told) => {
-                // An error only means that no `Contacts` list is subscribed.
-                let _ = self.client.changed_contacts().send(told.clone());
-                let contact = told.contacts.first().and_then(Contact::new);
-                contact.ok_or_else(|| unexpected_answer(&answer))
-            }
-            other => Err(unexpected_answer(other)),
-        }
+        let request = Request::UpdateContact(update);
+        let answer: proto::Contacts = self.client.request(request).await?;
+        let contact = answer.contacts.first().and_then(Contact::new);
+        // An error only means that no `Contacts` list is subscribed.
+        let _ = self.client.shared().contacts.send(answer);
+        contact.ok_or_else(|| ClientError::protocol("the answer lacks the contact"))
     }
 }
 

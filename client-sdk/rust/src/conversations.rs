@@ -230,10 +230,10 @@ impl Client {
             groups: BTreeMap::new(),
             // Subscribe before the first request, so that no change is lost.
             events: self.events(),
-            changed: self.changed_groups().subscribe(),
+            changed: self.shared().changed.subscribe(),
             own: self.own().changes(),
             faces: self.faces().changes(self.events()),
-            limit: self.list_limit().subscribe(),
+            limit: self.shared().list_limit.subscribe(),
             stale: BTreeSet::new(),
             all_stale: true,
             ask_at: Instant::now(),
@@ -257,7 +257,8 @@ impl Client {
     /// conversations, and the pinned ones; others enter a list when they have news. Call it first,
     /// and with a higher number to load more. 0 removes the limit.
     pub fn limit_conversations(&self, limit: u32) {
-        self.list_limit()
+        self.shared()
+            .list_limit
             .send_if_modified(|known| std::mem::replace(known, limit) != limit);
     }
 }
@@ -305,9 +306,7 @@ impl Conversations {
                     Err(RecvError::Closed) => return None,
                 },
                 Ok(()) = self.own.changed() => {
-                    let before = self.list.clone();
-                    self.show();
-                    if self.list != before {
+                    if self.show() {
                         return Some(());
                     }
                 }
@@ -380,15 +379,14 @@ impl Conversations {
         }
         self.groups.insert(group, row);
         self.is_unkept = true;
-        let before = std::mem::take(&mut self.list);
-        self.show();
-        self.list != before
+        self.show()
     }
 
     /// Returns a group's summary updated from the pushes since it was fetched, or `None` if only
     /// the edge can compute it.
     fn computed(&self, group: GroupId, row: &GroupSummary) -> Option<GroupSummary> {
-        let computed = self.client.viewed_groups().with(group, |open| {
+        let open_groups = &self.client.shared().open_groups;
+        let computed = open_groups.with(group, |open| {
             let mut row = row.clone();
             open.update(&mut row).then_some(row)
         });
@@ -398,7 +396,7 @@ impl Conversations {
     /// Lowers a summary's unread counts for a read mark that is queued until there is a connection.
     /// Only entries after the mark can be unread; the edge reports the exact counts later.
     fn with_stored_mark(&self, group: GroupId, mut row: GroupSummary) -> GroupSummary {
-        if let (Some(seq), Some(head)) = (self.client.unsents().mark(group), &row.head) {
+        if let (Some(seq), Some(head)) = (self.client.shared().unsents.mark(group), &row.head) {
             let newest = row.last.as_ref().map_or(head.seq, |last| last.seq);
             row.unread = row.unread.min(newest.saturating_sub(seq));
             let later = head.seq.saturating_sub(seq);
@@ -526,13 +524,15 @@ impl Conversations {
         self.show();
     }
 
-    /// Rebuilds `list` from the summaries, without last messages that have expired.
-    fn show(&mut self) {
-        self.list = in_order(&self.groups, &self.client.own().lock());
+    /// Rebuilds `list` from the summaries, without last messages that have expired. Returns whether
+    /// it has changed.
+    fn show(&mut self) -> bool {
+        let mut list = in_order(&self.groups, &self.client.own().lock());
         let now_ms = self.client.expiry().now_ms();
-        for conversation in &mut self.list {
+        for conversation in &mut list {
             conversation.drop_expired(now_ms);
         }
+        std::mem::replace(&mut self.list, list) != self.list
     }
 
     /// The earliest time at which the last message of a conversation disappears, in milliseconds

@@ -22,7 +22,7 @@ use tracing::{debug, warn};
 
 use crate::commands::Command;
 use crate::core::backoff::Backoff;
-use crate::engine::{End, Engine};
+use crate::engine::Engine;
 use crate::error::{ClientError, Result};
 use crate::event::Event;
 use crate::feed::Wakers;
@@ -76,7 +76,7 @@ enum State {
 /// What the main loop does after a step: continue, handle a lost session, or close the client.
 enum Step {
     Go,
-    Lost(End),
+    Lost(ClientError),
     Close(Option<oneshot::Sender<()>>),
 }
 
@@ -145,8 +145,8 @@ impl Run {
             match self.step().await {
                 Step::Go => {}
                 Step::Close(closed) => return (ClientError::Closed, closed),
-                Step::Lost(end) => {
-                    if let Some(fatal) = self.lost(end) {
+                Step::Lost(reason) => {
+                    if let Some(fatal) = self.lost(reason) {
                         return (fatal, None);
                     }
                 }
@@ -195,14 +195,15 @@ impl Run {
             biased;
             event = advance(&mut self.state) => match event {
                 ConnectionEvent::Due => {
-                    self.state = State::Dialing(self.dialing_any());
+                    let edges = self.driver.edges.all().to_vec();
+                    self.state = State::Dialing(self.dialing(self.last_edge.clone(), edges));
                     Step::Go
                 }
                 ConnectionEvent::Dialed(Ok((dialed, token))) => {
                     self.begin_session(dialed, token);
                     Step::Go
                 }
-                ConnectionEvent::Dialed(Err(reason)) => Step::Lost(End { retry_after_ms: 0, reason }),
+                ConnectionEvent::Dialed(Err(reason)) => Step::Lost(reason),
                 ConnectionEvent::Written => Step::Go,
                 ConnectionEvent::Frame(frame) => self.frame(frame),
                 ConnectionEvent::Broken(reason) => self.broken(reason),
@@ -211,11 +212,11 @@ impl Run {
                 self.failover_dialed(found);
                 Step::Go
             }
-            found = self.nearest.advance() => {
+            found = output_of(&mut self.nearest.work) => {
                 self.nearest_found(found);
                 Step::Go
             }
-            found = self.renewal.advance() => self.renewed(found),
+            found = output_of(&mut self.renewal.dialing) => self.renewed(found),
             command = driver.commands.recv() => match command {
                 Some(command) => self.command(command),
                 None => Step::Close(None),
@@ -228,7 +229,7 @@ impl Run {
                         self.check_network();
                         Step::Go
                     }
-                    Err(end) => Step::Lost(end),
+                    Err(reason) => Step::Lost(reason),
                 }
             }
         };
@@ -253,7 +254,7 @@ impl Run {
         let now = self.now();
         match self.driver.engine.tick(now) {
             Ok(()) => Step::Go,
-            Err(end) => Step::Lost(end),
+            Err(reason) => Step::Lost(reason),
         }
     }
 
@@ -293,10 +294,7 @@ impl Run {
                 self.connect_now();
                 Step::Go
             }
-            _ => Step::Lost(End {
-                retry_after_ms: 0,
-                reason,
-            }),
+            _ => Step::Lost(reason),
         }
     }
 
@@ -310,15 +308,12 @@ impl Run {
         let was_greeted = self.driver.engine.greeting().is_some();
         let barrier = match self.driver.engine.frame(frame, now) {
             Ok(barrier) => barrier,
-            Err(end) => return Step::Lost(end),
+            Err(reason) => return Step::Lost(reason),
         };
         if let (Some(stream), State::Connected(connection)) = (barrier, &mut self.state)
             && let Err(error) = connection.barrier(stream)
         {
-            return Step::Lost(End {
-                retry_after_ms: 0,
-                reason: error.into(),
-            });
+            return Step::Lost(error.into());
         }
         if !was_greeted && self.driver.engine.greeting().is_some() {
             self.welcomed();
@@ -341,7 +336,7 @@ impl Run {
         if let Some(address) = &greeting.address {
             connection.rename(address);
         }
-        if !self.driver.engine.is_visitor() {
+        if !greeting.is_visitor {
             self.driver.ownership.confirm();
         }
         if let Some(ready) = self.driver.ready.take() {
@@ -365,9 +360,8 @@ impl Run {
         });
     }
 
-    /// Starts to connect to the last edge, or to any edge if that fails.
-    fn dialing_any(&self) -> Dialing {
-        let (last_edge, edges) = (self.last_edge.clone(), self.driver.edges.all().to_vec());
+    /// Starts to connect to `last_edge`, or to one of `edges` if there is none or that fails.
+    fn dialing(&self, last_edge: Option<LastEdge>, edges: Vec<String>) -> Dialing {
         let dialers = self.driver.dialers.clone();
         let token = self.next_token();
         Box::pin(async move {
@@ -377,16 +371,6 @@ impl Run {
             {
                 return Ok((dialed, token));
             }
-            Ok((dialers.dial(&edges).await?, token))
-        })
-    }
-
-    /// Connects to one of the edges.
-    fn dialing(&self, edges: Vec<String>) -> Dialing {
-        let dialers = self.driver.dialers.clone();
-        let token = self.next_token();
-        Box::pin(async move {
-            let token = token.await?;
             Ok((dialers.dial(&edges).await?, token))
         })
     }
@@ -424,60 +408,58 @@ impl Run {
         self.renewal = Renewal::default();
     }
 
+    /// Tells the application that it has no session, and how long it is until the next attempt.
+    fn report_disconnect(&self, reason: ClientError, delay: Duration) {
+        let retry_ms = u64::try_from(delay.as_millis()).unwrap_or(u64::MAX);
+        let event = Event::Disconnected { reason, retry_ms };
+        self.driver.engine.emit(event);
+    }
+
     /// Replaces the current session with a session at the edge in `dialed`.
     fn switch(&mut self, dialed: Dialed, token: String, reason: ClientError) {
         self.disconnected();
-        self.driver.engine.emit(Event::Disconnected {
-            reason,
-            retry_ms: 0,
-        });
+        self.report_disconnect(reason, Duration::ZERO);
         self.driver.edges.use_first(&dialed.edge);
         self.begin_session(dialed, token);
     }
 
     /// Handles a lost session or a failed connection attempt. Schedules a reconnect, or returns the
     /// error if the client must stop.
-    fn lost(&mut self, mut end: End) -> Option<ClientError> {
-        let refusal = self.final_refusal(&end.reason);
+    fn lost(&mut self, reason: ClientError) -> Option<ClientError> {
+        let refusal = self.final_refusal(&reason);
         let is_refused = refusal.is_some();
-        self.leave(&end.reason);
-        end.reason = refusal.unwrap_or(end.reason);
-        if let ClientError::WrongStore { expected, got } = end.reason
+        self.leave(&reason);
+        let reason = refusal.unwrap_or(reason);
+        if let ClientError::WrongStore { expected, got } = reason
             && got != Some(expected)
         {
             self.driver.ownership.contest();
         }
         self.last_edge = None;
-        self.refusals += usize::from(end.reason.is_about_the_token());
+        self.refusals += usize::from(reason.is_about_the_token());
         // If the first session is refused permanently, the application must fix
         // the cause. Later, the same error can go away: tokens are renewed and
         // edges are updated.
-        let is_final = match end.reason {
+        let is_final = match reason {
             ClientError::WrongStore { .. } | ClientError::Store(_) => true,
             _ if is_refused => true,
-            _ if self.may_get_better_token(&end.reason) => false,
-            _ => self.is_token_useless() || (!self.greeted && !end.reason.is_temporary()),
+            _ if self.may_get_better_token(&reason) => false,
+            _ => self.is_token_useless() || (!self.greeted && !reason.is_temporary()),
         };
         if is_final {
-            self.driver.engine.emit(Event::Disconnected {
-                reason: end.reason.clone(),
-                retry_ms: 0,
-            });
-            return Some(end.reason);
+            self.report_disconnect(reason.clone(), Duration::ZERO);
+            return Some(reason);
         }
         self.failures = self.failures.saturating_add(1);
         // Try another edge first, if there is one.
         self.driver.edges.first_failed();
-        let asked = Duration::from_millis(end.retry_after_ms);
+        let asked = reason.retry_after();
         let delay = self
             .driver
             .backoff
             .delay(self.failures, asked, self.driver.engine.rng());
-        warn!(reason = %end.reason, retry = ?delay, "no session with an edge: connecting again after the delay");
-        self.driver.engine.emit(Event::Disconnected {
-            reason: end.reason,
-            retry_ms: u64::try_from(delay.as_millis()).unwrap_or(u64::MAX),
-        });
+        warn!(%reason, retry = ?delay, "no session with an edge: connecting again after the delay");
+        self.report_disconnect(reason, delay);
         self.state = State::Waiting(Instant::now() + delay);
         None
     }
@@ -567,5 +549,13 @@ async fn advance(state: &mut State) -> ConnectionEvent {
             Ok(None) => ConnectionEvent::Written,
             Err(error) => ConnectionEvent::Broken(error.into()),
         },
+    }
+}
+
+/// Waits for the output of `work`, or forever if there is none. Can be cancelled at any time.
+async fn output_of<T>(work: &mut Option<BoxFuture<'static, T>>) -> T {
+    match work {
+        Some(work) => work.await,
+        None => std::future::pending().await,
     }
 }

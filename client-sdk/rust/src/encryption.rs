@@ -50,13 +50,7 @@ impl KeyUpdates {
     /// Waits until the state, the devices, or the status of an active group may be different. `None`
     /// if the client was closed.
     pub async fn next(&mut self) -> Option<()> {
-        loop {
-            tokio::select! {
-                biased;
-                changed = self.changes.changed() => return changed.ok(),
-                event = self.events.next() => drop(event?),
-            }
-        }
+        self.events.wait_for(&mut self.changes).await
     }
 }
 

@@ -23,7 +23,7 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ClientFrame, Edges, FindEdges, Goodbye, RoundTrip, Settled};
-use folkmoot_wire::{DeviceId, GroupId};
+use folkmoot_wire::{Code, DeviceId, Fault, GroupId};
 use prost::Message;
 use rand::Rng;
 use tokio::sync::{broadcast, oneshot};
@@ -31,6 +31,7 @@ use tokio::sync::{broadcast, oneshot};
 use crate::commands::Command;
 use crate::core::backoff::Backoff;
 use crate::core::guard;
+use crate::core::open_group::OpenGroup;
 use crate::core::outbox::{LocalId, Outbox, OutboxOptions, is_wrapped};
 use crate::core::session::Session;
 use crate::core::timeline::Point;
@@ -98,28 +99,6 @@ enum Open {
     Edges,
     Away,
     Count,
-}
-
-/// Why a session has to end.
-#[derive(Debug, Clone, PartialEq)]
-pub(crate) struct End {
-    pub(crate) reason: ClientError,
-    /// How long the edge asks the client to wait, in milliseconds.
-    pub(crate) retry_after_ms: u64,
-}
-
-impl End {
-    fn new(reason: ClientError) -> Self {
-        let retry_after_ms = reason.retry_after_ms();
-        Self {
-            reason,
-            retry_after_ms,
-        }
-    }
-
-    fn protocol(what: impl Into<String>) -> Self {
-        Self::new(ClientError::Protocol(what.into()))
-    }
 }
 
 /// Work for the driver, in this order: store the records, then report results
@@ -228,10 +207,6 @@ impl Engine {
         self.identity
     }
 
-    pub(crate) fn is_visitor(&self) -> bool {
-        self.shared.rooms.is_visitor()
-    }
-
     /// What the edge said about itself in its `Welcome`. `None` without a session.
     pub(crate) fn greeting(&self) -> Option<&Greeting> {
         self.greeting.as_ref()
@@ -296,7 +271,6 @@ impl Engine {
             } => drop(reply.send(self.watch(group, users))),
             Command::Count { group, name, count } => self.count(group, name, count),
             Command::Store { reply } => self.output.store_waiters.push(reply),
-            Command::HasSession { reply } => drop(reply.send(self.greeting.is_some())),
             Command::SetInFront(is_in_front) => self.options.is_in_front = is_in_front,
             Command::Close { reply } | Command::Pause { reply } => drop(reply.send(())),
             Command::Resume | Command::NetworkChanged => {}
@@ -311,7 +285,7 @@ impl Engine {
     }
 
     /// Handles the passage of time. An error means that the session has to end.
-    pub(crate) fn tick(&mut self, now: Duration) -> Result<(), End> {
+    pub(crate) fn tick(&mut self, now: Duration) -> Result<(), ClientError> {
         self.expire_calls(now);
         self.actions.expire_callers(now);
         let Some(session) = &mut self.session else {
@@ -319,13 +293,10 @@ impl Engine {
         };
         if session.is_silent(now) {
             let silent = "the edge stopped answering heartbeats";
-            return Err(End::new(ClientError::Fault(folkmoot_wire::Fault::new(
-                folkmoot_wire::Code::IdleTimeout,
-                silent,
-            ))));
+            return Err(Fault::new(Code::IdleTimeout, silent).into());
         }
         for open in session.expired(now) {
-            self.unanswered(open, now)?;
+            self.failed(open, Code::Deadline.into(), now)?;
         }
         if self.greeting.is_some()
             && let Some(session) = &mut self.session
@@ -474,21 +445,31 @@ impl Engine {
         self.output.frames.push(Bytes::from(frame.encode_to_vec()));
     }
 
-    /// Handles a request that was not answered in time.
-    fn unanswered(&mut self, open: Open, now: Duration) -> Result<(), End> {
-        let late = folkmoot_wire::Fault::from(folkmoot_wire::Code::Deadline);
+    /// Handles a request that the edge has refused, or has not answered in time. An error means
+    /// that the session has to end.
+    fn failed(&mut self, open: Open, fault: Fault, now: Duration) -> Result<(), ClientError> {
         match open {
-            Open::Hello => return Err(End::new(ClientError::Fault(late))),
+            Open::Hello => return Err(fault.into()),
             Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges | Open::Count => {}
             Open::Away => self.away = AwayReport::failed(now),
-            Open::Send(local) => self.send_failed(local, late, now),
-            Open::Action(local) => self.action_failed(local, late, now),
-            Open::Call(id) => self.call_failed(id, late, now),
-            Open::Activate(group) => self.activation_failed(group, late, now),
-            Open::Fetch(group) => self.fetch_failed(group, &late, now),
-            Open::Watch(group) => self.watch_failed(group, &late, now),
-            Open::Mark(group, seq) => self.mark_failed(group, seq, &late, now),
+            Open::Send(local) => self.send_failed(local, fault, now),
+            Open::Action(local) => self.action_failed(local, fault, now),
+            Open::Call(id) => self.call_failed(id, fault, now),
+            Open::Activate(group) => self.activation_failed(group, fault, now),
+            // If the history is not found or the user is banned, the user has lost access. The push
+            // that said so may have been lost with an earlier session.
+            Open::Fetch(group) if matches!(fault.code, Code::NotFound | Code::Banned) => {
+                self.access_lost(group, fault);
+            }
+            Open::Fetch(group) => self.fetch_failed(group, &fault, now),
+            Open::Watch(group) => self.watch_failed(group, &fault, now),
+            Open::Mark(group, seq) => self.mark_failed(group, seq, &fault, now),
         }
         Ok(())
+    }
+
+    /// Runs `work` on the cached state of a group that has a view. `None` if it has no view.
+    fn with_open<T>(&self, group: GroupId, work: impl FnOnce(&mut OpenGroup) -> T) -> Option<T> {
+        self.shared.open_groups.with(group, work)
     }
 }

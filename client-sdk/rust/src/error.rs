@@ -1,5 +1,7 @@
 //! The errors of the SDK.
 
+use std::time::Duration;
+
 use folkmoot_transport::TransportError;
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::{Code, Fault, UserId, proto};
@@ -154,12 +156,23 @@ impl ClientError {
         }
     }
 
-    /// How long the edge asks the client to wait, in milliseconds.
-    pub(crate) fn retry_after_ms(&self) -> u64 {
+    /// How long the edge asks the client to wait before a retry.
+    pub(crate) fn retry_after(&self) -> Duration {
         match self {
-            Self::Fault(fault) => fault.retry_after_ms,
-            _ => 0,
+            Self::Fault(fault) => Duration::from_millis(fault.retry_after_ms),
+            _ => Duration::ZERO,
         }
+    }
+
+    /// Whether the same request may succeed later: the error is temporary, or too many calls are
+    /// open.
+    pub(crate) fn is_transient(&self) -> bool {
+        self.is_temporary() || matches!(self, Self::TooManyCalls { .. })
+    }
+
+    /// The error for a protocol violation by the edge.
+    pub(crate) fn protocol(what: impl ToString) -> Self {
+        Self::Protocol(what.to_string())
     }
 }
 

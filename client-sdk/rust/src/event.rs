@@ -5,7 +5,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_transport::Carrier;
 use folkmoot_wire::proto::{EntryHeader, GroupSummary, Head, Row, Settled};
 use folkmoot_wire::{ClientMsgId, Fault, GroupId, NodeId, UserId};
-use tokio::sync::broadcast;
+use tokio::sync::{broadcast, watch};
 
 use crate::core::outbox::LocalId;
 use crate::error::ClientError;
@@ -174,6 +174,18 @@ impl Events {
             Ok(event) => Some(event),
             Err(broadcast::error::RecvError::Lagged(count)) => Some(Event::Missed(count)),
             Err(broadcast::error::RecvError::Closed) => None,
+        }
+    }
+
+    /// Waits until `watched` changes, and discards the events meanwhile. `None` if the client is
+    /// closed first.
+    pub(crate) async fn wait_for<T>(&mut self, watched: &mut watch::Receiver<T>) -> Option<()> {
+        loop {
+            tokio::select! {
+                biased;
+                changed = watched.changed() => return changed.ok(),
+                event = self.next() => drop(event?),
+            }
         }
     }
 }

@@ -155,16 +155,10 @@ impl FaceChanges {
     /// the future, no change is lost.
     pub async fn next(&mut self) -> Option<BTreeMap<UserId, Face>> {
         loop {
-            tokio::select! {
-                biased;
-                changed = self.state.changed() => {
-                    changed.ok()?;
-                    let faces = self.unseen();
-                    if !faces.is_empty() {
-                        return Some(faces);
-                    }
-                }
-                event = self.events.next() => drop(event?),
+            self.events.wait_for(&mut self.state).await?;
+            let faces = self.unseen();
+            if !faces.is_empty() {
+                return Some(faces);
             }
         }
     }

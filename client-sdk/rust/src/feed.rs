@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 use std::pin::Pin;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 
 use folkmoot_wire::GroupId;
@@ -15,6 +15,7 @@ use tokio::task::JoinHandle;
 use crate::core::timeline::Point;
 use crate::entry::Entry;
 use crate::keys::{Keys, Patience, Showing};
+use crate::mutex::Mutex;
 use crate::unreadable::Unreadable;
 
 /// Collects the groups whose reader has taken entries or was dropped, and wakes the driver to
@@ -27,12 +28,12 @@ pub(crate) struct Wakers {
 
 impl Wakers {
     fn wake(&self, group: GroupId) {
-        lock(&self.dirty).insert(group);
+        self.dirty.lock().insert(group);
         self.notify.notify_one();
     }
 
     pub(crate) fn take(&self) -> BTreeSet<GroupId> {
-        std::mem::take(&mut *lock(&self.dirty))
+        std::mem::take(&mut *self.dirty.lock())
     }
 }
 
@@ -73,27 +74,27 @@ impl Feed {
 
     /// Tells the reader that the stream is about to end because the group is no longer found.
     pub(crate) fn set_not_found(&self) {
-        lock(&self.shared).is_not_found = true;
+        self.shared.lock().is_not_found = true;
     }
 
     pub(crate) fn take_credit(&self) -> usize {
-        std::mem::take(&mut lock(&self.shared).credit)
+        std::mem::take(&mut self.shared.lock().credit)
     }
 
     pub(crate) fn given(&self) -> Option<Point> {
-        lock(&self.shared).given
+        self.shared.lock().given
     }
 
     pub(crate) fn done(&self) -> Option<Point> {
-        lock(&self.shared).done
+        self.shared.lock().done
     }
 
     pub(crate) fn view_from(&self) -> Option<u64> {
-        lock(&self.shared).view_from
+        self.shared.lock().view_from
     }
 
     pub(crate) fn stays_at_end(&self) -> bool {
-        lock(&self.shared).stays_at_end
+        self.shared.lock().stays_at_end
     }
 }
 
@@ -120,7 +121,7 @@ pub struct Entries {
 pub(crate) fn feed(group: GroupId, capacity: usize, wakers: Arc<Wakers>) -> (Feed, Entries) {
     let capacity = capacity.max(1);
     let (tx, rx) = mpsc::channel(capacity);
-    let shared = Arc::new(Mutex::new(Shared {
+    let shared = Arc::new(Mutex::from(Shared {
         credit: capacity,
         ..Shared::default()
     }));
@@ -155,16 +156,16 @@ impl Entries {
 
     /// Tells the engine that the reader is a view, and where it begins.
     pub(crate) fn set_view_from(&self, seq: u64) {
-        lock(&self.shared).view_from = Some(seq);
+        self.shared.lock().view_from = Some(seq);
     }
 
     /// Whether the stream ends because the group is no longer found.
     pub(crate) fn is_not_found(&self) -> bool {
-        lock(&self.shared).is_not_found
+        self.shared.lock().is_not_found
     }
 
     pub(crate) fn stay_at_end(&self) {
-        lock(&self.shared).stays_at_end = true;
+        self.shared.lock().stays_at_end = true;
     }
 
     /// Makes the stream decrypt its entries with `keys`, if there are any.
@@ -223,24 +224,21 @@ impl Entries {
 
     fn poll(&mut self, cx: &mut Context<'_>) -> Poll<Option<Entry>> {
         {
-            let mut shared = lock(&self.shared);
+            let mut shared = self.shared.lock();
             shared.done = shared.given;
         }
         let polled = self.poll_opened(cx);
         let is_idle = match &polled {
             Poll::Ready(Some(entry)) => {
-                let mut shared = lock(&self.shared);
-                shared.given = Some(Point {
-                    seq: entry.seq(),
-                    chain: Some(entry.chain),
-                });
+                let mut shared = self.shared.lock();
+                shared.given = Some(Point::after(entry));
                 shared.credit += 1;
                 // Wake the driver at half the capacity: not for every entry, but early enough that
                 // new pushes have room.
                 shared.credit >= self.capacity.div_ceil(2)
             }
             Poll::Ready(None) => false,
-            Poll::Pending => lock(&self.shared).credit > 0,
+            Poll::Pending => self.shared.lock().credit > 0,
         };
         if is_idle {
             self.wakers.wake(self.group);
@@ -261,8 +259,4 @@ impl Drop for Entries {
     fn drop(&mut self) {
         self.wakers.wake(self.group);
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -178,8 +178,13 @@ impl Failures {
 }
 
 /// A download in progress.
-#[derive(Debug)]
 pub struct Download(Body, Option<Box<Decryption>>);
+
+impl fmt::Debug for Download {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Download").finish_non_exhaustive()
+    }
+}
 
 impl Download {
     /// The next part of the file; `None` at its end.
@@ -235,8 +240,7 @@ struct Finished {
 
 fn id_bytes(id: &str) -> Result<Bytes> {
     let id = id.parse::<ObjectId>();
-    id.map(|id| id.to_bytes())
-        .map_err(|error| ClientError::Protocol(error.to_string()))
+    id.map(|id| id.to_bytes()).map_err(ClientError::protocol)
 }
 
 impl Group {
@@ -270,7 +274,7 @@ impl Group {
                 _ if error.is_temporary() => {}
                 _ => return Err(error),
             }
-            let asked = Duration::from_millis(error.retry_after_ms());
+            let asked = error.retry_after();
             let is_lost = matches!(error, ClientError::Transport(_));
             if upload.sent > before {
                 failures = Failures::default();

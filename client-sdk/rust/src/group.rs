@@ -16,7 +16,7 @@ use crate::client::Client;
 use crate::commands::Command;
 use crate::core::timeline::{Point, Start};
 use crate::error::{ClientError, Result, unexpected_answer};
-use crate::feed::{Entries, Feed, feed};
+use crate::feed::{Entries, Feed};
 use crate::keys::Patience;
 use crate::message::SendOptions;
 use crate::open_groups::RowChange;
@@ -63,7 +63,8 @@ impl Client {
     /// A handle for a group. This sends no request yet.
     #[must_use]
     pub fn group(&self, group: GroupId) -> Group {
-        Group::new(self.clone(), group)
+        let client = self.clone();
+        Group { client, id: group }
     }
 
     /// Creates a group. This user becomes its owner.
@@ -105,17 +106,12 @@ impl Client {
     /// Sends a request that creates or opens a group, and returns a handle for that group.
     pub(crate) async fn group_made(&self, request: Request) -> Result<Group> {
         let created: GroupCreated = self.request(request).await?;
-        let group = GroupId::from_slice(&created.group)
-            .map_err(|error| ClientError::Protocol(error.to_string()))?;
+        let group = GroupId::from_slice(&created.group).map_err(ClientError::protocol)?;
         Ok(self.group(group))
     }
 }
 
 impl Group {
-    pub(crate) fn new(client: Client, id: GroupId) -> Self {
-        Self { client, id }
-    }
-
     /// The id of the group.
     #[must_use]
     pub fn id(&self) -> GroupId {
@@ -159,7 +155,7 @@ impl Group {
     /// # Errors
     /// When the group does not exist for this user.
     pub async fn entries_from(&self, start: Start) -> Result<Entries> {
-        let (feed, entries) = feed(self.id, self.client.room(), self.client.wakers());
+        let (feed, entries) = self.client.feed(self.id);
         let entries = entries.opened_by(self.keys()?, Patience::Endless);
         self.start(start, Some(feed)).await?;
         Ok(entries)
@@ -169,7 +165,7 @@ impl Group {
     /// disconnect, the reader continues with the newest ones. If `wait` is false, this returns
     /// without waiting for the edge to activate the group.
     pub(crate) async fn entries_after(&self, point: Point, wait: bool) -> Result<Entries> {
-        let (feed, entries) = feed(self.id, self.client.room(), self.client.wakers());
+        let (feed, entries) = self.client.feed(self.id);
         let entries = entries.opened_by(self.keys()?, Patience::Brief);
         entries.set_view_from(point.seq.saturating_add(1));
         let group = self.id;
@@ -501,8 +497,7 @@ impl Group {
             self_: Some(own),
         });
         self.client.request::<()>(request).await?;
-        // A send error means that no list of conversations is subscribed.
-        let _ = self.client.changed_groups().send(RowChange::Other(self.id));
+        self.client.shared().row_changed(RowChange::Other(self.id));
         Ok(())
     }
 

@@ -2,12 +2,13 @@
 
 use folkmoot_wire::limits;
 use folkmoot_wire::paging::Pager;
-use folkmoot_wire::proto::{GetMessages, Kind, LogSlice};
+use folkmoot_wire::proto::{Kind, LogSlice};
 
 use crate::core::messages::{Message, fills_page};
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::group::{Group, Range};
+use crate::responses::{Found, by_seqs};
 
 /// A page of [`Group::messages_before`].
 #[derive(Debug, Clone, PartialEq)]
@@ -36,18 +37,12 @@ impl Group {
         // Collected newest first.
         let mut seqs = Vec::new();
         while let Some(entries) = pager.next_fetch() {
-            let range = Range {
-                before: before.unwrap_or(0),
-                limit: entries,
-                backward: true,
-                ..Range::default()
-            };
-            let page = self.history(range).await?;
+            let page = self.page_before(before.unwrap_or(0), entries).await?;
             let known = seqs.len();
             before = None;
             for sealed in page.entries.iter().rev() {
                 let header = sealed.decode_header();
-                let header = header.map_err(|error| ClientError::Protocol(error.to_string()))?;
+                let header = header.map_err(ClientError::protocol)?;
                 before = Some(header.seq.saturating_sub(header.skippable)).filter(|seq| *seq > 1);
                 if fills_page(&header) && !sealed.is_erased() {
                     seqs.push(header.seq);
@@ -66,11 +61,7 @@ impl Group {
         self.client.own().asked().await;
         seqs.reverse();
         // The edits of these messages can be anywhere later in the log.
-        let wanted = GetMessages {
-            seqs,
-            ..GetMessages::default()
-        };
-        let found = self.look_up(wanted).await?;
+        let found = self.look_up(by_seqs(seqs)).await?;
         if found.more {
             // The older ones did not fit into the answer.
             before = found.entries.first().map(|oldest| oldest.header.seq);
@@ -80,28 +71,41 @@ impl Group {
         Ok(MessagePage { messages, before })
     }
 
+    /// Fetches the last `limit` entries before the seq `before`, or with 0 the newest ones.
+    pub(crate) async fn page_before(&self, before: u64, limit: u32) -> Result<LogSlice> {
+        let range = Range {
+            before,
+            limit,
+            backward: true,
+            ..Range::default()
+        };
+        self.history(range).await
+    }
+
     /// The latest edit or the recall of each message in a page.
     pub(crate) async fn latest_changes(&self, page: &LogSlice) -> Result<Vec<Entry>> {
         let headers = page.entries.iter().filter_map(|it| it.decode_header().ok());
-        let mut seqs: Vec<u64> = headers
+        let seqs: Vec<u64> = headers
             .filter(|it| matches!(it.kind(), Kind::Message | Kind::Action | Kind::Notice))
             .map(|it| it.seq)
             .collect();
-        let mut changes = Vec::new();
+        Ok(self.look_up_all(seqs).await?.changes)
+    }
+
+    /// Fetches the messages `seqs` without decrypting them, in as many requests as that takes.
+    pub(crate) async fn look_up_all(&self, mut seqs: Vec<u64>) -> Result<Found> {
+        let mut all = Found::default();
         while !seqs.is_empty() {
             let asked = seqs.split_off(seqs.len().saturating_sub(limits::MESSAGES));
-            let wanted = GetMessages {
-                seqs: asked.clone(),
-                ..GetMessages::default()
-            };
-            let found = self.look_up_unopened(wanted).await?;
+            let found = self.look_up_unopened(by_seqs(asked.clone())).await?;
             // A truncated response has the newest messages, so the next request asks for those
             // before them.
             let oldest = found.entries.first().filter(|_| found.more).map(Entry::seq);
             let oldest = oldest.filter(|seq| asked.contains(seq)).unwrap_or(0);
             seqs.extend(asked.into_iter().filter(|seq| *seq < oldest));
-            changes.extend(found.changes);
+            all.entries.extend(found.entries);
+            all.changes.extend(found.changes);
         }
-        Ok(changes)
+        Ok(all)
     }
 }

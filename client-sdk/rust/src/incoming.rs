@@ -196,7 +196,7 @@ impl Incoming {
             },
             // Subscribe before the first request, so that no change is lost.
             events: client.events(),
-            active_changes: client.changed_groups().subscribe(),
+            active_changes: client.shared().changed.subscribe(),
             schedule: Schedule::default(),
             fetches: JoinSet::new(),
             current: None,
@@ -208,7 +208,7 @@ impl Incoming {
         };
         let groups = loop {
             match incoming.source.open().await {
-                Err(error) if is_transient(&error) => sleep(LIST_RETRY).await,
+                Err(error) if error.is_transient() => sleep(LIST_RETRY).await,
                 groups => break groups?,
             }
         };
@@ -388,7 +388,7 @@ impl Incoming {
             Ok(groups) => groups,
             Err(error) => {
                 self.list_all_at = now + LIST_RETRY;
-                return if is_transient(&error) {
+                return if error.is_transient() {
                     Ok(())
                 } else {
                     Err(error)
@@ -434,7 +434,7 @@ impl Incoming {
                 }
                 // If the user has lost one group of many, the list will say so.
                 let spares_others = error.code().is_some() && self.source.only.is_none();
-                if !is_transient(&error) && !spares_others {
+                if !error.is_transient() && !spares_others {
                     return Err(error);
                 }
                 tracing::warn!(%group, %error, "cannot read the new messages of a group: trying again");
@@ -442,11 +442,6 @@ impl Incoming {
         }
         Ok(())
     }
-}
-
-/// Whether the same request may succeed later.
-fn is_transient(error: &ClientError) -> bool {
-    error.is_temporary() || matches!(error, ClientError::TooManyCalls { .. })
 }
 
 /// Returns a task's output. If the task panicked in the application's [`Positions`], resumes that

@@ -8,8 +8,7 @@ use bytes::Bytes;
 use folkmoot_wire::limits::SECRET_LEN;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{
-    self, AnswerApplicant, ChangeInvite, GetInvites, JoinBy, OwnStates, PreviewGroup,
-    UpdateContact, UpdateOwn,
+    self, AnswerApplicant, ChangeInvite, GetInvites, JoinBy, PreviewGroup, UpdateContact, UpdateOwn,
 };
 use folkmoot_wire::{GroupId, UserId, id_text, limits};
 
@@ -291,14 +290,11 @@ impl Client {
     /// # Errors
     /// When no edge answered in time.
     pub async fn dismiss_join_refusal(&self, group: GroupId) -> Result<()> {
-        let request = Request::UpdateOwn(UpdateOwn {
-            group: group.to_bytes(),
+        let update = UpdateOwn {
             dismiss_join_refusal: true,
             ..UpdateOwn::default()
-        });
-        let states: OwnStates = self.request(request).await?;
-        self.own().take(states);
-        Ok(())
+        };
+        self.group(group).update_own(update).await
     }
 }
 

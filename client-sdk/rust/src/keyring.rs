@@ -16,7 +16,7 @@ mod writing;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, MutexGuard};
 use std::time::Duration;
 
 use base64::Engine;
@@ -39,6 +39,7 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::expiry::Expiry;
 use crate::keys::{KeyNews, Keys, Patience, Showing};
+use crate::mutex::Mutex;
 use crate::open_groups::RowChange;
 use crate::store::{Archive, Identity, KeyStore};
 use crate::unreadable::Unreadable;
@@ -80,6 +81,7 @@ pub(crate) struct Parts {
 pub(crate) struct Keyring {
     parts: Parts,
     vault: Vault,
+    rng: Mutex<StdRng>,
     state: Mutex<State>,
     calls: Semaphore,
     /// Limits the concurrent key checks before sending, separately from `calls`.
@@ -96,8 +98,8 @@ enum Wait {
     Writing(GroupId),
 }
 
+#[derive(Default)]
 struct State {
-    rng: StdRng,
     user: Option<UserId>,
     mode: EncryptionMode,
     is_online: bool,
@@ -150,26 +152,11 @@ impl Keyring {
             }
             _ => {}
         }
-        let state = State {
-            rng,
-            user: None,
-            mode: EncryptionMode::Unspecified,
-            is_online: false,
-            has_rows: false,
-            is_tied: false,
-            stale_marks: BTreeMap::new(),
-            news: 0,
-            due: BTreeMap::new(),
-            locks: BTreeMap::new(),
-            given_up_until: BTreeMap::new(),
-            reported: BTreeSet::new(),
-            events: VecDeque::new(),
-            shown: Shown::default(),
-        };
         let keyring = Self {
             parts,
             vault,
-            state: Mutex::new(state),
+            rng: Mutex::from(rng),
+            state: Mutex::default(),
             calls: Semaphore::new(CALLS),
             looks: Semaphore::new(CALLS),
             work: Notify::new(),
@@ -182,14 +169,14 @@ impl Keyring {
 
     /// Records the user, and creates this device's key state if the vault has none.
     fn belongs_to(&self, user: UserId) {
-        let mut state = self.state();
-        state.user = Some(user);
-        self.vault
-            .begin(|| Device::new(*user.as_bytes(), self.parts.device.0, state.rng.random()));
+        self.state().user = Some(user);
+        let (user, device) = (*user.as_bytes(), self.parts.device.0);
+        let new = || Device::new(user, device, self.rng.lock().random());
+        self.vault.begin(new);
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     /// The user's id. It is always known by the time that the application has a client.
@@ -230,7 +217,7 @@ impl Keyring {
     }
 
     fn random_up_to(&self, time: Duration) -> Duration {
-        time.mul_f64(self.state().rng.random())
+        time.mul_f64(self.rng.lock().random())
     }
 
     fn mark_keys_stale(&self, group: GroupId) {
@@ -312,11 +299,7 @@ impl From<KeysError> for ClientError {
 
 /// Whether a retry may succeed without any action by the user.
 fn is_transient(error: &ClientError) -> bool {
-    error.is_temporary()
-        || matches!(
-            error,
-            ClientError::TooManyCalls { .. } | ClientError::Store(_)
-        )
+    error.is_transient() || matches!(error, ClientError::Store(_))
 }
 
 fn ids(users: &[Bytes]) -> Vec<Id> {

@@ -91,17 +91,11 @@ impl ModeratorNotices {
     /// change is lost.
     pub async fn next(&mut self) -> Option<()> {
         loop {
-            tokio::select! {
-                biased;
-                changed = self.changes.changed() => {
-                    changed.ok()?;
-                    let list = current(&self.client);
-                    if list != self.list {
-                        self.list = list;
-                        return Some(());
-                    }
-                }
-                event = self.events.next() => drop(event?),
+            self.events.wait_for(&mut self.changes).await?;
+            let list = current(&self.client);
+            if list != self.list {
+                self.list = list;
+                return Some(());
             }
         }
     }

@@ -1,9 +1,10 @@
 //! Which drafts of notes are in use by an open note.
 
 use std::collections::BTreeSet;
-use std::sync::{Mutex, PoisonError};
 
 use tokio::sync::Notify;
+
+use crate::mutex::Mutex;
 
 #[derive(Debug, Default)]
 pub(crate) struct NoteClaims {
@@ -14,14 +15,12 @@ pub(crate) struct NoteClaims {
 impl NoteClaims {
     /// Claims the draft with this key. Returns false if it is already in use.
     pub(crate) fn claim(&self, key: u64) -> bool {
-        let mut keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
-        keys.insert(key)
+        self.keys.lock().insert(key)
     }
 
     /// Ends the claim. If the store still has edits of the draft, wakes [`NoteClaims::abandoned`].
     pub(crate) fn release(&self, key: u64, has_stored_edits: bool) {
-        let mut keys = self.keys.lock().unwrap_or_else(PoisonError::into_inner);
-        keys.remove(&key);
+        self.keys.lock().remove(&key);
         if has_stored_edits {
             self.abandoned.notify_one();
         }

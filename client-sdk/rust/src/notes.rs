@@ -67,10 +67,9 @@ impl Group {
     /// When the group does not exist for this user, or no edge answered in time.
     pub async fn notes(&self) -> Result<Vec<NoteSummary>> {
         let group = self.id.to_bytes();
-        let notes = self
-            .ask_notes(Request::GetNotes(GetNotes { group }))
-            .await?;
-        let mut notes: Vec<_> = notes.into_iter().filter_map(summary).collect();
+        let request = Request::GetNotes(GetNotes { group });
+        let answer: Notes = self.client.request(request).await?;
+        let mut notes: Vec<_> = answer.notes.into_iter().filter_map(summary).collect();
         notes.sort_by_key(|note| std::cmp::Reverse(note.changed_ms));
         Ok(notes)
     }
@@ -119,13 +118,8 @@ impl Group {
             draft,
             claim,
             change: 0,
-            pushes: self.client.changed_notes().subscribe(),
+            pushes: self.client.shared().notes.subscribe(),
         }
-    }
-
-    async fn ask_notes(&self, request: Request) -> Result<Vec<NoteState>> {
-        let notes: Notes = self.client.request(request).await?;
-        Ok(notes.notes)
     }
 }
 
@@ -195,7 +189,7 @@ impl Note {
     async fn exchange(&mut self) -> Result<()> {
         let mut conflicts = 0;
         loop {
-            let write = self.draft.next_write().map_err(damaged)?;
+            let write = self.draft.next_write().map_err(ClientError::protocol)?;
             // Store the draft before sending the write, so that a restarted client repeats exactly
             // this write.
             self.store().await;
@@ -212,7 +206,7 @@ impl Note {
                 ..write
             });
             match self.group.client.call(request).await {
-                Ok(_) => self.draft.accepted().map_err(damaged)?,
+                Ok(_) => self.draft.accepted().map_err(ClientError::protocol)?,
                 Err(error) => {
                     let Some(code) = error.code().filter(|_| !error.is_temporary()) else {
                         return Err(error);
@@ -250,14 +244,7 @@ impl Note {
     /// # Errors
     /// As [`Group::note`].
     pub async fn versions(&self) -> Result<Vec<NoteVersion>> {
-        let request = Request::GetNote(GetNote {
-            group: self.group.id.to_bytes(),
-            id: self.id,
-            versions: true,
-            ..self.draft.next_read()
-        });
-        let state = self.group.ask_notes(request).await?.pop();
-        let versions = state.unwrap_or_default().versions.into_iter();
+        let versions = self.fetch(true).await?.versions.into_iter();
         let versions = versions.map(|version| NoteVersion {
             text: version.text,
             replaced_ms: version.replaced_ms,
@@ -279,19 +266,27 @@ impl Note {
         }
     }
 
-    async fn read(&mut self) -> Result<()> {
+    /// Fetches the changes that the draft lacks, and with `versions` also the earlier texts.
+    async fn fetch(&self, versions: bool) -> Result<NoteState> {
         let request = Request::GetNote(GetNote {
             group: self.group.id.to_bytes(),
             id: self.id,
+            versions,
             ..self.draft.next_read()
         });
-        let state = self.group.ask_notes(request).await?.pop();
-        let state = state.unwrap_or_default();
+        let mut answer: Notes = self.group.client.request(request).await?;
+        Ok(answer.notes.pop().unwrap_or_default())
+    }
+
+    async fn read(&mut self) -> Result<()> {
+        let state = self.fetch(false).await?;
         let Some(value) = state.value.as_ref().filter(|value| !value.deleted) else {
             return Err(Fault::new(Code::TargetNotFound, "the note was deleted").into());
         };
         self.change = value.change;
-        self.draft.read(&state, value).map_err(damaged)
+        self.draft
+            .read(&state, value)
+            .map_err(ClientError::protocol)
     }
 }
 
@@ -310,8 +305,4 @@ fn summary(state: NoteState) -> Option<NoteSummary> {
 
 fn invalid_edit(error: NoteError) -> ClientError {
     Fault::new(Code::Invalid, error.to_string()).into()
-}
-
-fn damaged(error: NoteError) -> ClientError {
-    ClientError::Protocol(error.to_string())
 }

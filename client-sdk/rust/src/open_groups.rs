@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
-use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{Activated, Responses};
 
 use crate::core::open_group::OpenGroup;
+use crate::mutex::Mutex;
 
 /// The state of the active groups for which the edge has sent an `Opening`, the data that a client
 /// needs to show a group.
@@ -15,23 +15,19 @@ use crate::core::open_group::OpenGroup;
 pub(crate) struct OpenGroups(Mutex<BTreeMap<GroupId, OpenGroup>>);
 
 impl OpenGroups {
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<GroupId, OpenGroup>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     /// Runs `work` on the state of a group. `None` if the group is not open.
     pub(crate) fn with<T>(
         &self,
         group: GroupId,
         work: impl FnOnce(&mut OpenGroup) -> T,
     ) -> Option<T> {
-        self.lock().get_mut(&group).map(work)
+        self.0.lock().get_mut(&group).map(work)
     }
 
     /// Whether any open group is large, so that the edge pushes its senders' names and pictures
     /// with the entries.
     pub(crate) fn has_large(&self) -> bool {
-        self.lock().values().any(OpenGroup::is_large)
+        self.0.lock().values().any(OpenGroup::is_large)
     }
 
     /// Replaces what is known of a group.
@@ -40,7 +36,7 @@ impl OpenGroups {
         group: GroupId,
         next: impl FnOnce(Option<OpenGroup>) -> Option<OpenGroup>,
     ) {
-        let mut groups = self.lock();
+        let mut groups = self.0.lock();
         if let Some(open) = next(groups.remove(&group)) {
             groups.insert(group, open);
         }

@@ -17,7 +17,7 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::keys::{Keys, Patience, Showing, turned_off};
-use crate::responses::{Found, only};
+use crate::responses::{Found, by_seqs};
 use crate::unreadable::{SignedWith, Unreadable};
 
 /// Maximum number of characters in a "last line", the preview of a conversation's last message.
@@ -37,8 +37,9 @@ fn exchanged() -> Fault {
 impl Group {
     /// The keys, if this conversation is encrypted.
     pub(crate) fn keys(&self) -> Result<Option<Arc<dyn Keys>>> {
+        let keys = &self.client.shared().keys;
         match self.id.is_encrypted() {
-            true => Ok(Some(self.client.keys().ok_or_else(turned_off)?)),
+            true => Ok(Some(keys.clone().ok_or_else(turned_off)?)),
             false => Ok(None),
         }
     }
@@ -81,7 +82,7 @@ impl Group {
         let shown = shown.ok_or_else(|| Fault::new(Code::TargetNotFound, detail))?;
         let mut versions = Vec::new();
         for version in shown {
-            let mut found = self.look_up_unopened(only(version.seq)).await?;
+            let mut found = self.look_up_unopened(by_seqs(vec![version.seq])).await?;
             let is_recalled = found.changes.iter().any(|by| by.kind() == Kind::Recall);
             let Some(unopened) = found.entries.pop().filter(|it| !it.erased && !is_recalled) else {
                 return Ok(Vec::new());
@@ -119,7 +120,7 @@ impl Group {
     /// Fetches the message that the user edits or responds to, without decrypting it. Fails if it
     /// differs from the message that the application was given for this seq.
     async fn target_unopened(&self, seq: u64) -> Result<Found> {
-        let mut found = self.look_up_unopened(only(seq)).await?;
+        let mut found = self.look_up_unopened(by_seqs(vec![seq])).await?;
         let Some(keys) = self.keys()? else {
             return Ok(found);
         };
@@ -224,18 +225,13 @@ impl Group {
                 changes: Vec::from_iter(change),
                 more: false,
             },
-            None => timeout(LINE_WAIT, self.look_up_unopened(only(last.seq)))
+            None => timeout(LINE_WAIT, self.look_up_unopened(by_seqs(vec![last.seq])))
                 .await
                 .ok()?
                 .ok()?,
         };
         let mut found = self.open_found(found, Patience::Brief).await.ok()?;
-        let mut message = Message::new(found.entries.pop()?);
-        let seq = message.seq();
-        for change in found.changes.iter().filter(|by| by.header.target == seq) {
-            message.change(change);
-        }
-        Some(message)
+        Some(Message::with_changes(found.entries.pop()?, &found.changes))
     }
 }
 
@@ -247,12 +243,13 @@ impl Client {
         for groups in groups.chunks_mut(LINES_AT_ONCE) {
             let mut lines = Vec::new();
             for summary in groups {
-                self.check_peer(summary);
-                if let (Ok(group), Some(last)) =
-                    (GroupId::from_slice(&summary.group), &mut summary.last)
+                if let Ok(group) = GroupId::from_slice(&summary.group)
                     && group.is_encrypted()
                 {
-                    lines.push(self.open_last_line(group, last));
+                    self.check_peer(group, summary);
+                    if let Some(last) = &mut summary.last {
+                        lines.push(self.open_last_line(group, last));
+                    }
                 }
             }
             pending.extend(join_all(lines).await.into_iter().flatten());
@@ -262,22 +259,13 @@ impl Client {
 
     /// Clears the other user of an encrypted chat if they do not match the group's id, so that a
     /// node cannot pass the chat off as one with somebody else.
-    fn check_peer(&self, summary: &mut GroupSummary) {
-        if let Ok(group) = GroupId::from_slice(&summary.group)
-            && group.is_encrypted()
-            && group.is_direct()
-        {
-            summary.others.retain(|other| {
-                UserId::from_slice(&other.user)
-                    .is_ok_and(|user| group.is_direct_of(&self.user(), &user))
-            });
+    fn check_peer(&self, group: GroupId, summary: &mut GroupSummary) {
+        let is_peer = |user: UserId| group.is_direct_of(&self.user(), &user);
+        if group.is_direct() {
+            let others = &mut summary.others;
+            others.retain(|other| UserId::from_slice(&other.user).is_ok_and(is_peer));
         }
-        if let (Ok(group), Ok(peer)) = (
-            GroupId::from_slice(&summary.group),
-            UserId::from_slice(&summary.peer),
-        ) && group.is_encrypted()
-            && !group.is_direct_of(&self.user(), &peer)
-        {
+        if UserId::from_slice(&summary.peer).is_ok_and(|peer| !is_peer(peer)) {
             summary.peer.clear();
         }
     }

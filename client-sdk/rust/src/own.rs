@@ -97,7 +97,7 @@ impl Group {
         own.notices(&self.id)
     }
 
-    async fn update_own(&self, update: UpdateOwn) -> Result<()> {
+    pub(crate) async fn update_own(&self, update: UpdateOwn) -> Result<()> {
         let group = self.id.to_bytes();
         let request = Request::UpdateOwn(UpdateOwn { group, ..update });
         let states: OwnStates = self.client.request(request).await?;
@@ -110,7 +110,7 @@ impl Client {
     /// The user's private state for all groups. The first call starts the task that keeps it in
     /// sync.
     pub(crate) fn own(&self) -> &Arc<Own> {
-        let own = self.own_state();
+        let own = &self.shared().own;
         own.follow(|| (self.commands(), self.events()));
         own
     }

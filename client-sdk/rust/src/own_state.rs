@@ -1,24 +1,24 @@
 //! The local copy of the user's private state for all groups, and the task that keeps it in sync.
 
-use std::fmt;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, MutexGuard};
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GetOwn, HiddenRange, OwnState, OwnStates, PrivateNotice};
 use folkmoot_wire::{Code, GroupId, UserId, limits};
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, broadcast, mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep_until, timeout};
 
+use crate::answer::Answer;
 use crate::commands::Command;
 use crate::core::own::Owned;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::keys::Keys;
+use crate::mutex::Mutex;
 use crate::open_groups::RowChange;
 use crate::store::Archive;
 
@@ -98,12 +98,6 @@ pub(crate) struct Own {
     keys: Option<Arc<dyn Keys>>,
 }
 
-impl fmt::Debug for Own {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Own").finish_non_exhaustive()
-    }
-}
-
 impl Own {
     /// Must be called inside a Tokio runtime.
     pub(crate) fn new(
@@ -151,7 +145,7 @@ impl Own {
     }
 
     pub(crate) fn lock(&self) -> MutexGuard<'_, Owned> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     /// Keeps a draft in the local store, and has the task save it soon.
@@ -353,17 +347,14 @@ impl Task {
             true => Command::EncryptedCall { request, reply },
             false => Command::Call { request, reply },
         };
-        let sent = match self.commands.upgrade() {
-            Some(commands) => commands.send(command).await.is_ok(),
-            None => return Err(ClientError::Closed),
-        };
-        match answer.await {
-            Ok(answer) => match answer? {
-                Body::Own(states) if sent => Ok(states),
-                other => Err(unexpected_answer(&other)),
-            },
-            Err(_) => Err(ClientError::Closed),
+        if let Some(commands) = self.commands.upgrade()
+            && commands.send(command).await.is_ok()
+        {
+            // Do not keep the client alive while waiting.
+            drop(commands);
+            return OwnStates::from_body(answer.await.unwrap_or(Err(ClientError::Closed))?);
         }
+        Err(ClientError::Closed)
     }
 
     async fn ask(&self) -> Result<()> {

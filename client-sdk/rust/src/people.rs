@@ -122,7 +122,7 @@ impl People {
     /// # Errors
     /// When no edge answered in time.
     pub async fn faces(&self, users: &[UserId]) -> Result<BTreeMap<UserId, Face>> {
-        if self.client.viewed_groups().has_large() {
+        if self.client.shared().open_groups.has_large() {
             self.client.faces().wait_for(users).await;
         }
         let (mut faces, others) = self.client.faces().find(users);

@@ -72,7 +72,7 @@ impl Group {
             })
         };
         let Some(keys) = self.keys()? else {
-            return self.change_poll(request(choices.to_vec())).await;
+            return self.client.request(request(choices.to_vec())).await;
         };
         let order = self
             .with_key_of(seq, &*keys, |message| {
@@ -100,11 +100,7 @@ impl Group {
     /// When this user is not allowed to, or no edge answered in time.
     pub async fn close_poll(&self, seq: u64) -> Result<()> {
         let group = self.id.to_bytes();
-        self.change_poll(Request::EndPoll(EndPoll { group, seq }))
-            .await
-    }
-
-    async fn change_poll(&self, request: Request) -> Result<()> {
+        let request = Request::EndPoll(EndPoll { group, seq });
         self.client.request(request).await
     }
 }

@@ -34,6 +34,7 @@ pub struct Replies {
 }
 
 /// The answer to `GetMessages`.
+#[derive(Default)]
 pub(crate) struct Found {
     pub(crate) entries: Vec<Entry>,
     /// The latest edit or the recall of each message in `entries`.
@@ -117,7 +118,8 @@ impl Group {
     /// # Errors
     /// When the group does not exist for this user.
     pub async fn message(&self, seq: u64) -> Result<Option<Message>> {
-        Ok(self.current(self.look_up(only(seq)).await?).messages.pop())
+        let found = self.look_up(by_seqs(vec![seq])).await?;
+        Ok(self.current(found).messages.pop())
     }
 
     /// The seq of the first entry at or after a time, in milliseconds since 1970, or else of the
@@ -150,13 +152,12 @@ impl Group {
         let found: Messages = self.client.request(request).await?;
         let entries = |sealed: &[_]| {
             let entries = sealed.iter().map(|sealed| Entry::unproven(self.id, sealed));
-            entries.collect::<std::result::Result<Vec<_>, _>>()
+            let entries: std::result::Result<Vec<_>, _> = entries.collect();
+            entries.map_err(ClientError::protocol)
         };
-        let unreadable =
-            |error: folkmoot_wire::entry::EntryError| ClientError::Protocol(error.to_string());
         Ok(Found {
-            entries: entries(&found.entries).map_err(unreadable)?,
-            changes: entries(&found.changes).map_err(unreadable)?,
+            entries: entries(&found.entries)?,
+            changes: entries(&found.changes)?,
             more: found.more,
         })
     }
@@ -164,32 +165,23 @@ impl Group {
     /// Turns found entries into messages as this user sees them now: with edits and recalls
     /// applied, and without those that the user has deleted.
     pub(crate) fn current(&self, found: Found) -> Replies {
-        let Found {
-            entries,
-            changes,
-            more,
-        } = found;
         let hidden = self.client.own().hidden(&self.id);
-        let mut messages: Vec<Message> = entries
+        let messages: Vec<Message> = found
+            .entries
             .into_iter()
             .filter(|entry| !is_hidden(&hidden, entry.seq()))
-            .map(Message::new)
+            .map(|entry| Message::with_changes(entry, &found.changes))
             .collect();
-        for message in &mut messages {
-            let seq = message.seq();
-            for change in changes.iter().filter(|by| by.header.target == seq) {
-                message.change(change);
-            }
-        }
         self.note_shown(messages.iter().map(Showing::LookedUp));
+        let more = found.more;
         Replies { messages, more }
     }
 }
 
-/// The request for one message.
-pub(crate) fn only(seq: u64) -> GetMessages {
+/// The request for the messages with these seqs.
+pub(crate) fn by_seqs(seqs: Vec<u64>) -> GetMessages {
     GetMessages {
-        seqs: vec![seq],
+        seqs,
         ..GetMessages::default()
     }
 }
@@ -220,7 +212,7 @@ impl ResponseFeed {
     pub(crate) fn new(client: &Client, group: GroupId) -> Self {
         let (asked, answers) = mpsc::unbounded_channel();
         Self {
-            pushes: client.responses().subscribe(),
+            pushes: client.shared().responses.subscribe(),
             client: client.clone(),
             group,
             answers,

@@ -14,7 +14,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
 use crate::client::Client;
-use crate::error::{ClientError, Result};
+use crate::error::Result;
 use crate::event::{Event, Events};
 use crate::group::Group;
 
@@ -96,7 +96,7 @@ impl Client {
             client: self.clone(),
             list: Vec::new(),
             events: self.events(),
-            called: self.called_groups().subscribe(),
+            called: self.shared().called.subscribe(),
             waiting: BTreeMap::new(),
             may_have_missed: true,
             rung: BTreeMap::new(),
@@ -297,7 +297,7 @@ impl FollowedRing {
     fn may_ring(&mut self, answer: Result<CallInfo>, now: Instant) -> bool {
         let info = match answer {
             Ok(info) => info,
-            Err(error) => return is_transient(&error),
+            Err(error) => return error.is_transient(),
         };
         match info.call {
             None => self.awaited_until.is_some_and(|until| now < until),
@@ -324,10 +324,6 @@ fn note_rung(rung: &mut BTreeMap<GroupId, RunningCall>, group: GroupId, call: Ru
     is_new
 }
 
-fn is_transient(error: &ClientError) -> bool {
-    error.is_temporary() || matches!(error, ClientError::TooManyCalls { .. })
-}
-
 /// Calls `ask`, and retries up to [`RETRIES`] times after a temporary error or an answer that is
 /// not final. Returns the last answer, final or not, or `None` if the last attempt failed.
 async fn ask_with_retries<T, F: Future<Output = Result<T>>>(
@@ -337,7 +333,7 @@ async fn ask_with_retries<T, F: Future<Output = Result<T>>>(
     for _ in 0..RETRIES {
         match ask().await {
             Ok(answer) if is_final(&answer) => return Some(answer),
-            Err(error) if !is_transient(&error) => return None,
+            Err(error) if !error.is_transient() => return None,
             _ => {}
         }
         sleep(ASK_AGAIN).await;

@@ -2,11 +2,13 @@
 //! client watches, the signals of its groups, and who writes its streamed messages.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use folkmoot_wire::GroupId;
 use folkmoot_wire::proto::{Resume, Signals};
 use tokio::sync::{broadcast, oneshot};
+
+use crate::mutex::Mutex;
 
 /// Maximum number of pushes queued for a slow reader. Beyond it, the reader loses the oldest.
 const PUSHES_MAX: usize = 16;
@@ -44,34 +46,30 @@ impl Rooms {
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     pub(crate) fn is_visitor(&self) -> bool {
-        self.lock().is_visitor
+        self.state.lock().is_visitor
     }
 
     pub(crate) fn set_visitor(&self) {
-        self.lock().is_visitor = true;
+        self.state.lock().is_visitor = true;
     }
 
     pub(crate) fn allow_watching(&self, group: GroupId) {
-        self.lock().wanted.insert(group);
+        self.state.lock().wanted.insert(group);
     }
 
     pub(crate) fn may_watch(&self, group: GroupId) -> bool {
-        let state = self.lock();
+        let state = self.state.lock();
         state.is_visitor || state.wanted.contains(&group)
     }
 
     pub(crate) fn is_watching(&self, group: GroupId) -> bool {
-        let state = self.lock();
+        let state = self.state.lock();
         state.is_visitor || state.watched.contains(&group)
     }
 
     pub(crate) fn set_watching(&self, group: GroupId, is_watching: bool) {
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         if is_watching {
             state.watched.insert(group);
         } else {
@@ -90,7 +88,7 @@ impl Rooms {
     }
 
     pub(crate) fn viewers(&self, group: GroupId) -> Option<u64> {
-        self.lock().viewers.get(&group).copied()
+        self.state.lock().viewers.get(&group).copied()
     }
 
     /// Subscribes to the signals of a group. `None` if this client has not enabled signals.
@@ -98,7 +96,7 @@ impl Rooms {
         if !self.wants_signals {
             return None;
         }
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         if state.has_ended {
             return Some(broadcast::channel(1).1);
         }
@@ -119,7 +117,7 @@ impl Rooms {
             push.counts.clear();
             push.values.clear();
         }
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         if let Some(viewers) = push.viewers.filter(|_| is_active) {
             state.viewers.insert(group, viewers);
         }
@@ -130,13 +128,13 @@ impl Rooms {
     }
 
     pub(crate) fn deactivated(&self, group: GroupId) {
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         state.watched.remove(&group);
         state.viewers.remove(&group);
     }
 
     pub(crate) fn end_readers(&self, group: GroupId) {
-        self.lock().readers.remove(&group);
+        self.state.lock().readers.remove(&group);
     }
 
     /// Registers a new writer of a streamed message and stops the earlier one, because the two
@@ -144,7 +142,7 @@ impl Rooms {
     /// takes over, and fails when the client ends.
     pub(crate) fn take_over_stream(&self, group: GroupId, seq: u64) -> oneshot::Receiver<()> {
         let (sender, taken_over) = oneshot::channel();
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         if state.has_ended {
             // Dropping the sender makes the receiver fail.
             return taken_over;
@@ -159,7 +157,7 @@ impl Rooms {
 
     /// Ends all readers and writers, because the client has ended.
     pub(crate) fn shut(&self) {
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         state.has_ended = true;
         state.readers.clear();
         state.writers.clear();

@@ -299,10 +299,8 @@ impl Group {
     /// # Errors
     /// As [`Group::settings`].
     pub async fn shown_settings(&self) -> Result<GroupSettings> {
-        let pushed = self
-            .client
-            .viewed_groups()
-            .with(self.id, |open| open.settings());
+        let open_groups = &self.client.shared().open_groups;
+        let pushed = open_groups.with(self.id, |open| open.settings());
         match pushed.flatten() {
             Some(found) => Ok(self.settings_in(found)),
             None => self.settings().await,
@@ -389,8 +387,7 @@ impl Group {
 
     async fn request_change(&self, request: Request) -> Result<()> {
         self.client.request::<proto::Sent>(request).await?;
-        // A send error means that no list of conversations is subscribed.
-        let _ = self.client.changed_groups().send(RowChange::Other(self.id));
+        self.client.shared().row_changed(RowChange::Other(self.id));
         Ok(())
     }
 }

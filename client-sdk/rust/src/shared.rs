@@ -43,3 +43,10 @@ pub(crate) struct Shared {
     pub(crate) archive: Option<Arc<dyn Archive>>,
     pub(crate) keys: Option<Arc<dyn Keys>>,
 }
+
+impl Shared {
+    /// Tells the lists of conversations and the streams, if there are any, that a group has changed.
+    pub(crate) fn row_changed(&self, change: RowChange) {
+        let _ = self.changed.send(change);
+    }
+}

@@ -14,6 +14,7 @@ mod sqlite;
 mod tests;
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -259,6 +260,14 @@ pub enum StoreError {
         /// The file.
         path: String,
     },
+}
+
+impl StoreError {
+    /// The error for the operation `what` on the file `path`.
+    pub(crate) fn io(path: &Path, what: &'static str, reason: impl ToString) -> Self {
+        let (path, reason) = (path.display().to_string(), reason.to_string());
+        Self::Io { path, what, reason }
+    }
 }
 
 /// Keeps records across restarts.

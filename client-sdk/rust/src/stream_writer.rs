@@ -27,7 +27,7 @@ use crate::group::Group;
 use crate::message::SendOptions;
 use crate::post::Post;
 use crate::receipt::{Receipt, Sent};
-use crate::responses::only;
+use crate::responses::by_seqs;
 use draft::{Draft, Handover, Phase};
 
 /// What viewers see until the first piece.
@@ -192,7 +192,7 @@ impl Group {
 
     /// Fetches the text and the phase in which an earlier run left the message `seq`.
     async fn written_so_far(&self, seq: u64) -> Result<(String, Phase)> {
-        let mut found = self.look_up_unopened(only(seq)).await?;
+        let mut found = self.look_up_unopened(by_seqs(vec![seq])).await?;
         let Some(mut message) = found.entries.pop().map(Message::new) else {
             // This edge's replica may not have the message yet.
             return Ok((String::new(), Phase::Writing));
@@ -470,22 +470,17 @@ async fn send_pieces(messages: &Messages, draft: &watch::Sender<Draft>) {
         drop(permit);
         has_failed = answer.as_ref().is_err_and(is_transient);
         match answer {
-            Err(error) if has_failed => sleep(asked_pause(&error).max(ASK_EVERY)).await,
+            Err(error) if has_failed => sleep(error.retry_after().max(ASK_EVERY)).await,
             answer => draft.send_modify(|draft| draft.answered(&piece, answer)),
         }
         sleep(PIECE_PAUSE).await;
     }
 }
 
-fn asked_pause(error: &ClientError) -> Duration {
-    Duration::from_millis(error.retry_after_ms())
-}
-
 /// Whether a retry of a piece may succeed before its message is marked as interrupted. That is not
 /// so after a long mute or at a daily limit. `TargetNotFound` is retried, because an edge may not
 /// have the message yet.
 fn is_transient(error: &ClientError) -> bool {
-    (error.is_temporary() && asked_pause(error) < STREAM_SILENCE)
-        || matches!(error, ClientError::TooManyCalls { .. })
+    (error.is_transient() && error.retry_after() < STREAM_SILENCE)
         || error.code() == Some(Code::TargetNotFound)
 }

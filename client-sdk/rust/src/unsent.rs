@@ -2,7 +2,7 @@
 //! the list of conversations needs.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{Content, Kind, Send};
@@ -12,6 +12,7 @@ use tokio::sync::watch;
 
 use crate::core::outbox::{LocalId, wrapped};
 use crate::entry::Entry;
+use crate::mutex::Mutex;
 
 /// A message that is not in the log yet. The client sends it as soon as it can.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -80,7 +81,7 @@ impl Unsents {
             id: None,
             seq: None,
         };
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         state.groups.entry(group).or_default().insert(local, unsent);
         drop(state);
         self.changes.send_replace(());
@@ -88,7 +89,7 @@ impl Unsents {
 
     /// Records the client message id that a queued message was assigned.
     pub(crate) fn assigned(&self, group: GroupId, local: LocalId, id: ClientMsgId) {
-        if let Some(unsent) = self.lock().get(group, local) {
+        if let Some(unsent) = self.state.lock().get(group, local) {
             unsent.id = Some(id);
         }
     }
@@ -97,7 +98,7 @@ impl Unsents {
     /// group has a view, a committed message stays listed until the view has its entry, so that it
     /// never vanishes in between.
     pub(crate) fn settled(&self, group: GroupId, local: LocalId, seq: Option<u64>) {
-        let mut state = self.lock();
+        let mut state = self.state.lock();
         match (seq, state.views.contains_key(&group)) {
             (Some(seq), true) => {
                 if let Some(unsent) = state.get(group, local) {
@@ -112,28 +113,24 @@ impl Unsents {
 
     /// Returns the seq of the group's read mark that is waiting in the outbox.
     pub(crate) fn mark(&self, group: GroupId) -> Option<u64> {
-        self.lock().marks.get(&group).copied()
+        self.state.lock().marks.get(&group).copied()
     }
 
     pub(crate) fn set_mark(&self, group: GroupId, seq: Option<u64>) {
         match seq {
-            Some(seq) => self.lock().marks.insert(group, seq),
-            None => self.lock().marks.remove(&group),
+            Some(seq) => self.state.lock().marks.insert(group, seq),
+            None => self.state.lock().marks.remove(&group),
         };
     }
 
     /// Begins a view of a group.
     pub(crate) fn view(self: &Arc<Self>, group: GroupId) -> UnsentView {
-        *self.lock().views.entry(group).or_default() += 1;
+        *self.state.lock().views.entry(group).or_default() += 1;
         UnsentView {
             group,
             changes: self.changes.subscribe(),
             unsents: self.clone(),
         }
-    }
-
-    fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -148,7 +145,7 @@ pub(crate) struct UnsentView {
 impl UnsentView {
     /// The messages, in the order in which they are sent.
     pub(crate) fn list(&self) -> Vec<Unsent> {
-        let state = self.unsents.lock();
+        let state = self.unsents.state.lock();
         let unsents = state.groups.get(&self.group).into_iter();
         unsents.flat_map(BTreeMap::values).cloned().collect()
     }
@@ -156,7 +153,7 @@ impl UnsentView {
     /// Removes the messages that the view now has in its log, which reaches up to `entry`.
     pub(crate) fn seen(&self, entry: &Entry) {
         let (seq, id) = (entry.seq(), entry.client_msg_id());
-        self.unsents.lock().remove(self.group, |unsent| {
+        self.unsents.state.lock().remove(self.group, |unsent| {
             unsent.seq.is_some_and(|at| at <= seq) || (id.is_some() && unsent.id == id)
         });
     }
@@ -172,7 +169,7 @@ impl UnsentView {
 
 impl Drop for UnsentView {
     fn drop(&mut self) {
-        let mut state = self.unsents.lock();
+        let mut state = self.unsents.state.lock();
         if let Some(views) = state.views.get_mut(&self.group) {
             *views -= 1;
             if *views == 0 {

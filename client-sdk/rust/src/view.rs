@@ -9,7 +9,6 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_wire::entry::chain_from;
 use folkmoot_wire::paging::is_in_timeline;
 use folkmoot_wire::proto::{Kind, LogSlice, Responses};
 use folkmoot_wire::{GroupId, limits};
@@ -26,7 +25,7 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::expiry;
 use crate::feed::Entries;
-use crate::group::{Group, Range};
+use crate::group::Group;
 use crate::keys::{Patience, Showing};
 use crate::own_state::Notice;
 use crate::responses::{News, ResponseFeed};
@@ -104,10 +103,7 @@ impl Group {
         let mut pager = ViewPager::opening();
         let stored = self.stored(None, FIRST_PAGE).await;
         if let Some(last) = stored.last() {
-            let end = Point {
-                seq: last.seq(),
-                chain: Some(last.chain),
-            };
+            let end = Point::after(last);
             let mut messages = self.no_messages(end)?;
             count(&mut pager, &stored);
             messages.prepend_entries(stored);
@@ -129,21 +125,13 @@ impl Group {
         // Wait for the user's private data: a new device must not show messages that the user has
         // deleted.
         self.client.own().asked().await;
-        let newest = Range {
-            limit: FIRST_PAGE,
-            backward: true,
-            ..Range::default()
-        };
-        let page = self.history(newest).await?;
+        let page = self.page_before(0, FIRST_PAGE).await?;
         let (seq, chain) = match (page.entries.last(), &page.head) {
             (Some(last), _) => (page.covers.unwrap_or_default().to, &last.chain),
             (None, Some(head)) => (head.seq, &head.chain),
             (None, None) => return Err(ClientError::Protocol("a page without a head".into())),
         };
-        let end = Point {
-            seq,
-            chain: chain_from(chain).ok(),
-        };
+        let end = Point::with_chain(seq, chain);
         let messages = self.no_messages(end)?;
         let mut view = self.view_of(messages, end, true).await?;
         view.leave_out_hidden();
@@ -172,7 +160,7 @@ impl Group {
     async fn view_of(&self, messages: Messages, end: Point, wait: bool) -> Result<View> {
         Ok(View {
             group: self.clone(),
-            unsent: self.client.unsents().view(self.id),
+            unsent: self.client.shared().unsents.view(self.id),
             // Subscribe before the first request, so that no change is lost.
             responses: ResponseFeed::new(&self.client, self.id),
             growing: Growing::new(self),
@@ -497,13 +485,7 @@ impl View {
             } else if !source.asks_edge_for(before.saturating_sub(1)) {
                 break;
             } else {
-                let older = Range {
-                    before,
-                    limit,
-                    backward: true,
-                    ..Range::default()
-                };
-                let page = self.group.history(older).await?;
+                let page = self.group.page_before(before, limit).await?;
                 if skips {
                     let latest = self.group.latest_changes(&page).await?;
                     self.messages.skip_to(before, latest);
@@ -552,7 +534,7 @@ impl View {
     /// Adds a page of entries at the start of the view, and saves them in the local store.
     fn prepend(&mut self, page: &LogSlice, pager: &mut ViewPager) -> Result<()> {
         let entries = self.messages.prepend(page);
-        let entries = entries.map_err(|error| ClientError::Protocol(error.to_string()))?;
+        let entries = entries.map_err(ClientError::protocol)?;
         self.complete = entries.is_empty() || page.gone || self.messages.first() == 1;
         count(pager, &entries);
         // After a skip, do not store the messages: the store would lack their skipped edits.

@@ -2,13 +2,12 @@
 
 use folkmoot_wire::app_data::check_size;
 use folkmoot_wire::limits::live::GROUP_KEY_MAX;
-use folkmoot_wire::proto::FindGroup;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{FindGroup, FoundGroup};
 use folkmoot_wire::{Code, GroupId};
 
 use crate::client::Client;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::error::{ClientError, Result};
 use crate::group::Group;
 
 impl Client {
@@ -36,11 +35,10 @@ impl Client {
     pub async fn find_group(&self, key: impl Into<String>) -> Result<Option<Group>> {
         let key = key.into();
         check_size("key", &key, GROUP_KEY_MAX)?;
-        match self.call(Request::FindGroup(FindGroup { key })).await {
-            Ok(Body::FoundGroup(found)) => GroupId::from_slice(&found.group)
+        match self.request(Request::FindGroup(FindGroup { key })).await {
+            Ok(FoundGroup { group }) => GroupId::from_slice(&group)
                 .map(|group| Some(self.group(group)))
-                .map_err(|error| ClientError::Protocol(error.to_string())),
-            Ok(other) => Err(unexpected_answer(&other)),
+                .map_err(ClientError::protocol),
             Err(error) if error.code() == Some(Code::NotFound) => Ok(None),
             Err(error) => Err(error),
         }

@@ -123,6 +123,15 @@ impl Message {
         }
     }
 
+    /// Creates the message of `entry`, and applies those of the edits and recalls that target it.
+    pub(crate) fn with_changes(entry: Entry, changes: &[Entry]) -> Self {
+        let (seq, mut message) = (entry.seq(), Self::new(entry));
+        for change in changes.iter().filter(|by| by.header.target == seq) {
+            message.change(change);
+        }
+        message
+    }
+
     /// The position in the log. It identifies the message in its group.
     #[must_use]
     pub fn seq(&self) -> u64 {
@@ -415,10 +424,8 @@ impl Messages {
         }
         known.clone_from(entry);
         if let Some(at) = self.place(seq) {
-            let mut message = Message::new(self.messages[at].entry.clone());
-            for by in self.changes.get(&seq).into_iter().flatten() {
-                message.change(by);
-            }
+            let changes = self.changes.get(&seq).map_or(&[][..], Vec::as_slice);
+            let mut message = Message::with_changes(self.messages[at].entry.clone(), changes);
             let before = &self.messages[at];
             (message.replies, message.last_reply) = (before.replies, before.last_reply);
             self.messages[at] = message;
@@ -432,10 +439,7 @@ impl Messages {
     /// Appends the next entry of the log. Returns the changes that users see.
     pub(crate) fn append(&mut self, entry: Entry) -> Vec<Change> {
         if !entry.follows {
-            let base = Point {
-                seq: entry.seq() - 1,
-                chain: None,
-            };
+            let base = Point::without_chain(entry.seq() - 1);
             *self = Self {
                 hidden: std::mem::take(&mut self.hidden),
                 moment: self.moment,
@@ -533,10 +537,7 @@ impl Messages {
         if before < self.first() {
             self.skipped_to = self.skipped_to.max(self.base.seq);
             self.skippable = 0;
-            self.base = Point {
-                seq: before - 1,
-                chain: None,
-            };
+            self.base = Point::without_chain(before - 1);
         }
         let skipped = before..=self.skipped_to;
         for change in latest.into_iter().filter(|it| skipped.contains(&it.seq())) {
@@ -560,10 +561,7 @@ impl Messages {
         let Some(first) = entries.first() else {
             return;
         };
-        self.base = Point {
-            seq: first.seq() - 1,
-            chain: None,
-        };
+        self.base = Point::without_chain(first.seq() - 1);
         self.skippable = first.header.skippable;
         let mut older = Self::new(self.group, self.base, usize::MAX);
         for entry in entries {
@@ -604,10 +602,7 @@ impl Messages {
         let Some(last) = self.messages.drain(..count).next_back() else {
             return;
         };
-        self.base = Point {
-            seq: last.seq(),
-            chain: Some(last.entry.chain),
-        };
+        self.base = Point::after(&last.entry);
         self.skippable = 0;
         self.responses = self.responses.split_off(&(last.seq() + 1));
         // Keep newer edits and recalls of dropped messages, because the application can load these

@@ -9,80 +9,59 @@ use folkmoot_wire::{Code, limits};
 /// One writer's draft of a note. Its edits survive lost responses and new generations of the note.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct NoteDraft {
+    stored: StoredDraft,
+    /// The note as the home region has confirmed it.
+    confirmed: Note,
+    /// The note as the user sees it: `confirmed` plus the unconfirmed changes.
+    local: Note,
+}
+
+/// The part of a [`NoteDraft`] that the local store keeps, and from which the rest is rebuilt.
+#[derive(Clone, PartialEq, prost::Message)]
+pub(crate) struct StoredDraft {
     /// A random number, unique to this draft, from which its actor ids and write ids are derived.
+    #[prost(fixed64, tag = "1")]
     seed: u64,
     /// Number of actor ids and write ids that were derived from `seed` so far.
+    #[prost(uint64, tag = "2")]
     drawn: u64,
     /// The Automerge actor id under which this draft makes its edits.
+    #[prost(bytes = "vec", tag = "3")]
     actor: Vec<u8>,
     /// The generation of the note that the draft is based on; 0 if the home region does not have
     /// the note yet.
-    generation: u64,
-    /// Number of this generation's changes that the draft has already read.
-    known: u32,
-    confirmed: Note,
-    /// The changes from which `confirmed` is built.
-    history: Vec<Bytes>,
-    /// The note as the user sees it: `confirmed` plus the unconfirmed changes.
-    local: Note,
-    /// The write that was sent and still awaits its response.
-    sent: Option<WriteNote>,
-    /// The id of this draft's last accepted write; 0 if there is none.
-    previous: u64,
-    unsent: Vec<Bytes>,
-    /// Whether the whole note must be read again from the home region, and the unsent changes
-    /// rebased onto it.
-    must_reload: bool,
-}
-
-/// A draft in the local store. The fields are those of [`NoteDraft`].
-#[derive(Clone, PartialEq, prost::Message)]
-pub(crate) struct StoredDraft {
-    #[prost(fixed64, tag = "1")]
-    seed: u64,
-    #[prost(uint64, tag = "2")]
-    drawn: u64,
-    #[prost(bytes = "vec", tag = "3")]
-    actor: Vec<u8>,
     #[prost(uint64, tag = "4")]
     generation: u64,
+    /// Number of this generation's changes that the draft has already read.
     #[prost(uint32, tag = "5")]
     known: u32,
+    /// The changes from which the confirmed note is built.
     #[prost(bytes = "bytes", repeated, tag = "6")]
     history: Vec<Bytes>,
+    /// The write that was sent and still awaits its response.
     #[prost(message, optional, tag = "7")]
     sent: Option<WriteNote>,
+    /// The id of this draft's last accepted write; 0 if there is none.
     #[prost(fixed64, tag = "8")]
     previous: u64,
     #[prost(bytes = "bytes", repeated, tag = "9")]
     unsent: Vec<Bytes>,
+    /// Whether the whole note must be read again from the home region, and the unsent changes
+    /// rebased onto it.
     #[prost(bool, tag = "10")]
     must_reload: bool,
 }
 
 impl NoteDraft {
     pub(crate) fn new(seed: u64) -> Self {
-        let mut draft = Self {
-            seed,
-            ..Self::default()
-        };
-        draft.actor = draft.new_actor();
+        let mut draft = Self::default();
+        draft.stored.seed = seed;
+        draft.stored.actor = draft.new_actor();
         draft
     }
 
     pub(crate) fn to_stored(&self) -> StoredDraft {
-        StoredDraft {
-            seed: self.seed,
-            drawn: self.drawn,
-            actor: self.actor.clone(),
-            generation: self.generation,
-            known: self.known,
-            history: self.history.clone(),
-            sent: self.sent.clone(),
-            previous: self.previous,
-            unsent: self.unsent.clone(),
-            must_reload: self.must_reload,
-        }
+        self.stored.clone()
     }
 
     /// Restores a stored draft. Its pending write is retried unchanged, so that the home region
@@ -97,34 +76,27 @@ impl NoteDraft {
             local.apply(&[change])?;
         }
         Ok(Self {
-            seed: stored.seed,
-            drawn: stored.drawn,
-            actor: stored.actor,
-            generation: stored.generation,
-            known: stored.known,
+            stored,
             confirmed,
-            history: stored.history,
             local,
-            sent: stored.sent,
-            previous: stored.previous,
-            unsent: stored.unsent,
-            must_reload: stored.must_reload,
         })
     }
 
     fn confirm(&mut self, changes: &[Bytes]) -> Result<(), NoteError> {
         self.confirmed.apply(changes)?;
         for change in changes {
-            if !self.history.contains(change) {
-                self.history.push(change.clone());
+            if !self.stored.history.contains(change) {
+                self.stored.history.push(change.clone());
             }
         }
         Ok(())
     }
 
     fn new_actor(&mut self) -> Vec<u8> {
-        self.drawn += 1;
-        [self.seed.to_be_bytes(), self.drawn.to_be_bytes()].concat()
+        self.stored.drawn += 1;
+        [self.stored.seed, self.stored.drawn]
+            .map(u64::to_be_bytes)
+            .concat()
     }
 
     pub(crate) fn text(&self) -> String {
@@ -132,46 +104,47 @@ impl NoteDraft {
     }
 
     pub(crate) fn is_saved(&self) -> bool {
-        self.sent.is_none() && self.unsent.is_empty()
+        self.stored.sent.is_none() && self.stored.unsent.is_empty()
     }
 
     pub(crate) fn edit(
         &mut self,
         edit: impl FnOnce(&mut Note, &[u8]) -> Result<Option<Vec<u8>>, NoteError>,
     ) -> Result<(), NoteError> {
-        let change = edit(&mut self.local, &self.actor)?;
-        self.unsent.extend(change.map(Bytes::from));
-        let bytes: usize = self.unsent.iter().map(Bytes::len).sum();
+        let change = edit(&mut self.local, &self.stored.actor)?;
+        self.stored.unsent.extend(change.map(Bytes::from));
+        let bytes: usize = self.stored.unsent.iter().map(Bytes::len).sum();
         // If the unsent changes grow large, force a rebase, which merges them into one much smaller
         // change.
-        self.must_reload |= self.unsent.len() > 1 && bytes > limits::NOTE.write / 2;
+        self.stored.must_reload |= self.stored.unsent.len() > 1 && bytes > limits::NOTE.write / 2;
         Ok(())
     }
 
     /// Returns the next write request, without its group and note id. `None` means that the caller
     /// should read the note instead.
     pub(crate) fn next_write(&mut self) -> Result<Option<WriteNote>, NoteError> {
-        if self.sent.is_none() && self.must_reload && self.generation == 0 {
+        if self.stored.sent.is_none() && self.stored.must_reload && self.stored.generation == 0 {
             self.rebase(&[])?;
         }
-        if self.sent.is_none() && !self.unsent.is_empty() && !self.must_reload {
-            self.drawn += 1;
-            self.sent = Some(WriteNote {
-                generation: self.generation,
-                changes: std::mem::take(&mut self.unsent),
-                write: self.seed.wrapping_add(self.drawn).max(1),
-                previous: self.previous,
+        if self.stored.sent.is_none() && !self.stored.unsent.is_empty() && !self.stored.must_reload
+        {
+            self.stored.drawn += 1;
+            self.stored.sent = Some(WriteNote {
+                generation: self.stored.generation,
+                changes: std::mem::take(&mut self.stored.unsent),
+                write: self.stored.seed.wrapping_add(self.stored.drawn).max(1),
+                previous: self.stored.previous,
                 ..WriteNote::default()
             });
         }
-        Ok(self.sent.clone())
+        Ok(self.stored.sent.clone())
     }
 
     /// Records that the home region has accepted the pending write.
     pub(crate) fn accepted(&mut self) -> Result<(), NoteError> {
-        if let Some(sent) = self.sent.take() {
-            self.previous = sent.write;
-            self.generation = self.generation.max(1);
+        if let Some(sent) = self.stored.sent.take() {
+            self.stored.previous = sent.write;
+            self.stored.generation = self.stored.generation.max(1);
             self.confirm(&sent.changes)?;
         }
         Ok(())
@@ -180,17 +153,18 @@ impl NoteDraft {
     /// Records that the home region has permanently refused the pending write. Its changes become
     /// unsent again.
     pub(crate) fn refused(&mut self, code: Code) {
-        if let Some(sent) = self.sent.take() {
-            self.unsent.splice(0..0, sent.changes);
+        if let Some(sent) = self.stored.sent.take() {
+            self.stored.unsent.splice(0..0, sent.changes);
         }
-        self.must_reload |= matches!(code, Code::Conflict | Code::TooLarge);
+        self.stored.must_reload |= matches!(code, Code::Conflict | Code::TooLarge);
     }
 
     /// Returns the request for the changes that the draft lacks, without its group and note id.
     pub(crate) fn next_read(&self) -> GetNote {
+        let generation = Some(self.stored.generation).filter(|_| !self.stored.must_reload);
         GetNote {
-            generation: if self.must_reload { 0 } else { self.generation },
-            known: self.known,
+            generation: generation.unwrap_or(0),
+            known: self.stored.known,
             ..GetNote::default()
         }
     }
@@ -198,13 +172,13 @@ impl NoteDraft {
     /// Applies the response to [`NoteDraft::next_read`]. No write may be pending.
     pub(crate) fn read(&mut self, state: &NoteState, value: &NoteValue) -> Result<(), NoteError> {
         let count = state.skipped + value.changes.len() as u32;
-        if self.must_reload || value.generation > self.generation {
+        if self.stored.must_reload || value.generation > self.stored.generation {
             self.rebase(&value.changes)?;
-            (self.generation, self.known) = (value.generation, count);
-        } else if value.generation == self.generation {
+            (self.stored.generation, self.stored.known) = (value.generation, count);
+        } else if value.generation == self.stored.generation {
             self.confirm(&value.changes)?;
             self.local.apply(&value.changes)?;
-            self.known = self.known.max(count);
+            self.stored.known = self.stored.known.max(count);
         }
         Ok(())
     }
@@ -216,18 +190,18 @@ impl NoteDraft {
         let theirs = Note::load(history)?;
         let mut local = theirs.clone();
         let actor = self.new_actor();
-        if !self.unsent.is_empty() {
+        if !self.stored.unsent.is_empty() {
             let mut merged = self.local.clone();
-            if self.generation > 0 {
+            if self.stored.generation > 0 {
                 let change = self.confirmed.clone().set_text(&actor, &theirs.text())?;
                 merged.apply(change.as_slice())?;
             }
             let change = local.set_text(&actor, &merged.text())?;
-            self.unsent = change.map(Bytes::from).into_iter().collect();
+            self.stored.unsent = change.map(Bytes::from).into_iter().collect();
         }
-        (self.confirmed, self.local, self.actor) = (theirs, local, actor);
-        self.history = history.to_vec();
-        self.must_reload = false;
+        (self.confirmed, self.local, self.stored.actor) = (theirs, local, actor);
+        self.stored.history = history.to_vec();
+        self.stored.must_reload = false;
         Ok(())
     }
 }

@@ -182,25 +182,13 @@ impl Outbox {
             });
         }
         let local = self.next_local;
-        self.insert(local, group, None, send);
+        self.restore(local, group, None, send);
         Ok(local)
     }
 
     /// Adds a message from before a restart. Call this in the order of `local`.
     /// The capacity does not apply, because no accepted message may be lost.
     pub fn restore(&mut self, local: LocalId, group: GroupId, id: Option<ClientMsgId>, send: Send) {
-        self.insert(local, group, id, send);
-    }
-
-    /// Reserves the next local number, at least `least`, for a record in the local store that is
-    /// not a queued message.
-    pub(crate) fn reserve_from(&mut self, least: LocalId) -> LocalId {
-        let local = self.next_local.max(least);
-        self.next_local = local + 1;
-        local
-    }
-
-    fn insert(&mut self, local: LocalId, group: GroupId, id: Option<ClientMsgId>, send: Send) {
         self.next_local = self.next_local.max(local + 1);
         self.groups.insert(local, group);
         self.lanes.entry(group).or_default().items.push_back(Item {
@@ -212,6 +200,14 @@ impl Outbox {
             failures: 0,
         });
         self.refresh(group);
+    }
+
+    /// Reserves the next local number, at least `least`, for a record in the local store that is
+    /// not a queued message.
+    pub(crate) fn reserve_from(&mut self, least: LocalId) -> LocalId {
+        let local = self.next_local.max(least);
+        self.next_local = local + 1;
+        local
     }
 
     /// Returns the next message to send in this session, and marks it as in flight. `stamp` is the

@@ -38,6 +38,23 @@ pub struct Point {
     pub chain: Option<Chain>,
 }
 
+impl Point {
+    pub(crate) fn without_chain(seq: u64) -> Self {
+        Self { seq, chain: None }
+    }
+
+    /// The position after `seq`, with the chain hash as the edge sent it, unless that is malformed.
+    pub(crate) fn with_chain(seq: u64, chain: &[u8]) -> Self {
+        let chain = chain_from(chain).ok();
+        Self { seq, chain }
+    }
+
+    pub(crate) fn after(entry: &Entry) -> Self {
+        let (seq, chain) = (entry.seq(), Some(entry.chain));
+        Self { seq, chain }
+    }
+}
+
 /// The position at which a client starts to read a group's log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Start {
@@ -56,18 +73,9 @@ impl Start {
     /// The position for a log with this head.
     fn point(self, head: &Head) -> Point {
         match self {
-            Self::Stored | Self::Beginning => Point {
-                seq: 0,
-                chain: None,
-            },
-            Self::Recent(0) => Point {
-                seq: head.seq,
-                chain: chain_from(&head.chain).ok(),
-            },
-            Self::Recent(entries) => Point {
-                seq: head.seq.saturating_sub(entries),
-                chain: None,
-            },
+            Self::Stored | Self::Beginning => Point::without_chain(0),
+            Self::Recent(0) => Point::with_chain(head.seq, &head.chain),
+            Self::Recent(entries) => Point::without_chain(head.seq.saturating_sub(entries)),
             Self::After(point) => point,
         }
     }
@@ -158,10 +166,7 @@ impl Timeline {
             genesis: None,
             known: 0,
             visible_from: 0,
-            floor: Point {
-                seq: 0,
-                chain: None,
-            },
+            floor: Point::without_chain(0),
             archived: None,
             active: false,
             fetching: false,
@@ -228,10 +233,7 @@ impl Timeline {
         let head = answer.head.clone().unwrap_or_default();
         let is_replaced = self.resumed_with > 0 && !answer.resumed;
         if is_replaced {
-            self.floor = Point {
-                seq: 0,
-                chain: None,
-            };
+            self.floor = Point::without_chain(0);
         }
         self.note_head(&head);
         // Do not keep a higher known seq: it may come from another history or
@@ -348,7 +350,7 @@ impl Timeline {
     pub(crate) fn skip_to_newest(&mut self) {
         let seq = self.known.saturating_sub(NEWEST_ENTRIES);
         if !self.fetching && self.position.is_some_and(|position| position.seq < seq) {
-            self.position = Some(Point { seq, chain: None });
+            self.position = Some(Point::without_chain(seq));
             self.base = self.position;
             self.follows = false;
         }
@@ -478,17 +480,14 @@ impl Timeline {
 
     fn note_head(&mut self, head: &Head) {
         self.known = self.known.max(head.seq);
-        self.archived = head.archived.as_ref().map(|last| Point {
-            seq: last.seq,
-            chain: chain_from(&last.chain).ok(),
-        });
+        self.archived = head
+            .archived
+            .as_ref()
+            .map(|last| Point::with_chain(last.seq, &last.chain));
         if let Some(floor) = &head.floor
             && floor.seq > self.floor.seq
         {
-            self.floor = Point {
-                seq: floor.seq,
-                chain: chain_from(&floor.chain).ok(),
-            };
+            self.floor = Point::with_chain(floor.seq, &floor.chain);
         }
     }
 
@@ -510,10 +509,7 @@ impl Timeline {
             self.follows = false;
         }
         if self.visible_from != WAITING && self.visible_from > position.seq + 1 {
-            *position = Point {
-                seq: self.visible_from - 1,
-                chain: None,
-            };
+            *position = Point::without_chain(self.visible_from - 1);
             self.follows = false;
         }
     }

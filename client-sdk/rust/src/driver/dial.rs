@@ -45,9 +45,6 @@ pub(crate) struct Dialed {
     pub(crate) round_trip: Duration,
 }
 
-/// A connection, its first stream and the round trip time.
-type Opened = (Arc<dyn Connection>, FramedStream, Duration);
-
 /// The dialers with which the client connects to edges: a preferred one and an optional fallback.
 pub(crate) struct Dialers {
     pub(crate) first: Arc<dyn Dial>,
@@ -62,9 +59,8 @@ impl Dialers {
     /// Tries each of the edges once, in this order. The first edge that answers
     /// wins.
     pub(crate) async fn dial(&self, edges: &[String]) -> Result<Dialed> {
-        let none = ClientError::Config("there is no edge to connect to".into());
         let attempts = edges.iter().map(|edge| self.dial_edge(edge));
-        first(attempts.collect(), EDGE_HEAD_START, EDGES_AT_ONCE, none).await
+        race(attempts.collect(), EDGE_HEAD_START, EDGES_AT_ONCE).await
     }
 
     /// Whether any of these edges accepts a connection.
@@ -88,94 +84,66 @@ impl Dialers {
         host: &str,
         addresses: Vec<SocketAddr>,
     ) -> Result<Dialed> {
-        let none = ClientError::Resolve {
-            edge: edge.to_owned(),
-            reason: "the name has no address".into(),
-        };
-        let mut addresses = alternate(addresses);
-        addresses.truncate(ADDRESSES_MAX);
-        let attempts = addresses.into_iter().map(|address| async move {
-            let (connection, stream, round_trip) = self.race(address, host).await?;
-            Ok(Dialed {
+        if addresses.is_empty() {
+            return Err(ClientError::Resolve {
                 edge: edge.to_owned(),
-                host: host.to_owned(),
-                is_early: false,
-                connection,
-                stream,
-                round_trip,
-            })
-        });
-        first(attempts.collect(), ADDRESS_HEAD_START, ADDRESSES_MAX, none).await
+                reason: "the name has no address".into(),
+            });
+        }
+        let addresses = alternate(addresses).into_iter().take(ADDRESSES_MAX);
+        let attempts = addresses.map(|address| self.dial_address(edge, host, address));
+        race(attempts.collect(), ADDRESS_HEAD_START, ADDRESSES_MAX).await
     }
 
     /// Connects to one address with the first dialer, and with the second one too if the first
     /// fails or exceeds its head start. The first success wins.
-    async fn race(
-        &self,
-        address: SocketAddr,
-        host: &str,
-    ) -> std::result::Result<Opened, TransportError> {
-        let first = self.attempt(&self.first, address, host);
-        let Some(second) = &self.second else {
-            return first.await;
-        };
-        tokio::pin!(first);
-        let early = tokio::time::timeout(self.head_start, &mut first).await;
-        if let Ok(Ok(won)) = early {
-            return Ok(won);
+    async fn dial_address(&self, edge: &str, host: &str, address: SocketAddr) -> Result<Dialed> {
+        let mut attempts = vec![self.attempt(&self.first, edge, host, address)];
+        if let Some(second) = &self.second {
+            attempts.push(self.attempt(second, edge, host, address));
         }
-        let second = self.attempt(second, address, host);
-        if early.is_ok() {
-            return second.await;
-        }
-        tokio::pin!(second);
-        tokio::select! {
-            biased;
-            won = &mut first => match won {
-                Ok(won) => Ok(won),
-                Err(_) => second.await,
-            },
-            won = &mut second => match won {
-                Ok(won) => Ok(won),
-                Err(_) => first.await,
-            },
-        }
+        race(attempts, self.head_start, usize::MAX).await
     }
 
+    /// Connects to one address with one dialer and opens the first stream, within `deadline`.
     async fn attempt(
         &self,
         dial: &Arc<dyn Dial>,
-        address: SocketAddr,
+        edge: &str,
         host: &str,
-    ) -> std::result::Result<Opened, TransportError> {
+        address: SocketAddr,
+    ) -> Result<Dialed> {
         let attempt = async {
             let start = Instant::now();
             let connection = dial.dial_client(address, host).await?;
             let stream = connection.open().await?;
             let measured = connection.round_trip();
-            let round_trip = measured.unwrap_or_else(|| start.elapsed() / WEBSOCKET_ROUND_TRIPS);
-            Ok((connection, stream, round_trip))
+            Ok::<_, TransportError>(Dialed {
+                edge: edge.to_owned(),
+                host: host.to_owned(),
+                is_early: false,
+                connection,
+                stream,
+                round_trip: measured.unwrap_or_else(|| start.elapsed() / WEBSOCKET_ROUND_TRIPS),
+            })
         };
-        match tokio::time::timeout(self.deadline, attempt).await {
-            Ok(result) => result,
-            Err(_) => Err(TransportError::Deadline {
-                what: "connecting",
-                after: self.deadline,
-            }),
-        }
+        let dialed = tokio::time::timeout(self.deadline, attempt).await;
+        Ok(dialed.map_err(|_| TransportError::Deadline {
+            what: "connecting",
+            after: self.deadline,
+        })??)
     }
 }
 
 /// Races the attempts, and returns the first success or the last error. The next attempt starts
-/// when one fails, or after `head_start`, but at most `at_once` run at the same time. `none` is the
-/// error to return if there are no attempts.
-async fn first<T>(
+/// when one fails, or after `head_start`, but at most `at_once` run at the same time.
+async fn race<T>(
     attempts: Vec<impl Future<Output = Result<T>>>,
     head_start: Duration,
     at_once: usize,
-    none: ClientError,
 ) -> Result<T> {
-    let (mut left, mut last) = (attempts.into_iter(), none);
+    let mut left = attempts.into_iter();
+    let mut last = ClientError::Config("there is no edge to connect to".into());
     let mut running = FuturesUnordered::new();
     loop {
         if running.len() < at_once {

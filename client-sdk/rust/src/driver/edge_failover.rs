@@ -14,7 +14,7 @@ use tracing::warn;
 use super::dial::Dialed;
 use super::edge_connection::EdgeConnection;
 use super::renewal::Renewal;
-use super::{Dialing, Run, State};
+use super::{Dialing, Run, State, output_of};
 use crate::error::{ClientError, Result};
 
 /// Maximum number of failover attempts in a burst. Further attempts wait, so that they do not add
@@ -40,15 +40,9 @@ impl EdgeFailover {
     /// cancelled at any time.
     pub(super) async fn advance(&mut self) -> Result<(Dialed, String)> {
         loop {
-            let dialing = async {
-                match &mut self.dialing {
-                    Some(dialing) => dialing.await,
-                    None => std::future::pending().await,
-                }
-            };
             tokio::select! {
                 biased;
-                found = dialing => return found,
+                found = output_of(&mut self.dialing) => return found,
                 Some(is_alive) = self.left.next() => self.judge(is_alive),
             }
         }
@@ -102,7 +96,7 @@ impl Run {
                 let others = self.driver.edges.all().iter();
                 let others: Vec<String> = others.filter(|other| **other != edge).cloned().collect();
                 if !others.is_empty() && self.failover.take(Instant::now()) {
-                    self.failover.dialing = Some(self.dialing(others));
+                    self.failover.dialing = Some(self.dialing(None, others));
                 }
             }
             (None, false) | (Some(_), true) => {}

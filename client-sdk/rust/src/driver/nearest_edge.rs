@@ -29,7 +29,8 @@ const STAY: Duration = Duration::from_secs(600);
 /// The state of the client's search for a nearer edge.
 #[derive(Default)]
 pub(super) struct NearestEdge {
-    work: Option<BoxFuture<'static, Found>>,
+    /// The running measurement or connection attempt.
+    pub(super) work: Option<BoxFuture<'static, Found>>,
     has_measured: bool,
     /// The last measured round trips, for the next edge that asks, and when they become outdated.
     round_trips: Option<(Vec<RoundTrip>, Instant)>,
@@ -47,15 +48,6 @@ pub(super) enum Found {
 }
 
 impl NearestEdge {
-    /// Waits for the result of the running measurement or connection attempt, or forever if there
-    /// is none. Can be cancelled at any time.
-    pub(super) async fn advance(&mut self) -> Found {
-        match &mut self.work {
-            Some(work) => work.await,
-            None => std::future::pending().await,
-        }
-    }
-
     /// Resets the state that belongs to the ended session.
     pub(super) fn disconnected(&mut self) {
         self.work = None;
@@ -94,7 +86,7 @@ impl Run {
             && self.nearest.stays_until.is_none_or(|until| until <= now)
         {
             self.nearest.stays_until = Some(now + STAY);
-            let dialing = self.dialing(vec![first.address.clone()]);
+            let dialing = self.dialing(None, vec![first.address.clone()]);
             self.nearest.work = Some(Box::pin(move_later(dialing, delay)));
         }
     }

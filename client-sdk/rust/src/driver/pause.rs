@@ -9,7 +9,6 @@ use tokio::time::Instant;
 
 use super::{EdgeFailover, Run, State};
 use crate::error::Result;
-use crate::event::Event;
 
 /// Maximum time for sending what is still queued before the client pauses.
 const LAST_SENDS: Duration = Duration::from_secs(10);
@@ -52,10 +51,7 @@ impl Run {
         self.failover = EdgeFailover::default();
         self.driver.store.pause().await;
         let reason = Fault::new(Code::Unavailable, "the application has paused the client");
-        self.driver.engine.emit(Event::Disconnected {
-            reason: reason.into(),
-            retry_ms: 0,
-        });
+        self.report_disconnect(reason.into(), Duration::ZERO);
         drop(pausing);
         Ok(())
     }

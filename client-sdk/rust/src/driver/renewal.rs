@@ -10,7 +10,6 @@ use tracing::debug;
 
 use super::dial::Dialed;
 use super::{Dialing, Run, State, Step};
-use crate::engine::End;
 use crate::error::{ClientError, Result};
 use crate::token::expires_at_ms;
 
@@ -26,7 +25,8 @@ pub(super) struct Renewal {
     pub(super) token: String,
     /// When the token of the session expires, in milliseconds since 1970.
     expires_at_ms: Option<u64>,
-    dialing: Option<Dialing>,
+    /// The scheduled attempt to renew the token.
+    pub(super) dialing: Option<Dialing>,
 }
 
 impl Renewal {
@@ -35,15 +35,6 @@ impl Renewal {
             token: token.to_owned(),
             expires_at_ms: expires_at_ms(token),
             dialing: None,
-        }
-    }
-
-    /// Waits for the result of the scheduled renewal, or forever if there is none. Can be cancelled
-    /// at any time.
-    pub(super) async fn advance(&mut self) -> Result<(Dialed, String)> {
-        match &mut self.dialing {
-            Some(dialing) => dialing.await,
-            None => std::future::pending().await,
         }
     }
 }
@@ -86,12 +77,7 @@ impl Run {
                 self.nearest.disconnected();
                 self.begin_session(dialed, token);
             }
-            Err(reason) if self.final_refusal(&reason).is_some() => {
-                return Step::Lost(End {
-                    retry_after_ms: 0,
-                    reason,
-                });
-            }
+            Err(reason) if self.final_refusal(&reason).is_some() => return Step::Lost(reason),
             Err(reason) => {
                 debug!(%reason, "the session keeps its token for now");
                 self.plan_renewal();

@@ -183,9 +183,7 @@ impl Engine {
             }
             (Request::GetSettings(get), Body::Settings(settings)) => {
                 if let Ok(group) = GroupId::from_slice(&get.group) {
-                    self.shared
-                        .open_groups
-                        .with(group, |open| open.take_settings(id, settings));
+                    self.with_open(group, |open| open.take_settings(id, settings));
                 }
             }
             (Request::JoinBy(join), Body::Joined(_)) => {

@@ -75,6 +75,12 @@ impl Follow {
         resume
     }
 
+    /// Detaches the reader, and rewinds the timeline to the last entry that it has taken.
+    fn drop_reader(&mut self) {
+        let given = self.feed.take().and_then(|feed| feed.given());
+        self.timeline.rewind(given);
+    }
+
     fn fetch(&mut self) -> Option<Fetch> {
         if self.feed.as_ref().is_some_and(Feed::stays_at_end) {
             self.timeline.skip_to_newest();
@@ -182,8 +188,7 @@ impl Engine {
             not_before: None,
         });
         if let Some(feed) = feed {
-            let given = follow.feed.as_ref().and_then(Feed::given);
-            follow.timeline.rewind(given);
+            follow.drop_reader();
             follow.timeline.grant(feed.take_credit());
             follow.feed = Some(feed);
         }
@@ -377,11 +382,7 @@ impl Engine {
             return;
         }
         follow.asked = false;
-        follow.failures += 1;
-        let asked = Duration::from_millis(fault.retry_after_ms);
-        let backoff = self.options.backoff;
-        let delay = backoff.delay(follow.failures, asked, &mut *self.rng);
-        self.follows.wait_until(group, now + delay);
+        self.back_off(group, Duration::from_millis(fault.retry_after_ms), now);
     }
 
     pub(super) fn follows_disconnected(&mut self) {
@@ -396,8 +397,7 @@ impl Engine {
     /// Notifies chat lists and streams that an active group has progressed, because such a group
     /// gets no bumps.
     pub(super) fn report_change(&self, group: GroupId) {
-        // A send error means that no list or stream is subscribed.
-        let _ = self.shared.changed.send(RowChange::Progress(group));
+        self.shared.row_changed(RowChange::Progress(group));
     }
 
     /// Notifies [`Rings`](crate::Rings) if one of the entries is a call that mentions this user.
@@ -421,9 +421,7 @@ impl Engine {
     }
 
     pub(super) fn delivered(&mut self, group: GroupId, deliver: Deliver) {
-        self.shared
-            .open_groups
-            .with(group, |open| open.take_entries(&deliver.entries));
+        self.with_open(group, |open| open.take_entries(&deliver.entries));
         // Report the change even if no reader takes the entries.
         self.report_change(group);
         self.report_calls(group, &deliver.entries);
@@ -434,10 +432,9 @@ impl Engine {
     }
 
     pub(super) fn gap(&mut self, group: GroupId, head: &Head) {
-        self.shared.open_groups.with(group, |open| open.gap(head));
-        // Row changes may have been lost too. A send error means that no list or stream is
-        // subscribed.
-        let _ = self.shared.changed.send(RowChange::Other(group));
+        self.with_open(group, |open| open.gap(head));
+        // Row changes may have been lost too.
+        self.shared.row_changed(RowChange::Other(group));
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             follow.timeline.gap(head);
             self.follows.due.now(group);
@@ -453,7 +450,7 @@ impl Engine {
         if moved {
             follow.failures = 0;
         } else {
-            self.delay_fetch(group, Duration::ZERO, now);
+            self.back_off(group, Duration::ZERO, now);
         }
         let kept = self.shared.expiry.of(&group);
         let floor = slice.head.as_ref().map_or(0, Head::floor_seq);
@@ -466,12 +463,12 @@ impl Engine {
     pub(super) fn fetch_failed(&mut self, group: GroupId, fault: &Fault, now: Duration) {
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             follow.timeline.fetch_failed();
-            self.delay_fetch(group, Duration::from_millis(fault.retry_after_ms), now);
+            self.back_off(group, Duration::from_millis(fault.retry_after_ms), now);
         }
     }
 
-    /// Delays the next fetch, at least as long as the edge asks.
-    fn delay_fetch(&mut self, group: GroupId, asked: Duration, now: Duration) {
+    /// Counts a failure, and delays the group's next activation or fetch by at least `asked`.
+    fn back_off(&mut self, group: GroupId, asked: Duration, now: Duration) {
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             follow.failures += 1;
             let backoff = self.options.backoff;
@@ -490,9 +487,7 @@ impl Engine {
             return;
         };
         if feed.is_closed() {
-            let given = feed.given();
-            follow.feed = None;
-            follow.timeline.rewind(given);
+            follow.drop_reader();
         } else {
             follow.timeline.grant(feed.take_credit());
             self.follows.due.now(group);
@@ -534,10 +529,7 @@ impl Engine {
         for note in output.notes {
             match note {
                 Note::Reset => {
-                    let point = Point {
-                        seq: 0,
-                        chain: None,
-                    };
+                    let point = Point::without_chain(0);
                     if self.saved_points.insert(group, point).is_some() {
                         self.output.records.push(Record::Read { group, point });
                     }
@@ -571,9 +563,7 @@ impl Engine {
             return;
         };
         if !output.entries.into_iter().all(|entry| feed.push(entry)) {
-            let given = feed.given();
-            follow.feed = None;
-            follow.timeline.rewind(given);
+            follow.drop_reader();
         }
     }
 

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{Contacts, ServerFrame};
 use folkmoot_wire::{Code, Fault, GroupId, deflate, proto};
 use prost::Message;
 
-use super::{AwayReport, End, Engine, Open};
+use super::{AwayReport, Engine, Open};
 use crate::core::open_group::OpenGroup;
 use crate::error::{ClientError, fault_of};
 use crate::event::Event;
@@ -18,9 +18,13 @@ use crate::open_groups::{ResponseNews, RowChange};
 impl Engine {
     /// Handles one frame. If it is a barrier, returns the stream that it names. An error means that
     /// the session has to end.
-    pub(crate) fn frame(&mut self, frame: Bytes, now: Duration) -> Result<Option<u32>, End> {
-        let frame = deflate::inflate(frame).map_err(|fault| End::protocol(fault.detail))?;
-        let frame = ServerFrame::decode(frame).map_err(|e| End::protocol(e.to_string()))?;
+    pub(crate) fn frame(
+        &mut self,
+        frame: Bytes,
+        now: Duration,
+    ) -> Result<Option<u32>, ClientError> {
+        let frame = deflate::inflate(frame).map_err(|fault| ClientError::protocol(fault.detail))?;
+        let frame = ServerFrame::decode(frame).map_err(ClientError::protocol)?;
         let Some(session) = &mut self.session else {
             return Ok(None);
         };
@@ -32,35 +36,24 @@ impl Engine {
     }
 
     /// Handles a frame that is not a barrier: a push, or the response to an open request.
-    fn take(&mut self, frame: ServerFrame, now: Duration) -> Result<(), End> {
-        // This version does not know the body: a newer edge sent it.
-        let Some(body) = frame.body else {
-            return match self.answered(frame.id, now) {
-                Some(open) => self.unanswered(open, now),
-                None => Ok(()),
-            };
-        };
+    fn take(&mut self, frame: ServerFrame, now: Duration) -> Result<(), ClientError> {
         if frame.id == 0 {
-            return self.push(body, now);
+            return frame.body.map_or(Ok(()), |body| self.push(body, now));
         }
-        // Ignore late answers to requests that were given up.
-        match self.answered(frame.id, now) {
-            Some(open) => self.answer(open, body, now),
-            None => Ok(()),
+        let session = self.session.as_mut();
+        let open = session.and_then(|session| session.answered(frame.id, now));
+        match (open, frame.body) {
+            (Some(open), Some(body)) => self.answer(open, body, now),
+            // This version does not know the body: a newer edge sent it.
+            (Some(open), None) => self.failed(open, Code::Deadline.into(), now),
+            // Ignore late answers to requests that were given up.
+            (None, _) => Ok(()),
         }
     }
 
-    /// Closes the request `id` and returns its purpose, or `None` if it is not open.
-    fn answered(&mut self, id: u64, now: Duration) -> Option<Open> {
-        self.session.as_mut()?.answered(id, now)
-    }
-
-    fn answer(&mut self, open: Open, body: Body, now: Duration) -> Result<(), End> {
+    fn answer(&mut self, open: Open, body: Body, now: Duration) -> Result<(), ClientError> {
         match (open, body) {
             (Open::Hello, Body::Welcome(welcome)) => self.welcome(welcome, now)?,
-            (Open::Hello, Body::Error(error)) => {
-                return Err(End::new(ClientError::Fault(fault_of(&error))));
-            }
             (Open::Ping, Body::Pong(pong)) => self.note_stamp(pong.stamp),
             (Open::Edges, Body::Edges(edges)) => self.output.edges = Some(edges),
             (Open::Away, Body::Error(error)) if error.temporary => {
@@ -72,61 +65,31 @@ impl Engine {
             (Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges | Open::Away, _) => {}
             // Counts are best effort, so their responses are ignored.
             (Open::Count, _) => {}
+            (open, Body::Error(error)) => self.failed(open, fault_of(&error), now)?,
             (Open::Send(local), Body::Sent(sent)) => self.sent(local, &sent, now)?,
-            (Open::Send(local), Body::Error(error)) => {
-                self.send_failed(local, fault_of(&error), now);
-            }
-            (Open::Action(local), Body::Error(error)) => {
-                self.action_failed(local, fault_of(&error), now);
-            }
             (Open::Action(local), body) => self.action_answered(local, body),
-            (Open::Call(id), Body::Error(error)) => {
-                self.call_failed(id, fault_of(&error), now);
-            }
             (Open::Call(id), body) => self.call_answered(id, body),
             (Open::Activate(group), Body::Activated(activated)) => {
                 self.activated(group, &activated, now);
             }
-            (Open::Activate(group), Body::Error(error)) => {
-                self.activation_failed(group, fault_of(&error), now);
-            }
             (Open::Fetch(group), Body::Log(slice)) => self.fetched(group, &slice, now),
-            (Open::Fetch(group), Body::Error(error)) => {
-                let fault = fault_of(&error);
-                // If the history is not found or the user is banned, the user has lost access. The
-                // push that said so may have been lost with an earlier session.
-                if matches!(fault.code, Code::NotFound | Code::Banned) {
-                    self.access_lost(group, fault);
-                } else {
-                    self.fetch_failed(group, &fault, now);
-                }
-            }
             (Open::Watch(group), Body::Presences(answer)) => self.watched(group, &answer),
-            (Open::Watch(group), Body::Error(error)) => {
-                self.watch_failed(group, &fault_of(&error), now);
-            }
             (Open::Mark(group, seq), Body::Marked(marked)) => {
                 let pause = Duration::from_millis(marked.pause_ms.into());
                 self.marked(group, seq, now + pause);
             }
             (Open::Mark(group, seq), Body::Ok(_)) => self.marked(group, seq, now),
-            (Open::Mark(group, seq), Body::Error(error)) => {
-                self.mark_failed(group, seq, &fault_of(&error), now);
-            }
             (open, _) => {
-                return Err(End::protocol(format!(
-                    "the answer does not match the request {open:?}"
-                )));
+                let what = format!("the answer does not match the request {open:?}");
+                return Err(ClientError::Protocol(what));
             }
         }
         Ok(())
     }
 
     /// Handles a frame that the edge has sent without a request.
-    fn push(&mut self, body: Body, now: Duration) -> Result<(), End> {
-        let group = |bytes: &[u8]| {
-            GroupId::from_slice(bytes).map_err(|error| End::protocol(error.to_string()))
-        };
+    fn push(&mut self, body: Body, now: Duration) -> Result<(), ClientError> {
+        let group = |bytes: &[u8]| GroupId::from_slice(bytes).map_err(ClientError::protocol);
         match body {
             Body::Deliver(deliver) => {
                 let group = group(&deliver.group)?;
@@ -157,14 +120,8 @@ impl Engine {
             }
             Body::RowsChanged(changed) => {
                 let (group, rows) = (group(&changed.group)?, changed.rows);
-                if self
-                    .shared
-                    .open_groups
-                    .with(group, |open| open.take_rows(&rows))
-                    == Some(true)
-                {
-                    // A send error means that no list of conversations is subscribed.
-                    let _ = self.shared.changed.send(RowChange::Other(group));
+                if self.with_open(group, |open| open.take_rows(&rows)) == Some(true) {
+                    self.shared.row_changed(RowChange::Other(group));
                 }
                 self.emit(Event::RowsChanged { group, rows });
             }
@@ -190,17 +147,12 @@ impl Engine {
             }
             Body::ThreadsChanged(push) => {
                 let group = group(&push.group)?;
-                self.shared
-                    .open_groups
-                    .with(group, OpenGroup::threads_changed);
-                // A send error means that no list of conversations is subscribed.
-                let _ = self.shared.changed.send(RowChange::Other(group));
+                self.with_open(group, OpenGroup::threads_changed);
+                self.shared.row_changed(RowChange::Other(group));
             }
             Body::ProfileChanged(profile) => {
                 let group = group(&profile.group)?;
-                self.shared
-                    .open_groups
-                    .with(group, |open| open.profile_changed(&profile));
+                self.with_open(group, |open| open.profile_changed(&profile));
             }
             Body::KeysChanged(push) => {
                 let group = group(&push.group)?;
@@ -237,12 +189,10 @@ impl Engine {
                     retry_after_ms: closing.retry_after_ms,
                     ..proto::Error::default()
                 });
-                return Err(End::new(ClientError::Fault(fault)));
+                return Err(fault.into());
             }
             // An error without a request ends the session.
-            Body::Error(error) => {
-                return Err(End::new(ClientError::Fault(Fault::from(&error))));
-            }
+            Body::Error(error) => return Err(Fault::from(&error).into()),
             _ => {}
         }
         Ok(())

@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{GetContacts, GetOwn, Hello, Welcome};
 use folkmoot_wire::{GroupId, NodeId, UserId, limits, version};
 use std::time::Duration;
 
-use super::{AwayReport, End, Engine};
+use super::{AwayReport, Engine};
 use crate::error::ClientError;
 use crate::event::Event;
 use crate::keys::KeyNews;
@@ -69,11 +69,11 @@ impl Engine {
         }
     }
 
-    pub(super) fn welcome(&mut self, welcome: Welcome, now: Duration) -> Result<(), End> {
+    pub(super) fn welcome(&mut self, welcome: Welcome, now: Duration) -> Result<(), ClientError> {
         if self.greeting.is_some() {
-            return Err(End::protocol("the edge sent a second Welcome"));
+            return Err(ClientError::protocol("the edge sent a second Welcome"));
         }
-        let bad = |what: String| End::protocol(format!("Welcome: {what}"));
+        let bad = |what: String| ClientError::protocol(format!("Welcome: {what}"));
         let user = UserId::from_slice(&welcome.user).map_err(|e| bad(e.to_string()))?;
         let cluster: ClusterId = welcome
             .cluster
@@ -96,10 +96,10 @@ impl Engine {
                 self.shared.own.stay_empty();
             }
             Some(ours) if ours != identity => {
-                return Err(End::new(ClientError::WrongStore {
+                return Err(ClientError::WrongStore {
                     expected: ours.user,
                     got: Some(user),
-                }));
+                });
             }
             Some(_) => {}
             None => {

@@ -11,6 +11,7 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::{Fault, GroupId};
 
 use super::{Engine, Open};
+use crate::core::open_group::OpenGroup;
 use crate::core::outbox::{LocalId, wrap};
 use crate::open_groups::RowChange;
 use crate::store::Record;
@@ -81,10 +82,8 @@ impl Engine {
     /// Queues a read mark up to `seq`. Returns false if too many groups already have a pending
     /// mark.
     pub(super) fn mark_seen(&mut self, group: GroupId, seq: u64) -> bool {
-        if self.shared.open_groups.with(group, |open| {
-            open.has_read(seq) && !open.may_have_mention(seq)
-        }) == Some(true)
-        {
+        let is_read = |open: &mut OpenGroup| open.has_read(seq) && !open.may_have_mention(seq);
+        if self.with_open(group, is_read) == Some(true) {
             return true;
         }
         if self.marks.0.len() >= GROUPS_MAX && !self.marks.0.contains_key(&group) {
@@ -126,8 +125,7 @@ impl Engine {
         if let Some((local, _)) = self.marks.0.remove(&group).and_then(|mark| mark.stored) {
             self.output.records.push(Record::Refused { local });
             self.shared.unsents.set_mark(group, None);
-            // A send error means that no list of conversations is subscribed.
-            let _ = self.shared.changed.send(RowChange::Other(group));
+            self.shared.row_changed(RowChange::Other(group));
         }
     }
 
@@ -135,7 +133,7 @@ impl Engine {
     /// to `mentions_to`. Returns false if the client cannot, so that only the edge can count what is
     /// unread.
     pub(super) fn read_to(&self, group: GroupId, seq: u64, mentions_to: u64) -> bool {
-        let has_read = self.shared.open_groups.with(group, |open| {
+        let has_read = self.with_open(group, |open| {
             open.read_to(seq);
             open.read_mentions_to(mentions_to);
             open.has_read(seq)
@@ -149,8 +147,7 @@ impl Engine {
             true => RowChange::Progress(group),
             false => RowChange::Other(group),
         };
-        // An error means that nobody has a list of conversations.
-        let _ = self.shared.changed.send(change);
+        self.shared.row_changed(change);
     }
 
     pub(super) fn pump_marks(&mut self, now: Duration) {

@@ -11,7 +11,7 @@ use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, limits};
 use prost::Message;
 use tokio::sync::oneshot;
 
-use super::{End, Engine, Open};
+use super::{Engine, Open};
 use crate::core::encrypted_send::is_about_the_key;
 use crate::core::guard;
 use crate::core::outbox::{Item, LocalId, Verdict, wrapped};
@@ -111,7 +111,7 @@ impl Engine {
         local: LocalId,
         reply: &SentReply,
         now: Duration,
-    ) -> Result<(), End> {
+    ) -> Result<(), ClientError> {
         if reply.accepted {
             self.accepted(local, reply, now);
             return Ok(());
@@ -120,7 +120,7 @@ impl Engine {
             return Ok(());
         };
         let Some(client_msg_id) = item.id else {
-            return Err(End::protocol(
+            return Err(ClientError::protocol(
                 "the edge answered a message that was not sent",
             ));
         };

@@ -5,7 +5,6 @@
 mod tests;
 
 use std::collections::VecDeque;
-use std::fmt;
 
 use bytes::Bytes;
 use reqwest::header::{ACCEPT, CONTENT_TYPE, RANGE};
@@ -40,12 +39,6 @@ pub(super) struct Body {
     origin: Origin,
     /// The number of bytes received from the CDN so far.
     done: u64,
-}
-
-impl fmt::Debug for Body {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Body").finish_non_exhaustive()
-    }
 }
 
 fn content_type(response: &Response) -> &str {

@@ -3,7 +3,6 @@
 //! A file's hash is the SHA-256 over the SHA-256 hashes of its encrypted pieces. Every member has
 //! the file's key, so only this hash in the signed message proves that the file is the sender's.
 
-use std::fmt;
 use std::sync::Arc;
 
 use bytes::{Bytes, BytesMut};
@@ -134,12 +133,6 @@ pub(super) struct Decryption {
     arrived: BytesMut,
     /// The final result, once the file has ended or failed verification.
     end: Option<Result<()>>,
-}
-
-impl fmt::Debug for Decryption {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Decryption").finish_non_exhaustive()
-    }
 }
 
 impl Decryption {

@@ -39,14 +39,6 @@ impl PositionFiles {
         self.folder.join(format!("{group}.position"))
     }
 
-    fn error(&self, group: GroupId, what: &'static str, error: &io::Error) -> StoreError {
-        StoreError::Io {
-            path: self.path(group).display().to_string(),
-            what,
-            reason: error.to_string(),
-        }
-    }
-
     /// Replaces the file atomically, so that a crash leaves the old or the new position.
     fn write(&self, group: GroupId, position: Position) -> io::Result<()> {
         let mut folder = std::fs::DirBuilder::new();
@@ -70,11 +62,11 @@ impl Positions for PositionFiles {
             // Earlier releases could leave an empty file at a loss of power.
             Ok(bytes) if bytes.is_empty() => Ok(None),
             Ok(bytes) => Position::from_bytes(&bytes).map(Some).ok_or_else(|| {
-                let damage = io::Error::other("it is damaged; without it, the group begins again");
-                self.error(group, "read", &damage)
+                let damage = "it is damaged; without it, the group begins again";
+                StoreError::io(&self.path(group), "read", damage)
             }),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
-            Err(error) => Err(self.error(group, "read", &error)),
+            Err(error) => Err(StoreError::io(&self.path(group), "read", error)),
         }
     }
 
@@ -82,6 +74,6 @@ impl Positions for PositionFiles {
         let written = self.write(group, position);
         // Thousands of syncs in a row must not starve the other tasks of this thread.
         tokio::task::yield_now().await;
-        written.map_err(|error| self.error(group, "write", &error))
+        written.map_err(|error| StoreError::io(&self.path(group), "write", error))
     }
 }

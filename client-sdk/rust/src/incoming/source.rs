@@ -18,7 +18,7 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::group::{Group, Range};
 use crate::keys::{Patience, Showing};
-use crate::responses::only;
+use crate::responses::by_seqs;
 use crate::unreadable::Unreadable;
 
 /// Maximum number of entries that one turn of a group fetches.
@@ -157,7 +157,7 @@ impl Source {
     async fn find_streamed(&self, group: &Group, turn: &mut Turn) -> Result<()> {
         for entry in std::mem::take(&mut turn.messages) {
             if entry.kind() == Kind::Edit {
-                let found = group.look_up_unopened(only(entry.header.target));
+                let found = group.look_up_unopened(by_seqs(vec![entry.header.target]));
                 let mut found = self.call(found).await?;
                 let Some(mut message) = found.entries.pop().map(Message::new) else {
                     continue;

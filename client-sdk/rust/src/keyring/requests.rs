@@ -18,13 +18,10 @@ use super::{Keyring, ids};
 use crate::answer::Answer;
 use crate::commands::Command;
 use crate::error::{ClientError, Result};
+use crate::pages::all_pages;
 
 /// Maximum number of pages to read of one list. A longer list counts as a protocol violation.
 const PAGES: u32 = limits::PAGE_ROWS;
-
-fn endless() -> ClientError {
-    ClientError::Protocol("a list does not end".into())
-}
 
 pub(super) fn no_devices_yet() -> ClientError {
     Fault::new(
@@ -87,7 +84,7 @@ impl Keyring {
             copies.extend(page.copies);
             from = page.next;
         }
-        Err(endless())
+        Err(ClientError::protocol("a list does not end"))
     }
 
     /// Fetches the rekey entries with these seqs, as far as the log still has them.
@@ -156,46 +153,38 @@ impl Keyring {
 
     /// Fetches the group's member list, the one that applications show.
     pub(super) async fn members(&self, group: GroupId) -> Result<Vec<Id>> {
-        let (mut members, mut page) = (Vec::new(), Bytes::new());
-        for _ in 0..PAGES {
-            let wanted = GetMembers {
+        let fetch = |page| {
+            self.request::<Members>(Request::GetMembers(GetMembers {
                 group: group.to_bytes(),
                 page,
                 limit: limits::PAGE_ROWS,
                 ..GetMembers::default()
-            };
-            let answer: Members = self.request(Request::GetMembers(wanted)).await?;
-            members.extend(answer.members.into_iter().map(|member| member.user));
-            page = answer.next;
-            if page.is_empty() {
-                return Ok(ids(&members));
-            }
-        }
-        Err(endless())
+            }))
+        };
+        let pages = all_pages(fetch, |page: &Members| &page.next).await?;
+        let members = pages.into_iter().flat_map(|page| page.members);
+        Ok(ids(&Vec::from_iter(members.map(|member| member.user))))
     }
 
     /// The encrypted conversations in the user's list, the latest first.
     pub(super) async fn listed(&self) -> Result<Vec<(GroupId, Head)>> {
-        let (mut groups, mut page) = (Vec::<(GroupId, Head)>::new(), Bytes::new());
-        for _ in 0..PAGES {
-            let wanted = ListGroups {
+        let fetch = |page| {
+            self.request::<Groups>(Request::ListGroups(ListGroups {
                 page,
                 limit: limits::PAGE_ROWS,
                 ..ListGroups::default()
-            };
-            let answer: Groups = self.request(Request::ListGroups(wanted)).await?;
-            for summary in answer.groups {
-                let group = GroupId::from_slice(&summary.group)
-                    .ok()
-                    .filter(GroupId::is_encrypted);
-                groups.extend(group.map(|group| (group, summary.head.unwrap_or_default())));
-            }
-            page = answer.next;
-            if page.is_empty() {
-                groups.sort_by_key(|(_, head)| std::cmp::Reverse(head.hlc));
-                return Ok(groups);
+            }))
+        };
+        let pages = all_pages(fetch, |page: &Groups| &page.next).await?;
+        let mut groups: Vec<(GroupId, Head)> = Vec::new();
+        for summary in pages.into_iter().flat_map(|page| page.groups) {
+            if let Ok(group) = GroupId::from_slice(&summary.group)
+                && group.is_encrypted()
+            {
+                groups.push((group, summary.head.unwrap_or_default()));
             }
         }
-        Err(endless())
+        groups.sort_by_key(|(_, head)| std::cmp::Reverse(head.hlc));
+        Ok(groups)
     }
 }

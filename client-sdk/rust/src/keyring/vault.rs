@@ -2,7 +2,7 @@
 //! succeeded.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, MutexGuard};
 
 use bytes::Bytes;
 use folkmoot_keys::{Conversation, Device, Key};
@@ -10,6 +10,7 @@ use folkmoot_wire::GroupId;
 use tokio::sync::watch;
 
 use crate::error::{ClientError, Result};
+use crate::mutex::Mutex;
 use crate::store::KeyStore;
 
 const DEVICE: &str = "device";
@@ -85,14 +86,14 @@ impl Vault {
         }
         Ok(Self {
             store,
-            memory: Mutex::new(Memory { values, device }),
+            memory: Mutex::from(Memory { values, device }),
             writing: tokio::sync::Mutex::default(),
             changes: watch::Sender::default(),
         })
     }
 
     fn memory(&self) -> MutexGuard<'_, Memory> {
-        self.memory.lock().unwrap_or_else(PoisonError::into_inner)
+        self.memory.lock()
     }
 
     /// Creates the device's state with `new`, unless it already exists.

@@ -105,36 +105,27 @@ async fn blocking<T: Send + 'static>(
     path: &Path,
     work: impl FnOnce() -> Result<T, StoreError> + Send + 'static,
 ) -> Result<T, StoreError> {
-    match tokio::task::spawn_blocking(work).await {
-        Ok(result) => result,
-        Err(_) => Err(StoreError::Failed {
-            path: path.display().to_string(),
-        }),
-    }
+    let result = tokio::task::spawn_blocking(work).await;
+    result.map_err(|_| StoreError::Failed {
+        path: path.display().to_string(),
+    })?
 }
 
 impl Inner {
     fn open(path: PathBuf) -> Result<Self, StoreError> {
         let fail = |what| failed(&path, what);
-        let mut options = OpenOptions::new();
-        options.read(true).write(true).create(true).truncate(false);
-        let mut file = private(&mut options).open(&path).map_err(fail("open it"))?;
-        lock(&path, &file)?;
+        let mut file = open_locked(&path, false)?;
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes).map_err(fail("read it"))?;
         // An empty or incomplete start means that the file was created but
         // never used.
-        let is_begun = bytes.len() >= MAGIC.len();
-        if !bytes.starts_with(&MAGIC[..bytes.len().min(MAGIC.len())]) {
+        let records = bytes.split_off(bytes.len().min(MAGIC.len()));
+        if !MAGIC.starts_with(&bytes) {
             return Err(StoreError::Foreign {
                 path: path.display().to_string(),
             });
         }
-        let decoded = decode(Bytes::from(bytes.split_off(if is_begun {
-            MAGIC.len()
-        } else {
-            bytes.len()
-        })));
+        let decoded = decode(Bytes::from(records));
         if decoded.damaged {
             return Err(StoreError::Damaged {
                 path: path.display().to_string(),
@@ -185,12 +176,9 @@ impl Inner {
         }
         let next = beside(&self.path, ".new");
         let fail = |what| failed(&next, what);
-        let mut options = OpenOptions::new();
-        options.read(true).write(true).create(true).truncate(true);
-        let mut file = private(&mut options).open(&next).map_err(fail("open it"))?;
         // Lock the file before the rename, so that no other client can open it
         // in between.
-        lock(&next, &file)?;
+        let mut file = open_locked(&next, true)?;
         file.write_all(&bytes).map_err(fail("write to it"))?;
         file.sync_all().map_err(fail("sync it"))?;
         std::fs::rename(&next, &self.path).map_err(fail("rename it"))?;
@@ -211,16 +199,17 @@ pub(super) fn beside(path: &Path, ending: &str) -> PathBuf {
 }
 
 fn failed(path: &Path, what: &'static str) -> impl Fn(io::Error) -> StoreError {
-    move |error| StoreError::Io {
-        path: path.display().to_string(),
-        what,
-        reason: error.to_string(),
-    }
+    move |error| StoreError::io(path, what, error)
 }
 
-fn lock(path: &Path, file: &File) -> Result<(), StoreError> {
+/// Opens or creates the file, and locks it against other clients.
+fn open_locked(path: &Path, truncate: bool) -> Result<File, StoreError> {
+    let mut options = OpenOptions::new();
+    private(&mut options).read(true).write(true);
+    let file = options.create(true).truncate(truncate).open(path);
+    let file = file.map_err(failed(path, "open it"))?;
     match file.try_lock() {
-        Ok(()) => Ok(()),
+        Ok(()) => Ok(file),
         Err(TryLockError::WouldBlock) => Err(StoreError::InUse {
             path: path.display().to_string(),
         }),

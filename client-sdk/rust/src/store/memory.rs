@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use async_trait::async_trait;
 use bytes::Bytes;
 
 use super::{KeyStore, LocalStore, Record, Saved, StoreError};
+use crate::mutex::Mutex;
 
 /// Keeps records in memory. Clones share their records, so that a test can
 /// restart a client with the same store.
@@ -21,10 +22,7 @@ impl MemoryStore {
     /// The current state.
     #[must_use]
     pub fn saved(&self) -> Saved {
-        self.saved
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clone()
+        self.saved.lock().clone()
     }
 }
 
@@ -35,7 +33,7 @@ impl LocalStore for MemoryStore {
     }
 
     async fn append(&mut self, records: Vec<Record>) -> Result<(), StoreError> {
-        let mut saved = self.saved.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut saved = self.saved.lock();
         records.into_iter().for_each(|record| saved.apply(record));
         Ok(())
     }
@@ -57,15 +55,11 @@ impl fmt::Debug for MemoryKeys {
 #[async_trait]
 impl KeyStore for MemoryKeys {
     async fn load(&self) -> Result<BTreeMap<String, Bytes>, StoreError> {
-        Ok(self
-            .0
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .clone())
+        Ok(self.0.lock().clone())
     }
 
     async fn write(&self, changes: Vec<(String, Option<Bytes>)>) -> Result<(), StoreError> {
-        let mut values = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut values = self.0.lock();
         for (name, value) in changes {
             match value {
                 Some(value) => values.insert(name, value),

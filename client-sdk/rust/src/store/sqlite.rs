@@ -10,8 +10,8 @@ mod search;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -24,6 +24,7 @@ use tracing::warn;
 use super::{Archive, KeyStore, LocalStore, Record, Saved, StoreError};
 use crate::core::messages::Message;
 use crate::entry::Entry;
+use crate::mutex::Mutex;
 use database::{CONTACTS, Database, OWN, responses_name};
 
 const MAX_BYTES: u64 = 500 * 1024 * 1024;
@@ -154,7 +155,7 @@ impl LocalStore for SqliteStore {
             if let Some(error) = &trouble {
                 warn!(%error, "the local store does not use its file, or lost a part of it");
             }
-            set(&problem, trouble);
+            *problem.lock() = trouble;
             Ok(database.insert(opened).saved().clone())
         };
         let loaded = self.worker.run(load).await;
@@ -166,7 +167,7 @@ impl LocalStore for SqliteStore {
         let write = move |database: &mut Database| {
             if let Err(error) = database.write(records) {
                 warn!(%error, "the local store cannot write: unsent messages are only in memory");
-                set(&problem, Some(error));
+                *problem.lock() = Some(error);
             }
         };
         let written = self.worker.run_if_open(write).await;
@@ -290,10 +291,10 @@ impl Archive for StoreWorker {
             if let Err(error) = database.keep(&entries) {
                 let error = database.failed("write to it", &error);
                 // Entries arrive often, so only the first error is logged.
-                if lock(&problem).is_none() {
+                if problem.lock().is_none() {
                     warn!(%error, "the local store cannot keep messages");
                 }
-                set(&problem, Some(error));
+                *problem.lock() = Some(error);
             }
         });
     }
@@ -362,7 +363,7 @@ impl Archive for StoreWorker {
         let write = move |database: &mut Database| {
             if let Err(error) = database.keep_note_edits(key, edits) {
                 warn!(%error, "the local store cannot write: edits of a note are only in memory");
-                set(&problem, Some(database.failed("write to it", &error)));
+                *problem.lock() = Some(database.failed("write to it", &error));
             }
         };
         self.run_if_open(write).await;
@@ -398,7 +399,7 @@ impl Archive for StoreWorker {
     }
 
     fn problem(&self) -> Option<StoreError> {
-        lock(&self.problem).clone()
+        self.problem.lock().clone()
     }
 }
 
@@ -410,7 +411,7 @@ fn with_file<T>(
     work: impl FnOnce(&mut Option<Database>) -> T,
 ) -> T {
     if let Some(Err(error)) = database.as_mut().map(Database::reopen) {
-        set(problem, Some(error));
+        *problem.lock() = Some(error);
     }
     database.iter_mut().for_each(Database::delete_expired);
     let result = work(database);
@@ -418,12 +419,4 @@ fn with_file<T>(
         warn!(%error, "the local store cannot close its file for the pause");
     }
     result
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-fn set(problem: &Mutex<Option<StoreError>>, to: Option<StoreError>) {
-    *lock(problem) = to;
 }

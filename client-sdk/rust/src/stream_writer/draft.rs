@@ -5,8 +5,9 @@ use folkmoot_wire::text::{fitting, full_message};
 
 use crate::error::{ClientError, Result};
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) enum Phase {
+    #[default]
     Writing,
     /// The edge has refused the current text.
     Refused(ClientError),
@@ -16,8 +17,9 @@ pub(super) enum Phase {
 }
 
 /// How far the change from a full message to the next one has got.
-#[derive(Debug, PartialEq)]
+#[derive(Debug, Default, PartialEq)]
 pub(super) enum Handover {
+    #[default]
     None,
     /// The final edit of the full message is being sent.
     Finishing,
@@ -25,7 +27,7 @@ pub(super) enum Handover {
     Finished,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Draft {
     /// The seq of the current message.
     pub(super) seq: u64,
@@ -56,15 +58,8 @@ impl Draft {
     /// A draft that has neither a message nor text.
     pub(super) fn new(most: usize) -> Self {
         Self {
-            seq: 0,
-            messages: 0,
-            earlier: String::new(),
-            text: String::new(),
             most,
-            handover: Handover::None,
-            sent: 0,
-            replacements: 0,
-            phase: Phase::Writing,
+            ..Self::default()
         }
     }
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use folkmoot_wire::limits;
-use folkmoot_wire::proto::{GetMessages, Kind};
+use folkmoot_wire::proto::Kind;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
@@ -42,29 +42,18 @@ pub(super) fn check(group: &Group) -> JoinSet<()> {
 }
 
 /// Asks the edge for the messages `seqs`, and returns those that were recalled or erased.
-async fn recalled_among(group: &Group, mut seqs: Vec<u64>) -> Result<Vec<Entry>> {
+async fn recalled_among(group: &Group, seqs: Vec<u64>) -> Result<Vec<Entry>> {
     let mut recalled = Vec::new();
-    while !seqs.is_empty() {
-        let wanted = GetMessages {
-            seqs: seqs.clone(),
-            ..GetMessages::default()
-        };
-        let found = group.look_up_unopened(wanted).await?;
-        // A truncated response has the newest messages, so the next request asks for those before
-        // them.
-        let oldest = found.entries.first().filter(|_| found.more).map(Entry::seq);
-        let oldest = oldest.filter(|seq| seqs.contains(seq)).unwrap_or(0);
-        seqs.retain(|seq| *seq < oldest);
-        for mut entry in found.entries {
-            let mut changes = found.changes.iter();
-            let seq = entry.seq();
-            let recall = changes.find(|by| by.header.target == seq && by.kind() == Kind::Recall);
-            if recall.is_some_and(|recall| recall.header.forgets) {
-                entry.blank();
-            }
-            if entry.erased || recall.is_some() {
-                recalled.push(entry);
-            }
+    let found = group.look_up_all(seqs).await?;
+    for mut entry in found.entries {
+        let mut changes = found.changes.iter();
+        let seq = entry.seq();
+        let recall = changes.find(|by| by.header.target == seq && by.kind() == Kind::Recall);
+        if recall.is_some_and(|recall| recall.header.forgets) {
+            entry.blank();
+        }
+        if entry.erased || recall.is_some() {
+            recalled.push(entry);
         }
     }
     Ok(recalled)

@@ -47,31 +47,10 @@ impl Accepted {
         item
     }
 
-    /// Removes and returns the accepted messages of a group.
-    pub(super) fn take_group(&mut self, group: GroupId) -> VecDeque<Item> {
-        self.0
-            .remove(&group)
-            .map(|kept| kept.items)
-            .unwrap_or_default()
-    }
-
     /// Removes and returns all accepted messages, by group.
     pub(super) fn all(&mut self) -> impl Iterator<Item = (GroupId, VecDeque<Item>)> + use<> {
         let all = std::mem::take(&mut self.0);
         all.into_iter().map(|(group, kept)| (group, kept.items))
-    }
-
-    /// The groups whose messages must be sent again.
-    pub(super) fn due(&self, now: Duration) -> Vec<GroupId> {
-        let due = self.0.iter().filter(|(_, kept)| kept.ask_at <= now);
-        due.map(|(group, _)| *group).collect()
-    }
-
-    /// Postpones the resending of a group's accepted messages by `ASK`.
-    pub(super) fn later(&mut self, group: GroupId, now: Duration) {
-        if let Some(kept) = self.0.get_mut(&group) {
-            kept.ask_at = now + ASK;
-        }
     }
 
     pub(super) fn ask_at(&self) -> Option<Duration> {
@@ -138,13 +117,15 @@ impl Outbox {
 
     /// Queues accepted messages again if their result has not been reported for a long time.
     pub(super) fn resend_accepted(&mut self, now: Duration) {
-        for group in self.accepted.due(now) {
+        let due = self.accepted.0.extract_if(.., |_, kept| kept.ask_at <= now);
+        for (group, mut kept) in due.collect::<Vec<_>>() {
             let lane = self.lanes.entry(group).or_default();
             // Wait until no message of the group is in flight.
             if lane.sending == 0 {
-                lane.put_back(self.accepted.take_group(group));
+                lane.put_back(kept.items);
             } else {
-                self.accepted.later(group, now);
+                kept.ask_at = now + ASK;
+                self.accepted.0.insert(group, kept);
             }
             self.refresh(group);
         }

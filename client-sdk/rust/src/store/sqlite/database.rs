@@ -76,8 +76,6 @@ const DEADLINES: &str = "
 pub(super) struct Database {
     pub(super) db: Connection,
     pub(super) seal: Seal,
-    pub(super) max_bytes: u64,
-    pub(super) max_age: Duration,
     /// Number of entries stored since `max_bytes` and `max_age` were last enforced.
     pub(super) kept: usize,
     /// Nothing expires before this time, in milliseconds since 1970. `None`: no expiry is
@@ -90,7 +88,7 @@ pub(super) struct Database {
     pub(super) is_paused: bool,
     /// Whether a pause has closed the file. `db` then has no tables.
     is_closed: bool,
-    settings: Settings,
+    pub(super) settings: Settings,
     saved: Saved,
     /// Whether the file lacks records that `saved` has, as after a failed write.
     behind: bool,
@@ -131,11 +129,7 @@ impl Database {
                 Ok((database, None))
             }
             Err(Refused::Damaged(error)) => {
-                let lost = StoreError::Io {
-                    path: path.display().to_string(),
-                    what: "read it, and moved it away",
-                    reason: error.to_string(),
-                };
+                let lost = StoreError::io(&path, "read it, and moved it away", error);
                 let moved = move_away(&path).is_ok();
                 let new = moved
                     .then(|| Self::open_file(&settings, &path).ok())
@@ -159,13 +153,13 @@ impl Database {
                     path: path.display().to_string(),
                 })
             }
-            _ => Refused::Unusable(failed(path, "open it", &error)),
+            _ => Refused::Unusable(StoreError::io(path, "open it", error)),
         };
-        create_file(path).map_err(|error| Refused::Unusable(failed(path, "open it", &error)))?;
+        let unusable = |error| Refused::Unusable(StoreError::io(path, "open it", error));
+        create_file(path).map_err(unusable)?;
         let db = Connection::open(path).map_err(refuse)?;
         if db.is_readonly(MAIN_DB).map_err(refuse)? {
-            let error = std::io::Error::from(ErrorKind::PermissionDenied);
-            return Err(Refused::Unusable(failed(path, "open it", &error)));
+            return Err(unusable(std::io::Error::from(ErrorKind::PermissionDenied)));
         }
         let lock = "PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE; COMMIT;";
         db.busy_timeout(Duration::ZERO).map_err(refuse)?;
@@ -228,7 +222,7 @@ impl Database {
     }
 
     fn in_memory(settings: &Settings) -> Result<Self, StoreError> {
-        let fail = |error: rusqlite::Error| failed(&settings.path, "work in memory", &error);
+        let fail = |error: rusqlite::Error| StoreError::io(&settings.path, "work in memory", error);
         let db = Connection::open_in_memory().map_err(fail)?;
         create(&db).map_err(fail)?;
         Ok(Self::new(db, settings))
@@ -238,8 +232,6 @@ impl Database {
         Self {
             db,
             seal: Seal::new(settings.key.as_ref()),
-            max_bytes: settings.max_bytes,
-            max_age: settings.max_age,
             kept: 0,
             next_expiry_ms: Cell::new(Some(0)),
             has_old_index: false,
@@ -255,14 +247,12 @@ impl Database {
     fn check_key(&self) -> Result<(), Refused> {
         const PLACE: &[u8] = b"key";
         if let Some(sealed) = self.value("key") {
-            return match self.seal.open(PLACE, sealed) {
-                Some(value) if value == PLACE => Ok(()),
-                _ => Err(Refused::Final(StoreError::Io {
-                    path: self.settings.path.display().to_string(),
-                    what: "decrypt it",
-                    reason: "it was sealed with another key, or without one".into(),
-                })),
-            };
+            if self.seal.open(PLACE, sealed).as_deref() == Some(PLACE) {
+                return Ok(());
+            }
+            let reason = "it was sealed with another key, or without one";
+            let error = StoreError::io(&self.settings.path, "decrypt it", reason);
+            return Err(Refused::Final(error));
         }
         let sealed = self.seal.seal(PLACE, PLACE.to_vec()).unwrap_or_default();
         let set = self.set("key", &sealed);
@@ -274,7 +264,7 @@ impl Database {
     }
 
     pub(super) fn failed(&self, what: &'static str, error: &rusqlite::Error) -> StoreError {
-        failed(&self.settings.path, what, error)
+        StoreError::io(&self.settings.path, what, error)
     }
 
     /// Reads a value from the table `state`, without decrypting it. `None` if it is missing or the
@@ -383,10 +373,6 @@ impl Database {
 
     pub(super) fn own(&self) -> OwnStates {
         self.cached(OWN)
-    }
-
-    pub(super) fn forget_responses(&self, group: &GroupId) -> rusqlite::Result<()> {
-        self.set_sealed(&responses_name(*group), None)
     }
 
     /// Stores records. After an error they are in memory, and the next call
@@ -566,12 +552,4 @@ fn move_away(path: &Path) -> std::io::Result<()> {
         let _ = std::fs::rename(beside(path, log), beside(path, &format!(".damaged{log}")));
     }
     std::fs::rename(path, beside(path, ".damaged"))
-}
-
-fn failed(path: &Path, what: &'static str, error: &dyn std::error::Error) -> StoreError {
-    StoreError::Io {
-        path: path.display().to_string(),
-        what,
-        reason: error.to_string(),
-    }
 }

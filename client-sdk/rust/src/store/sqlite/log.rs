@@ -9,7 +9,7 @@ use folkmoot_words::Text;
 use prost::Message as _;
 use rusqlite::{OptionalExtension, Row, params};
 
-use super::database::Database;
+use super::database::{Database, responses_name};
 use crate::core::messages::Message;
 use crate::entry::Entry;
 use crate::searchable::searchable;
@@ -197,21 +197,25 @@ impl Database {
     /// Removes text and nick from an entry and its edits.
     fn blank(&self, group: &GroupId, seq: u64) -> rusqlite::Result<()> {
         self.unindex(group, seq)?;
-        let changes = self.changes(group, seq)?.into_iter();
-        let edits = changes.filter(|by| by.kind() == Kind::Edit);
-        for mut entry in edits.chain(self.entry(group, seq)?) {
-            entry.blank();
-            self.replace(&entry)?;
-        }
-        Ok(())
+        self.rewrite_versions(group, seq, Entry::blank)
     }
 
     /// Removes the nick from an entry and its edits, and keeps their texts.
     fn remove_nick(&self, group: &GroupId, seq: u64) -> rusqlite::Result<()> {
+        self.rewrite_versions(group, seq, |entry| entry.header.nick.clear())
+    }
+
+    /// Applies `change` to an entry and to its edits, and stores them again.
+    fn rewrite_versions(
+        &self,
+        group: &GroupId,
+        seq: u64,
+        change: fn(&mut Entry),
+    ) -> rusqlite::Result<()> {
         let changes = self.changes(group, seq)?.into_iter();
         let edits = changes.filter(|by| by.kind() == Kind::Edit);
         for mut entry in edits.chain(self.entry(group, seq)?) {
-            entry.header.nick.clear();
+            change(&mut entry);
             self.replace(&entry)?;
         }
         Ok(())
@@ -282,7 +286,7 @@ impl Database {
 
     /// Deletes the entries of a group and the reactions to them, within the caller's transaction.
     fn forget(&self, group: &GroupId) -> rusqlite::Result<()> {
-        self.forget_responses(group)?;
+        self.set_sealed(&responses_name(*group), None)?;
         self.forget_gaps(group)?;
         let group = &group.as_bytes()[..];
         let words = "DELETE FROM words WHERE rowid IN (SELECT id FROM entries WHERE group_id = ?1)";
@@ -319,11 +323,8 @@ impl Database {
 
     /// The message of an entry, with its edits.
     pub(super) fn message(&self, entry: Entry) -> rusqlite::Result<Message> {
-        let mut message = Message::new(entry);
-        for change in self.changes(&message.entry.group, message.seq())? {
-            message.change(&change);
-        }
-        Ok(message)
+        let changes = self.changes(&entry.group, entry.seq())?;
+        Ok(Message::with_changes(entry, &changes))
     }
 
     /// Deletes entries that are too old, and the oldest tenth if the file is too
@@ -332,11 +333,11 @@ impl Database {
     fn delete_oldest(&self) -> rusqlite::Result<()> {
         let number = |sql: &str| self.db.query_row(sql, [], |row| row.get::<_, i64>(0));
         let newest = number("SELECT coalesce(max(time), 0) FROM entries")?;
-        let age = i64::try_from(self.max_age.as_millis()).unwrap_or(i64::MAX);
+        let age = i64::try_from(self.settings.max_age.as_millis()).unwrap_or(i64::MAX);
         self.delete_before(newest.saturating_sub(age))?;
         let pages = number("PRAGMA page_count")? - number("PRAGMA freelist_count")?;
         let bytes = (pages * number("PRAGMA page_size")?).cast_unsigned();
-        if bytes > self.max_bytes {
+        if bytes > self.settings.max_bytes {
             let tenth = number("SELECT count(*) FROM entries")? / 10;
             let sql = "SELECT time FROM entries ORDER BY time LIMIT 1 OFFSET ?1";
             let time = self.db.query_row(sql, [tenth], |row| row.get::<_, i64>(0));

@@ -24,11 +24,8 @@ impl Database {
         changes: Vec<(String, Option<Bytes>)>,
     ) -> Result<(), StoreError> {
         if self.db.path() == Some("") {
-            return Err(StoreError::Io {
-                path: self.settings.path.display().to_string(),
-                what: "keep keys in it",
-                reason: "the file cannot be opened".into(),
-            });
+            let (path, reason) = (&self.settings.path, "the file cannot be opened");
+            return Err(StoreError::io(path, "keep keys in it", reason));
         }
         let write = || -> rusqlite::Result<()> {
             self.sync_writes(true)?;
