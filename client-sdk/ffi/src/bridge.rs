@@ -1,4 +1,4 @@
-//! The object that the layers call.
+//! The object through which the Kotlin, Swift and Python layers call the Rust SDK.
 
 use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -20,7 +20,7 @@ use crate::shared::Shared;
 /// scheduler for several threads does not keep. And a reader cannot subscribe to a feed in the
 /// moment in which the feed ends.
 fn runtime() -> std::io::Result<Handle> {
-    /// With the id of its process: a forked child has no thread of its parent.
+    /// The runtime and the id of its process, because a forked child lacks its parent's threads.
     static RUNNING: Mutex<Option<(u32, Handle)>> = Mutex::new(None);
     let mut running = RUNNING.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some((process, handle)) = &*running
@@ -130,7 +130,7 @@ impl Bridge {
         self.shared.session.mailbox.give_token(&Err(reason));
     }
 
-    /// In the background, the client sends what waits, and then has a session only for calls.
+    /// Sets whether the app is in the foreground. If not, the client connects only for pending work.
     pub fn set_in_front(&self, is_in_front: bool) {
         self.shared.session.set_in_front(is_in_front);
     }

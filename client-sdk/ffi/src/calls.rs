@@ -1,4 +1,4 @@
-//! Carries out the lines of the table.
+//! Runs the SDK calls that `table.rs` declares.
 
 use std::sync::Arc;
 use std::time::Duration;

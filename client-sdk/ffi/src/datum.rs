@@ -1,4 +1,4 @@
-//! The one form in which arguments and results cross the border, and the types that have it.
+//! `Datum`, the form in which arguments and results cross the FFI boundary, and its conversions.
 
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -27,7 +27,7 @@ pub enum Datum {
     Kept { value: Arc<Original> },
 }
 
-/// A value of Rust that lives as long as the application has its record.
+/// The Rust value behind a record, which stays alive while the application holds that record.
 #[derive(uniffi::Object)]
 pub struct Original(Arc<dyn Any + Send + Sync>);
 
@@ -63,7 +63,7 @@ impl Time {
         (millis > 0).then_some(Self(millis))
     }
 
-    /// For the protocol, in which 0 means "none".
+    /// Converts a time to the protocol's milliseconds, in which 0 means "none".
     pub(crate) fn or_zero(time: Option<Self>) -> u64 {
         time.map_or(0, |time| time.0.max(1))
     }

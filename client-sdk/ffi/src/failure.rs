@@ -1,4 +1,4 @@
-//! Errors as the layers get them.
+//! Errors in the form in which the Kotlin, Swift and Python layers get them.
 
 use std::fmt::{self, Display};
 use std::str::FromStr;
@@ -49,7 +49,7 @@ impl Failure {
         ClientError::Closed.into()
     }
 
-    /// A file of the application or of the SDK cannot be used.
+    /// The failure for a file of the application or of the SDK that cannot be used.
     pub(crate) fn file(action: &str, path: &std::path::Path, error: &std::io::Error) -> Self {
         Self::new(
             "file",

@@ -17,7 +17,7 @@ const LINGER: Duration = Duration::from_secs(30);
 /// The time between two attempts to begin a feed.
 pub(crate) const RETRY: Duration = Duration::from_secs(1);
 
-/// The values of a reader. It works only while the application waits for the next one.
+/// The values that a reader yields. The stream runs only while the application awaits a value.
 pub(crate) struct Stream<T> {
     pub(crate) values: BoxStream<'static, Result<T>>,
     pub(crate) skips_repeats: bool,
@@ -33,7 +33,7 @@ impl<T> Stream<T> {
         }
     }
 
-    /// The application gets a value only if it differs from the last one.
+    /// Creates a stream that skips each value that equals the previous one.
     pub(crate) fn of_states(
         values: impl futures_util::Stream<Item = Result<T>> + Send + 'static,
     ) -> Self {
@@ -44,7 +44,7 @@ impl<T> Stream<T> {
     }
 }
 
-/// The end of the task that makes the snapshots. An error is its last value.
+/// The channel on which a task publishes snapshots: `None` before the first, an error as the last.
 pub(crate) type Feed<T> = watch::Sender<Option<Result<Arc<T>>>>;
 
 pub(crate) fn publish<T>(feed: &Feed<T>, snapshot: T) {

@@ -23,7 +23,7 @@ use crate::{conversations, timeline};
 /// With this many timelines, those without readers end at once: a bot may type in thousands of
 /// groups within the time for which a timeline lingers.
 const LINGERING_MAX: usize = limits::ACTIVE_GROUPS_MAX / 2;
-/// The changes within this time cause one request.
+/// The delay before a refetch, so that all changes within this time cause one request.
 const REFETCH_PAUSE: Duration = Duration::from_millis(250);
 
 /// Keeps a group active. Reading it fails when the user loses the group.
@@ -38,7 +38,7 @@ pub(crate) struct Feeds {
 struct Timeline {
     feed: Weak<Feed<timeline::Snapshot>>,
     older: mpsc::Sender<OlderWaiter>,
-    /// Ends the task.
+    /// Cancelled to end the timeline's task.
     evicted: CancellationToken,
 }
 
@@ -115,7 +115,7 @@ impl Feeds {
         loaded.await.map_err(|_| no_timeline())?
     }
 
-    /// The result of `fetch`, and again after each change in the group.
+    /// A stream that yields the result of `fetch` at once, and again after each change in the group.
     pub(crate) async fn refetched<T, Fetching>(
         &self,
         group: Group,

@@ -50,11 +50,11 @@ impl Output for IncomingMessage {
 
 pub(crate) struct IncomingReaders {
     positions: PositionFiles,
-    /// Cancelled when the stream of this group, or of all, has ended or must end.
+    /// A token for each stream, by its group (`None`: all groups). Cancelling it ends the stream.
     turns: Mutex<BTreeMap<Option<GroupId>, CancellationToken>>,
 }
 
-/// The right to use positions.
+/// One stream's exclusive right to use the saved positions, until a newer stream takes over.
 struct Turn {
     ended: CancellationToken,
     _end: DropGuard,

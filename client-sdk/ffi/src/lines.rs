@@ -1,4 +1,4 @@
-//! What a line of the table is, and the macro that reads it.
+//! A "line" declares one SDK call in the table of calls. This file has its type and its macro.
 
 use std::sync::Arc;
 
@@ -39,14 +39,14 @@ impl Line {
 
 /// What a call waits for before it begins. A stream always waits for the client, without a deadline.
 pub(crate) enum Needs {
-    /// Its turn among the calls that use the network.
+    /// A free slot under the limit of concurrent calls that use the network.
     Turn,
     /// Only a client that knows its user.
     Client,
     Nothing,
 }
 
-/// The object of a call, and then a value for each parameter.
+/// The arguments of a call: the object on which it is made, then a value for each parameter.
 pub(crate) struct Arguments(pub(crate) std::vec::IntoIter<Datum>);
 
 impl Arguments {
@@ -58,7 +58,7 @@ impl Arguments {
     }
 }
 
-/// What the calls of a class work on.
+/// The Rust value on which the calls of a generated class are made, such as a client or a group.
 pub(crate) trait Owner: Sized {
     const CLASS: &'static str;
 

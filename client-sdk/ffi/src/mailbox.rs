@@ -10,7 +10,7 @@ use tokio::sync::oneshot;
 use crate::failure::{Failure, Result};
 use crate::requests::{Answer, News};
 
-/// Calls whose answer the layer has not taken yet. Further calls fail.
+/// Maximum number of calls whose answer the layer has not taken yet. Further calls fail.
 const OPEN_CALLS_MAX: usize = 20_000;
 /// How long the application can take to provide a token.
 const TOKEN_WAIT: Duration = Duration::from_secs(30);

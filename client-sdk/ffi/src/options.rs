@@ -22,9 +22,9 @@ pub struct Settings {
     pub trust_fingerprint: Option<String>,
     /// The certificate authorities to trust instead of the public ones, as PEM.
     pub trust_ca: Option<String>,
-    /// The time between two signs of life of an idle session. `None`: that of the Rust SDK.
+    /// The keep-alive interval of an idle session. `None`: the default of the Rust SDK.
     pub keep_alive_ms: Option<u64>,
-    /// Whether the application starts in front.
+    /// Whether the application starts in the foreground.
     pub is_in_front: bool,
     /// The language of the layer, for the log of the edge.
     pub layer: String,
@@ -69,7 +69,7 @@ impl Settings {
         Path::new(&self.folder).join(&hash.to_hex().as_str()[..32])
     }
 
-    /// Has the uploads from memory while they run.
+    /// The folder for the temporary files of uploads from memory.
     pub(crate) fn scratch_folder(&self) -> PathBuf {
         self.user_folder().join("uploads")
     }

@@ -23,7 +23,7 @@ pub(crate) struct Watchers {
 }
 
 impl Watchers {
-    /// `users` is `None` for all other members. The group of the user's friends is not `open`.
+    /// Streams the presence of `users`, or with `None` of all other members. Friends need no `open`.
     pub(crate) fn watch(
         self: &Arc<Self>,
         client: Client,

@@ -55,7 +55,7 @@ pub enum PushRow {
         messages: u64,
         badge: Option<u64>,
         at_ms: u64,
-        /// Only if the message has begun a call that rings: how much longer.
+        /// The remaining ringing time in milliseconds, if the message has begun a call.
         ring_ms: Option<u32>,
         is_video: bool,
     },

@@ -18,7 +18,7 @@ use crate::requests::{Answer, Topic};
 use crate::rows::{RefusalRow, StatusRow};
 use crate::shared::Shared;
 
-/// Open readers of one client. Further ones fail.
+/// Maximum number of open readers of one client. Opening a further one fails.
 const READERS_MAX: usize = 10_000;
 
 #[derive(Default)]
@@ -34,7 +34,7 @@ struct Reader {
 enum Source {
     Status(watch::Receiver<StatusRow>),
     Refusals(broadcast::Receiver<RefusalRow>),
-    /// The first read begins it.
+    /// The stream that a call of the table returns. It starts with the first read.
     Line(BoxStream<'static, Result<Datum>>),
 }
 

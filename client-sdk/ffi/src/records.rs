@@ -99,7 +99,7 @@ fn group_id(bytes: &[u8]) -> Option<GroupId> {
     GroupId::from_slice(bytes).ok()
 }
 
-/// For an id that the protocol demands.
+/// Formats an id that the protocol always sends. A missing one becomes the empty string.
 fn required(id: Option<impl ToString>) -> String {
     id.map(|id| id.to_string()).unwrap_or_default()
 }
@@ -108,7 +108,7 @@ fn unless_empty(text: &str) -> Option<String> {
     (!text.is_empty()).then(|| text.to_owned())
 }
 
-/// `join` for `KIND_JOIN`.
+/// Converts the name of a Protobuf enum value to lower case without its prefix: `KIND_JOIN` to `join`.
 fn plain_name(name_in_schema: &str, prefix: &str) -> String {
     name_in_schema.trim_start_matches(prefix).to_lowercase()
 }

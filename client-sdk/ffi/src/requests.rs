@@ -1,17 +1,17 @@
-//! What the layers ask for, and what they get.
+//! The requests of the Kotlin, Swift and Python layers, and the answers and events that they get.
 
 use crate::datum::Datum;
 use crate::failure::Failure;
 use crate::rows::{RefusalRow, StatusRow};
 
-/// A line of the table, such as `Group.vote`, with its arguments.
+/// An SDK call by its name, such as `Group.vote`, with its arguments.
 #[derive(uniffi::Record)]
 pub struct Request {
     pub name: String,
     pub arguments: Vec<Datum>,
 }
 
-/// What a reader reads.
+/// The source of the values that a reader yields.
 #[derive(uniffi::Enum)]
 pub enum Topic {
     /// Answers with `StatusChanged`.
@@ -31,7 +31,7 @@ pub enum Answer {
     StatusChanged { row: StatusRow },
 }
 
-/// What the thread of a layer waits for.
+/// An event for a language's layer, whose thread waits for these.
 #[derive(uniffi::Enum)]
 pub enum News {
     /// The call with this number has ended.

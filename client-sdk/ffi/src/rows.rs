@@ -5,15 +5,15 @@ use crate::failure::Failure;
 /// What the client is doing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, uniffi::Enum)]
 pub enum Phase {
-    /// It makes its first attempt to connect.
+    /// The client is making its first attempt to connect.
     Connecting,
-    /// It has a session.
+    /// The client has a session.
     Online,
-    /// It has no session, and tries again by itself.
+    /// The client has no session, and tries again by itself.
     Waiting,
     /// The application is in the background: no session, no open file.
     Paused,
-    /// It has ended, and the application must repair the cause.
+    /// The client has ended, and the application must repair the cause.
     Refused,
 }
 
@@ -32,7 +32,7 @@ pub struct StatusRow {
 #[derive(Debug, Clone, PartialEq, Eq, uniffi::Record)]
 pub struct RefusalRow {
     pub group: String,
-    /// `None` for a message from an earlier run of the application.
+    /// The message's text. `None` for a message from an earlier run of the application.
     pub text: Option<String>,
     pub failure: Failure,
 }

@@ -1,4 +1,4 @@
-//! Makes messages of the arguments of calls, and stores them in their order.
+//! Builds messages from the arguments of calls, and queues them in the order of the calls.
 
 use folkmoot_client::proto::{Attachment, Content, LinkPreview};
 use folkmoot_client::{ClientError, GroupId, Post, SendOptions, UserId};
@@ -33,7 +33,7 @@ impl Draft {
         self.into_edit(shared, group).await
     }
 
-    /// The same for an edit, which may be empty: the message keeps its files.
+    /// Like `into_post` for an edit, which may be empty because the message keeps its files.
     pub(crate) async fn into_edit(self, shared: &Shared, group: GroupId) -> Result<Post> {
         let content = Content {
             text: self.text,

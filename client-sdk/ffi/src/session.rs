@@ -14,7 +14,7 @@ use crate::mailbox::Mailbox;
 use crate::options::{Settings, create_private_folder};
 use crate::rows::{Phase, RefusalRow, StatusRow};
 
-/// Refusals that wait for a slow reader. Beyond this, it loses the oldest.
+/// Maximum number of refusals queued for a slow reader. Beyond this, it loses the oldest.
 const REFUSALS_MAX: usize = 1_024;
 
 /// What the application wants of the client.
@@ -41,14 +41,14 @@ pub(crate) struct Session {
     pub(crate) refusals: broadcast::Sender<RefusalRow>,
     /// A fair lock, which keeps messages in the order of their calls.
     pub(crate) send_order: Mutex<()>,
-    /// The groups whose timelines stay at the end, with their numbers of messages.
+    /// The groups whose timelines keep only the newest messages, and how many each keeps.
     pub(crate) staying_at_end: parking_lot::Mutex<BTreeMap<GroupId, u32>>,
-    /// `None` until the client knows its user. After its end, the reason.
+    /// The running client: `None` until it knows its user, and an error once it has ended.
     client: watch::Sender<Option<Result<Client>>>,
     wishes: watch::Sender<Wishes>,
 }
 
-/// Keeps the client from pausing.
+/// A guard that keeps the client from pausing while it exists.
 pub(crate) struct Hold(Arc<Session>);
 
 impl Drop for Hold {
@@ -112,7 +112,7 @@ impl Session {
         self.status.borrow().phase == Phase::Waiting
     }
 
-    /// Unknown until the first session on this device.
+    /// The user's id. `None` until the first session on this device.
     pub(crate) fn user(&self) -> Option<UserId> {
         self.status.borrow().user.as_ref()?.parse().ok()
     }

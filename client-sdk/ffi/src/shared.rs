@@ -13,7 +13,7 @@ use crate::presence::Watchers;
 use crate::rows::Phase;
 use crate::session::Session;
 
-/// Calls that use the network at once; the others wait. The Rust SDK allows 96, and readers need
+/// Maximum number of concurrent network calls; others wait. The Rust SDK allows 96, and readers need
 /// some.
 const CALLS_AT_ONCE: usize = 32;
 /// Searches that ask the server at once. Further ones search only the device: they must not wait for
@@ -27,7 +27,7 @@ pub(crate) struct Shared {
     pub(crate) feeds: Feeds,
     pub(crate) incoming: IncomingReaders,
     pub(crate) presence: Arc<Watchers>,
-    /// The protocol replaces all preferences, so a change must not read them during another one.
+    /// Serializes changes of preferences, because each reads all of them and writes them back.
     pub(crate) preferences_order: Mutex<()>,
     pub(crate) searches: Semaphore,
     turns: Semaphore,
@@ -58,7 +58,7 @@ impl Shared {
         self.in_time(turn).await
     }
 
-    /// Limits a wait. If the client has no session then, fails with the reason for that.
+    /// Runs `wait` with a timeout. If the client has no session by then, the error says why.
     pub(crate) async fn in_time<T>(&self, wait: impl Future<Output = Result<T>>) -> Result<T> {
         let outcome = tokio::time::timeout(START_WAIT, wait).await;
         outcome.unwrap_or_else(|_| {
@@ -78,7 +78,7 @@ impl Shared {
         self.in_time(settled).await
     }
 
-    /// For work that is of no use later.
+    /// Runs work that is of no use later, and fails instead if the client is offline.
     pub(crate) async fn unless_offline(
         &self,
         work: impl Future<Output = Result<()>>,

@@ -38,7 +38,7 @@ impl Input for Source {
     }
 }
 
-/// A folder that is deleted with this value. The Rust SDK uploads only files.
+/// A temporary folder, which is deleted on drop. The Rust SDK uploads only files.
 pub(crate) struct Scratch(PathBuf);
 
 impl Drop for Scratch {
@@ -49,7 +49,7 @@ impl Drop for Scratch {
 }
 
 impl Source {
-    /// Keep the second value until the upload has ended.
+    /// Prepares the upload. Keep the returned temporary folder, if any, until the upload has ended.
     pub(crate) async fn open(self, shared: &Shared) -> Result<(Upload, Option<Scratch>)> {
         static NEXT_FOLDER: AtomicU64 = AtomicU64::new(0);
         let (name, content) = match self {

@@ -88,7 +88,7 @@ where
     }
 }
 
-/// For builders whose options are optional arguments.
+/// Applies a builder's method only if the optional argument for it was given.
 trait Optionally: Sized {
     fn with<T>(self, value: Option<T>, set: impl FnOnce(Self, T) -> Self) -> Self {
         match value {

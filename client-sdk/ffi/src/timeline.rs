@@ -11,7 +11,7 @@ use crate::feed::{Feed, Stream, Subscription, changed_rows, persist, publish};
 use crate::records::records;
 use crate::session::Session;
 
-/// Entries that one call adds at the start.
+/// Number of older entries that one call loads.
 const OLDER_ENTRIES: u32 = 50;
 /// How long older entries can take without a session. The local store answers sooner, and the view
 /// shows no new message while it waits.

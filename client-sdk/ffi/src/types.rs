@@ -1,4 +1,4 @@
-//! What the generator learns about the types of the table.
+//! Descriptions of the types of arguments and results, for the generator of the SDKs.
 
 use serde_json::{Value, json};
 
@@ -8,9 +8,9 @@ pub(crate) trait Typed {
 
 pub(crate) enum Type {
     Plain(&'static str),
-    /// One of these texts.
+    /// An enum that applications get as one of these strings.
     Word(&'static [&'static str]),
-    /// Such as a `list` of another type.
+    /// A container with its name, such as `list`, and the type of its items.
     Of(&'static str, &'static Type),
     Record {
         name: &'static str,

@@ -13,12 +13,12 @@ object FolkmootPush {
     /** The extra with the id of the group, in the intent that starts the app when the user taps a notification. */
     const val EXTRA_GROUP = "org.folkmoot.group"
 
-    /** Create this channel first to give it a name in the user's language. */
+    /** The id of the notification channel. Create the channel first to give it a name in the user's language. */
     const val CHANNEL = "org.folkmoot.messages"
 
     private const val SENT_AT = "org.folkmoot.sent_at_ms"
 
-    /** Notifications differ in their tags. */
+    /** The id of all notifications, which Android tells apart by their tags. */
     private const val ID = 0x466f6c6b
 
     /** Call this in `onMessageReceived` with the message's data. Returns false if the push is not from Folkmoot. */

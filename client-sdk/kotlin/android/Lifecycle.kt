@@ -10,10 +10,10 @@ import kotlin.time.Duration.Companion.seconds
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.launch
 
-/** Rarely enough for the radio to sleep, and often enough for most routers. */
+/** The keep-alive interval: long enough for the radio to sleep, and short enough for most routers. */
 private val PHONE_KEEP_ALIVE = 25.seconds
 
-/** Outside of backups: two phones with one local store would count as one device. */
+/** The folder of the local stores. Backups skip it: two phones with one store would count as one device. */
 internal val Context.folkmootFolder: File get() = File(noBackupFilesDir, "folkmoot")
 
 /**

@@ -38,11 +38,11 @@ private inline fun <T> checked(function: () -> T): T = try {
 internal class Calls(settings: Settings, private val getToken: suspend () -> String) {
     val bridge = checked { Bridge(settings) }
 
-    /** Ends with the client. */
+    /** The scope of the client's coroutines, which is cancelled when the client ends. */
     val scope = CoroutineScope(SupervisorJob() + Dispatchers.IO)
     private val numbers = AtomicLong()
 
-    /** Each call gets its answer, or null when the client is closed. */
+    /** The pending calls by their numbers. Each completes with its answer, or with null when the client is closed. */
     private val waiting = ConcurrentHashMap<ULong, CompletableDeferred<Answer?>>()
     private val ended = CompletableDeferred<Unit>()
 
@@ -56,7 +56,7 @@ internal class Calls(settings: Settings, private val getToken: suspend () -> Str
     fun stream(name: String, vararg arguments: Datum): Flow<Datum> =
         read(Topic.Line(Request(name, arguments.asList()))).map { (it as Answer.Done).datum }
 
-    /** Each collector has a reader of its own, which ends when the client is closed. */
+    /** A flow of the answers for [topic]. Each collector opens its own reader, which ends when the client is closed. */
     fun read(topic: Topic): Flow<Answer> = flow {
         val reader = numbers.incrementAndGet().toULong()
         checked { bridge.openReader(reader, topic) }

@@ -5,7 +5,7 @@ import java.time.Instant
 import kotlin.time.Duration
 import org.folkmoot.bindings.Datum
 
-/** The original of a record, which stays in the library. */
+/** A handle to the Rust value behind a record, through which the record can be passed back to the library. */
 internal data class Origin(val calls: Calls, val datum: Datum)
 
 internal fun Origin?.required() = this ?: throw FolkmootException(

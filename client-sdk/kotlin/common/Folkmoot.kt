@@ -24,7 +24,7 @@ data class Options(
     val trustFingerprint: String? = null,
     /** The certificate authorities to trust instead of the public ones, as PEM. */
     val trustCa: String? = null,
-    /** The time between two signs of life of an idle session, from 1 to 30 s. Default: 25 s on Android, else 5 s. */
+    /** The keep-alive interval of an idle session, from 1 to 30 s. Default: 25 s on Android, else 5 s. */
     val keepAlive: Duration? = null,
     /** Turns encrypted conversations on, and names this device for the user's other ones. */
     val encryption: String? = null,

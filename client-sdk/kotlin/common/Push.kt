@@ -29,7 +29,7 @@ sealed interface Push {
         val messages: Long,
         val badge: Long?,
         val sentAtMs: Long,
-        /** Only if the message [seq] has begun a call that rings: how much longer it rang at [sentAtMs]. */
+        /** The ringing time that was left at [sentAtMs], if the message [seq] has begun a call. */
         val ringMs: Long? = null,
         val isVideo: Boolean = false,
     ) : Push

@@ -21,7 +21,7 @@ class Origin(NamedTuple):
 
 
 class Kept:
-    """A record whose original stays in the library. That is no field, so `asdict` and `pickle` work."""
+    """A record with a handle to its Rust value. The handle is not a field, so `asdict` and `pickle` work."""
 
     def _keep(self: Record, originals: list[Any], calls: Any) -> Record:
         for datum in originals:

@@ -1,7 +1,7 @@
 //! Formats the number of unread messages for a badge.
 
 /// Higher numbers are shown as `99+`.
-const MANY: u64 = 99;
+const BADGE_MAX: u64 = 99;
 
 /// Formats a number of unread messages: nothing, the number, or `99+`.
 ///
@@ -15,7 +15,7 @@ const MANY: u64 = 99;
 pub fn badge(unread: u64) -> String {
     match unread {
         0 => String::new(),
-        1..=MANY => unread.to_string(),
-        _ => format!("{MANY}+"),
+        1..=BADGE_MAX => unread.to_string(),
+        _ => format!("{BADGE_MAX}+"),
     }
 }

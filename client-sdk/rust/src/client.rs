@@ -36,6 +36,7 @@ pub struct Client {
     inner: Arc<Inner>,
 }
 
+/// The state behind all clones of a [`Client`].
 pub(crate) struct Inner {
     pub(crate) commands: mpsc::Sender<Command>,
     pub(crate) events: broadcast::WeakSender<Event>,

@@ -99,7 +99,7 @@ impl Contact {
 
     /// Whether the contact belongs in the list: there is a friendship, a request, a remark, a block
     /// or an invitation.
-    fn is_something(&self) -> bool {
+    fn is_listed(&self) -> bool {
         let is_known = self.relation != Relation::None || !self.remark.is_empty();
         is_known || self.blocked || !self.invitations.is_empty()
     }
@@ -284,10 +284,10 @@ impl Contacts {
                     Event::HistoryReset { .. } => self.doubt(),
                     _ => {}
                 },
-                told = self.changed.recv() => match told {
-                    Ok(told) if told.contacts.is_empty() => self.is_stale = true,
-                    Ok(told) => {
-                        self.update(told.contacts);
+                pushed = self.changed.recv() => match pushed {
+                    Ok(pushed) if pushed.contacts.is_empty() => self.is_stale = true,
+                    Ok(pushed) => {
+                        self.update(pushed.contacts);
                         self.keep();
                     }
                     Err(RecvError::Lagged(_)) => self.is_stale = true,
@@ -303,8 +303,8 @@ impl Contacts {
         Some(())
     }
 
-    /// Lets the next answer replace all contacts, even with older ones: an
-    /// operator may have restored a backup.
+    /// Resets the sync, so that the next response replaces all contacts, even with older versions:
+    /// an operator may have restored a backup.
     fn doubt(&mut self) {
         self.since = 0;
         self.is_stale = true;
@@ -359,7 +359,7 @@ impl Contacts {
             }
         }
         let all = self.known.values().filter_map(Contact::new);
-        let list: Vec<Contact> = all.filter(Contact::is_something).collect();
+        let list: Vec<Contact> = all.filter(Contact::is_listed).collect();
         self.is_changed |= list != self.list;
         self.list = list;
     }

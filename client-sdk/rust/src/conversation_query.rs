@@ -120,7 +120,7 @@ impl Client {
         if !answer.newest_first {
             return Err(Fault::from(Code::UnknownRequest).into());
         }
-        self.open_last_lines(&mut answer.groups).await;
+        self.decrypt_previews(&mut answer.groups).await;
         self.own().restored().await;
         let now_ms = self.expiry().now_ms();
         let own = self.own().lock();

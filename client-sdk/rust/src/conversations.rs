@@ -20,7 +20,7 @@ use tokio::time::{Instant, sleep_until};
 use crate::app_data::{self, AppData};
 use crate::client::Client;
 use crate::core::open_group::end_mentions;
-use crate::core::own::Owned;
+use crate::core::own::PrivateState;
 use crate::deleted_groups::forget_if_deleted;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
@@ -104,7 +104,7 @@ pub struct Conversation {
 }
 
 impl Conversation {
-    pub(crate) fn new(summary: &GroupSummary, own: &Owned) -> Option<Self> {
+    pub(crate) fn new(summary: &GroupSummary, own: &PrivateState) -> Option<Self> {
         let group = GroupId::from_slice(&summary.group).ok()?;
         let hidden = own.hidden(&group);
         let is_shown = |last: &LastMessage| !is_hidden(hidden, last.seq);
@@ -212,9 +212,9 @@ pub struct Conversations {
     /// The earliest time for the next request to the edge.
     ask_at: Instant,
     /// Whether a summary that the client has computed is not yet in the local store.
-    is_unkept: bool,
+    is_unstored: bool,
     /// The earliest time for the next write to the local store.
-    keep_at: Instant,
+    store_at: Instant,
 }
 
 impl Client {
@@ -237,8 +237,8 @@ impl Client {
             stale: BTreeSet::new(),
             all_stale: true,
             ask_at: Instant::now(),
-            is_unkept: false,
-            keep_at: Instant::now(),
+            is_unstored: false,
+            store_at: Instant::now(),
         };
         self.own().restored().await;
         let kept = match self.archive() {
@@ -315,7 +315,7 @@ impl Conversations {
                     self.stale.extend(renamed.map(|one| one.group));
                 }
                 Ok(()) = self.limit.changed() => self.all_stale = true,
-                () = sleep_until(self.keep_at), if self.is_unkept => self.keep(),
+                () = sleep_until(self.store_at), if self.is_unstored => self.keep(),
                 () = sleep_until(self.ask_at), if is_due => {
                     // Handle queued events first, so that after a reconnect one request covers the
                     // open groups too.
@@ -378,7 +378,7 @@ impl Conversations {
             return false;
         }
         self.groups.insert(group, row);
-        self.is_unkept = true;
+        self.is_unstored = true;
         self.show()
     }
 
@@ -406,12 +406,12 @@ impl Conversations {
         row
     }
 
-    /// Asks the edge for what may have changed.
+    /// Fetches the stale summaries, or the whole list if all are stale.
     async fn ask(&mut self) -> Result<()> {
         if self.all_stale {
             let limit = *self.limit.borrow_and_update();
             let mut list = self.whole_list(limit).await?;
-            let pending = self.client.open_last_lines(&mut list.groups).await;
+            let pending = self.client.decrypt_previews(&mut list.groups).await;
             self.all_stale = false;
             self.stale = pending.into_iter().collect();
             // A conversation that the answer lacks stays if its home may only be unreachable.
@@ -427,7 +427,7 @@ impl Conversations {
                 ..ListGroups::default()
             };
             let mut groups = self.page(wanted).await?.groups;
-            let pending = self.client.open_last_lines(&mut groups).await;
+            let pending = self.client.decrypt_previews(&mut groups).await;
             let limit = *self.limit.borrow() as usize;
             let was_full = self.groups.len() >= limit;
             // The answer leaves out groups that the user has left.
@@ -446,7 +446,7 @@ impl Conversations {
 
     /// Writes the summaries to the local store's cache, if there is one.
     fn keep(&mut self) {
-        (self.is_unkept, self.keep_at) = (false, Instant::now() + PAUSE);
+        (self.is_unstored, self.store_at) = (false, Instant::now() + PAUSE);
         if let Some(archive) = self.client.archive() {
             archive.keep_groups(self.groups.values().cloned().collect());
         }
@@ -573,7 +573,7 @@ pub(crate) fn with_last_messages(groups: Vec<GroupSummary>, before: &Summaries) 
 }
 
 /// Builds the list of conversations: the pinned ones first, then by the newest message.
-pub(crate) fn in_order(groups: &Summaries, own: &Owned) -> Vec<Conversation> {
+pub(crate) fn in_order(groups: &Summaries, own: &PrivateState) -> Vec<Conversation> {
     // Like the edge, compare milliseconds, and among equal ones put the higher id first.
     let mut newest: Vec<&GroupSummary> = groups.values().rev().collect();
     newest.sort_by_key(|summary| std::cmp::Reverse((summary.pinned, time(summary).millis())));

@@ -46,6 +46,7 @@ const CLOSE_WAIT: Duration = Duration::from_secs(2);
 /// A connection attempt. It yields the connection, and the token for its `Hello`.
 type Dialing = BoxFuture<'static, Result<(Dialed, String)>>;
 
+/// Everything that the client's task needs to connect, run the engine and store records.
 pub(crate) struct Driver {
     pub(crate) engine: Engine,
     pub(crate) store: Box<dyn LocalStore>,
@@ -64,6 +65,7 @@ pub(crate) struct Driver {
     pub(crate) edge: watch::Sender<Option<crate::file_requests::CurrentEdge>>,
 }
 
+/// The state of the connection to an edge.
 enum State {
     /// Waiting until this time before connecting.
     Waiting(Instant),

@@ -14,7 +14,7 @@ use crate::error::{ClientError, Result};
 use crate::event::Events;
 use crate::group::{Group, NewGroup};
 use crate::keyring::values::{KeyAccess, KeyDevice, KeyState, KeyStatus, SafetyNumber};
-use crate::keyring::{ASK_FOR_KEYS_EVERY, Keyring, Wish, run_uncancellable};
+use crate::keyring::{ASK_FOR_KEYS_EVERY, Keyring, SyncOptions, run_uncancellable};
 use crate::keys::{Keys, turned_off};
 use crate::receipt::Sent;
 
@@ -263,7 +263,7 @@ impl Encryption {
     pub async fn end_device(&self, device: DeviceId) -> Result<()> {
         let (keyring, is_this) = (self.keyring.clone(), device == self.client.device());
         run_uncancellable(async move {
-            keyring.unlist(device).await?;
+            keyring.revoke_device(device).await?;
             if is_this {
                 Ok(())
             } else {
@@ -337,13 +337,16 @@ impl Encryption {
             encrypted: true,
             ..OpenDirect::default()
         };
-        let group = self.client.group_made(Request::OpenDirect(request)).await?;
+        let group = self
+            .client
+            .request_group(Request::OpenDirect(request))
+            .await?;
         let is_right = group.id == GroupId::encrypted_direct(&self.client.user(), &peer);
         self.begin(group, is_right).await
     }
 
     /// Sets up the keys of a conversation that was just created or opened. Fails unless `is_right`,
-    /// which says that the edge has answered with the id of the requested kind of conversation.
+    /// which means that the edge returned the id of the requested kind of conversation.
     async fn begin(&self, group: Group, is_right: bool) -> Result<Group> {
         if !is_right {
             return Err(ClientError::Protocol(
@@ -377,7 +380,7 @@ impl Encryption {
     /// # Errors
     /// When the group is not encrypted, or does not exist for this user.
     pub async fn status(&self, group: GroupId) -> Result<KeyStatus> {
-        self.settle(group, Wish::default()).await
+        self.sync_keys(group, SyncOptions::default()).await
     }
 
     /// Lets [waiting](KeyStatus::waiting) members read from now on. Any member who can read may do
@@ -386,11 +389,15 @@ impl Encryption {
     /// # Errors
     /// When this device cannot write, or one of the users has no keys or no room. The others are in.
     pub async fn let_in(&self, group: GroupId, users: &[UserId]) -> Result<()> {
-        let wish = Wish {
+        let options = SyncOptions {
             let_in: users.to_vec(),
             restart: false,
         };
-        Ok(self.settle(group, wish).await?.access.require_ready()?)
+        Ok(self
+            .sync_keys(group, options)
+            .await?
+            .access
+            .require_ready()?)
     }
 
     /// Gives the readers of a conversation wholly new keys, if it is [stuck](KeyAccess::Stuck) or none
@@ -400,17 +407,21 @@ impl Encryption {
     /// # Errors
     /// When this user is no admin, and others still have keys.
     pub async fn restart(&self, group: GroupId) -> Result<()> {
-        let wish = Wish {
+        let options = SyncOptions {
             let_in: Vec::new(),
             restart: true,
         };
-        Ok(self.settle(group, wish).await?.access.require_ready()?)
+        Ok(self
+            .sync_keys(group, options)
+            .await?
+            .access
+            .require_ready()?)
     }
 
-    /// Brings a conversation's keys up to date, and lets in or restarts as `wish` asks.
-    async fn settle(&self, group: GroupId, wish: Wish) -> Result<KeyStatus> {
+    /// Brings a conversation's keys up to date, and lets in or restarts as `options` asks.
+    async fn sync_keys(&self, group: GroupId, options: SyncOptions) -> Result<KeyStatus> {
         let keyring = self.keyring.clone();
-        run_uncancellable(async move { keyring.settle(group, wish).await }).await
+        run_uncancellable(async move { keyring.sync_keys(group, options).await }).await
     }
 
     /// Adds a user to the group by running `join`, and then lets them in, so that they can decrypt.

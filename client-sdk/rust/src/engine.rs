@@ -46,15 +46,15 @@ use away::AwayReport;
 use calls::Calls;
 use counts::Counts;
 use encrypted::Encrypting;
-use follows::Follows;
+use follows::ActiveGroups;
 pub(crate) use hello::Greeting;
 use marks::Marks;
-use prepared::Prepared;
+use prepared::Prefetched;
 use watches::Watches;
 
 /// If the edge does not answer a Hello within this time, the client tries
 /// another edge.
-const HELLO_ANSWER: Duration = Duration::from_secs(10);
+const HELLO_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The settings of an engine.
 #[derive(Debug, Clone)]
@@ -115,6 +115,7 @@ pub(crate) struct Output {
     pub(crate) edges: Option<Edges>,
 }
 
+/// The client's state machine: it turns commands, frames and time into an [`Output`].
 pub(crate) struct Engine {
     options: EngineOptions,
     rng: Box<dyn Rng + Send>,
@@ -136,12 +137,12 @@ pub(crate) struct Engine {
     calls: Calls,
     counts: Counts,
     /// The active groups.
-    follows: Follows,
+    follows: ActiveGroups,
     watches: Watches,
     /// The pending read marks.
     marks: Marks,
     /// Responses that came with the `Welcome`, and answer calls without a further request.
-    prepared: Prepared,
+    prepared: Prefetched,
     away: AwayReport,
     /// Whether the application has paused the client.
     is_paused: bool,
@@ -184,10 +185,10 @@ impl Engine {
             actions,
             calls: Calls::default(),
             counts: Counts::default(),
-            follows: Follows::default(),
+            follows: ActiveGroups::default(),
             watches: Watches::default(),
             marks: Marks::default(),
-            prepared: Prepared::default(),
+            prepared: Prefetched::default(),
             away: AwayReport::default(),
             is_paused: false,
             saved_points: saved.read,
@@ -348,7 +349,7 @@ impl Engine {
     }
 
     /// When the edge counts as dead if it sends nothing until then.
-    pub(crate) fn gone_at(&self) -> Option<Duration> {
+    pub(crate) fn dead_at(&self) -> Option<Duration> {
         self.session.as_ref().map(Session::silent_at)
     }
 
@@ -358,7 +359,7 @@ impl Engine {
         let hello = self.hello(token);
         // The timeout for the `Hello` must be shorter than the heartbeat interval, because
         // heartbeats start only after the `Welcome`.
-        let within = self.options.request_deadline.min(HELLO_ANSWER);
+        let within = self.options.request_deadline.min(HELLO_TIMEOUT);
         if let Some(session) = &mut self.session {
             let frame = session.request(Request::Hello(hello), Open::Hello, now, within);
             self.push_frame(&frame);
@@ -368,7 +369,7 @@ impl Engine {
     /// Ends the session. Requests in flight are repeated in the next one.
     pub(crate) fn disconnected(&mut self, now: Duration) {
         self.greeting = None;
-        self.tell_keys(KeyNews::Disconnected);
+        self.notify_keys(KeyNews::Disconnected);
         self.output.frames.clear();
         self.outbox.disconnected();
         self.actions.queue.disconnected();

@@ -14,7 +14,7 @@ const WAIT_MAX: Duration = Duration::from_mins(1);
 
 /// Which entries a group still has.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) struct Kept {
+pub(crate) struct Retention {
     /// The seq of the last deleted entry.
     pub(crate) floor: u64,
     /// The age at which entries expire, in milliseconds. 0 means never.
@@ -25,7 +25,7 @@ pub(crate) struct Kept {
 pub(crate) struct State {
     /// The latest time of the edge, in milliseconds since 1970, and when it arrived.
     clock: Option<(u64, Instant)>,
-    groups: BTreeMap<GroupId, Kept>,
+    groups: BTreeMap<GroupId, Retention>,
 }
 
 /// The cluster's time and each active group's retention. The engine writes them, and the
@@ -48,7 +48,7 @@ impl Expiry {
     }
 
     /// The retention of a group; nothing expires if the group is not active.
-    pub(crate) fn of(&self, group: &GroupId) -> Kept {
+    pub(crate) fn of(&self, group: &GroupId) -> Retention {
         self.0
             .borrow()
             .groups
@@ -57,9 +57,9 @@ impl Expiry {
             .unwrap_or_default()
     }
 
-    pub(crate) fn set(&self, group: GroupId, kept: Kept) {
+    pub(crate) fn set(&self, group: GroupId, kept: Retention) {
         self.0.send_if_modified(|state| {
-            let before = match kept == Kept::default() {
+            let before = match kept == Retention::default() {
                 true => state.groups.remove(&group),
                 false => state.groups.insert(group, kept),
             };

@@ -35,7 +35,7 @@ pub struct Face {
 }
 
 #[derive(Debug)]
-struct Kept {
+struct CachedFace {
     face: Face,
     at: Instant,
     /// `pushed` is the number of the last push of this face, and `changed` that of the last push
@@ -48,7 +48,7 @@ struct Kept {
 struct State {
     /// The number of the last push.
     pushes: u64,
-    faces: BTreeMap<UserId, Kept>,
+    faces: BTreeMap<UserId, CachedFace>,
 }
 
 impl State {
@@ -58,7 +58,7 @@ impl State {
         let pushed = self.pushes;
         let same = self.faces.get(&user).filter(|kept| kept.face == face);
         let changed = same.map_or(pushed, |kept| kept.changed);
-        let kept = Kept {
+        let kept = CachedFace {
             face,
             at: Instant::now(),
             pushed,

@@ -43,7 +43,7 @@ struct Shared {
     /// The number of queue slots that the reader has freed since the engine last asked.
     credit: usize,
     /// The last entry that the reader received.
-    given: Option<Point>,
+    received: Option<Point>,
     /// The last entry that the reader has finished, because it asked for the
     /// next one.
     done: Option<Point>,
@@ -81,8 +81,8 @@ impl Feed {
         std::mem::take(&mut self.shared.lock().credit)
     }
 
-    pub(crate) fn given(&self) -> Option<Point> {
-        self.shared.lock().given
+    pub(crate) fn received(&self) -> Option<Point> {
+        self.shared.lock().received
     }
 
     pub(crate) fn done(&self) -> Option<Point> {
@@ -225,13 +225,13 @@ impl Entries {
     fn poll(&mut self, cx: &mut Context<'_>) -> Poll<Option<Entry>> {
         {
             let mut shared = self.shared.lock();
-            shared.done = shared.given;
+            shared.done = shared.received;
         }
         let polled = self.poll_opened(cx);
         let is_idle = match &polled {
             Poll::Ready(Some(entry)) => {
                 let mut shared = self.shared.lock();
-                shared.given = Some(Point::after(entry));
+                shared.received = Some(Point::after(entry));
                 shared.credit += 1;
                 // Wake the driver at half the capacity: not for every entry, but early enough that
                 // new pushes have room.

@@ -17,7 +17,7 @@ use crate::token::TokenProvider;
 /// How long the edge may take to accept a connection.
 const CONNECT_WAIT: Duration = Duration::from_secs(10);
 /// Timeout for a read during which the edge sends nothing.
-const SILENCE: Duration = Duration::from_secs(60);
+const READ_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The edge of a session.
 #[derive(Clone)]
@@ -75,7 +75,7 @@ impl FileRequests {
         let http = reqwest::Client::builder()
             .tls_backend_preconfigured(tls)
             .connect_timeout(CONNECT_WAIT)
-            .read_timeout(SILENCE)
+            .read_timeout(READ_TIMEOUT)
             .build()
             .map_err(|error| ClientError::Config(error.to_string()))?;
         Ok(self.http.get_or_init(|| http))

@@ -45,7 +45,7 @@ const TRIES: u32 = 10;
 const PAUSE_MAX: Duration = Duration::from_secs(60);
 /// Maximum size in bytes of a file that is forwarded by downloading it into memory and uploading it
 /// again.
-const CARRIED_MAX: usize = 128 * 1024 * 1024;
+const REUPLOAD_MAX: usize = 128 * 1024 * 1024;
 
 type Progress = Arc<dyn Fn(u64, u64) + Send + Sync>;
 
@@ -161,9 +161,9 @@ impl Upload {
 /// The failures of an upload since its last progress.
 #[derive(Default)]
 struct Failures {
-    /// Includes lost connections, which lengthen the backoff too.
+    /// All failures, including lost connections. This number sets the backoff.
     all: u32,
-    /// Those that count towards [`TRIES`].
+    /// The failures that count towards [`TRIES`]: all but lost connections.
     counted: u32,
 }
 
@@ -222,7 +222,7 @@ impl Download {
     }
 }
 
-/// What the edge says about a finished upload.
+/// The edge's JSON description of a file whose upload is complete.
 #[derive(Deserialize)]
 struct Finished {
     object: String,
@@ -425,8 +425,12 @@ impl Group {
 
     /// Copies a file into or out of an encrypted conversation by downloading and uploading it
     /// again, so that no node sees the same file twice.
-    pub(crate) async fn carry_file(&self, file: &Attachment, to: &Group) -> Result<Attachment> {
-        let start = self.download_file(file).await?.at_most(CARRIED_MAX).await?;
+    pub(crate) async fn reupload_file(&self, file: &Attachment, to: &Group) -> Result<Attachment> {
+        let start = self
+            .download_file(file)
+            .await?
+            .at_most(REUPLOAD_MAX)
+            .await?;
         let source = Source {
             path: PathBuf::new(),
             size: start.len() as u64,

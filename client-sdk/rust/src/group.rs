@@ -88,7 +88,7 @@ impl Client {
             threads_apart: false,
             encrypted,
         });
-        self.group_made(request).await
+        self.request_group(request).await
     }
 
     /// Opens the direct group with `peer`, and creates it if necessary.
@@ -100,11 +100,11 @@ impl Client {
             peer: peer.to_bytes(),
             ..OpenDirect::default()
         });
-        self.group_made(request).await
+        self.request_group(request).await
     }
 
     /// Sends a request that creates or opens a group, and returns a handle for that group.
-    pub(crate) async fn group_made(&self, request: Request) -> Result<Group> {
+    pub(crate) async fn request_group(&self, request: Request) -> Result<Group> {
         let created: GroupCreated = self.request(request).await?;
         let group = GroupId::from_slice(&created.group).map_err(ClientError::protocol)?;
         Ok(self.group(group))

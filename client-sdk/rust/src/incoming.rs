@@ -407,7 +407,7 @@ impl Incoming {
         for group in missing {
             self.schedule.remove(group);
         }
-        source::check_number(self.schedule.len())
+        source::check_group_count(self.schedule.len())
     }
 
     fn fetched(&mut self, group: GroupId, turn: Result<(Position, Turn)>) -> Result<()> {

@@ -43,7 +43,7 @@ use crate::mutex::Mutex;
 use crate::open_groups::RowChange;
 use crate::store::{Archive, Identity, KeyStore};
 use crate::unreadable::Unreadable;
-pub(crate) use rekeys::Wish;
+pub(crate) use rekeys::SyncOptions;
 use shown::Shown;
 use vault::Vault;
 
@@ -53,11 +53,11 @@ const CALLS: usize = 16;
 /// Maximum number of key events that a client remembers.
 const EVENTS: usize = 200;
 /// How long a reader or a writer waits for a response that it can do without.
-const BRIEF: Duration = Duration::from_secs(3);
-/// After a wait has timed out at `BRIEF`, waits for the same thing are skipped for this long.
-const GIVEN_UP: Duration = Duration::from_secs(10);
-/// How long a writer still waits during `GIVEN_UP`, because the home may be back.
-const GLANCE: Duration = Duration::from_millis(700);
+const SHORT_WAIT: Duration = Duration::from_secs(3);
+/// After a wait has timed out at `SHORT_WAIT`, waits for the same thing are skipped for this long.
+const SKIP_WAITS_FOR: Duration = Duration::from_secs(10);
+/// How long a writer still waits during `SKIP_WAITS_FOR`, because the home may be back.
+const WRITER_WAIT: Duration = Duration::from_millis(700);
 /// Interval at which a device that waits for its keys asks for them, because it can miss the node's
 /// push.
 pub(crate) const ASK_FOR_KEYS_EVERY: Duration = Duration::from_secs(5);
@@ -78,6 +78,7 @@ pub(crate) struct Parts {
     pub(crate) changed: broadcast::Sender<RowChange>,
 }
 
+/// Holds this device's keys, keeps them current, and encrypts and decrypts with them.
 pub(crate) struct Keyring {
     parts: Parts,
     vault: Vault,
@@ -85,7 +86,7 @@ pub(crate) struct Keyring {
     state: Mutex<State>,
     calls: Semaphore,
     /// Limits the concurrent key checks before sending, separately from `calls`.
-    looks: Semaphore,
+    send_checks: Semaphore,
     /// Wakes the background task that maintains the keys.
     work: Notify,
 }
@@ -158,7 +159,7 @@ impl Keyring {
             rng: Mutex::from(rng),
             state: Mutex::default(),
             calls: Semaphore::new(CALLS),
-            looks: Semaphore::new(CALLS),
+            send_checks: Semaphore::new(CALLS),
             work: Notify::new(),
         };
         if let Some(identity) = identity {
@@ -167,7 +168,7 @@ impl Keyring {
         Ok(Arc::new(keyring))
     }
 
-    /// Records the user, and creates this device's key state if the vault has none.
+    /// Sets the user of this keyring, and creates this device's key state if the vault has none.
     fn belongs_to(&self, user: UserId) {
         self.state().user = Some(user);
         let (user, device) = (*user.as_bytes(), self.parts.device.0);
@@ -252,15 +253,15 @@ impl Keyring {
     async fn briefly<T>(&self, wait: Wait, work: impl Future<Output = T>) -> Option<T> {
         if self.has_given_up(wait) {
             return match wait {
-                Wait::Writing(_) => timeout(GLANCE, work).await.ok(),
+                Wait::Writing(_) => timeout(WRITER_WAIT, work).await.ok(),
                 Wait::OwnKeys | Wait::Reading(_) => None,
             };
         }
-        let done = timeout(BRIEF, work).await.ok();
+        let done = timeout(SHORT_WAIT, work).await.ok();
         if done.is_none() {
             self.state()
                 .given_up_until
-                .insert(wait, Instant::now() + GIVEN_UP);
+                .insert(wait, Instant::now() + SKIP_WAITS_FOR);
         }
         done
     }

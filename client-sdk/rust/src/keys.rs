@@ -57,7 +57,9 @@ pub(crate) enum Showing<'a> {
     LookedUp(&'a Message),
 }
 
+/// Encrypts and decrypts for encrypted conversations. The keyring implements it.
 pub(crate) trait Keys: ResponseKeys {
+    /// Tells the keyring about a session or a change of keys.
     fn note(&self, news: KeyNews);
 
     /// Returns a receiver that is notified when more entries may have become decryptable.

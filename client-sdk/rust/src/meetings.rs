@@ -120,7 +120,7 @@ impl Meeting {
             digits: self.digits.clone(),
             place: Some(self.place.0),
         });
-        self.client.group_made(request).await
+        self.client.request_group(request).await
     }
 
     /// Tells the others at once that this user has gone.

@@ -48,7 +48,8 @@ impl Group {
     /// As [`Group::ban`].
     pub async fn set_role(&self, user: UserId, role: Role) -> Result<Sent> {
         let body = RoleBody { role: role as u32 };
-        self.over(user, Kind::Role, body.encode_to_vec()).await
+        self.send_with_subject(user, Kind::Role, body.encode_to_vec())
+            .await
     }
 
     /// Mutes a member until this time, in milliseconds since 1970. 0 ends the
@@ -61,7 +62,8 @@ impl Group {
             until_ms,
             reason: String::new(),
         };
-        self.over(user, Kind::Mute, body.encode_to_vec()).await
+        self.send_with_subject(user, Kind::Mute, body.encode_to_vec())
+            .await
     }
 
     /// Adds a user with a nick, whether the group is open or not.
@@ -75,7 +77,7 @@ impl Group {
             nick: nick.into(),
             role: 0,
         };
-        let join = self.over(user, Kind::Join, body.encode_to_vec());
+        let join = self.send_with_subject(user, Kind::Join, body.encode_to_vec());
         #[cfg(feature = "encryption")]
         if self.id.is_encrypted() {
             return self.client.encryption()?.add(self.id, user, join).await;
@@ -88,7 +90,7 @@ impl Group {
     /// # Errors
     /// As [`Group::ban`].
     pub async fn remove(&self, user: UserId) -> Result<Sent> {
-        self.over(user, Kind::Leave, Vec::new()).await
+        self.send_with_subject(user, Kind::Leave, Vec::new()).await
     }
 
     /// Removes a member and prevents the user from joining again.
@@ -96,7 +98,7 @@ impl Group {
     /// # Errors
     /// When this user is not an admin, or the other user's role is not lower.
     pub async fn ban(&self, user: UserId) -> Result<Sent> {
-        self.over(user, Kind::Ban, Vec::new()).await
+        self.send_with_subject(user, Kind::Ban, Vec::new()).await
     }
 
     /// Why this user is banned from the group, and until when. `None`: the user is not.
@@ -118,7 +120,7 @@ impl Group {
     /// # Errors
     /// As [`Group::ban`].
     pub async fn unban(&self, user: UserId) -> Result<Sent> {
-        self.over(user, Kind::Unban, Vec::new()).await
+        self.send_with_subject(user, Kind::Unban, Vec::new()).await
     }
 
     /// Sets the minimum time between two messages of a member, at most six
@@ -146,7 +148,7 @@ impl Group {
     }
 
     /// Sends an entry of this kind with `user` as its subject, such as a ban or a change of role.
-    async fn over(&self, user: UserId, kind: Kind, body: Vec<u8>) -> Result<Sent> {
+    async fn send_with_subject(&self, user: UserId, kind: Kind, body: Vec<u8>) -> Result<Sent> {
         let act = SendOptions {
             subject: Some(user),
             ..SendOptions::of(kind, body)

@@ -77,7 +77,7 @@ impl Group {
     /// Creates an empty note. It is saved in the group after the first edit and [`Note::sync`].
     #[must_use]
     pub fn new_note(&self) -> Note {
-        self.unread_note(rand::random())
+        self.unfetched_note(rand::random())
     }
 
     /// Opens a note. If the local store has unsent edits of it, this needs no connection: the note
@@ -90,7 +90,7 @@ impl Group {
         if let Some(note) = unsent::restore(&self.client, is_this).await {
             return Ok(note);
         }
-        let mut note = self.unread_note(id);
+        let mut note = self.unfetched_note(id);
         note.read().await?;
         Ok(note)
     }
@@ -106,7 +106,7 @@ impl Group {
     }
 
     /// Creates a handle with an empty draft, without fetching the note.
-    fn unread_note(&self, id: u64) -> Note {
+    fn unfetched_note(&self, id: u64) -> Note {
         let seed = rand::random();
         self.note_of(id, NoteDraft::new(seed), Claim::new(&self.client, seed))
     }

@@ -21,15 +21,15 @@ use crate::responses::{Found, by_seqs};
 use crate::unreadable::{SignedWith, Unreadable};
 
 /// Maximum number of characters in a "last line", the preview of a conversation's last message.
-const LINE: usize = 100;
+const PREVIEW_CHARS: usize = 100;
 /// Maximum number of last messages to decrypt at once for the list of conversations.
-const LINES_AT_ONCE: usize = 16;
+const PREVIEWS_AT_ONCE: usize = 16;
 /// Timeout for fetching a last message that was too long to be included in the list of
 /// conversations.
-const LINE_WAIT: Duration = Duration::from_secs(3);
+const PREVIEW_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The error for a node that returns another message for a seq than the application was given.
-fn exchanged() -> Fault {
+fn message_swapped() -> Fault {
     let detail = "the node has another message there than the one that was shown: open the conversation again";
     Fault::new(Code::TargetNotFound, detail)
 }
@@ -91,10 +91,10 @@ impl Group {
                 .open(vec![unopened.clone()], Patience::OneAttempt)
                 .await?;
             let opened = opened.pop().filter(|opened| Version::of(opened) == version);
-            versions.push((unopened, opened.ok_or_else(exchanged)?));
+            versions.push((unopened, opened.ok_or_else(message_swapped)?));
         }
         match versions.is_empty() {
-            true => Err(exchanged().into()),
+            true => Err(message_swapped().into()),
             false => Ok(versions),
         }
     }
@@ -129,7 +129,7 @@ impl Group {
             && let Some(shown) = keys.shown(self.id, seq)
             && !(shown.first()).is_some_and(|first| first.is_same_entry(&Version::of(message)))
         {
-            return Err(exchanged().into());
+            return Err(message_swapped().into());
         }
         let author = message
             .as_ref()
@@ -149,7 +149,8 @@ impl Group {
         self.open_found(found, Patience::OneAttempt).await
     }
 
-    /// Runs `work` on the first version of a message, whose key also encrypts its reactions and votes.
+    /// Runs `work` on the decrypted original of the message `seq`, whose key also encrypts its
+    /// reactions and votes.
     pub(crate) async fn with_key_of<T>(
         &self,
         seq: u64,
@@ -225,10 +226,13 @@ impl Group {
                 changes: Vec::from_iter(change),
                 more: false,
             },
-            None => timeout(LINE_WAIT, self.look_up_unopened(by_seqs(vec![last.seq])))
-                .await
-                .ok()?
-                .ok()?,
+            None => timeout(
+                PREVIEW_TIMEOUT,
+                self.look_up_unopened(by_seqs(vec![last.seq])),
+            )
+            .await
+            .ok()?
+            .ok()?,
         };
         let mut found = self.open_found(found, Patience::Brief).await.ok()?;
         Some(Message::with_changes(found.entries.pop()?, &found.changes))
@@ -238,9 +242,9 @@ impl Group {
 impl Client {
     /// Decrypts the last message of each encrypted conversation in `groups`. Returns the groups
     /// whose keys have not arrived yet.
-    pub(crate) async fn open_last_lines(&self, groups: &mut [GroupSummary]) -> Vec<GroupId> {
+    pub(crate) async fn decrypt_previews(&self, groups: &mut [GroupSummary]) -> Vec<GroupId> {
         let mut pending = Vec::new();
-        for groups in groups.chunks_mut(LINES_AT_ONCE) {
+        for groups in groups.chunks_mut(PREVIEWS_AT_ONCE) {
             let mut lines = Vec::new();
             for summary in groups {
                 if let Ok(group) = GroupId::from_slice(&summary.group)
@@ -248,7 +252,7 @@ impl Client {
                 {
                     self.check_peer(group, summary);
                     if let Some(last) = &mut summary.last {
-                        lines.push(self.open_last_line(group, last));
+                        lines.push(self.decrypt_preview(group, last));
                     }
                 }
             }
@@ -272,7 +276,7 @@ impl Client {
 
     /// Replaces the text of `last` with its decrypted preview. Returns the group if the key has not
     /// arrived yet.
-    async fn open_last_line(&self, group: GroupId, last: &mut LastMessage) -> Option<GroupId> {
+    async fn decrypt_preview(&self, group: GroupId, last: &mut LastMessage) -> Option<GroupId> {
         // Discard any plain text, which only a node can have written.
         last.text.clear();
         if last.recalled || last.seq == 0 {
@@ -286,7 +290,7 @@ impl Client {
             None if message.signed_with != Some(SignedWith::Current) => String::new(),
             None => {
                 let line = message.text.or_else(|| message.entry.text());
-                text::cut(&line.unwrap_or_default(), LINE).to_owned()
+                text::cut(&line.unwrap_or_default(), PREVIEW_CHARS).to_owned()
             }
         };
         (message.unreadable == Some(Unreadable::KeyPending)).then_some(group)

@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use crate::answer::Answer;
 use crate::commands::Command;
-use crate::core::own::Owned;
+use crate::core::own::PrivateState;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::keys::Keys;
@@ -77,7 +77,7 @@ enum Stage {
 /// The user's private state for all groups, such as drafts and deleted messages. All handles of a
 /// client share it, and a task keeps it in sync from its first use on.
 pub(crate) struct Own {
-    state: Mutex<Owned>,
+    state: Mutex<PrivateState>,
     /// Notifies subscribers whenever the state changes.
     changes: watch::Sender<()>,
     /// When the task next uploads the drafts. `None` if no upload is planned.
@@ -144,7 +144,7 @@ impl Own {
         self.stage.send_replace(Stage::Asked);
     }
 
-    pub(crate) fn lock(&self) -> MutexGuard<'_, Owned> {
+    pub(crate) fn lock(&self) -> MutexGuard<'_, PrivateState> {
         self.state.lock()
     }
 
@@ -184,7 +184,7 @@ impl Own {
         self.reached(Stage::Restored).await;
     }
 
-    /// Waits a short time for the first answer of an edge.
+    /// Waits until the first request for the state has finished, at most for `PATIENCE`.
     pub(crate) async fn asked(&self) {
         let _ = timeout(PATIENCE, self.reached(Stage::Asked)).await;
     }
@@ -194,7 +194,7 @@ impl Own {
         let _ = self.stage.subscribe().wait_for(|now| *now >= stage).await;
     }
 
-    /// Asks the edge again, because changes may have been missed.
+    /// Makes the sync task ask the edge for changes, because pushes may have been missed.
     pub(crate) fn missed(&self) {
         self.missed.notify_one();
     }
@@ -422,8 +422,8 @@ impl Task {
     }
 }
 
-/// Whether stored moderators' notices lack their decisions, because an older version stored only
-/// their texts.
+/// Whether the stored notices of moderators lack their decisions, because an older version stored
+/// only their texts.
 fn lacks_decisions(kept: &OwnState) -> bool {
     let mut notices = kept.value.iter().flat_map(|own| &own.notices);
     GroupId::from_slice(&kept.group).is_ok_and(|group| group.self_user().is_some())

@@ -51,7 +51,7 @@ impl NewPoll {
 }
 
 /// Returns the poll as plain text, for clients that do not support polls.
-pub(crate) fn in_words(poll: &proto::Poll) -> String {
+pub(crate) fn fallback_text(poll: &proto::Poll) -> String {
     let options = poll.options.iter().map(|option| format!("\n• {option}"));
     format!("📊 {}{}", poll.question, options.collect::<String>())
 }

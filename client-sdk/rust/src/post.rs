@@ -114,7 +114,7 @@ impl Post {
         let mut content = self.content;
         if content.text.is_empty() {
             content.text = match &content.poll {
-                Some(poll) => polls::in_words(poll),
+                Some(poll) => polls::fallback_text(poll),
                 None => files_in_words(&content.attachments),
             };
             content.fallback = !content.text.is_empty();
@@ -302,11 +302,11 @@ impl Group {
         post.content.forwarded = message.forwarded + 1;
         post.content.attachments = message.attachments;
         post.content.preview = message.preview;
-        post.content.poll = message.poll.map(Poll::again);
+        post.content.poll = message.poll.map(Poll::for_forwarding);
         let files = &mut post.content.attachments;
         if self.id.is_encrypted() || to.id.is_encrypted() {
             for file in files {
-                *file = self.carry_file(file, to).await?;
+                *file = self.reupload_file(file, to).await?;
             }
             return to.post(post).await;
         }

@@ -41,7 +41,7 @@ impl Group {
     /// When the group is not active or has more than 200 members, or this user
     /// is muted there.
     pub async fn typing(&self) -> Result<()> {
-        self.tell_typing(false).await
+        self.send_typing(false).await
     }
 
     /// Reports that this user stopped typing. Not needed after sending a
@@ -50,10 +50,10 @@ impl Group {
     /// # Errors
     /// As [`Group::typing`].
     pub async fn stopped_typing(&self) -> Result<()> {
-        self.tell_typing(true).await
+        self.send_typing(true).await
     }
 
-    async fn tell_typing(&self, stopped: bool) -> Result<()> {
+    async fn send_typing(&self, stopped: bool) -> Result<()> {
         if self.is_watching() {
             return Ok(());
         }

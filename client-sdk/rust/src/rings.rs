@@ -24,9 +24,9 @@ const ASK_AGAIN: Duration = Duration::from_millis(700);
 /// Maximum number of retries of a request that gave no useful response.
 const RETRIES: usize = 3;
 /// How long the nearest replica of a group may lag behind a new call.
-const COPY_LAG: Duration = Duration::from_secs(3);
+const REPLICA_LAG: Duration = Duration::from_secs(3);
 /// The age in milliseconds beyond which a call's message no longer rings.
-const FRESH_MS: u64 = RING_MS + 15_000;
+const RING_AGE_MAX_MS: u64 = RING_MS + 15_000;
 /// Maximum number of concurrent tasks that look for a call or follow a ring. Further groups wait.
 const TASKS_MAX: usize = 16;
 
@@ -107,7 +107,7 @@ impl Client {
     /// The groups with an unread mention and a recent entry.
     async fn recently_mentioned(self) -> Option<Step> {
         let groups = ask_with_retries(|| self.list_groups(), |_| true).await?;
-        let fresh_ms = self.expiry().now_ms().saturating_sub(FRESH_MS);
+        let fresh_ms = self.expiry().now_ms().saturating_sub(RING_AGE_MAX_MS);
         let may_ring = |group: &&GroupSummary| {
             let changed = group.head.as_ref().map(|head| Hlc::from_u64(head.hlc));
             group.mentions > 0 && changed.is_some_and(|time| time.millis() >= fresh_ms)
@@ -215,7 +215,7 @@ impl Group {
     /// That takes at most 45 seconds, even without a connection.
     pub async fn wait_for_ring_end(&self, seq: u64) {
         let until = SystemTime::now() + Duration::from_millis(RING_MS);
-        self.follow_ring(seq, until, COPY_LAG).await;
+        self.follow_ring(seq, until, REPLICA_LAG).await;
     }
 
     /// Polls until the call `seq` stops ringing, or at most until `until`. During the first `lag`,
@@ -284,7 +284,7 @@ impl Group {
     }
 }
 
-/// A ring whose end is awaited.
+/// The state of polling one ringing call until it stops ringing.
 struct FollowedRing {
     seq: u64,
     /// Until this time, a response without a call means that the call has not arrived yet. `None`
@@ -387,11 +387,11 @@ mod tests {
         let (now, none) = (Instant::now(), CallInfo::default);
         let mut ring = FollowedRing {
             seq: 20,
-            awaited_until: Some(now + COPY_LAG),
+            awaited_until: Some(now + REPLICA_LAG),
         };
         assert!(ring.may_ring(Ok(ringing(10)), now));
         assert!(ring.may_ring(Ok(none()), now));
-        assert!(!ring.may_ring(Ok(none()), now + COPY_LAG));
+        assert!(!ring.may_ring(Ok(none()), now + REPLICA_LAG));
         assert!(ring.may_ring(Ok(ringing(20)), now));
         assert!(!ring.may_ring(Ok(none()), now));
         assert!(!ring.may_ring(Ok(ringing(30)), now));

@@ -15,6 +15,7 @@ const PUSHES_MAX: usize = 16;
 
 pub(crate) type Pushes = broadcast::Receiver<Arc<Signals>>;
 
+/// The state of live rooms: watched groups, readers of signals, and writers of streamed messages.
 #[derive(Debug, Default)]
 pub(crate) struct Rooms {
     pub(crate) wants_signals: bool,

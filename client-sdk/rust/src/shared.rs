@@ -16,6 +16,7 @@ use crate::rooms::Rooms;
 use crate::store::Archive;
 use crate::unsent::Unsents;
 
+/// The channels and caches that the engine writes and the application's handles read.
 #[derive(Clone)]
 pub(crate) struct Shared {
     pub(crate) wakers: Arc<Wakers>,

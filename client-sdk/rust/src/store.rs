@@ -40,7 +40,7 @@ pub struct Identity {
     pub user: UserId,
 }
 
-/// Whom a token names.
+/// A hash that identifies the user whom a token names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Subject {
     /// A hash of the claims `iss` and `sub`, which is the same for all tokens of one user.
@@ -49,7 +49,7 @@ pub enum Subject {
     Opaque([u8; 32]),
 }
 
-/// What lets a client tell without a connection whether its user owns the store.
+/// The stored evidence by which an offline client tells whether its user owns the store.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Claim {
     /// The subject of the owner's token in the last session.

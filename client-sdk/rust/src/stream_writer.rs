@@ -41,12 +41,12 @@ const ASK_EVERY: Duration = Duration::from_secs(1);
 /// as interrupted.
 const IDLE_MAX: Duration = Duration::from_hours(1);
 
-/// Sends the placeholder of one message of a text, which has this many earlier messages. Returns
-/// its seq, and whether an earlier run has sent it.
+/// A function that sends the placeholder of a text's next message, given the number of earlier
+/// messages. It returns the seq, and whether an earlier run had already sent that placeholder.
 pub(crate) type Begin =
     Box<dyn Fn(usize, SendRequest) -> BoxFuture<'static, Result<(u64, bool)>> + Send + Sync>;
 
-/// Begins the messages of one text.
+/// Sends the placeholder of each message into which one long text is split.
 struct Messages {
     group: Group,
     begin: Begin,
@@ -155,7 +155,7 @@ impl Group {
         while has_past {
             let (text, phase) = self.written_so_far(draft.seq).await?;
             let is_finished = matches!(phase, Phase::Ended(Streaming::Finished));
-            if !is_finished || text.len() + STREAM_CUT_RANGE < draft.most {
+            if !is_finished || text.len() + STREAM_CUT_RANGE < draft.max_bytes {
                 (draft.text, draft.phase) = (text, phase);
                 break;
             }
@@ -351,7 +351,7 @@ impl StreamWriter {
     }
 }
 
-/// How a message has ended, given the result of its final edit.
+/// Returns whether a message was finished or stopped, given the result of its final edit.
 fn end_after(edit: Result<Sent>) -> Result<Streaming> {
     match edit {
         Ok(_) => Ok(Streaming::Finished),
@@ -363,7 +363,8 @@ fn end_after(edit: Result<Sent>) -> Result<Streaming> {
 }
 
 impl Messages {
-    /// Like [`Begin`]. Only the first message has the files and the mentions.
+    /// Sends the placeholder of the message that follows `earlier` others, and returns what
+    /// [`Begin`] does. Only the first message has the files and the mentions.
     async fn begin(&self, earlier: usize) -> Result<(u64, bool)> {
         let mut send = self.placeholder.clone();
         if earlier > 0 {

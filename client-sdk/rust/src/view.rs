@@ -30,7 +30,7 @@ use crate::keys::{Patience, Showing};
 use crate::own_state::Notice;
 use crate::responses::{News, ResponseFeed};
 use crate::unsent::{Unsent, UnsentView};
-use growing::Growing;
+use growing::StreamedTexts;
 use reopening::Reopening;
 
 /// Number of entries that a new view loads first.
@@ -70,7 +70,7 @@ pub struct View {
     has_checked_deletion: bool,
     responses: ResponseFeed,
     /// Receives the text of streamed messages while they are being written.
-    growing: Growing,
+    growing: StreamedTexts,
     /// Signals changes of the user's private data about groups, such as hidden messages and
     /// notices.
     own: watch::Receiver<()>,
@@ -104,7 +104,7 @@ impl Group {
         let stored = self.stored(None, FIRST_PAGE).await;
         if let Some(last) = stored.last() {
             let end = Point::after(last);
-            let mut messages = self.no_messages(end)?;
+            let mut messages = self.empty_messages(end)?;
             count(&mut pager, &stored);
             messages.prepend_entries(stored);
             if let Some(archive) = self.client.archive() {
@@ -114,7 +114,7 @@ impl Group {
             let mut view = self.view_of(messages, end, false).await?;
             view.leave_out_hidden();
             view.fill(pager, Source::Store).await?;
-            view.fill_behind_run().await;
+            view.fill_before_skipped().await;
             view.drop_expired();
             return Ok(view);
         }
@@ -132,7 +132,7 @@ impl Group {
             (None, None) => return Err(ClientError::Protocol("a page without a head".into())),
         };
         let end = Point::with_chain(seq, chain);
-        let messages = self.no_messages(end)?;
+        let messages = self.empty_messages(end)?;
         let mut view = self.view_of(messages, end, true).await?;
         view.leave_out_hidden();
         view.prepend(&page, &mut pager)?;
@@ -147,7 +147,7 @@ impl Group {
 
     /// Creates an empty list of messages at the log position `end`, with the keys if the
     /// conversation is encrypted.
-    fn no_messages(&self, end: Point) -> Result<Messages> {
+    fn empty_messages(&self, end: Point) -> Result<Messages> {
         let mut messages = Messages::new(self.id, end, MESSAGES_MAX);
         if let Some(keys) = self.keys()? {
             messages.keys = Some(keys);
@@ -163,7 +163,7 @@ impl Group {
             unsent: self.client.shared().unsents.view(self.id),
             // Subscribe before the first request, so that no change is lost.
             responses: ResponseFeed::new(&self.client, self.id),
-            growing: Growing::new(self),
+            growing: StreamedTexts::new(self),
             own: self.client.own().changes(),
             notices: self.client.own().notices(&self.id),
             kept: self.client.expiry().changes(),
@@ -453,7 +453,7 @@ impl View {
     /// Fetches older messages from an edge if the view shows less than a page and has skipped a
     /// long run of edits and replies, or if it shows nothing. The local store has no messages from
     /// before such a run.
-    async fn fill_behind_run(&mut self) {
+    async fn fill_before_skipped(&mut self) {
         let all = self.messages.all().iter();
         let shown = all.filter(|it| fills_page(&it.entry.header)).count();
         let skips = self.messages.older_before() < self.messages.first();

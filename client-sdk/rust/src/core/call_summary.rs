@@ -39,7 +39,7 @@ impl CallSummary {
     }
 
     /// Builds the summary from the state that a node has reported, and this user's answer.
-    pub(super) fn told(value: CallValue, own: RingAnswer) -> Self {
+    pub(super) fn from_state(value: CallValue, own: RingAnswer) -> Self {
         Self {
             camera: value.camera,
             answered_ms: Some(value.answered_ms).filter(|ms| *ms > 0),

@@ -164,7 +164,7 @@ impl Reader {
             head: head.seq,
             ..Turn::default()
         };
-        if is_undone(&position, page, head) {
+        if is_rolled_back(&position, page, head) {
             turn.gap = Some(Gap::Restored);
             turn.end = position.moved_to(match position.hlc {
                 0 => position.seq.min(head.seq),
@@ -200,7 +200,7 @@ impl Reader {
 }
 
 /// Whether the position is not part of the page's history, as after a restore.
-fn is_undone(position: &Position, page: &LogSlice, head: &Head) -> bool {
+fn is_rolled_back(position: &Position, page: &LogSlice, head: &Head) -> bool {
     let differs = |chain: &[u8]| position.differs_from(chain_from(chain).ok());
     match page.covers.filter(|_| !page.entries.is_empty()) {
         Some(covers) => {

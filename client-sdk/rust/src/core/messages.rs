@@ -85,7 +85,7 @@ pub struct Message {
 
 /// Whether a preview's URL is that of a web page. Nodes of older versions pass on previews of any
 /// URL, such as a script's.
-fn is_of_page(preview: &LinkPreview) -> bool {
+fn links_to_web_page(preview: &LinkPreview) -> bool {
     link_preview::check_url(&preview.url).is_ok()
 }
 
@@ -109,7 +109,7 @@ impl Message {
             packet: content.packet.as_ref().map(RedPacket::of),
             call: CallSummary::of(&entry),
             attachments: content.attachments,
-            preview: content.preview.filter(is_of_page),
+            preview: content.preview.filter(links_to_web_page),
             forwarded: content.forwarded,
             forwarded_from: Some(content.forwarded_from).filter(|name| !name.is_empty()),
             edited: None,
@@ -203,7 +203,7 @@ impl Message {
         let content = by.content().unwrap_or_default();
         self.content_kind = Some(content.kind).filter(|kind| !kind.is_empty());
         self.data = app_data::parse(&content.data);
-        self.preview = content.preview.filter(is_of_page);
+        self.preview = content.preview.filter(links_to_web_page);
         // An edit without files of its own keeps those of the message.
         if !content.attachments.is_empty() {
             self.attachments = content.attachments;
@@ -370,7 +370,7 @@ impl Messages {
         self.base.seq > 0 && cleared_to(&self.hidden) >= self.base.seq
     }
 
-    /// The seq of the first entry.
+    /// The seq of the first loaded entry.
     pub(crate) fn first(&self) -> u64 {
         self.base.seq + 1
     }

@@ -24,7 +24,7 @@ pub(crate) struct StoredDraft {
     seed: u64,
     /// Number of actor ids and write ids that were derived from `seed` so far.
     #[prost(uint64, tag = "2")]
-    drawn: u64,
+    ids_derived: u64,
     /// The Automerge actor id under which this draft makes its edits.
     #[prost(bytes = "vec", tag = "3")]
     actor: Vec<u8>,
@@ -44,6 +44,7 @@ pub(crate) struct StoredDraft {
     /// The id of this draft's last accepted write; 0 if there is none.
     #[prost(fixed64, tag = "8")]
     previous: u64,
+    /// The local Automerge changes that are in no write yet.
     #[prost(bytes = "bytes", repeated, tag = "9")]
     unsent: Vec<Bytes>,
     /// Whether the whole note must be read again from the home region, and the unsent changes
@@ -93,8 +94,8 @@ impl NoteDraft {
     }
 
     fn new_actor(&mut self) -> Vec<u8> {
-        self.stored.drawn += 1;
-        [self.stored.seed, self.stored.drawn]
+        self.stored.ids_derived += 1;
+        [self.stored.seed, self.stored.ids_derived]
             .map(u64::to_be_bytes)
             .concat()
     }
@@ -128,11 +129,15 @@ impl NoteDraft {
         }
         if self.stored.sent.is_none() && !self.stored.unsent.is_empty() && !self.stored.must_reload
         {
-            self.stored.drawn += 1;
+            self.stored.ids_derived += 1;
             self.stored.sent = Some(WriteNote {
                 generation: self.stored.generation,
                 changes: std::mem::take(&mut self.stored.unsent),
-                write: self.stored.seed.wrapping_add(self.stored.drawn).max(1),
+                write: self
+                    .stored
+                    .seed
+                    .wrapping_add(self.stored.ids_derived)
+                    .max(1),
                 previous: self.stored.previous,
                 ..WriteNote::default()
             });

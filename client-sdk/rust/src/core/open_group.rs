@@ -30,6 +30,7 @@ enum Freshness {
     Asked(u64),
 }
 
+/// The settings, head and read cursor of a group with a view, kept up to date from pushes.
 #[derive(Debug)]
 pub(crate) struct OpenGroup {
     group: GroupId,

@@ -150,7 +150,7 @@ pub struct Outbox {
 
 /// Returns the client's part of a message id. The value rises within the queue, which saves the
 /// home a lookup. Its random bits distinguish it from the ids of another queue of the same device.
-fn unique(local: LocalId, rng: &mut dyn Rng) -> u64 {
+fn id_suffix(local: LocalId, rng: &mut dyn Rng) -> u64 {
     (local << 32) | u64::from(rng.next_u32())
 }
 
@@ -231,7 +231,7 @@ impl Outbox {
         // A bot's reply already has an id, which is kept.
         let id = *item.id.get_or_insert_with(|| {
             ClientMsgId::from_slice(&item.send.client_msg_id)
-                .unwrap_or_else(|_| ClientMsgId::new(stamp, unique(item.local, rng)))
+                .unwrap_or_else(|_| ClientMsgId::new(stamp, id_suffix(item.local, rng)))
         });
         item.send.client_msg_id = id.to_bytes();
         item.state = State::Sending;

@@ -22,7 +22,7 @@ struct Unsaved {
 
 impl Unsaved {
     /// Whether the draft should be uploaded: it differs from the home's, and is not too long.
-    fn can_travel(&self, known: Option<&OwnValue>) -> bool {
+    fn needs_upload(&self, known: Option<&OwnValue>) -> bool {
         let draft = known.map_or("", |value| &value.draft);
         self.text != draft && self.text.len() <= limits::DRAFT_MAX
     }
@@ -30,7 +30,7 @@ impl Unsaved {
 
 /// The user's private state for all groups, such as drafts and hidden entries.
 #[derive(Debug, Default)]
-pub(crate) struct Owned {
+pub(crate) struct PrivateState {
     groups: BTreeMap<GroupId, OwnValue>,
     unsaved: BTreeMap<GroupId, Unsaved>,
     /// The sync cursor: all changes up to this time are known.
@@ -47,7 +47,7 @@ pub(crate) struct Changed {
     pub(crate) unsaved: Option<(GroupId, Option<String>)>,
 }
 
-impl Owned {
+impl PrivateState {
     pub(crate) fn since(&self) -> u64 {
         self.since
     }
@@ -67,7 +67,7 @@ impl Owned {
     }
 
     /// Returns an empty state for each group whose state the home has not sent since
-    /// [`Owned::doubt`].
+    /// [`PrivateState::doubt`].
     pub(crate) fn unconfirmed(&self) -> OwnStates {
         let doubted = self.groups.iter().filter(|(_, value)| value.changed == 0);
         let empty = doubted.map(|(group, _)| OwnState {
@@ -122,7 +122,7 @@ impl Owned {
     /// Whether the home has all drafts, except those too long to upload, which stay on this device.
     pub(crate) fn is_saved(&self) -> bool {
         let mut unsaved = self.unsaved.iter();
-        unsaved.all(|(group, unsaved)| !unsaved.can_travel(self.groups.get(group)))
+        unsaved.all(|(group, unsaved)| !unsaved.needs_upload(self.groups.get(group)))
     }
 
     /// Returns the requests that upload the unsaved drafts to the home, and remembers their texts
@@ -131,7 +131,7 @@ impl Owned {
         let mut updates = Vec::new();
         for (group, unsaved) in &mut self.unsaved {
             let known = self.groups.get(group);
-            if !unsaved.can_travel(known) {
+            if !unsaved.needs_upload(known) {
                 continue;
             }
             unsaved.sent = Some(unsaved.text.clone());
@@ -168,7 +168,7 @@ impl Owned {
             } else if unsaved.text == before.draft {
                 unsaved.text.clone_from(&now.draft);
             } else {
-                unsaved.text = both(&unsaved.text, &now.draft);
+                unsaved.text = merge_drafts(&unsaved.text, &now.draft);
             }
             let text = (unsaved.text != now.draft).then(|| unsaved.text.clone());
             if text.is_none() {
@@ -195,7 +195,7 @@ impl Owned {
 }
 
 /// Merges the drafts of two devices into one text.
-fn both(mine: &str, theirs: &str) -> String {
+fn merge_drafts(mine: &str, theirs: &str) -> String {
     if theirs.contains(mine) {
         theirs.to_owned()
     } else if mine.contains(theirs) {

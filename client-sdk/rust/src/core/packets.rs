@@ -40,11 +40,11 @@ impl RedPacket {
     }
 
     /// Sets what was taken, and the share of this user.
-    pub(super) fn update(&mut self, told: &PacketValue, own_cents: u64) {
+    pub(super) fn update(&mut self, value: &PacketValue, own_cents: u64) {
         // Nobody can take a share in a state that this version does not know.
-        self.state = PacketState::try_from(told.state).unwrap_or(PacketState::Ended);
-        (self.taken, self.taken_cents) = (told.taken, told.taken_cents);
-        self.ends_at_ms = told.rules.as_ref().map_or(0, |rules| rules.ends_at_ms);
+        self.state = PacketState::try_from(value.state).unwrap_or(PacketState::Ended);
+        (self.taken, self.taken_cents) = (value.taken, value.taken_cents);
+        self.ends_at_ms = value.rules.as_ref().map_or(0, |rules| rules.ends_at_ms);
         self.own_cents = Some(own_cents).filter(|cents| *cents > 0);
     }
 }

@@ -51,35 +51,35 @@ impl Poll {
         }
     }
 
-    /// Sets the vote counts from `told`, and marks the options in `own` as chosen by this user.
-    pub(super) fn count(&mut self, told: &PollValue, own: &[u32]) {
+    /// Sets the vote counts from `value`, and marks the options in `own` as chosen by this user.
+    pub(super) fn count(&mut self, value: &PollValue, own: &[u32]) {
         for (at, option) in (0..).zip(&mut self.options) {
-            option.votes = told.votes.get(at as usize).copied().unwrap_or_default();
+            option.votes = value.votes.get(at as usize).copied().unwrap_or_default();
             option.own = own.contains(&at);
         }
-        (self.voters, self.closed) = (told.voters, told.closed);
+        (self.voters, self.closed) = (value.voters, value.closed);
     }
 
     /// Like [`Poll::count`], for a poll whose options the nodes count in a shuffled order. `order`
     /// gives the option for each counted position.
-    pub(super) fn count_shuffled(&mut self, told: &PollValue, own: &[u32], order: &[u32]) {
+    pub(super) fn count_shuffled(&mut self, value: &PollValue, own: &[u32], order: &[u32]) {
         let mut votes: Vec<(&u32, &u64)> = order
             .iter()
-            .zip(told.votes.iter().chain(std::iter::repeat(&0)))
+            .zip(value.votes.iter().chain(std::iter::repeat(&0)))
             .collect();
         votes.sort_unstable();
         let votes = votes.into_iter().map(|(_, votes)| *votes).collect();
         self.count(
             &PollValue {
                 votes,
-                ..told.clone()
+                ..value.clone()
             },
             &options_at(order, own),
         );
     }
 
     /// Copies the poll for another group, without its votes and closing time.
-    pub(crate) fn again(self) -> proto::Poll {
+    pub(crate) fn for_forwarding(self) -> proto::Poll {
         proto::Poll {
             question: self.question,
             options: self.options.into_iter().map(|option| option.text).collect(),

@@ -145,7 +145,7 @@ impl Messages {
             packet.update(value, known.own.share_cents);
         }
         let call = self.all()[at].call.map(|_| {
-            CallSummary::told(
+            CallSummary::from_state(
                 known.reactions.call.unwrap_or_default(),
                 known.own.ring_answer(),
             )

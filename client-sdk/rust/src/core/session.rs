@@ -18,9 +18,9 @@ use prost::Message;
 const SILENT_HEARTBEATS: u32 = 2;
 /// The client sends a ping if the edge is silent for this long while a request is open. While the
 /// response is missing, further pings follow, each after twice the previous delay.
-const ASK_AFTER: Duration = Duration::from_millis(300);
+const PROBE_AFTER: Duration = Duration::from_millis(300);
 /// Maximum delay between pings while a response is missing.
-const ASK_AFTER_MAX: Duration = Duration::from_millis(1_500);
+const PROBE_AFTER_MAX: Duration = Duration::from_millis(1_500);
 /// Number of round trips that the edge has to answer a ping. After that it is "in doubt", and the
 /// client tries other edges in parallel.
 const DOUBT_ROUND_TRIPS: u32 = 4;
@@ -28,10 +28,10 @@ const DOUBT_ROUND_TRIPS: u32 = 4;
 const DOUBT_MIN: Duration = Duration::from_millis(300);
 /// The edge counts as dead if a ping is unanswered for this long, which is several times the
 /// longest round trip.
-const ASKED_WAIT: Duration = Duration::from_millis(2_500);
+const PROBE_TIMEOUT: Duration = Duration::from_millis(2_500);
 /// The slowest upload speed to allow for, in bytes per second. An edge cannot
 /// answer before it has received the request.
-const SLOWEST_WAY_UP: u64 = 16 * 1024;
+const SLOWEST_UPLOAD: u64 = 16 * 1024;
 /// The range of heartbeat intervals that an edge can ask for, in milliseconds.
 const HEARTBEAT_MS: std::ops::RangeInclusive<u32> = 100..=300_000;
 
@@ -39,32 +39,32 @@ const HEARTBEAT_MS: std::ops::RangeInclusive<u32> = 100..=300_000;
 #[derive(Debug)]
 pub struct Session<T> {
     next_id: u64,
-    open: BTreeMap<u64, Waiting<T>>,
+    open: BTreeMap<u64, OpenRequest<T>>,
     /// The total size of the open requests, in bytes.
     bytes: u64,
     deadlines: BTreeSet<(Duration, u64)>,
     heartbeat: Duration,
     /// When the last frame arrived from the edge.
-    heard: Duration,
-    pinged: Duration,
+    last_frame_at: Duration,
+    last_ping_at: Duration,
     /// Whether the edge's `Welcome` has arrived. There are no heartbeats before it.
     is_welcome: bool,
     /// The start of the edge's current silence while a request is open, moved later by the time
     /// that uploading the open requests may take.
-    waits: Option<Duration>,
+    silent_since: Option<Duration>,
     /// When the client sent a ping because a response was late. Any frame from the edge clears it.
-    asked: Option<Duration>,
+    probed_at: Option<Duration>,
     /// How long the edge may be silent with a request open before the client sends a ping.
-    ask_after: Duration,
+    probe_after: Duration,
     /// The request id of the last ping, and when it was sent.
-    beat: Option<(u64, Duration)>,
+    last_ping: Option<(u64, Duration)>,
     /// The round trip time, smoothed as in RFC 6298.
     round_trip: Option<Duration>,
 }
 
 /// An open request.
 #[derive(Debug)]
-struct Waiting<T> {
+struct OpenRequest<T> {
     deadline: Duration,
     bytes: u64,
     tag: T,
@@ -80,13 +80,13 @@ impl<T> Session<T> {
             bytes: 0,
             deadlines: BTreeSet::new(),
             heartbeat: limits::HEARTBEAT,
-            heard: now,
-            pinged: now,
+            last_frame_at: now,
+            last_ping_at: now,
             is_welcome: false,
-            waits: None,
-            asked: None,
-            ask_after: ASK_AFTER,
-            beat: None,
+            silent_since: None,
+            probed_at: None,
+            probe_after: PROBE_AFTER,
+            last_ping: None,
             round_trip: None,
         }
     }
@@ -126,10 +126,10 @@ impl<T> Session<T> {
         };
         let bytes = frame.encoded_len() as u64;
         self.bytes += bytes;
-        if self.waits.is_none() {
+        if self.silent_since.is_none() {
             self.wait(now);
         }
-        let waiting = Waiting {
+        let waiting = OpenRequest {
             deadline,
             bytes,
             tag,
@@ -152,9 +152,9 @@ impl<T> Session<T> {
 
     /// Notes that a frame arrived.
     pub fn heard(&mut self, now: Duration) {
-        self.heard = now;
-        self.asked = None;
-        self.waits = None;
+        self.last_frame_at = now;
+        self.probed_at = None;
+        self.silent_since = None;
         if !self.open.is_empty() {
             self.wait(now);
         }
@@ -162,13 +162,13 @@ impl<T> Session<T> {
 
     /// Restarts the wait for a response, allowing time for the open requests to be uploaded.
     fn wait(&mut self, now: Duration) {
-        let leaving = self.bytes * 1_000 / SLOWEST_WAY_UP;
-        self.waits = Some(now + Duration::from_millis(leaving));
+        let leaving = self.bytes * 1_000 / SLOWEST_UPLOAD;
+        self.silent_since = Some(now + Duration::from_millis(leaving));
     }
 
     /// Closes the request `id` and returns its tag, or `None` if it is not open.
     pub fn answered(&mut self, id: u64, now: Duration) -> Option<T> {
-        if let Some((_, left)) = self.beat.take_if(|(beat, _)| *beat == id) {
+        if let Some((_, left)) = self.last_ping.take_if(|(ping, _)| *ping == id) {
             let sample = now.saturating_sub(left);
             let smoothed = self.round_trip.map(|held| (held * 7 + sample) / 8);
             self.round_trip = Some(smoothed.unwrap_or(sample));
@@ -181,8 +181,8 @@ impl<T> Session<T> {
         self.deadlines.remove(&(waiting.deadline, id));
         self.bytes -= waiting.bytes;
         if self.open.is_empty() {
-            self.waits = None;
-            self.ask_after = ASK_AFTER;
+            self.silent_since = None;
+            self.probe_after = PROBE_AFTER;
         }
         Some(waiting.tag)
     }
@@ -202,24 +202,24 @@ impl<T> Session<T> {
     /// Returns a ping to send if a heartbeat is due or a response takes too long. A live edge
     /// answers a ping quickly even if the request itself is slow, which tells it from a dead edge.
     pub fn ping(&mut self, now: Duration, tag: T) -> Option<ClientFrame> {
-        let asks = self.ask_at().is_some_and(|at| at <= now);
-        if !asks && now < self.pinged + self.heartbeat {
+        let asks = self.probe_at().is_some_and(|at| at <= now);
+        if !asks && now < self.last_ping_at + self.heartbeat {
             return None;
         }
-        self.pinged = now;
+        self.last_ping_at = now;
         if asks {
-            self.asked = Some(now);
-            self.ask_after = (self.ask_after * 2).min(ASK_AFTER_MAX);
+            self.probed_at = Some(now);
+            self.probe_after = (self.probe_after * 2).min(PROBE_AFTER_MAX);
         }
         let within = self.heartbeat * SILENT_HEARTBEATS;
         let frame = self.request(Request::Ping(Ping {}), tag, now, within);
-        self.beat = Some((frame.id, now));
+        self.last_ping = Some((frame.id, now));
         Some(frame)
     }
 
-    /// Makes a ping due now, with the short timeout `ASKED_WAIT` for its response.
+    /// Makes a ping due now, with the short timeout `PROBE_TIMEOUT` for its response.
     pub fn check(&mut self, now: Duration) {
-        self.waits = Some(now.saturating_sub(self.ask_after));
+        self.silent_since = Some(now.saturating_sub(self.probe_after));
     }
 
     /// Whether a ping has been unanswered for so long that the client should try other edges in
@@ -231,15 +231,15 @@ impl<T> Session<T> {
 
     fn doubt_at(&self) -> Option<Duration> {
         let round_trip = self.round_trip.unwrap_or_default();
-        let wait = (round_trip * DOUBT_ROUND_TRIPS).clamp(DOUBT_MIN, ASKED_WAIT);
-        Some(self.asked? + wait)
+        let wait = (round_trip * DOUBT_ROUND_TRIPS).clamp(DOUBT_MIN, PROBE_TIMEOUT);
+        Some(self.probed_at? + wait)
     }
 
-    /// When to send a ping because of a missing answer.
-    fn ask_at(&self) -> Option<Duration> {
-        let asks = self.is_welcome && self.asked.is_none();
-        let waits = self.waits.filter(|_| asks)?;
-        Some(waits + self.ask_after)
+    /// When to send a probe: a ping outside the heartbeat, because a response is late.
+    fn probe_at(&self) -> Option<Duration> {
+        let asks = self.is_welcome && self.probed_at.is_none();
+        let silent_since = self.silent_since.filter(|_| asks)?;
+        Some(silent_since + self.probe_after)
     }
 
     /// Whether the edge has been silent for so long that it counts as dead.
@@ -251,19 +251,20 @@ impl<T> Session<T> {
     /// When the edge counts as dead if it sends nothing until then.
     #[must_use]
     pub fn silent_at(&self) -> Duration {
-        let silent = self.heard + self.heartbeat * (SILENT_HEARTBEATS + 1) / 2 + self.heartbeat;
-        self.asked
-            .map_or(silent, |asked| silent.min(asked + ASKED_WAIT))
+        let silent =
+            self.last_frame_at + self.heartbeat * (SILENT_HEARTBEATS + 1) / 2 + self.heartbeat;
+        self.probed_at
+            .map_or(silent, |probed_at| silent.min(probed_at + PROBE_TIMEOUT))
     }
 
     /// When to check this session again. The time at which [`Session::is_in_doubt`] becomes true
     /// counts only while it is in the future, so that the caller does not wake in a busy loop.
     #[must_use]
     pub fn wake_at(&self, now: Duration) -> Duration {
-        let next = self.silent_at().min(self.pinged + self.heartbeat);
+        let next = self.silent_at().min(self.last_ping_at + self.heartbeat);
         let deadline = self.deadlines.first().map(|&(deadline, _)| deadline);
         let doubt = self.doubt_at().filter(|at| *at > now);
-        let sooner = [deadline, self.ask_at(), doubt].into_iter().flatten();
+        let sooner = [deadline, self.probe_at(), doubt].into_iter().flatten();
         sooner.fold(next, Duration::min)
     }
 

@@ -83,7 +83,7 @@ impl EdgeConnection {
         now.unwrap_or(self.first_round_trip)
     }
 
-    /// What the client needs to return to this edge.
+    /// The addresses and the round trip time with which the client can reconnect to this edge.
     pub(super) fn last_edge(&self) -> LastEdge {
         LastEdge {
             edge: self.edge.clone(),

@@ -27,8 +27,8 @@ const REFILL: Duration = Duration::from_secs(5);
 pub(super) struct EdgeFailover {
     dialing: Option<Dialing>,
     /// The number of recent attempts, which count against `BURST`.
-    made: u32,
-    /// When `made` is next decremented.
+    attempts: u32,
+    /// When `attempts` is next decremented.
     refill: Option<Instant>,
     /// One future for each edge that the client has left, which returns whether that edge answered
     /// after all.
@@ -43,23 +43,23 @@ impl EdgeFailover {
             tokio::select! {
                 biased;
                 found = output_of(&mut self.dialing) => return found,
-                Some(is_alive) = self.left.next() => self.judge(is_alive),
+                Some(is_alive) = self.left.next() => self.refund_if_dead(is_alive),
             }
         }
     }
 
     /// Refunds a failover attempt if the old edge was really dead, because several edges can die
     /// one after the other.
-    fn judge(&mut self, is_alive: bool) {
+    fn refund_if_dead(&mut self, is_alive: bool) {
         if !is_alive {
-            self.made = self.made.saturating_sub(1);
-            self.refill = self.refill.filter(|_| self.made > 0);
+            self.attempts = self.attempts.saturating_sub(1);
+            self.refill = self.refill.filter(|_| self.attempts > 0);
         }
     }
 
     /// Watches an edge that the client has left until `until`, to learn whether it was really dead.
     /// At most `BURST` edges are watched at once; attempts beyond that are never refunded.
-    fn listen(&mut self, connection: EdgeConnection, until: Instant) {
+    fn watch_left_edge(&mut self, connection: EdgeConnection, until: Instant) {
         if self.left.len() < BURST as usize {
             self.left.push(Box::pin(connection.sends_before(until)));
         }
@@ -68,13 +68,13 @@ impl EdgeFailover {
     /// Returns whether the rate limit allows another attempt, and counts the attempt if so.
     fn take(&mut self, now: Instant) -> bool {
         while let Some(at) = self.refill.filter(|at| *at <= now) {
-            self.made -= 1;
-            self.refill = (self.made > 0).then_some(at + REFILL);
+            self.attempts -= 1;
+            self.refill = (self.attempts > 0).then_some(at + REFILL);
         }
-        if self.made >= BURST {
+        if self.attempts >= BURST {
             return false;
         }
-        self.made += 1;
+        self.attempts += 1;
         self.refill.get_or_insert(now + REFILL);
         true
     }
@@ -116,10 +116,10 @@ impl Run {
         let silent = "the edge stopped answering, and another edge is reachable";
         let reason = ClientError::Fault(Fault::new(Code::IdleTimeout, silent));
         warn!(from = self.edge(), to = %dialed.edge, "the edge stopped answering: moved to another edge");
-        let until = self.driver.engine.gone_at().map(|at| self.start + at);
+        let until = self.driver.engine.dead_at().map(|at| self.start + at);
         let left = std::mem::replace(&mut self.state, State::Waiting(Instant::now()));
         if let (State::Connected(connection), Some(until)) = (left, until) {
-            self.failover.listen(*connection, until);
+            self.failover.watch_left_edge(*connection, until);
         }
         self.switch(dialed, token, reason);
     }

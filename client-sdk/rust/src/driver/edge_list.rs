@@ -23,7 +23,7 @@ impl EdgeList {
         list
     }
 
-    /// Tries these edges first from now on.
+    /// Puts these edges first in the order of attempts, before the configured ones.
     pub(crate) fn recommend(&mut self, edges: Vec<String>) {
         self.order = edges;
         for edge in &self.configured {

@@ -19,25 +19,26 @@ use crate::error::{ClientError, Result};
 
 /// Maximum random delay before a client measures round trips or changes its edge, so that clients
 /// do not all do so at once after an outage.
-const SPREAD: Duration = Duration::from_secs(5);
+const JITTER: Duration = Duration::from_secs(5);
 /// Number of round trip measurements for each edge. The shortest counts, because a busy device
 /// inflates the others.
 const MEASUREMENTS: usize = 3;
 /// After moving to a recommended edge, the client stays there for this time.
-const STAY: Duration = Duration::from_secs(600);
+const MIN_STAY: Duration = Duration::from_secs(600);
 
 /// The state of the client's search for a nearer edge.
 #[derive(Default)]
 pub(super) struct NearestEdge {
     /// The running measurement or connection attempt.
     pub(super) work: Option<BoxFuture<'static, Found>>,
+    /// Whether round trips were already measured or reported since the last periodic check.
     has_measured: bool,
     /// The last measured round trips, for the next edge that asks, and when they become outdated.
     round_trips: Option<(Vec<RoundTrip>, Instant)>,
     /// Until this time, the client follows no recommendation.
     stays_until: Option<Instant>,
     /// When to ask the edge for its recommendation again.
-    looks_again: Option<Instant>,
+    recheck_at: Option<Instant>,
     /// The local IP address from which this device reaches the edge.
     source: Option<IpAddr>,
 }
@@ -52,7 +53,7 @@ impl NearestEdge {
     pub(super) fn disconnected(&mut self) {
         self.work = None;
         self.has_measured = false;
-        self.looks_again = None;
+        self.recheck_at = None;
         self.source = None;
     }
 }
@@ -76,16 +77,16 @@ impl Run {
             self.nearest.source = source(connection.remote());
         }
         let rng = self.driver.engine.rng();
-        let delay = rng.random_range(Duration::ZERO..SPREAD);
+        let delay = rng.random_range(Duration::ZERO..JITTER);
         let now = Instant::now();
-        self.nearest.looks_again = Some(now + STAY + delay);
+        self.nearest.recheck_at = Some(now + MIN_STAY + delay);
         if edges.measure && !self.nearest.has_measured {
             self.nearest.has_measured = true;
             self.report_round_trips(edges.edges, node, delay);
         } else if let Some(first) = edges.edges.first().filter(|first| first.node != node.0)
             && self.nearest.stays_until.is_none_or(|until| until <= now)
         {
-            self.nearest.stays_until = Some(now + STAY);
+            self.nearest.stays_until = Some(now + MIN_STAY);
             let dialing = self.dialing(None, vec![first.address.clone()]);
             self.nearest.work = Some(Box::pin(move_later(dialing, delay)));
         }
@@ -111,7 +112,7 @@ impl Run {
         let (dialed, token) = match found {
             Found::RoundTrips(mut round_trips) => {
                 round_trips.extend(self.own_round_trip());
-                self.nearest.round_trips = Some((round_trips.clone(), Instant::now() + STAY));
+                self.nearest.round_trips = Some((round_trips.clone(), Instant::now() + MIN_STAY));
                 let now = self.now();
                 return self.driver.engine.find_edges(round_trips, now);
             }
@@ -143,8 +144,8 @@ impl Run {
             };
         }
         let now = Instant::now();
-        if has_moved || self.nearest.looks_again.is_some_and(|at| at <= now) {
-            self.nearest.looks_again = Some(now + STAY);
+        if has_moved || self.nearest.recheck_at.is_some_and(|at| at <= now) {
+            self.nearest.recheck_at = Some(now + MIN_STAY);
             self.nearest.has_measured = false;
             let now = self.now();
             self.driver.engine.find_edges(Vec::new(), now);

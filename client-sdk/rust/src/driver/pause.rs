@@ -11,7 +11,7 @@ use super::{EdgeFailover, Run, State};
 use crate::error::Result;
 
 /// Maximum time for sending what is still queued before the client pauses.
-const LAST_SENDS: Duration = Duration::from_secs(10);
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A pause that the application has requested, while the client still sends what is queued.
 pub(super) struct Pausing {
@@ -27,14 +27,14 @@ impl Run {
         }
         self.driver.engine.set_paused(true);
         let pausing = self.pausing.get_or_insert_with(|| Pausing {
-            until: Instant::now() + LAST_SENDS,
+            until: Instant::now() + FLUSH_TIMEOUT,
             callers: Vec::new(),
         });
         pausing.callers.retain(|caller| !caller.is_closed());
         pausing.callers.push(caller);
     }
 
-    /// Carries out a requested pause once nothing is left to send, or `LAST_SENDS` has passed.
+    /// Carries out a requested pause once nothing is left to send, or `FLUSH_TIMEOUT` has passed.
     pub(super) async fn pause_if_due(&mut self) -> Result<()> {
         let engine = &self.driver.engine;
         let is_due = |pausing: &mut Pausing| engine.is_idle() || pausing.until <= Instant::now();

@@ -23,6 +23,7 @@ const IN_FLIGHT: usize = 16;
 
 type Reply = oneshot::Sender<Result<Body>>;
 
+/// The queued reactions, votes and thread marks, with the callers that wait for them.
 #[derive(Debug)]
 pub(super) struct Actions {
     pub(super) queue: Outbox,

@@ -57,7 +57,7 @@ impl Calls {
         self.waiting.first().map(|&(at, _)| at)
     }
 
-    /// Sends the call again at `at`.
+    /// Schedules the call `id` to be sent again at the time `at`.
     pub(super) fn again(&mut self, id: u64, at: Duration) {
         if self.open.contains_key(&id) {
             self.waiting.insert((at, id));

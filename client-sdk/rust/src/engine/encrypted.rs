@@ -17,6 +17,7 @@ use crate::event::TentativeEntry;
 use crate::keys::{KeyNews, turned_off};
 use crate::unreadable::SignedWith;
 
+/// The progress of the outbox's messages for encrypted conversations.
 #[derive(Debug, Default)]
 pub(super) struct Encrypting {
     /// The messages that are being encrypted.
@@ -29,7 +30,7 @@ pub(super) struct Encrypting {
 }
 
 impl Engine {
-    pub(super) fn tell_keys(&self, news: KeyNews) {
+    pub(super) fn notify_keys(&self, news: KeyNews) {
         if let Some(keys) = &self.shared.keys {
             keys.note(news);
         }
@@ -39,7 +40,7 @@ impl Engine {
     /// current key.
     pub(super) fn note_kind(&self, group: GroupId, kind: Kind) {
         if matches!(kind, Kind::Leave | Kind::Ban) {
-            self.tell_keys(KeyNews::Ended(group));
+            self.notify_keys(KeyNews::Ended(group));
         }
     }
 
@@ -126,7 +127,7 @@ impl Engine {
     /// encryption error if there was one, and otherwise `fault`.
     pub(super) fn key_refused(&mut self, local: LocalId, fault: Fault) -> Fault {
         if let Some(group) = self.outbox.group(local) {
-            self.tell_keys(KeyNews::Ended(group));
+            self.notify_keys(KeyNews::Ended(group));
         }
         self.encrypting.given_up.remove(&local).unwrap_or(fault)
     }

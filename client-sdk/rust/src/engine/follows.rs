@@ -21,7 +21,7 @@ use crate::core::timeline::{Fetch, Note, Output, Point, Start, Timeline};
 use crate::entry::Entry;
 use crate::error::{ClientError, Result, fault_of};
 use crate::event::Event;
-use crate::expiry::Kept;
+use crate::expiry::Retention;
 use crate::feed::Feed;
 use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::store::Record;
@@ -37,7 +37,7 @@ type Waiter = oneshot::Sender<Result<Activated>>;
 
 /// The state of one group that the application has activated.
 #[derive(Debug)]
-struct Follow {
+struct ActiveGroup {
     timeline: Timeline,
     /// The channel to the group's reader, if it has one.
     feed: Option<Feed>,
@@ -52,7 +52,7 @@ struct Follow {
     not_before: Option<Duration>,
 }
 
-impl Follow {
+impl ActiveGroup {
     /// The seq of the first entry shown, if the reader is a view.
     fn view_from(&self) -> Option<u64> {
         self.feed.as_ref()?.view_from()
@@ -77,8 +77,8 @@ impl Follow {
 
     /// Detaches the reader, and rewinds the timeline to the last entry that it has taken.
     fn drop_reader(&mut self) {
-        let given = self.feed.take().and_then(|feed| feed.given());
-        self.timeline.rewind(given);
+        let received = self.feed.take().and_then(|feed| feed.received());
+        self.timeline.rewind(received);
     }
 
     fn fetch(&mut self) -> Option<Fetch> {
@@ -91,12 +91,12 @@ impl Follow {
 
 /// The active groups.
 #[derive(Debug, Default)]
-pub(super) struct Follows {
-    groups: BTreeMap<GroupId, Follow>,
+pub(super) struct ActiveGroups {
+    groups: BTreeMap<GroupId, ActiveGroup>,
     due: Due,
 }
 
-impl Follows {
+impl ActiveGroups {
     /// Whether the application has activated the group, even if the edge has not confirmed it yet.
     pub(super) fn has(&self, group: &GroupId) -> bool {
         self.groups.contains_key(group)
@@ -114,7 +114,7 @@ impl Follows {
 
     /// Builds the activations of at most `max` groups for a `Hello`, and marks them as requested.
     pub(super) fn resume(&mut self, max: usize, open_groups: &OpenGroups) -> Vec<Resume> {
-        let resume = |(group, follow): (&GroupId, &mut Follow)| {
+        let resume = |(group, follow): (&GroupId, &mut ActiveGroup)| {
             follow.asked = true;
             follow.awaits_hello = true;
             follow.resume(*group, open_groups)
@@ -122,8 +122,7 @@ impl Follows {
         self.groups.iter_mut().take(max).map(resume).collect()
     }
 
-    /// Handles the end of the Welcome: groups that it did not mention are
-    /// activated separately.
+    /// Schedules an activation of each group that the `Welcome` has not activated.
     pub(super) fn greeted(&mut self) {
         for (&group, follow) in &mut self.groups {
             follow.asked = false;
@@ -177,16 +176,20 @@ impl Engine {
             (Start::Stored, Some(&point)) => Start::After(point),
             (start, _) => start,
         };
-        let follow = self.follows.groups.entry(group).or_insert_with(|| Follow {
-            timeline: Timeline::new(group, start),
-            feed: None,
-            waiters: Vec::new(),
-            activation: None,
-            asked: false,
-            awaits_hello: false,
-            failures: 0,
-            not_before: None,
-        });
+        let follow = self
+            .follows
+            .groups
+            .entry(group)
+            .or_insert_with(|| ActiveGroup {
+                timeline: Timeline::new(group, start),
+                feed: None,
+                waiters: Vec::new(),
+                activation: None,
+                asked: false,
+                awaits_hello: false,
+                failures: 0,
+                not_before: None,
+            });
         if let Some(feed) = feed {
             follow.drop_reader();
             follow.timeline.grant(feed.take_credit());
@@ -220,11 +223,11 @@ impl Engine {
         self.save_point(group);
         if self.drop_follow(group, &ClientError::Inactive) && self.greeting.is_some() {
             self.send_mark(group, now);
-            self.tell_inactive(vec![group.to_bytes()], now);
+            self.send_deactivate(vec![group.to_bytes()], now);
         }
     }
 
-    fn tell_inactive(&mut self, groups: Vec<Bytes>, now: Duration) {
+    fn send_deactivate(&mut self, groups: Vec<Bytes>, now: Duration) {
         let request = Request::Deactivate(Deactivate { groups });
         self.request(request, Open::Deactivate, now);
     }
@@ -240,7 +243,7 @@ impl Engine {
         let strays = activated.iter().filter(is_stray);
         let strays: Vec<Bytes> = strays.map(|one| one.group.clone()).collect();
         if !strays.is_empty() {
-            self.tell_inactive(strays, now);
+            self.send_deactivate(strays, now);
         }
     }
 
@@ -292,7 +295,7 @@ impl Engine {
         self.abandon_requests(group);
         self.watches.forget(&group);
         self.shared.rooms.deactivated(group);
-        self.shared.expiry.set(group, Kept::default());
+        self.shared.expiry.set(group, Retention::default());
         self.shared.open_groups.replace(group, |_| None);
         self.follows.due.forget(&group);
         let follow = self.follows.groups.remove(&group);
@@ -362,11 +365,11 @@ impl Engine {
         self.report_change(group);
         let floor = answer.head.as_ref().map_or(0, Head::floor_seq);
         let (floor, keep_ms) = (floor.max(answer.expired_seq), answer.keep_ms);
-        self.note_kept(group, Kept { floor, keep_ms });
+        self.set_retention(group, Retention { floor, keep_ms });
     }
 
     /// Tells the view of a group and the archive which entries the group still has.
-    fn note_kept(&self, group: GroupId, kept: Kept) {
+    fn set_retention(&self, group: GroupId, kept: Retention) {
         self.shared.expiry.set(group, kept);
         if let Some(archive) = &self.shared.archive {
             archive.expire(group, kept.floor, kept.keep_ms);
@@ -455,7 +458,7 @@ impl Engine {
         let kept = self.shared.expiry.of(&group);
         let floor = slice.head.as_ref().map_or(0, Head::floor_seq);
         if floor > kept.floor {
-            self.note_kept(group, Kept { floor, ..kept });
+            self.set_retention(group, Retention { floor, ..kept });
         }
         self.pass_on(group, output);
     }

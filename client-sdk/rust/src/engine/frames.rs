@@ -103,7 +103,7 @@ impl Engine {
                     self.prepared.keys = None;
                     let _ = self.shared.contacts.send(Contacts::default());
                     self.shared.own.missed();
-                    self.tell_keys(KeyNews::Changed(id));
+                    self.notify_keys(KeyNews::Changed(id));
                 }
                 self.gap(id, &gap.head.unwrap_or_default());
             }
@@ -160,7 +160,7 @@ impl Engine {
                     self.prepared.keys = None;
                 }
                 self.follows.ask_if_waiting(group);
-                self.tell_keys(KeyNews::Changed(group));
+                self.notify_keys(KeyNews::Changed(group));
             }
             Body::OwnChanged(push) => {
                 self.prepared.own.answer = None;

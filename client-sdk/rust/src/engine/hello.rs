@@ -111,7 +111,7 @@ impl Engine {
         // every other edge would refuse the client's messages.
         self.stamp = Hlc::from_u64(welcome.stamp);
         self.shared.expiry.set_time(self.stamp.millis());
-        self.tell_keys(KeyNews::Connected(user, welcome.encryption()));
+        self.notify_keys(KeyNews::Connected(user, welcome.encryption()));
         if let Some(session) = &mut self.session {
             session.welcomed(welcome.heartbeat_ms);
             session.align_heartbeat(self.options.keep_alive);

@@ -29,7 +29,7 @@ struct Mark {
     /// The highest seq that was sent to the edge, whether confirmed or not. Reset to 0 if the mark
     /// must be sent again.
     sent: u64,
-    /// Whether the answer for `sent` is still to come.
+    /// Whether the request that carried `sent` still awaits its response.
     is_open: bool,
     not_before: Duration,
     /// The local number and the seq of this mark's record in the stored outbox.
@@ -97,7 +97,7 @@ impl Engine {
         true
     }
 
-    /// Stores the marks that no edge has confirmed.
+    /// Writes the read marks that no edge has confirmed to the stored outbox.
     pub(super) fn store_marks(&mut self) {
         let marks = self.marks.0.iter();
         let unstored = marks.filter(|(_, mark)| mark.is_only_in_memory());

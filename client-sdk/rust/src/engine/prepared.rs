@@ -30,8 +30,9 @@ impl Changes {
     }
 }
 
+/// The responses that came with the `Welcome`, and answer calls without a request.
 #[derive(Debug, Default)]
-pub(super) struct Prepared {
+pub(super) struct Prefetched {
     pub(super) own: Changes,
     pub(super) contacts: Changes,
     /// The keys that came in the `Welcome`, cleared when they change. They answer only the first
@@ -39,7 +40,7 @@ pub(super) struct Prepared {
     pub(super) keys: Option<Body>,
 }
 
-impl Prepared {
+impl Prefetched {
     /// Remembers the `since` of a new call, so that the next `Hello` can include the request.
     pub(super) fn called(&mut self, request: &Request) {
         match request {
@@ -87,9 +88,9 @@ mod tests {
     #[test]
     fn the_keys_of_a_welcome_answer_one_call_and_none_after_a_write() {
         let keys = Some(Body::OwnKeys(OwnKeys::default()));
-        let welcomed = || Prepared {
+        let welcomed = || Prefetched {
             keys: keys.clone(),
-            ..Prepared::default()
+            ..Prefetched::default()
         };
         let get = Request::GetOwnKeys(GetOwnKeys {});
         let mut prepared = welcomed();

@@ -190,7 +190,7 @@ impl Engine {
             .as_ref()
             .is_some_and(|error| is_about_the_key(&fault_of(error)))
         {
-            self.tell_keys(KeyNews::Ended(group));
+            self.notify_keys(KeyNews::Ended(group));
             return self.outbox.ask_again(group);
         }
         let Some(item) = self.outbox.settled(group, client_msg_id) else {

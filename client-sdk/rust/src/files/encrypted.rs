@@ -37,7 +37,7 @@ impl EncryptedFile {
         SystemRandom::new()
             .fill(&mut key)
             .map_err(|_| ClientError::Config("the system has no random numbers".into()))?;
-        let source = source.without_place().await?;
+        let source = source.without_location().await?;
         let mut file = Self {
             keys,
             source,

@@ -9,7 +9,7 @@ const GPS: usize = 0x8825;
 /// The size in bytes of a field in an Exif directory.
 const FIELD: usize = 12;
 /// Maximum number of fields in an Exif directory, and of metadata blocks in a photo.
-const MOST: usize = 256;
+const ITEMS_MAX: usize = 256;
 
 /// Zeroes the GPS location in the photo's Exif and XMP data. Other file types stay unchanged.
 pub(super) fn erase(photo: &mut [u8]) {
@@ -20,10 +20,10 @@ pub(super) fn erase(photo: &mut [u8]) {
     if !is_heif && !photo.starts_with(b"\xff\xd8\xff") {
         return;
     }
-    for start in ends_of(photo, b"Exif\0\0") {
+    for start in offsets_after(photo, b"Exif\0\0") {
         erase_in_exif(&mut photo[start..]);
     }
-    for start in ends_of(photo, b"exif:GPSL") {
+    for start in offsets_after(photo, b"exif:GPSL") {
         // In XMP, the value of a latitude or longitude follows its name.
         let value = photo[start..].iter_mut().take(48);
         let value =
@@ -36,13 +36,16 @@ pub(super) fn erase(photo: &mut [u8]) {
     }
 }
 
-/// Returns the offset just after each occurrence of `mark`, for at most `MOST` occurrences.
-fn ends_of(bytes: &[u8], mark: &[u8]) -> Vec<usize> {
+/// Returns the offset just after each occurrence of `mark`, for at most `ITEMS_MAX` occurrences.
+fn offsets_after(bytes: &[u8], mark: &[u8]) -> Vec<usize> {
     let found = bytes
         .windows(mark.len())
         .enumerate()
         .filter(|(_, window)| *window == mark);
-    found.map(|(at, _)| at + mark.len()).take(MOST).collect()
+    found
+        .map(|(at, _)| at + mark.len())
+        .take(ITEMS_MAX)
+        .collect()
 }
 
 /// Zeroes the GPS directory in Exif data. Returns `None` if there is no location.
@@ -62,7 +65,7 @@ fn erase_in_exif(tiff: &mut [u8]) -> Option<()> {
         })
     };
     let fields = |tiff: &[u8], directory: usize| {
-        let count = number(tiff, directory, 2)?.min(MOST);
+        let count = number(tiff, directory, 2)?.min(ITEMS_MAX);
         Some((0..count).map(move |index| directory + 2 + index * FIELD))
     };
     let pointer =
@@ -80,7 +83,7 @@ fn erase_in_exif(tiff: &mut [u8]) -> Option<()> {
             number(tiff, at + 8, 4)?,
         );
         // A value of up to four bytes is stored in the field itself. A longer one is at `start`.
-        if (5..=MOST).contains(&length)
+        if (5..=ITEMS_MAX).contains(&length)
             && let Some(value) = tiff.get_mut(start..start.saturating_add(length))
         {
             value.fill(0);

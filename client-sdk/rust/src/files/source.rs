@@ -18,6 +18,7 @@ const METADATA: u64 = 1024 * 1024;
 /// Maximum number of MP4 boxes to inspect in a movie.
 const BOXES: usize = 10_000;
 
+/// The content of an upload: a file on disk, whose start may be replaced by bytes in memory.
 #[derive(Clone)]
 pub(super) struct Source {
     pub(super) path: PathBuf,
@@ -95,7 +96,7 @@ impl Source {
     }
 
     /// Returns this source without the GPS location at which a photo or a movie was taken.
-    pub(super) async fn without_place(self) -> Result<Self> {
+    pub(super) async fn without_location(self) -> Result<Self> {
         let mut start = self.read(0, METADATA.max(self.start.len() as u64)).await?;
         place::erase(&mut start);
         let blanked = match start.get(4..8) == Some(b"ftyp") {

@@ -157,7 +157,7 @@ impl IncomingMessage {
         tokio::select! {
             biased;
             result = &mut receipt => return result,
-            () = self.lose_patience() => {}
+            () = self.wait_out_patience() => {}
         }
         match self.postponement.begin(receipt) {
             Ok(()) => Ok(waiting),
@@ -167,7 +167,7 @@ impl IncomingMessage {
 
     /// Waits for `PATIENCE_SECONDS`. Time without a session does not count, because no other group
     /// could make progress then.
-    async fn lose_patience(&self) {
+    async fn wait_out_patience(&self) {
         for _ in 0..PATIENCE_SECONDS {
             self.group.client.files().wait_for_edge().await;
             sleep(Duration::from_secs(1)).await;

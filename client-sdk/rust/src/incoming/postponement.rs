@@ -8,7 +8,8 @@ use tokio::sync::mpsc;
 
 use crate::receipt::{Receipt, Sent};
 
-/// The half that an `IncomingMessage` holds, through which it hands overdue answers to the stream.
+/// The sending end of a channel, through which an `IncomingMessage` hands its overdue answers to
+/// the stream.
 #[derive(Debug)]
 pub(super) struct Postponement {
     overdue: mpsc::UnboundedSender<Receipt>,
@@ -18,7 +19,7 @@ pub(super) struct Postponement {
     late: Vec<Sent>,
 }
 
-/// The half that the stream holds, which receives the receipts of overdue answers. Once it is
+/// The channel end on which the stream receives the receipts of overdue answers. Once it is
 /// dropped, the message cannot be postponed.
 #[derive(Debug)]
 pub(super) struct Overdue(mpsc::UnboundedReceiver<Receipt>);

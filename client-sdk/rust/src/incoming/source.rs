@@ -76,7 +76,7 @@ impl Source {
     /// head as its position.
     pub(super) async fn open(&self) -> Result<Vec<Listed>> {
         let groups = self.list_all().await?;
-        check_number(groups.len())?;
+        check_group_count(groups.len())?;
         // A position in the self group says that the stream of all groups has started before.
         let marker = self.only.unwrap_or(self.client.user().self_group());
         if self.start != IncomingStart::Now || self.positions.load(marker).await?.is_some() {
@@ -196,7 +196,7 @@ impl Source {
 }
 
 /// Fails if the user is in more groups than an edge reports new entries for.
-pub(super) fn check_number(groups: usize) -> Result<()> {
+pub(super) fn check_group_count(groups: usize) -> Result<()> {
     if groups <= limits::PASSIVE_GROUPS_MAX {
         return Ok(());
     }

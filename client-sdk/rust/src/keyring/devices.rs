@@ -40,7 +40,7 @@ fn rows_of(own: &OwnKeys) -> Rows {
 }
 
 /// The error after all `ATTEMPTS` have lost against the writes of other devices.
-fn overtaken() -> ClientError {
+fn too_many_conflicts() -> ClientError {
     Fault::new(
         Code::Busy,
         "other devices keep changing the keys of this user",
@@ -110,7 +110,7 @@ impl Keyring {
             };
             self.write_rows(&own, &repair).await?;
         }
-        Err(overtaken())
+        Err(too_many_conflicts())
     }
 
     /// Ties this device to the current sign-in session by writing the user's key rows back
@@ -305,7 +305,7 @@ impl Keyring {
                 return Ok(result);
             }
         }
-        Err(overtaken())
+        Err(too_many_conflicts())
     }
 
     pub(crate) async fn request_link(&self) -> Result<String> {
@@ -338,7 +338,7 @@ impl Keyring {
     }
 
     /// Removes a device from the user's list of devices. Repeating the call succeeds too.
-    pub(crate) async fn unlist(&self, id: DeviceId) -> Result<()> {
+    pub(crate) async fn revoke_device(&self, id: DeviceId) -> Result<()> {
         self.refresh().await?;
         if id == self.parts.device && self.devices()?.len() == 1 && self.is_recovery_key_unsaved() {
             let detail = "this is the last device with keys, and the recovery key is not marked as saved: all messages would be lost";
@@ -368,7 +368,7 @@ impl Keyring {
 
     /// Fetches and records the keys of these users. Returns each user whose home answered, and
     /// whether that user has keys and so can be let in.
-    pub(super) async fn see(&self, users: &[Id]) -> Result<Vec<(Id, bool)>> {
+    pub(super) async fn fetch_user_keys(&self, users: &[Id]) -> Result<Vec<(Id, bool)>> {
         let lists = self.lists(users).await?;
         let seeing = self.vault.change(|device, _| {
             let mut seen = Vec::new();
@@ -382,7 +382,7 @@ impl Keyring {
     }
 
     pub(crate) async fn has_keys(&self, user: UserId) -> Result<bool> {
-        let seen = self.see(&[*user.as_bytes()]).await?;
+        let seen = self.fetch_user_keys(&[*user.as_bytes()]).await?;
         seen.first()
             .map(|(_, has_keys)| *has_keys)
             .ok_or_else(no_devices_yet)

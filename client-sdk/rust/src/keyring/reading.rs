@@ -15,7 +15,7 @@ use folkmoot_wire::proto::{
 use prost::Message;
 use tokio::time::{sleep, timeout};
 
-use super::rekeys::Wish;
+use super::rekeys::SyncOptions;
 use super::requests::no_devices_yet;
 use super::values::KeyState;
 use super::vault::{KNOWN_READERS, name};
@@ -32,7 +32,7 @@ const REPORTED_MAX: usize = 10_000;
 
 /// What this device lacks in order to decrypt an entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Lack {
+pub(super) enum Missing {
     Key,
     /// This device has a key with the entry's key number, but it is the wrong one. A cluster
     /// restored from a backup assigns numbers again.
@@ -54,30 +54,30 @@ impl Keyring {
         entry: &Entry,
     ) -> std::result::Result<Opened, KeysError> {
         let id = |bytes: &[u8]| Id::try_from(bytes).map_err(|_| KeysError::Invalid);
-        let told = &entry.header;
+        let received = &entry.header;
         let header = Header {
             group: *entry.group.as_bytes(),
-            sender: id(&told.sender)?,
-            device: told.device,
-            client_msg_id: id(&told.client_msg_id)?,
-            kind: told.kind.cast_unsigned(),
-            target: told.target,
-            thread: told.thread,
-            reply_to: told.reply_to,
-            mentions: ids(&told.mentions),
-            mentions_all: told.mentions_all,
-            files: told.files.iter().map(|file| file.to_vec()).collect(),
+            sender: id(&received.sender)?,
+            device: received.device,
+            client_msg_id: id(&received.client_msg_id)?,
+            kind: received.kind.cast_unsigned(),
+            target: received.target,
+            thread: received.thread,
+            reply_to: received.reply_to,
+            mentions: ids(&received.mentions),
+            mentions_all: received.mentions_all,
+            files: received.files.iter().map(|file| file.to_vec()).collect(),
         };
         let body = EncryptedBody::decode(entry.body.clone()).map_err(|_| KeysError::Invalid)?;
         let sealed = Sealed {
-            number: told.key,
+            number: received.key,
             check: 0,
             salt: body.salt.to_vec(),
             sealed: body.r#box.to_vec(),
         };
         let key = self
             .vault
-            .key(entry.group, told.key)
+            .key(entry.group, received.key)
             .ok_or(KeysError::NotReady)?;
         device.open(&key, &header, &sealed)
     }
@@ -89,7 +89,7 @@ impl Keyring {
         &self,
         entry: &mut Entry,
         has_asked_for_sender: bool,
-    ) -> Option<Lack> {
+    ) -> Option<Missing> {
         let before = entry
             .unreadable()
             .filter(|reason| *reason != Unreadable::NotEncrypted)?;
@@ -108,15 +108,15 @@ impl Keyring {
         let result = match self.decrypt(&device, entry) {
             _ if is_third => Err(Unreadable::Forged),
             Ok(opened) if !has_asked_for_sender && (is_non_reader || is_unknown(&opened)) => {
-                Ok(Lack::Sender(sender))
+                Ok(Missing::Sender(sender))
             }
             Ok(opened) if Content::decode(&opened.content[..]).is_ok() => {
                 show(entry, opened, is_non_reader);
                 return None;
             }
-            Err(KeysError::NotReady) => Ok(Lack::Key),
-            Err(KeysError::WrongKey) => Ok(Lack::OtherKey),
-            Err(KeysError::UnknownSigner) if !has_asked_for_sender => Ok(Lack::Sender(sender)),
+            Err(KeysError::NotReady) => Ok(Missing::Key),
+            Err(KeysError::WrongKey) => Ok(Missing::OtherKey),
+            Err(KeysError::UnknownSigner) if !has_asked_for_sender => Ok(Missing::Sender(sender)),
             Err(KeysError::UnknownSigner | KeysError::Forged) => Err(Unreadable::Forged),
             _ => Err(Unreadable::Damaged),
         };
@@ -144,12 +144,12 @@ impl Keyring {
     }
 
     /// Brings the group's key tree up to date if one of these users may be a new reader.
-    async fn look_for_readers(&self, group: GroupId, users: &[Id]) -> Result<()> {
+    async fn refresh_readers(&self, group: GroupId, users: &[Id]) -> Result<()> {
         let are_known = || users.iter().all(|user| self.is_known_reader(group, *user));
         if are_known() {
             return Ok(());
         }
-        match self.settle(group, Wish::default()).await {
+        match self.sync_keys(group, SyncOptions::default()).await {
             Err(error) if (is_transient(&error) || error.code().is_none()) && !are_known() => {
                 Err(error)
             }
@@ -159,7 +159,7 @@ impl Keyring {
 
     /// Tries to decrypt each entry in place. Returns the indexes of the entries that lack
     /// something, with what each lacks.
-    fn try_all(&self, entries: &mut [Entry]) -> Vec<(usize, Lack)> {
+    fn try_all(&self, entries: &mut [Entry]) -> Vec<(usize, Missing)> {
         let entries = entries.iter_mut().enumerate();
         entries
             .filter_map(|(at, entry)| Some((at, self.try_to_open(entry, false)?)))
@@ -239,7 +239,7 @@ impl Keyring {
     async fn fetch_and_open(&self, group: GroupId, entries: &mut [Entry]) -> Result<()> {
         let mut numbers = BTreeSet::new();
         for (at, lack) in self.try_all(entries) {
-            if !matches!(lack, Lack::Sender(_)) {
+            if !matches!(lack, Missing::Sender(_)) {
                 numbers.insert(entries[at].header.key);
             }
         }
@@ -248,20 +248,20 @@ impl Keyring {
         for (at, lack) in self.try_all(entries) {
             let (number, entry) = (entries[at].header.key, &mut entries[at]);
             match lack {
-                Lack::Sender(sender) => senders.entry(sender).or_default().push(at),
+                Missing::Sender(sender) => senders.entry(sender).or_default().push(at),
                 _ if unopened.contains(&number) && self.vault.has_key_before(group, number) => {
                     mark(entry, Unreadable::BadKey)
                 }
-                Lack::Key => mark(entry, Unreadable::BeforeKeys),
-                Lack::OtherKey => mark(entry, Unreadable::Damaged),
+                Missing::Key => mark(entry, Unreadable::BeforeKeys),
+                Missing::OtherKey => mark(entry, Unreadable::Damaged),
             }
         }
         let wanted: Vec<Id> = senders.keys().copied().collect();
         if wanted.contains(self.user()?.as_bytes()) {
             self.refresh().await?;
         }
-        self.look_for_readers(group, &wanted).await?;
-        for (sender, _) in self.see(&wanted).await? {
+        self.refresh_readers(group, &wanted).await?;
+        for (sender, _) in self.fetch_user_keys(&wanted).await? {
             for at in senders.remove(&sender).unwrap_or_default() {
                 self.try_to_open(&mut entries[at], true);
             }
@@ -308,7 +308,7 @@ impl Keyring {
             && (1..last).contains(&self.vault.conversation(group).number())
         {
             // The rekey entries in the log provide these keys too.
-            if let Err(error) = self.settle(group, Wish::default()).await
+            if let Err(error) = self.sync_keys(group, SyncOptions::default()).await
                 && is_transient(&error)
             {
                 return Err(error);

@@ -33,10 +33,10 @@ const CHANGES_KEPT: usize = 500;
 /// are forgotten.
 const KNOWN_READERS_BYTES: usize = 2_000 * size_of::<Id>();
 
-/// What the user wants besides up-to-date keys: to let members in, or to restart the conversation's
+/// What a sync of a conversation's keys does besides updating them: let members in, or restart the
 /// keys.
 #[derive(Debug, Default)]
-pub(crate) struct Wish {
+pub(crate) struct SyncOptions {
     pub(crate) let_in: Vec<UserId>,
     pub(crate) restart: bool,
 }
@@ -59,12 +59,20 @@ struct Run<'a> {
 impl Keyring {
     /// Brings a conversation's keys up to date so that this device can write, as far as it can
     /// without help from others.
-    pub(crate) async fn settle(&self, group: GroupId, wish: Wish) -> Result<KeyStatus> {
+    pub(crate) async fn sync_keys(
+        &self,
+        group: GroupId,
+        options: SyncOptions,
+    ) -> Result<KeyStatus> {
         let _lock = self.lock(group).await;
-        self.settle_locked(group, wish).await
+        self.sync_locked(group, options).await
     }
 
-    pub(super) async fn settle_locked(&self, group: GroupId, wish: Wish) -> Result<KeyStatus> {
+    pub(super) async fn sync_locked(
+        &self,
+        group: GroupId,
+        options: SyncOptions,
+    ) -> Result<KeyStatus> {
         if !group.is_encrypted() {
             return Err(Fault::new(Code::Invalid, "this conversation is not encrypted").into());
         }
@@ -74,8 +82,8 @@ impl Keyring {
         let stale_mark = self.stale_mark_of(group);
         let view = View {
             direct: group.is_direct(),
-            let_in: wish.let_in.iter().map(|user| *user.as_bytes()).collect(),
-            restart: wish.restart,
+            let_in: options.let_in.iter().map(|user| *user.as_bytes()).collect(),
+            restart: options.restart,
             ..View::default()
         };
         let mut run = Run {
@@ -260,7 +268,11 @@ impl Run<'_> {
             if conversation.key() != known || matches!(next.step, Step::Ready) {
                 self.keep_key(&conversation, writes);
             }
-            self.keep(&conversation, lines(&next.changes, self.keys.seq), writes);
+            self.keep(
+                &conversation,
+                shown_changes(&next.changes, self.keys.seq),
+                writes,
+            );
             Ok(next)
         });
         deciding.await
@@ -294,7 +306,7 @@ impl Run<'_> {
                     welcome: rekey.welcome.to_vec(),
                     restart: rekey.restart,
                 };
-                changes.extend(lines(&conversation.follow(device, &commit), seq));
+                changes.extend(shown_changes(&conversation.follow(device, &commit), seq));
                 if conversation.number() == commit.number {
                     self.keep_key(&conversation, writes);
                 }
@@ -440,7 +452,7 @@ fn leaves_of(keys: &GroupKeysValue) -> Vec<Leaf> {
 }
 
 /// Converts changes of the readers into those that applications show after the entry `behind`.
-fn lines(changes: &[Change], behind: u64) -> Vec<KeyChange> {
+fn shown_changes(changes: &[Change], behind: u64) -> Vec<KeyChange> {
     let line = |change: &Change| {
         let kind = match change.kind {
             ChangeKind::Joined => KeyChangeKind::Joined,

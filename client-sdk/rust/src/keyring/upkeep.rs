@@ -13,7 +13,7 @@ use futures_util::future::{FutureExt, join_all};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
-use super::rekeys::Wish;
+use super::rekeys::SyncOptions;
 use super::values::{KeyAccess, KeyState};
 use super::vault::{CHECKED, name};
 use super::{Keyring, SPREAD, is_transient};
@@ -25,13 +25,14 @@ use crate::own_state::Own;
 /// Maximum number of conversations that a device checks at once.
 const AT_ONCE: usize = 4;
 /// The retry delay grows by [`SPREAD`] with each failure, at most this many times.
-const SLOWEST: u32 = 12;
+const BACKOFF_STEPS_MAX: u32 = 12;
 /// Interval between checks of the user's own keys, because a session can outlast a key package.
 const RENEW_EVERY: Duration = Duration::from_hours(24);
 
 /// Conversations whose keys need a check, each with the chain of its head if that is known.
 type Unchecked = Vec<(GroupId, Bytes)>;
 
+/// The background task that runs the scheduled key checks, and retries failed ones.
 struct Upkeep {
     keyring: Arc<Keyring>,
     own: Arc<Own>,
@@ -101,7 +102,7 @@ impl Keyring {
     async fn check(&self, group: GroupId, head: &[u8]) -> Result<()> {
         let _lock = self.lock(group).await;
         let (mark, stale_mark) = (self.mark_of(head), self.stale_mark_of(group));
-        let mark = match self.settle_locked(group, Wish::default()).await {
+        let mark = match self.sync_locked(group, SyncOptions::default()).await {
             Ok(status) if status.access == KeyAccess::Waiting => Some(Vec::new()),
             Ok(status) if status.access == KeyAccess::Alone => Some(mark),
             Ok(status) => status.access.require_ready().map(|()| Some(mark))?,
@@ -256,7 +257,8 @@ impl Upkeep {
                 }
             }
             Err(error) if is_transient(&error) => {
-                self.failures.insert(group, SLOWEST.min(failures + 1));
+                self.failures
+                    .insert(group, BACKOFF_STEPS_MAX.min(failures + 1));
                 self.keyring
                     .schedule(group, SPREAD * failures + self.keyring.random_up_to(SPREAD));
             }

@@ -29,7 +29,7 @@ pub(super) const READERS: &str = "readers";
 pub(super) const KNOWN_READERS: &str = "known readers";
 
 /// Whether the value with this name is kept when its conversation's keys are forgotten.
-fn outlasts(name: &str) -> bool {
+fn outlives_keys(name: &str) -> bool {
     [CHANGES, READERS, KNOWN_READERS]
         .iter()
         .any(|part| name.ends_with(part))
@@ -62,6 +62,7 @@ struct Memory {
     device: Option<Arc<Device>>,
 }
 
+/// The device's secret values: the key store, with a copy in memory for reading.
 pub(super) struct Vault {
     store: Arc<dyn KeyStore>,
     memory: Mutex<Memory>,
@@ -146,7 +147,7 @@ impl Vault {
     /// The conversations of which keys are stored.
     pub(super) fn groups(&self) -> BTreeSet<GroupId> {
         let memory = self.memory();
-        let names = memory.values.keys().filter(|name| !outlasts(name));
+        let names = memory.values.keys().filter(|name| !outlives_keys(name));
         names
             .filter_map(|name| name.split_once('/')?.0.parse().ok())
             .collect()
@@ -158,7 +159,7 @@ impl Vault {
         let names = self
             .names(&name(group, ""))
             .into_iter()
-            .filter(|name| !outlasts(name));
+            .filter(|name| !outlives_keys(name));
         writes.0.extend(names.map(|name| (name, None)));
     }
 

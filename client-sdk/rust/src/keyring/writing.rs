@@ -9,7 +9,7 @@ use folkmoot_wire::proto::{EncryptedBody, GetGroupKeys, Send as SendRequest};
 use folkmoot_wire::{Code, Fault, GroupId};
 use prost::Message;
 
-use super::rekeys::Wish;
+use super::rekeys::SyncOptions;
 use super::{Keyring, Wait, ids, run_uncancellable};
 use crate::commands::Command;
 use crate::core::encrypted_send::Encrypted;
@@ -50,14 +50,14 @@ impl Keyring {
         group: GroupId,
         send: &SendRequest,
     ) -> Result<Encrypted> {
-        self.look_before_writing(group).await?;
+        self.check_key_at_home(group).await?;
         if self.stale_mark_of(group).is_none()
             && let Ok(encrypted) = self.seal(group, send)
         {
             return Ok(encrypted);
         }
         let _lock = self.lock(group).await;
-        self.settle_locked(group, Wish::default())
+        self.sync_locked(group, SyncOptions::default())
             .await?
             .access
             .require_ready()?;
@@ -69,11 +69,11 @@ impl Keyring {
     /// a message that a former member can decrypt.
     ///
     /// While the home does not answer, members keep writing with the key that they have.
-    async fn look_before_writing(&self, group: GroupId) -> Result<()> {
+    async fn check_key_at_home(&self, group: GroupId) -> Result<()> {
         if self.stale_mark_of(group).is_some() {
             return Ok(());
         }
-        let _turn = self.looks.acquire().await;
+        let _turn = self.send_checks.acquire().await;
         let request = Request::GetGroupKeys(GetGroupKeys {
             group: group.to_bytes(),
             with_tree: false,

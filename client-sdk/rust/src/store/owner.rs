@@ -15,18 +15,19 @@ use crate::token::claims_of;
 
 /// How long the client waits for a token before it checks whether it is offline.
 const TOKEN_PATIENCE: Duration = Duration::from_secs(1);
-/// The longest time between two such checks.
+/// Maximum delay between two checks of whether the client is offline.
 const CHECK_PAUSE_MAX: Duration = Duration::from_mins(1);
 /// The client is offline if no edge accepts a connection within this time.
 const REACH_DEADLINE: Duration = Duration::from_secs(2);
 
+/// How much the client knows about whether its user owns the store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Stage {
     /// The token provider has not answered yet.
     Asking,
-    /// It has failed, so no edge is of any use.
+    /// The token provider has failed, so no edge can confirm the user.
     Tokenless,
-    /// Its token is not known to be the owner's.
+    /// The provider gave a token, which is not known to be the owner's.
     Unproven,
     /// The store is shown without proof, because there is no token or no edge to ask.
     Assumed,
@@ -86,7 +87,7 @@ impl Ownership {
         is_accepted
     }
 
-    /// Notes that an edge has taken the latest token for the owner's.
+    /// Records that an edge has confirmed the latest token as that of the store's owner.
     pub(crate) fn confirm(&self) {
         self.0.send_modify(|state| {
             state.stage = Stage::Proven;
@@ -97,7 +98,7 @@ impl Ownership {
         });
     }
 
-    /// Notes that an edge has taken the latest token for somebody else's.
+    /// Records that an edge has identified the latest token as another user's.
     pub(crate) fn contest(&self) {
         self.0.send_modify(|state| state.claim.is_contested = true);
     }
@@ -171,7 +172,8 @@ impl Ownership {
         self.0.borrow().claim.is_contested
     }
 
-    /// Takes the user for the owner, unless the last one was somebody else.
+    /// Assumes that the user is the owner, and returns true, unless the last user was somebody
+    /// else.
     fn assume(&self) -> bool {
         self.0.send_if_modified(|state| {
             if !state.claim.is_contested && state.stage != Stage::Proven {

@@ -27,6 +27,7 @@ use crate::entry::Entry;
 use crate::mutex::Mutex;
 use database::{CONTACTS, Database, OWN, responses_name};
 
+/// The default size of the file above which the oldest entries are deleted.
 const MAX_BYTES: u64 = 500 * 1024 * 1024;
 const MAX_AGE: Duration = Duration::from_secs(365 * 24 * 3600);
 
@@ -309,7 +310,7 @@ impl Archive for StoreWorker {
 
     fn expire(&self, group: GroupId, floor: u64, keep_ms: u64) {
         self.post(move |database| {
-            if let Err(error) = database.set_kept(&group, floor, keep_ms) {
+            if let Err(error) = database.set_retention(&group, floor, keep_ms) {
                 warn!(%error, "the local store cannot delete expired messages");
             }
         });
@@ -341,7 +342,7 @@ impl Archive for StoreWorker {
 
     fn keep_groups(&self, groups: Vec<GroupSummary>) {
         self.post(move |database| {
-            database.expect_last_messages(&groups);
+            database.schedule_preview_expiry(&groups);
             database.keep_groups(groups);
         });
     }

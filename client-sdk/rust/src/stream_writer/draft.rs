@@ -33,12 +33,12 @@ pub(super) struct Draft {
     pub(super) seq: u64,
     /// Number of messages so far.
     pub(super) messages: usize,
-    /// The start of the text, which finished messages have.
+    /// The part of the text that is in earlier, finished messages.
     pub(super) earlier: String,
-    /// The rest of the text.
+    /// The part of the text that no finished message has yet.
     pub(super) text: String,
     /// Maximum size of the text of one message, in bytes.
-    pub(super) most: usize,
+    pub(super) max_bytes: usize,
     pub(super) handover: Handover,
     /// Number of bytes of `text` that the edge has confirmed.
     sent: usize,
@@ -56,9 +56,9 @@ pub(super) struct Piece {
 
 impl Draft {
     /// A draft that has neither a message nor text.
-    pub(super) fn new(most: usize) -> Self {
+    pub(super) fn new(max_bytes: usize) -> Self {
         Self {
-            most,
+            max_bytes,
             ..Self::default()
         }
     }
@@ -67,9 +67,9 @@ impl Draft {
         matches!(self.phase, Phase::Writing)
     }
 
-    /// The text of the current message, if that is not full.
+    /// The start of `text` that fits into the current message.
     pub(super) fn fitting(&self) -> &str {
-        fitting(&self.text, self.most)
+        fitting(&self.text, self.max_bytes)
     }
 
     pub(super) fn has_unsent(&self) -> bool {
@@ -77,7 +77,7 @@ impl Draft {
     }
 
     pub(super) fn needs_next_message(&self) -> bool {
-        full_message(&self.text, self.most).is_some() || self.handover != Handover::None
+        full_message(&self.text, self.max_bytes).is_some() || self.handover != Handover::None
     }
 
     /// Replaces the whole text. If it does not begin with the text of the finished messages, all of
@@ -102,7 +102,7 @@ impl Draft {
         if !self.is_writing() || self.handover != Handover::None {
             return None;
         }
-        let full = full_message(&self.text, self.most)?.to_owned();
+        let full = full_message(&self.text, self.max_bytes)?.to_owned();
         self.handover = Handover::Finishing;
         Some(full)
     }

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use super::fields::{Fields, without_empty};
 use crate::conversations::{Conversation, Summaries, in_order, with_last_messages};
-use crate::core::own::Owned;
+use crate::core::own::PrivateState;
 use crate::core::view_pager::ViewPager;
 use crate::{NewPoll, Post, badge};
 
@@ -85,7 +85,7 @@ pub(super) fn run_conversations(mut case: Fields) {
             "muted": conversation.muted,
         }))
     };
-    let (mut groups, mut own) = (Summaries::new(), Owned::default());
+    let (mut groups, mut own) = (Summaries::new(), PrivateState::default());
     for (number, mut step) in (1..).zip(case.objects("steps")) {
         own.take(own_state(OwnValue {
             changed: number,
@@ -112,7 +112,7 @@ pub(super) fn run_unread(mut case: Fields) {
 }
 
 pub(super) fn run_drafts(mut case: Fields) {
-    let mut own = Owned::default();
+    let mut own = PrivateState::default();
     for (number, mut step) in (1..).zip(case.objects("steps")) {
         if let Some(text) = step.optional::<String>("write") {
             own.write(group(1), text.repeat(step.optional("times").unwrap_or(1)));

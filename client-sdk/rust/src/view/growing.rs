@@ -24,7 +24,7 @@ pub(super) enum PieceNews {
 
 /// Keeps the texts of a view's streamed messages up to date while they are being written.
 #[derive(Debug)]
-pub(super) struct Growing {
+pub(super) struct StreamedTexts {
     group: Group,
     texts: StreamTexts,
     /// The subscription to the group's signals, which carry the pieces. `None` if the client gets
@@ -33,7 +33,7 @@ pub(super) struct Growing {
     answers: JoinSet<(u64, Option<StreamPiece>)>,
 }
 
-impl Growing {
+impl StreamedTexts {
     pub(super) fn new(group: &Group) -> Self {
         Self {
             pushes: group.client.rooms().pushes(group.id),

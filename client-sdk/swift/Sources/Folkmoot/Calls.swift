@@ -143,7 +143,7 @@ final class Calls: @unchecked Sendable {
     }
 }
 
-/// Open as long as its stream exists.
+/// A reader in the Rust library, which stays open as long as its stream exists.
 private final class Reader: Sendable {
     private let calls: Calls
     private let number: UInt64

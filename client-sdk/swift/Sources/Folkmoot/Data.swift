@@ -2,7 +2,7 @@
 import FolkmootBindings
 import Foundation
 
-/// The original of a record, which stays in the library. Records are equal if their fields are.
+/// A handle to the Rust value behind a record. It does not count when records are compared.
 struct Origin: Equatable, @unchecked Sendable {
     let calls: Calls
     let datum: Datum
@@ -15,7 +15,7 @@ struct Origin: Equatable, @unchecked Sendable {
     }
 }
 
-/// Never traps: a negative time is 0, and an infinite one the longest.
+/// Converts seconds to milliseconds without trapping: a negative time is 0, and an infinite one the longest.
 func milliseconds(_ seconds: TimeInterval) -> UInt64 {
     seconds > 0 ? UInt64(exactly: (seconds * 1000).rounded()) ?? UInt64.max : 0
 }
@@ -25,7 +25,7 @@ extension Datum {
         self = .whole(value: milliseconds(seconds))
     }
 
-    /// The library refuses a record without its original.
+    /// The handle to a record's Rust value. The library refuses a record that has none.
     init(origin: Origin?) {
         self = origin?.datum ?? .items(value: [])
     }

@@ -11,9 +11,9 @@ public final class Folkmoot: Sendable {
         public var trustFingerprint: String?
         /// The certificate authorities to trust instead of the public ones, as PEM.
         public var trustCa: String?
-        /// The seconds between two signs of life of an idle session, from 1 to 30. Default: 25 on iOS, else 5.
+        /// The keep-alive interval of an idle session in seconds, from 1 to 30. Default: 25 on iOS, else 5.
         public var keepAlive: TimeInterval?
-        /// Has the local stores. It must not be shared with an extension. Default: in Application Support.
+        /// The folder for the local stores. It must not be shared with an extension. Default: in Application Support.
         public var folder: URL?
         /// Turns encrypted conversations on, and names this device for the user's other ones.
         public var encryption: String?
@@ -157,7 +157,7 @@ public final class Folkmoot: Sendable {
         return !keepsFiles
     }
 
-    /// Outside of backups: two devices with one local store would count as one.
+    /// The default folder of the local stores. Backups skip it: two devices with one store would count as one.
     private static func defaultFolder() throws -> URL {
         let files = FileManager.default
         let support = try files.url(for: .applicationSupportDirectory, in: .userDomainMask, appropriateFor: nil, create: true)

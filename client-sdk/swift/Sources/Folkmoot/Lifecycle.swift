@@ -62,9 +62,9 @@ private let isPhone = false
 
 /// Follows the life of the app and its network, as long as it exists.
 final class Lifecycle: @unchecked Sendable {
-    /// On phones: rarely enough for the radio to sleep, and often enough for most routers.
+    /// The keep-alive interval on phones: long enough for the radio to sleep, and short enough for most routers.
     static let keepAlive: TimeInterval? = isPhone ? 25 : nil
-    /// iOS also starts apps in the background.
+    /// Whether a new client assumes the foreground. It does not on iOS, which also starts apps in the background.
     static let startsInFront = !isPhone
 
     private let monitor = NWPathMonitor()

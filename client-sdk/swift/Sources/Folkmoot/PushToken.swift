@@ -37,7 +37,7 @@ private func hex(_ token: Data) -> String {
     token.map { String(format: "%02x", $0) }.joined()
 }
 
-/// An app that Xcode has started gets tokens of Apple's service for development. Its provisioning profile says so.
+/// Whether the provisioning profile selects Apple's development push service, as for an app that Xcode has started.
 private var isDevelopmentBuild: Bool {
     #if targetEnvironment(simulator)
     return true

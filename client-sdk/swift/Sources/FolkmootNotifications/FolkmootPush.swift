@@ -12,14 +12,14 @@ public struct FolkmootPush: Decodable, Equatable, Sendable {
     public let seq: UInt64?
     /// The number for the icon. Nil: leave it as it is.
     public let badge: Int?
-    /// Only if the message has begun a call that rings. Nil in an encrypted conversation: this SDK cannot join its calls.
+    /// The ringing call that the message has begun, if any. Nil in an encrypted conversation: this SDK cannot join its calls.
     public private(set) var call: Call?
     private let kind: String
 
     public struct Call: Decodable, Equatable, Sendable {
         public let seq: UInt64
         public let isVideo: Bool
-        /// How much longer it rang when the node sent the push.
+        /// The ringing time that was left when the node sent the push, in milliseconds.
         public let ringMs: Int
 
         private enum CodingKeys: String, CodingKey {

@@ -18,7 +18,7 @@ public enum PushKeychain {
         ]
     }
 
-    /// Nil: no user has registered, or the device was not unlocked since its start.
+    /// The stored push key. Nil if no user has registered, or the device was not unlocked since its start.
     public static var currentKey: Data? {
         read().map { Data($0.prefix(keyBytes)) }
     }

@@ -9,15 +9,15 @@ use super::{Item, LocalId, Outbox};
 
 /// Time to wait for the edge to report the result of an accepted message. After it, the client asks
 /// by sending the message again.
-const ASK: Duration = Duration::from_secs(30);
+const RESEND_AFTER: Duration = Duration::from_secs(30);
 
 /// Accepted messages, by group and in the order in which they were queued.
 #[derive(Debug, Default)]
-pub(super) struct Accepted(BTreeMap<GroupId, Kept>);
+pub(super) struct Accepted(BTreeMap<GroupId, AcceptedInGroup>);
 
 /// The accepted messages of one group, and when to send them again if no result has arrived.
 #[derive(Debug)]
-struct Kept {
+struct AcceptedInGroup {
     items: VecDeque<Item>,
     ask_at: Duration,
 }
@@ -26,9 +26,9 @@ impl Accepted {
     pub(super) fn put(&mut self, mut item: Item, now: Duration) {
         item.state = super::State::Accepted;
         item.failures = 0;
-        let kept = self.0.entry(item.group).or_insert_with(|| Kept {
+        let kept = self.0.entry(item.group).or_insert_with(|| AcceptedInGroup {
             items: VecDeque::new(),
-            ask_at: now + ASK,
+            ask_at: now + RESEND_AFTER,
         });
         kept.items.push_back(item);
     }
@@ -124,7 +124,7 @@ impl Outbox {
             if lane.sending == 0 {
                 lane.put_back(kept.items);
             } else {
-                kept.ask_at = now + ASK;
+                kept.ask_at = now + RESEND_AFTER;
                 self.accepted.0.insert(group, kept);
             }
             self.refresh(group);

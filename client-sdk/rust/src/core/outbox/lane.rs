@@ -59,7 +59,7 @@ impl Lane {
         None
     }
 
-    /// The position of a message.
+    /// The index in `items` of the message with this local number.
     pub(super) fn find(&self, local: LocalId) -> Option<usize> {
         self.items
             .binary_search_by_key(&local, |item| item.local)

@@ -2,7 +2,7 @@ use bytes::Bytes;
 use folkmoot_wire::proto::{OwnState, OwnValue};
 use folkmoot_wire::{GroupId, RegionId, Slot, UserId, limits};
 
-use super::Owned;
+use super::PrivateState;
 
 /// The home of the user's drafts in one group.
 #[derive(Default)]
@@ -21,7 +21,7 @@ impl Home {
     }
 
     /// Takes the drafts of a device, as the home does.
-    fn save(&mut self, device: &mut Owned) {
+    fn save(&mut self, device: &mut PrivateState) {
         for (_, update) in device.begin_saving() {
             let draft = update.draft.unwrap_or_default();
             if update.after == self.0.drafted && draft != self.0.draft {
@@ -32,14 +32,18 @@ impl Home {
         }
     }
 
-    fn tell(&self, device: &mut Owned) {
+    fn tell(&self, device: &mut PrivateState) {
         device.take(self.state());
     }
 }
 
 #[test]
 fn a_draft_travels_and_vanishes_when_it_is_sent() {
-    let (mut home, mut phone, mut laptop) = (Home::default(), Owned::default(), Owned::default());
+    let (mut home, mut phone, mut laptop) = (
+        Home::default(),
+        PrivateState::default(),
+        PrivateState::default(),
+    );
     phone.write(group(), "hel".into());
     home.save(&mut phone);
     // The user continues before the answer comes, and deletes a letter.
@@ -64,7 +68,11 @@ fn a_draft_travels_and_vanishes_when_it_is_sent() {
 
 #[test]
 fn texts_of_two_devices_are_kept() {
-    let (mut home, mut phone, mut laptop) = (Home::default(), Owned::default(), Owned::default());
+    let (mut home, mut phone, mut laptop) = (
+        Home::default(),
+        PrivateState::default(),
+        PrivateState::default(),
+    );
     phone.write(group(), "from the phone".into());
     laptop.write(group(), "from the laptop".into());
     home.save(&mut laptop);
@@ -85,7 +93,7 @@ fn texts_of_two_devices_are_kept() {
 
 #[test]
 fn long_drafts_and_old_states_change_nothing() {
-    let (mut home, mut phone) = (Home::default(), Owned::default());
+    let (mut home, mut phone) = (Home::default(), PrivateState::default());
     phone.write(group(), "x".repeat(limits::DRAFT_MAX + 1));
     assert!(phone.begin_saving().is_empty());
     phone.write(group(), "short".into());
@@ -112,7 +120,7 @@ fn after_a_restored_backup_the_states_of_the_home_count() {
         })
     };
     for (restored, draft) in [(Some(home(5, "older")), "older"), (None, "")] {
-        let mut phone = Owned::default();
+        let mut phone = PrivateState::default();
         home(9, "lost").tell(&mut phone);
         phone.knows(9);
         phone.doubt();

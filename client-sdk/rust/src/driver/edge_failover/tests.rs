@@ -24,13 +24,13 @@ fn leaving_a_dead_edge_does_not_count_as_an_attempt() {
     let mut failover = EdgeFailover::default();
     for _ in 0..10 * BURST {
         assert!(failover.take(start));
-        failover.judge(false);
+        failover.refund_if_dead(false);
     }
     // An attempt that was already taken back does not expire a second time.
     assert!(failover.take(start));
-    failover.judge(true);
-    failover.judge(false);
-    failover.judge(false);
+    failover.refund_if_dead(true);
+    failover.refund_if_dead(false);
+    failover.refund_if_dead(false);
     let later = start + 60 * REFILL;
     for _ in 0..BURST {
         assert!(failover.take(later));

@@ -17,7 +17,7 @@ async fn a_movie_loses_its_place_wherever_a_piece_begins() {
         start: taken.into(),
         blanked: Vec::new(),
     };
-    let source = source.without_place().await.expect("read");
+    let source = source.without_location().await.expect("read");
     for offset in 0..sent.len() {
         assert_eq!(
             source.read(offset as u64, 100).await.expect("read"),

@@ -29,31 +29,31 @@ impl Database {
     }
 
     /// Schedules the next check for expired messages for `at_ms`, unless an earlier one is due.
-    fn expect_at(&self, at_ms: u64) {
+    fn schedule_check(&self, at_ms: u64) {
         let next = self.next_expiry_ms.get().map_or(at_ms, |ms| ms.min(at_ms));
         self.next_expiry_ms.set(Some(next));
     }
 
     /// Schedules the expiry of a new entry, by its own timer and by its group's retention period.
-    pub(super) fn expect_expiry(&self, entry: &Entry) -> rusqlite::Result<()> {
+    pub(super) fn schedule_expiry(&self, entry: &Entry) -> rusqlite::Result<()> {
         if let Some(at_ms) = entry.disappears_at_ms() {
             let insert = "INSERT OR IGNORE INTO timers (at, group_id, seq) VALUES (?1, ?2, ?3)";
             let (group, seq) = (&entry.group.as_bytes()[..], entry.seq().cast_signed());
             self.db
                 .execute(insert, params![at_ms.cast_signed(), group, seq])?;
-            self.expect_at(at_ms);
+            self.schedule_check(at_ms);
         }
         if let Some(keep_ms) = self.period(&entry.group)? {
-            self.expect_at(entry.hlc().millis().saturating_add(keep_ms));
+            self.schedule_check(entry.hlc().millis().saturating_add(keep_ms));
         }
         Ok(())
     }
 
     /// Schedules the expiry of each group's last message in the list of groups.
-    pub(super) fn expect_last_messages(&self, groups: &[GroupSummary]) {
+    pub(super) fn schedule_preview_expiry(&self, groups: &[GroupSummary]) {
         let lasts = groups.iter().filter_map(|summary| summary.last.as_ref());
         for last in lasts.filter(|last| last.erase_at_ms > 1) {
-            self.expect_at(last.erase_at_ms);
+            self.schedule_check(last.erase_at_ms);
         }
     }
 
@@ -67,7 +67,7 @@ impl Database {
 
     /// Deletes a group's entries up to the seq `floor`, and stores `keep_ms` as its retention
     /// period.
-    pub(super) fn set_kept(
+    pub(super) fn set_retention(
         &self,
         group: &GroupId,
         floor: u64,
@@ -80,10 +80,10 @@ impl Database {
             let insert = "INSERT INTO periods (group_id, keep) SELECT ?1, ?2 WHERE ?2 > 0";
             self.db
                 .execute(insert, params![id, keep_ms.cast_signed()])?;
-            self.expect_at(0);
+            self.schedule_check(0);
         }
         if floor > 0 && self.delete_up_to(id, floor.cast_signed(), 0)? {
-            self.empty_log_file()?;
+            self.truncate_wal()?;
         }
         Ok(())
     }
@@ -101,7 +101,7 @@ impl Database {
     }
 
     /// Truncates SQLite's write-ahead log, which still has the pages with the deleted texts.
-    fn empty_log_file(&self) -> rusqlite::Result<()> {
+    fn truncate_wal(&self) -> rusqlite::Result<()> {
         self.db.execute_batch("PRAGMA wal_checkpoint(TRUNCATE)")
     }
 
@@ -121,19 +121,19 @@ impl Database {
     fn delete_expired_at(&self, now_ms: u64) -> rusqlite::Result<()> {
         let now = now_ms.cast_signed();
         let deleted = [
-            self.end_timers(now)?,
-            self.end_periods(now)?,
-            self.end_last_messages(now_ms),
+            self.erase_timed_out(now)?,
+            self.enforce_retention(now)?,
+            self.clear_expired_previews(now_ms),
         ];
         match deleted.contains(&true) {
-            true => self.empty_log_file(),
+            true => self.truncate_wal(),
             false => Ok(()),
         }
     }
 
     /// Erases the texts of messages whose timers have run out, and returns whether any timer was
     /// due. The entries themselves stay, so that pages have no gaps.
-    fn end_timers(&self, now: i64) -> rusqlite::Result<bool> {
+    fn erase_timed_out(&self, now: i64) -> rusqlite::Result<bool> {
         let mut select = self
             .db
             .prepare("SELECT group_id, seq FROM timers WHERE at <= ?1")?;
@@ -155,13 +155,13 @@ impl Database {
         let next: Option<i64> =
             (self.db).query_row("SELECT min(at) FROM timers", [], |row| row.get(0))?;
         next.into_iter()
-            .for_each(|at| self.expect_at(at.cast_unsigned()));
+            .for_each(|at| self.schedule_check(at.cast_unsigned()));
         Ok(!due.is_empty())
     }
 
     /// Deletes the entries that are older than their group's retention period, and schedules the
     /// next expiry. Returns whether any entry was deleted.
-    fn end_periods(&self, now: i64) -> rusqlite::Result<bool> {
+    fn enforce_retention(&self, now: i64) -> rusqlite::Result<bool> {
         let mut select = self.db.prepare("SELECT group_id, keep FROM periods")?;
         let periods = select.query_map([], |row| Ok((row.get(0)?, row.get(1)?)))?;
         let periods: Vec<(Vec<u8>, i64)> = periods.collect::<rusqlite::Result<_>>()?;
@@ -178,7 +178,7 @@ impl Database {
                 has_deleted |= self.delete_up_to(&group, 0, until)?;
             }
             if let Some(time) = oldest()? {
-                self.expect_at(time.saturating_add(keep).cast_unsigned());
+                self.schedule_check(time.saturating_add(keep).cast_unsigned());
             }
         }
         Ok(has_deleted)
@@ -186,7 +186,7 @@ impl Database {
 
     /// Clears the expired previews of last messages in the stored list of groups, and returns
     /// whether there were any. An `erase_at_ms` of 0 means never, and 1 means already cleared.
-    fn end_last_messages(&self, now_ms: u64) -> bool {
+    fn clear_expired_previews(&self, now_ms: u64) -> bool {
         let (mut groups, mut has_ended) = (self.groups(), false);
         for last in groups
             .iter_mut()
@@ -196,7 +196,7 @@ impl Database {
                 (last.text, last.erase_at_ms, has_ended) = (String::new(), 1, true);
             }
         }
-        self.expect_last_messages(&groups);
+        self.schedule_preview_expiry(&groups);
         if has_ended {
             self.keep_groups(groups);
         }

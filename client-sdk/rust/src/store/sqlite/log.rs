@@ -19,7 +19,7 @@ const CHECK_EVERY: usize = 1_000;
 
 /// The stored form of an entry, in the column `entry` of the table `entries`.
 #[derive(Clone, PartialEq, prost::Message)]
-struct Kept {
+struct StoredEntry {
     #[prost(message, optional, tag = "1")]
     header: Option<EntryHeader>,
     #[prost(bytes = "bytes", tag = "2")]
@@ -65,7 +65,7 @@ impl Database {
             Some(known) if known.chain == entry.chain && known.unreadable().is_some() => {
                 self.replace(entry)?;
                 if known.header.erase_at_ms != entry.header.erase_at_ms {
-                    self.expect_expiry(entry)?;
+                    self.schedule_expiry(entry)?;
                 }
                 let is_edit = entry.kind() == Kind::Edit;
                 return self.refresh(&group, if is_edit { entry.header.target } else { seq });
@@ -92,7 +92,7 @@ impl Database {
             time,
             self.sealed(entry)?
         ])?;
-        self.expect_expiry(entry)?;
+        self.schedule_expiry(entry)?;
         for kept in &entry.header.anonymizes {
             self.remove_nick(&group, *kept)?;
         }
@@ -101,7 +101,7 @@ impl Database {
     }
 
     fn sealed(&self, entry: &Entry) -> rusqlite::Result<Vec<u8>> {
-        let kept = Kept {
+        let kept = StoredEntry {
             header: Some(entry.header.clone()),
             body: entry.body.clone(),
             chain: Bytes::copy_from_slice(&entry.chain),
@@ -120,7 +120,7 @@ impl Database {
         let sealed: Vec<u8> = row.get(2)?;
         Ok(GroupId::from_slice(&group).ok().and_then(|group| {
             let open = self.seal.open(&place(&group, seq), sealed)?;
-            let kept = Kept::decode(&open[..]).ok()?;
+            let kept = StoredEntry::decode(&open[..]).ok()?;
             Some(Entry {
                 group,
                 header: kept.header?,

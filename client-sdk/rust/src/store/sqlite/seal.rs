@@ -1,10 +1,10 @@
-//! Seals values with the application's key: a random nonce, then the encrypted
-//! value with its tag.
+//! Encrypts stored values with the application's key. The stored form is a random nonce, then the
+//! ciphertext with its tag.
 
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use ring::rand::{SecureRandom, SystemRandom};
 
-/// Seals and opens values. Without a key, it leaves them as they are.
+/// Encrypts and decrypts values. Without a key, it leaves them as they are.
 pub(super) struct Seal(Option<LessSafeKey>);
 
 impl Seal {
