@@ -318,8 +318,8 @@ impl Engine {
                 self.actions.queue.wake_at(),
                 self.calls.retry_at(),
                 self.counts.wake_at(),
-                self.follows.retry_at(),
-                self.watches.retry_at(),
+                self.follows.due.next_at(),
+                self.watches.due.next_at(),
                 self.marks.wake_at(),
                 self.away.retry_at,
             ]);

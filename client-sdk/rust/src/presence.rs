@@ -3,10 +3,9 @@
 use folkmoot_wire::UserId;
 use folkmoot_wire::proto::Typing;
 use folkmoot_wire::proto::client_frame::Request;
-use tokio::sync::oneshot;
 
 use crate::commands::Command;
-use crate::error::{ClientError, Result};
+use crate::error::Result;
 use crate::group::Group;
 
 impl Group {
@@ -24,14 +23,13 @@ impl Group {
     /// # Errors
     /// When this would be more than 500 users, or the client is closed.
     pub async fn watch_presence(&self, users: impl IntoIterator<Item = UserId>) -> Result<()> {
-        let (reply, answer) = oneshot::channel();
-        let command = Command::Watch {
-            group: self.id,
-            users: users.into_iter().collect(),
+        let (group, users) = (self.id, users.into_iter().collect());
+        let watch = move |reply| Command::Watch {
+            group,
+            users,
             reply,
         };
-        self.client.command(command).await?;
-        answer.await.unwrap_or(Err(ClientError::Closed))
+        self.client.ask(watch).await?
     }
 
     /// Reports that this user is typing. Others see this for six seconds, so

@@ -13,7 +13,6 @@ use tracing::warn;
 
 use super::dial::Dialed;
 use super::edge_connection::EdgeConnection;
-use super::renewal::Renewal;
 use super::{Dialing, Run, State, output_of};
 use crate::error::{ClientError, Result};
 
@@ -84,22 +83,14 @@ impl Run {
     /// Starts to try other edges if the current one is late in answering a ping, and stops trying
     /// when it answers.
     pub(super) fn check_failover(&mut self) {
-        let now = self.now();
-        let connected = match &self.state {
-            State::Connected(connection) => Some(connection.edge().to_owned()),
-            State::Waiting(_) | State::Dialing(_) | State::Paused => None,
-        };
-        let doubted = connected.filter(|_| self.driver.engine.is_in_doubt(now));
-        match (doubted, self.failover.dialing.is_some()) {
-            (None, true) => self.failover.dialing = None,
-            (Some(edge), false) => {
-                let others = self.driver.edges.all().iter();
-                let others: Vec<String> = others.filter(|other| **other != edge).cloned().collect();
-                if !others.is_empty() && self.failover.take(Instant::now()) {
-                    self.failover.dialing = Some(self.dialing(None, others));
-                }
+        if !self.driver.engine.is_in_doubt(self.now()) {
+            self.failover.dialing = None;
+        } else if self.failover.dialing.is_none() {
+            let mut others = self.driver.edges.all().to_vec();
+            others.retain(|other| other != self.edge());
+            if !others.is_empty() && self.failover.take(Instant::now()) {
+                self.failover.dialing = Some(self.dialing(None, others));
             }
-            (None, false) | (Some(_), true) => {}
         }
     }
 
@@ -136,7 +127,8 @@ impl Run {
     pub(super) fn begin_session(&mut self, dialed: Dialed, token: String) {
         let now = self.now();
         self.last_edge = None;
-        self.renewal = Renewal::of(&token);
+        self.renewal.token.clone_from(&token);
+        self.renewal.dialing = None;
         self.driver.engine.connected(token, now);
         self.state = State::Connected(Box::new(EdgeConnection::new(dialed)));
     }

@@ -23,27 +23,15 @@ const PAUSE: Duration = Duration::from_secs(5);
 pub(super) struct Renewal {
     /// The token of the session.
     pub(super) token: String,
-    /// When the token of the session expires, in milliseconds since 1970.
-    expires_at_ms: Option<u64>,
     /// The scheduled attempt to renew the token.
     pub(super) dialing: Option<Dialing>,
-}
-
-impl Renewal {
-    pub(super) fn of(token: &str) -> Self {
-        Self {
-            token: token.to_owned(),
-            expires_at_ms: expires_at_ms(token),
-            dialing: None,
-        }
-    }
 }
 
 impl Run {
     /// Schedules the next attempt to renew the token. Call this during a session.
     pub(super) fn plan_renewal(&mut self) {
         let provider = Arc::clone(&self.driver.token);
-        let Some(end_ms) = self.renewal.expires_at_ms.filter(|_| provider.renews()) else {
+        let Some(end_ms) = expires_at_ms(&self.renewal.token).filter(|_| provider.renews()) else {
             return;
         };
         let left = Duration::from_millis(end_ms.saturating_sub(self.driver.engine.cluster_ms()));

@@ -93,7 +93,7 @@ impl ActiveGroup {
 #[derive(Debug, Default)]
 pub(super) struct ActiveGroups {
     groups: BTreeMap<GroupId, ActiveGroup>,
-    due: Due,
+    pub(super) due: Due,
 }
 
 impl ActiveGroups {
@@ -106,10 +106,6 @@ impl ActiveGroups {
     pub(super) fn is_active(&self, group: &GroupId) -> bool {
         let follow = self.groups.get(group);
         follow.is_some_and(|follow| follow.timeline.is_active())
-    }
-
-    pub(super) fn retry_at(&self) -> Option<Duration> {
-        self.due.next_at()
     }
 
     /// Builds the activations of at most `max` groups for a `Hello`, and marks them as requested.

@@ -19,15 +19,11 @@ pub(super) struct Watches {
     groups: BTreeMap<GroupId, BTreeSet<UserId>>,
     /// Groups for which the engine must still ask the edge, once they are
     /// active.
-    due: Due,
+    pub(super) due: Due,
     failures: u32,
 }
 
 impl Watches {
-    pub(super) fn retry_at(&self) -> Option<Duration> {
-        self.due.next_at()
-    }
-
     /// Schedules all requests again, because the next session does not know
     /// them.
     pub(super) fn disconnected(&mut self) {

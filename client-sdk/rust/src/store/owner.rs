@@ -110,19 +110,14 @@ impl Ownership {
         // Nobody waits for these changes, so wake nobody.
         self.0.send_if_modified(|state| {
             if state.stage == Stage::Assumed {
-                state
-                    .unproven
-                    .extend(records.iter().filter_map(|record| match record {
-                        Record::Queued { local, .. } => Some(*local),
-                        _ => None,
-                    }));
+                for record in records.iter() {
+                    if let Record::Queued { local, .. } = record {
+                        state.unproven.push(*local);
+                    }
+                }
                 if state.claim.is_contested {
-                    records.extend(
-                        state
-                            .unproven
-                            .drain(..)
-                            .map(|local| Record::Refused { local }),
-                    );
+                    let unproven = state.unproven.drain(..);
+                    records.extend(unproven.map(|local| Record::Refused { local }));
                 }
             }
             if std::mem::replace(&mut state.stored, state.claim) != state.claim {

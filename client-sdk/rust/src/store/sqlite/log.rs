@@ -55,20 +55,20 @@ impl Database {
 
     fn keep_one(&self, entry: &Entry) -> rusqlite::Result<()> {
         let (group, seq) = (entry.group, entry.seq());
+        let is_edit = entry.kind() == Kind::Edit;
+        let message = if is_edit { entry.header.target } else { seq };
         match self.entry(&group, seq)? {
             // The edge has blanked this entry. Blank it here too, because this device may never get
             // the recall.
             Some(known) if known.chain == entry.chain && entry.header.blank => {
-                let is_edit = entry.kind() == Kind::Edit;
-                return self.blank(&group, if is_edit { entry.header.target } else { seq });
+                return self.blank(&group, message);
             }
             Some(known) if known.chain == entry.chain && known.unreadable().is_some() => {
                 self.replace(entry)?;
                 if known.header.erase_at_ms != entry.header.erase_at_ms {
                     self.schedule_expiry(entry)?;
                 }
-                let is_edit = entry.kind() == Kind::Edit;
-                return self.refresh(&group, if is_edit { entry.header.target } else { seq });
+                return self.refresh(&group, message);
             }
             Some(known) if known.chain == entry.chain && entry.header.anonymous => {
                 return self.remove_nick(&group, seq);
