@@ -130,7 +130,7 @@ impl Bridge {
         self.shared.session.mailbox.give_token(&Err(reason));
     }
 
-    /// Sets whether the app is in the foreground. If not, the client connects only for pending work.
+    /// Sets whether the app is in the foreground. If not, the client connects only for its calls.
     pub fn set_in_front(&self, is_in_front: bool) {
         self.shared.session.set_in_front(is_in_front);
     }

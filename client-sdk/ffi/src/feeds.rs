@@ -115,7 +115,7 @@ impl Feeds {
         loaded.await.map_err(|_| no_timeline())?
     }
 
-    /// A stream that yields the result of `fetch` at once, and again after each change in the group.
+    /// A stream that yields the result of `fetch` now, and after each change in the group.
     pub(crate) async fn refetched<T, Fetching>(
         &self,
         group: Group,

@@ -23,7 +23,7 @@ pub(crate) struct Watchers {
 }
 
 impl Watchers {
-    /// Streams the presence of `users`, or with `None` of all other members. Friends need no `open`.
+    /// Streams the presence of `users` (`None`: all other members). `open` is `None` for friends.
     pub(crate) fn watch(
         self: &Arc<Self>,
         client: Client,

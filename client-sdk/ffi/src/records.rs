@@ -108,7 +108,7 @@ fn unless_empty(text: &str) -> Option<String> {
     (!text.is_empty()).then(|| text.to_owned())
 }
 
-/// Converts the name of a Protobuf enum value to lower case without its prefix: `KIND_JOIN` to `join`.
+/// Strips the prefix of a Protobuf enum name and lowercases it: `KIND_JOIN` becomes `join`.
 fn plain_name(name_in_schema: &str, prefix: &str) -> String {
     name_in_schema.trim_start_matches(prefix).to_lowercase()
 }

@@ -13,7 +13,7 @@ use crate::presence::Watchers;
 use crate::rows::Phase;
 use crate::session::Session;
 
-/// Maximum number of concurrent network calls; others wait. The Rust SDK allows 96, and readers need
+/// Maximum number of network calls at once; others wait. The Rust SDK allows 96, and readers need
 /// some.
 const CALLS_AT_ONCE: usize = 32;
 /// Searches that ask the server at once. Further ones search only the device: they must not wait for
@@ -78,7 +78,7 @@ impl Shared {
         self.in_time(settled).await
     }
 
-    /// Runs work that is of no use later, and fails instead if the client is offline.
+    /// Runs work that is of no use later. If the client is offline, drops it and returns `Ok`.
     pub(crate) async fn unless_offline(
         &self,
         work: impl Future<Output = Result<()>>,

@@ -46,7 +46,7 @@ pub(crate) struct Shared {
 }
 
 impl Shared {
-    /// Tells the lists of conversations and the streams, if there are any, that a group has changed.
+    /// Tells the lists of conversations and the streams, if any, that a group has changed.
     pub(crate) fn row_changed(&self, change: RowChange) {
         let _ = self.changed.send(change);
     }
