@@ -96,13 +96,31 @@ impl Dialers {
     }
 
     /// Connects to one address with the first dialer, and with the second one too if the first
-    /// fails or exceeds its head start. The first success wins.
+    /// fails or exceeds its head start. The first success wins. In a tie the first dialer wins,
+    /// which [`race`] does not guarantee.
     async fn dial_address(&self, edge: &str, host: &str, address: SocketAddr) -> Result<Dialed> {
-        let mut attempts = vec![self.attempt(&self.first, edge, host, address)];
-        if let Some(second) = &self.second {
-            attempts.push(self.attempt(second, edge, host, address));
+        let first = self.attempt(&self.first, edge, host, address);
+        let Some(second) = &self.second else {
+            return first.await;
+        };
+        let second = self.attempt(second, edge, host, address);
+        tokio::pin!(first, second);
+        match tokio::time::timeout(self.head_start, &mut first).await {
+            Ok(Ok(won)) => return Ok(won),
+            Ok(Err(_)) => return second.await,
+            Err(_) => {}
         }
-        race(attempts, self.head_start, usize::MAX).await
+        tokio::select! {
+            biased;
+            won = &mut first => match won {
+                Ok(won) => Ok(won),
+                Err(_) => second.await,
+            },
+            won = &mut second => match won {
+                Ok(won) => Ok(won),
+                Err(_) => first.await,
+            },
+        }
     }
 
     /// Connects to one address with one dialer and opens the first stream, within `deadline`.
