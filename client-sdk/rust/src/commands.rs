@@ -86,6 +86,10 @@ pub(crate) enum Command {
     Store {
         reply: oneshot::Sender<()>,
     },
+    /// Answers at once whether the client is connected.
+    HasSession {
+        reply: oneshot::Sender<bool>,
+    },
     /// Sets whether the application is in the foreground.
     SetInFront(bool),
     Pause {

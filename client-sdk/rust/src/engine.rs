@@ -272,6 +272,7 @@ impl Engine {
             } => drop(reply.send(self.watch(group, users))),
             Command::Count { group, name, count } => self.count(group, name, count),
             Command::Store { reply } => self.output.store_waiters.push(reply),
+            Command::HasSession { reply } => drop(reply.send(self.greeting.is_some())),
             Command::SetInFront(is_in_front) => self.options.is_in_front = is_in_front,
             Command::Close { reply } | Command::Pause { reply } => drop(reply.send(())),
             Command::Resume | Command::NetworkChanged => {}

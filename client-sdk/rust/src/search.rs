@@ -12,6 +12,7 @@ use folkmoot_wire::{GroupId, UserId, limits, text};
 use folkmoot_words::{Query, Rank};
 
 use crate::client::Client;
+use crate::commands::Command;
 use crate::core::messages::Message;
 use crate::entry::Entry;
 use crate::error::{ClientError, Result};
@@ -140,7 +141,7 @@ impl Client {
     /// without the fuzzy ones. Without `group`, searches all groups.
     async fn search_in(&self, text: &str, group: Option<GroupId>, limit: usize) -> Vec<Message> {
         let found = self.search_store_in(text, group, limit).await;
-        if text.trim().is_empty() || limit == 0 || !self.files().has_edge() {
+        if text.trim().is_empty() || limit == 0 || !self.has_session().await {
             return found;
         }
         let search = Search {
@@ -176,6 +177,10 @@ impl Client {
             .take(limit)
             .map(|(_, message)| message)
             .collect()
+    }
+
+    async fn has_session(&self) -> bool {
+        self.ask(|reply| Command::HasSession { reply }).await == Ok(true)
     }
 }
 
