@@ -117,7 +117,7 @@ impl Client {
                 ..ListGroups::default()
             }))
         };
-        let pages = all_pages(fetch, |page: &Groups| &page.next).await?;
+        let pages = all_pages("the list of groups", fetch, |page: &Groups| &page.next).await?;
         Ok(pages.into_iter().flat_map(|page| page.groups).collect())
     }
 
@@ -134,7 +134,7 @@ impl Client {
             }))
         };
         let mut all = Unread::default();
-        for page in all_pages(fetch, |page: &Unread| &page.next).await? {
+        for page in all_pages("the list of groups", fetch, |page: &Unread| &page.next).await? {
             all.groups.extend(page.groups);
             all.unknown.extend(page.unknown);
         }

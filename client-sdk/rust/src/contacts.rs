@@ -6,6 +6,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{self, ContactState, GetContacts, UpdateContact};
 use folkmoot_wire::{GroupId, UserId, limits};
 use tokio::sync::broadcast;
@@ -13,7 +14,7 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{Instant, sleep_until};
 
 use crate::client::Client;
-use crate::error::{ClientError, Result};
+use crate::error::{ClientError, Result, unexpected_answer};
 use crate::event::{Event, Events};
 use crate::people::People;
 
@@ -221,8 +222,8 @@ impl People {
         let answer: proto::Contacts = self.client.request(request).await?;
         let contact = answer.contacts.first().and_then(Contact::new);
         // An error only means that no `Contacts` list is subscribed.
-        let _ = self.client.shared().contacts.send(answer);
-        contact.ok_or_else(|| ClientError::protocol("the answer lacks the contact"))
+        let _ = self.client.shared().contacts.send(answer.clone());
+        contact.ok_or_else(|| unexpected_answer(&Body::Contacts(answer)))
     }
 }
 

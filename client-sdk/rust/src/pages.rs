@@ -6,8 +6,10 @@ use folkmoot_wire::limits;
 use crate::error::{ClientError, Result};
 
 /// Fetches all pages of a list. `fetch` requests the page at a cursor, and `next` returns a page's
-/// cursor for the following one. An endless list counts as a protocol violation.
+/// cursor for the following one. An endless list is a protocol violation, whose text calls the
+/// list `name`.
 pub(crate) async fn all_pages<Page, F: Future<Output = Result<Page>>>(
+    name: &'static str,
     fetch: impl Fn(Bytes) -> F,
     next: fn(&Page) -> &Bytes,
 ) -> Result<Vec<Page>> {
@@ -20,5 +22,5 @@ pub(crate) async fn all_pages<Page, F: Future<Output = Result<Page>>>(
             return Ok(pages);
         }
     }
-    Err(ClientError::protocol("a list does not end"))
+    Err(ClientError::Protocol(format!("{name} does not end")))
 }

@@ -161,7 +161,7 @@ impl Keyring {
                 ..GetMembers::default()
             }))
         };
-        let pages = all_pages(fetch, |page: &Members| &page.next).await?;
+        let pages = all_pages("a list", fetch, |page: &Members| &page.next).await?;
         let members = pages.into_iter().flat_map(|page| page.members);
         Ok(ids(&Vec::from_iter(members.map(|member| member.user))))
     }
@@ -175,7 +175,7 @@ impl Keyring {
                 ..ListGroups::default()
             }))
         };
-        let pages = all_pages(fetch, |page: &Groups| &page.next).await?;
+        let pages = all_pages("a list", fetch, |page: &Groups| &page.next).await?;
         let mut groups: Vec<(GroupId, Head)> = Vec::new();
         for summary in pages.into_iter().flat_map(|page| page.groups) {
             if let Ok(group) = GroupId::from_slice(&summary.group)
