@@ -127,22 +127,18 @@ impl NoteDraft {
         if self.stored.sent.is_none() && self.stored.must_reload && self.stored.generation == 0 {
             self.rebase(&[])?;
         }
-        if self.stored.sent.is_none() && !self.stored.unsent.is_empty() && !self.stored.must_reload
-        {
-            self.stored.ids_derived += 1;
-            self.stored.sent = Some(WriteNote {
-                generation: self.stored.generation,
-                changes: std::mem::take(&mut self.stored.unsent),
-                write: self
-                    .stored
-                    .seed
-                    .wrapping_add(self.stored.ids_derived)
-                    .max(1),
-                previous: self.stored.previous,
+        let stored = &mut self.stored;
+        if stored.sent.is_none() && !stored.unsent.is_empty() && !stored.must_reload {
+            stored.ids_derived += 1;
+            stored.sent = Some(WriteNote {
+                generation: stored.generation,
+                changes: std::mem::take(&mut stored.unsent),
+                write: stored.seed.wrapping_add(stored.ids_derived).max(1),
+                previous: stored.previous,
                 ..WriteNote::default()
             });
         }
-        Ok(self.stored.sent.clone())
+        Ok(stored.sent.clone())
     }
 
     /// Records that the home region has accepted the pending write.
@@ -166,9 +162,12 @@ impl NoteDraft {
 
     /// Returns the request for the changes that the draft lacks, without its group and note id.
     pub(crate) fn next_read(&self) -> GetNote {
-        let generation = Some(self.stored.generation).filter(|_| !self.stored.must_reload);
+        let generation = match self.stored.must_reload {
+            true => 0,
+            false => self.stored.generation,
+        };
         GetNote {
-            generation: generation.unwrap_or(0),
+            generation,
             known: self.stored.known,
             ..GetNote::default()
         }
