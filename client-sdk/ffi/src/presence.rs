@@ -23,7 +23,7 @@ pub(crate) struct Watchers {
 }
 
 impl Watchers {
-    /// `users` is `None` for all other members. The group of the user's friends is not `open`.
+    /// Streams the presence of `users` (`None`: all other members). `open` is `None` for friends.
     pub(crate) fn watch(
         self: &Arc<Self>,
         client: Client,

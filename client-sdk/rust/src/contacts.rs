@@ -100,7 +100,7 @@ impl Contact {
 
     /// Whether the contact belongs in the list: there is a friendship, a request, a remark, a block
     /// or an invitation.
-    fn is_something(&self) -> bool {
+    fn is_listed(&self) -> bool {
         let is_known = self.relation != Relation::None || !self.remark.is_empty();
         is_known || self.blocked || !self.invitations.is_empty()
     }
@@ -193,7 +193,7 @@ impl People {
         let mut contacts = Contacts {
             // Subscribe before the first request, so that no change is lost.
             events: client.events(),
-            changed: client.changed_contacts().subscribe(),
+            changed: client.shared().contacts.subscribe(),
             known: BTreeMap::new(),
             since: 0,
             list: Vec::new(),
@@ -218,16 +218,12 @@ impl People {
 
     /// Sends a change of a contact, and passes the result on to all open [`Contacts`] lists.
     pub(crate) async fn decide(&self, update: UpdateContact) -> Result<Contact> {
-        let answer = self.client.call(Request::UpdateContact(update)).await?;
-        match &answer {
-            Body::Contacts(told) => {
-                // An error only means that no `Contacts` list is subscribed.
-                let _ = self.client.changed_contacts().send(told.clone());
-                let contact = told.contacts.first().and_then(Contact::new);
-                contact.ok_or_else(|| unexpected_answer(&answer))
-            }
-            other => Err(unexpected_answer(other)),
-        }
+        let request = Request::UpdateContact(update);
+        let answer: proto::Contacts = self.client.request(request).await?;
+        let contact = answer.contacts.first().and_then(Contact::new);
+        // An error only means that no `Contacts` list is subscribed.
+        let _ = self.client.shared().contacts.send(answer.clone());
+        contact.ok_or_else(|| unexpected_answer(&Body::Contacts(answer)))
     }
 }
 
@@ -289,10 +285,10 @@ impl Contacts {
                     Event::HistoryReset { .. } => self.doubt(),
                     _ => {}
                 },
-                told = self.changed.recv() => match told {
-                    Ok(told) if told.contacts.is_empty() => self.is_stale = true,
-                    Ok(told) => {
-                        self.update(told.contacts);
+                pushed = self.changed.recv() => match pushed {
+                    Ok(pushed) if pushed.contacts.is_empty() => self.is_stale = true,
+                    Ok(pushed) => {
+                        self.update(pushed.contacts);
                         self.keep();
                     }
                     Err(RecvError::Lagged(_)) => self.is_stale = true,
@@ -308,8 +304,8 @@ impl Contacts {
         Some(())
     }
 
-    /// Lets the next answer replace all contacts, even with older ones: an
-    /// operator may have restored a backup.
+    /// Resets the sync, so that the next response replaces all contacts, even with older versions:
+    /// an operator may have restored a backup.
     fn doubt(&mut self) {
         self.since = 0;
         self.is_stale = true;
@@ -364,7 +360,7 @@ impl Contacts {
             }
         }
         let all = self.known.values().filter_map(Contact::new);
-        let list: Vec<Contact> = all.filter(Contact::is_something).collect();
+        let list: Vec<Contact> = all.filter(Contact::is_listed).collect();
         self.is_changed |= list != self.list;
         self.list = list;
     }

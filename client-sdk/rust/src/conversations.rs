@@ -20,7 +20,7 @@ use tokio::time::{Instant, sleep_until};
 use crate::app_data::{self, AppData};
 use crate::client::Client;
 use crate::core::open_group::end_mentions;
-use crate::core::own::Owned;
+use crate::core::own::PrivateState;
 use crate::deleted_groups::forget_if_deleted;
 use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
@@ -104,7 +104,7 @@ pub struct Conversation {
 }
 
 impl Conversation {
-    pub(crate) fn new(summary: &GroupSummary, own: &Owned) -> Option<Self> {
+    pub(crate) fn new(summary: &GroupSummary, own: &PrivateState) -> Option<Self> {
         let group = GroupId::from_slice(&summary.group).ok()?;
         let hidden = own.hidden(&group);
         let is_shown = |last: &LastMessage| !is_hidden(hidden, last.seq);
@@ -212,9 +212,9 @@ pub struct Conversations {
     /// The earliest time for the next request to the edge.
     ask_at: Instant,
     /// Whether a summary that the client has computed is not yet in the local store.
-    is_unkept: bool,
+    is_unstored: bool,
     /// The earliest time for the next write to the local store.
-    keep_at: Instant,
+    store_at: Instant,
 }
 
 impl Client {
@@ -230,15 +230,15 @@ impl Client {
             groups: BTreeMap::new(),
             // Subscribe before the first request, so that no change is lost.
             events: self.events(),
-            changed: self.changed_groups().subscribe(),
+            changed: self.shared().changed.subscribe(),
             own: self.own().changes(),
             faces: self.faces().changes(self.events()),
-            limit: self.list_limit().subscribe(),
+            limit: self.shared().list_limit.subscribe(),
             stale: BTreeSet::new(),
             all_stale: true,
             ask_at: Instant::now(),
-            is_unkept: false,
-            keep_at: Instant::now(),
+            is_unstored: false,
+            store_at: Instant::now(),
         };
         self.own().restored().await;
         let kept = match self.archive() {
@@ -257,7 +257,8 @@ impl Client {
     /// conversations, and the pinned ones; others enter a list when they have news. Call it first,
     /// and with a higher number to load more. 0 removes the limit.
     pub fn limit_conversations(&self, limit: u32) {
-        self.list_limit()
+        self.shared()
+            .list_limit
             .send_if_modified(|known| std::mem::replace(known, limit) != limit);
     }
 }
@@ -305,9 +306,7 @@ impl Conversations {
                     Err(RecvError::Closed) => return None,
                 },
                 Ok(()) = self.own.changed() => {
-                    let before = self.list.clone();
-                    self.show();
-                    if self.list != before {
+                    if self.show() {
                         return Some(());
                     }
                 }
@@ -316,7 +315,7 @@ impl Conversations {
                     self.stale.extend(renamed.map(|one| one.group));
                 }
                 Ok(()) = self.limit.changed() => self.all_stale = true,
-                () = sleep_until(self.keep_at), if self.is_unkept => self.keep(),
+                () = sleep_until(self.store_at), if self.is_unstored => self.keep(),
                 () = sleep_until(self.ask_at), if is_due => {
                     // Handle queued events first, so that after a reconnect one request covers the
                     // open groups too.
@@ -379,16 +378,15 @@ impl Conversations {
             return false;
         }
         self.groups.insert(group, row);
-        self.is_unkept = true;
-        let before = std::mem::take(&mut self.list);
-        self.show();
-        self.list != before
+        self.is_unstored = true;
+        self.show()
     }
 
     /// Returns a group's summary updated from the pushes since it was fetched, or `None` if only
     /// the edge can compute it.
     fn computed(&self, group: GroupId, row: &GroupSummary) -> Option<GroupSummary> {
-        let computed = self.client.viewed_groups().with(group, |open| {
+        let open_groups = &self.client.shared().open_groups;
+        let computed = open_groups.with(group, |open| {
             let mut row = row.clone();
             open.update(&mut row).then_some(row)
         });
@@ -398,7 +396,7 @@ impl Conversations {
     /// Lowers a summary's unread counts for a read mark that is queued until there is a connection.
     /// Only entries after the mark can be unread; the edge reports the exact counts later.
     fn with_stored_mark(&self, group: GroupId, mut row: GroupSummary) -> GroupSummary {
-        if let (Some(seq), Some(head)) = (self.client.unsents().mark(group), &row.head) {
+        if let (Some(seq), Some(head)) = (self.client.shared().unsents.mark(group), &row.head) {
             let newest = row.last.as_ref().map_or(head.seq, |last| last.seq);
             row.unread = row.unread.min(newest.saturating_sub(seq));
             let later = head.seq.saturating_sub(seq);
@@ -408,12 +406,12 @@ impl Conversations {
         row
     }
 
-    /// Asks the edge for what may have changed.
+    /// Fetches the stale summaries, or the whole list if all are stale.
     async fn ask(&mut self) -> Result<()> {
         if self.all_stale {
             let limit = *self.limit.borrow_and_update();
             let mut list = self.whole_list(limit).await?;
-            let pending = self.client.open_last_lines(&mut list.groups).await;
+            let pending = self.client.decrypt_previews(&mut list.groups).await;
             self.all_stale = false;
             self.stale = pending.into_iter().collect();
             // A conversation that the answer lacks stays if its home may only be unreachable.
@@ -429,7 +427,7 @@ impl Conversations {
                 ..ListGroups::default()
             };
             let mut groups = self.page(wanted).await?.groups;
-            let pending = self.client.open_last_lines(&mut groups).await;
+            let pending = self.client.decrypt_previews(&mut groups).await;
             let limit = *self.limit.borrow() as usize;
             let was_full = self.groups.len() >= limit;
             // The answer leaves out groups that the user has left.
@@ -448,7 +446,7 @@ impl Conversations {
 
     /// Writes the summaries to the local store's cache, if there is one.
     fn keep(&mut self) {
-        (self.is_unkept, self.keep_at) = (false, Instant::now() + PAUSE);
+        (self.is_unstored, self.store_at) = (false, Instant::now() + PAUSE);
         if let Some(archive) = self.client.archive() {
             archive.keep_groups(self.groups.values().cloned().collect());
         }
@@ -526,13 +524,15 @@ impl Conversations {
         self.show();
     }
 
-    /// Rebuilds `list` from the summaries, without last messages that have expired.
-    fn show(&mut self) {
-        self.list = in_order(&self.groups, &self.client.own().lock());
+    /// Rebuilds `list` from the summaries, without last messages that have expired. Returns whether
+    /// it has changed.
+    fn show(&mut self) -> bool {
+        let mut list = in_order(&self.groups, &self.client.own().lock());
         let now_ms = self.client.expiry().now_ms();
-        for conversation in &mut self.list {
+        for conversation in &mut list {
             conversation.drop_expired(now_ms);
         }
+        std::mem::replace(&mut self.list, list) != self.list
     }
 
     /// The earliest time at which the last message of a conversation disappears, in milliseconds
@@ -573,7 +573,7 @@ pub(crate) fn with_last_messages(groups: Vec<GroupSummary>, before: &Summaries) 
 }
 
 /// Builds the list of conversations: the pinned ones first, then by the newest message.
-pub(crate) fn in_order(groups: &Summaries, own: &Owned) -> Vec<Conversation> {
+pub(crate) fn in_order(groups: &Summaries, own: &PrivateState) -> Vec<Conversation> {
     // Like the edge, compare milliseconds, and among equal ones put the higher id first.
     let mut newest: Vec<&GroupSummary> = groups.values().rev().collect();
     newest.sort_by_key(|summary| std::cmp::Reverse((summary.pinned, time(summary).millis())));

@@ -23,7 +23,7 @@ use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ClientFrame, Edges, FindEdges, Goodbye, RoundTrip, Settled};
-use folkmoot_wire::{DeviceId, GroupId};
+use folkmoot_wire::{Code, DeviceId, Fault, GroupId};
 use prost::Message;
 use rand::Rng;
 use tokio::sync::{broadcast, oneshot};
@@ -31,6 +31,7 @@ use tokio::sync::{broadcast, oneshot};
 use crate::commands::Command;
 use crate::core::backoff::Backoff;
 use crate::core::guard;
+use crate::core::open_group::OpenGroup;
 use crate::core::outbox::{LocalId, Outbox, OutboxOptions, is_wrapped};
 use crate::core::session::Session;
 use crate::core::timeline::Point;
@@ -45,15 +46,15 @@ use away::AwayReport;
 use calls::Calls;
 use counts::Counts;
 use encrypted::Encrypting;
-use follows::Follows;
+use follows::ActiveGroups;
 pub(crate) use hello::Greeting;
 use marks::Marks;
-use prepared::Prepared;
+use prepared::Prefetched;
 use watches::Watches;
 
 /// If the edge does not answer a Hello within this time, the client tries
 /// another edge.
-const HELLO_ANSWER: Duration = Duration::from_secs(10);
+const HELLO_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The settings of an engine.
 #[derive(Debug, Clone)]
@@ -100,28 +101,6 @@ enum Open {
     Count,
 }
 
-/// Why a session has to end.
-#[derive(Debug, Clone, PartialEq)]
-pub(crate) struct End {
-    pub(crate) reason: ClientError,
-    /// How long the edge asks the client to wait, in milliseconds.
-    pub(crate) retry_after_ms: u64,
-}
-
-impl End {
-    fn new(reason: ClientError) -> Self {
-        let retry_after_ms = reason.retry_after_ms();
-        Self {
-            reason,
-            retry_after_ms,
-        }
-    }
-
-    fn protocol(what: impl Into<String>) -> Self {
-        Self::new(ClientError::Protocol(what.into()))
-    }
-}
-
 /// Work for the driver, in this order: store the records, then report results
 /// to the application and send the frames.
 #[derive(Debug, Default)]
@@ -136,6 +115,7 @@ pub(crate) struct Output {
     pub(crate) edges: Option<Edges>,
 }
 
+/// The client's state machine: it turns commands, frames and time into an [`Output`].
 pub(crate) struct Engine {
     options: EngineOptions,
     rng: Box<dyn Rng + Send>,
@@ -157,12 +137,12 @@ pub(crate) struct Engine {
     calls: Calls,
     counts: Counts,
     /// The active groups.
-    follows: Follows,
+    follows: ActiveGroups,
     watches: Watches,
     /// The pending read marks.
     marks: Marks,
     /// Responses that came with the `Welcome`, and answer calls without a further request.
-    prepared: Prepared,
+    prepared: Prefetched,
     away: AwayReport,
     /// Whether the application has paused the client.
     is_paused: bool,
@@ -205,10 +185,10 @@ impl Engine {
             actions,
             calls: Calls::default(),
             counts: Counts::default(),
-            follows: Follows::default(),
+            follows: ActiveGroups::default(),
             watches: Watches::default(),
             marks: Marks::default(),
-            prepared: Prepared::default(),
+            prepared: Prefetched::default(),
             away: AwayReport::default(),
             is_paused: false,
             saved_points: saved.read,
@@ -226,10 +206,6 @@ impl Engine {
     /// The user and cluster of this client, if known.
     pub(crate) fn identity(&self) -> Option<Identity> {
         self.identity
-    }
-
-    pub(crate) fn is_visitor(&self) -> bool {
-        self.shared.rooms.is_visitor()
     }
 
     /// What the edge said about itself in its `Welcome`. `None` without a session.
@@ -311,7 +287,7 @@ impl Engine {
     }
 
     /// Handles the passage of time. An error means that the session has to end.
-    pub(crate) fn tick(&mut self, now: Duration) -> Result<(), End> {
+    pub(crate) fn tick(&mut self, now: Duration) -> Result<(), ClientError> {
         self.expire_calls(now);
         self.actions.expire_callers(now);
         let Some(session) = &mut self.session else {
@@ -319,13 +295,10 @@ impl Engine {
         };
         if session.is_silent(now) {
             let silent = "the edge stopped answering heartbeats";
-            return Err(End::new(ClientError::Fault(folkmoot_wire::Fault::new(
-                folkmoot_wire::Code::IdleTimeout,
-                silent,
-            ))));
+            return Err(Fault::new(Code::IdleTimeout, silent).into());
         }
         for open in session.expired(now) {
-            self.unanswered(open, now)?;
+            self.failed(open, Code::Deadline.into(), now)?;
         }
         if self.greeting.is_some()
             && let Some(session) = &mut self.session
@@ -346,8 +319,8 @@ impl Engine {
                 self.actions.queue.wake_at(),
                 self.calls.retry_at(),
                 self.counts.wake_at(),
-                self.follows.retry_at(),
-                self.watches.retry_at(),
+                self.follows.due.next_at(),
+                self.watches.due.next_at(),
                 self.marks.wake_at(),
                 self.away.retry_at,
             ]);
@@ -377,7 +350,7 @@ impl Engine {
     }
 
     /// When the edge counts as dead if it sends nothing until then.
-    pub(crate) fn gone_at(&self) -> Option<Duration> {
+    pub(crate) fn dead_at(&self) -> Option<Duration> {
         self.session.as_ref().map(Session::silent_at)
     }
 
@@ -387,7 +360,7 @@ impl Engine {
         let hello = self.hello(token);
         // The timeout for the `Hello` must be shorter than the heartbeat interval, because
         // heartbeats start only after the `Welcome`.
-        let within = self.options.request_deadline.min(HELLO_ANSWER);
+        let within = self.options.request_deadline.min(HELLO_TIMEOUT);
         if let Some(session) = &mut self.session {
             let frame = session.request(Request::Hello(hello), Open::Hello, now, within);
             self.push_frame(&frame);
@@ -397,7 +370,7 @@ impl Engine {
     /// Ends the session. Requests in flight are repeated in the next one.
     pub(crate) fn disconnected(&mut self, now: Duration) {
         self.greeting = None;
-        self.tell_keys(KeyNews::Disconnected);
+        self.notify_keys(KeyNews::Disconnected);
         self.output.frames.clear();
         self.outbox.disconnected();
         self.actions.queue.disconnected();
@@ -474,21 +447,31 @@ impl Engine {
         self.output.frames.push(Bytes::from(frame.encode_to_vec()));
     }
 
-    /// Handles a request that was not answered in time.
-    fn unanswered(&mut self, open: Open, now: Duration) -> Result<(), End> {
-        let late = folkmoot_wire::Fault::from(folkmoot_wire::Code::Deadline);
+    /// Handles a request that the edge has refused, or has not answered in time. An error means
+    /// that the session has to end.
+    fn failed(&mut self, open: Open, fault: Fault, now: Duration) -> Result<(), ClientError> {
         match open {
-            Open::Hello => return Err(End::new(ClientError::Fault(late))),
+            Open::Hello => return Err(fault.into()),
             Open::Ping | Open::Deactivate | Open::Abandoned | Open::Edges | Open::Count => {}
             Open::Away => self.away = AwayReport::failed(now),
-            Open::Send(local) => self.send_failed(local, late, now),
-            Open::Action(local) => self.action_failed(local, late, now),
-            Open::Call(id) => self.call_failed(id, late, now),
-            Open::Activate(group) => self.activation_failed(group, late, now),
-            Open::Fetch(group) => self.fetch_failed(group, &late, now),
-            Open::Watch(group) => self.watch_failed(group, &late, now),
-            Open::Mark(group, seq) => self.mark_failed(group, seq, &late, now),
+            Open::Send(local) => self.send_failed(local, fault, now),
+            Open::Action(local) => self.action_failed(local, fault, now),
+            Open::Call(id) => self.call_failed(id, fault, now),
+            Open::Activate(group) => self.activation_failed(group, fault, now),
+            // If the history is not found or the user is banned, the user has lost access. The push
+            // that said so may have been lost with an earlier session.
+            Open::Fetch(group) if matches!(fault.code, Code::NotFound | Code::Banned) => {
+                self.access_lost(group, fault);
+            }
+            Open::Fetch(group) => self.fetch_failed(group, &fault, now),
+            Open::Watch(group) => self.watch_failed(group, &fault, now),
+            Open::Mark(group, seq) => self.mark_failed(group, seq, &fault, now),
         }
         Ok(())
+    }
+
+    /// Runs `work` on the cached state of a group that has a view. `None` if it has no view.
+    fn with_open<T>(&self, group: GroupId, work: impl FnOnce(&mut OpenGroup) -> T) -> Option<T> {
+        self.shared.open_groups.with(group, work)
     }
 }

@@ -16,7 +16,7 @@ mod writing;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fmt;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, MutexGuard};
 use std::time::Duration;
 
 use base64::Engine;
@@ -39,10 +39,11 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::expiry::Expiry;
 use crate::keys::{KeyNews, Keys, Patience, Showing};
+use crate::mutex::Mutex;
 use crate::open_groups::RowChange;
 use crate::store::{Archive, Identity, KeyStore};
 use crate::unreadable::Unreadable;
-pub(crate) use rekeys::Wish;
+pub(crate) use rekeys::SyncOptions;
 use shown::Shown;
 use vault::Vault;
 
@@ -52,11 +53,11 @@ const CALLS: usize = 16;
 /// Maximum number of key events that a client remembers.
 const EVENTS: usize = 200;
 /// How long a reader or a writer waits for a response that it can do without.
-const BRIEF: Duration = Duration::from_secs(3);
-/// After a wait has timed out at `BRIEF`, waits for the same thing are skipped for this long.
-const GIVEN_UP: Duration = Duration::from_secs(10);
-/// How long a writer still waits during `GIVEN_UP`, because the home may be back.
-const GLANCE: Duration = Duration::from_millis(700);
+const SHORT_WAIT: Duration = Duration::from_secs(3);
+/// After a wait has timed out at `SHORT_WAIT`, waits for the same thing are skipped for this long.
+const SKIP_WAITS_FOR: Duration = Duration::from_secs(10);
+/// How long a writer still waits during `SKIP_WAITS_FOR`, because the home may be back.
+const WRITER_WAIT: Duration = Duration::from_millis(700);
 /// Interval at which a device that waits for its keys asks for them, because it can miss the node's
 /// push.
 pub(crate) const ASK_FOR_KEYS_EVERY: Duration = Duration::from_secs(5);
@@ -77,13 +78,15 @@ pub(crate) struct Parts {
     pub(crate) changed: broadcast::Sender<RowChange>,
 }
 
+/// Holds this device's keys, keeps them current, and encrypts and decrypts with them.
 pub(crate) struct Keyring {
     parts: Parts,
     vault: Vault,
+    rng: Mutex<StdRng>,
     state: Mutex<State>,
     calls: Semaphore,
     /// Limits the concurrent key checks before sending, separately from `calls`.
-    looks: Semaphore,
+    send_checks: Semaphore,
     /// Wakes the background task that maintains the keys.
     work: Notify,
 }
@@ -96,8 +99,8 @@ enum Wait {
     Writing(GroupId),
 }
 
+#[derive(Default)]
 struct State {
-    rng: StdRng,
     user: Option<UserId>,
     mode: EncryptionMode,
     is_online: bool,
@@ -150,28 +153,13 @@ impl Keyring {
             }
             _ => {}
         }
-        let state = State {
-            rng,
-            user: None,
-            mode: EncryptionMode::Unspecified,
-            is_online: false,
-            has_rows: false,
-            is_tied: false,
-            stale_marks: BTreeMap::new(),
-            news: 0,
-            due: BTreeMap::new(),
-            locks: BTreeMap::new(),
-            given_up_until: BTreeMap::new(),
-            reported: BTreeSet::new(),
-            events: VecDeque::new(),
-            shown: Shown::default(),
-        };
         let keyring = Self {
             parts,
             vault,
-            state: Mutex::new(state),
+            rng: Mutex::from(rng),
+            state: Mutex::default(),
             calls: Semaphore::new(CALLS),
-            looks: Semaphore::new(CALLS),
+            send_checks: Semaphore::new(CALLS),
             work: Notify::new(),
         };
         if let Some(identity) = identity {
@@ -180,16 +168,16 @@ impl Keyring {
         Ok(Arc::new(keyring))
     }
 
-    /// Records the user, and creates this device's key state if the vault has none.
+    /// Sets the user of this keyring, and creates this device's key state if the vault has none.
     fn belongs_to(&self, user: UserId) {
-        let mut state = self.state();
-        state.user = Some(user);
-        self.vault
-            .begin(|| Device::new(*user.as_bytes(), self.parts.device.0, state.rng.random()));
+        self.state().user = Some(user);
+        let (user, device) = (*user.as_bytes(), self.parts.device.0);
+        let new = || Device::new(user, device, self.rng.lock().random());
+        self.vault.begin(new);
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+        self.state.lock()
     }
 
     /// The user's id. It is always known by the time that the application has a client.
@@ -230,7 +218,7 @@ impl Keyring {
     }
 
     fn random_up_to(&self, time: Duration) -> Duration {
-        time.mul_f64(self.state().rng.random())
+        time.mul_f64(self.rng.lock().random())
     }
 
     fn mark_keys_stale(&self, group: GroupId) {
@@ -265,15 +253,15 @@ impl Keyring {
     async fn briefly<T>(&self, wait: Wait, work: impl Future<Output = T>) -> Option<T> {
         if self.has_given_up(wait) {
             return match wait {
-                Wait::Writing(_) => timeout(GLANCE, work).await.ok(),
+                Wait::Writing(_) => timeout(WRITER_WAIT, work).await.ok(),
                 Wait::OwnKeys | Wait::Reading(_) => None,
             };
         }
-        let done = timeout(BRIEF, work).await.ok();
+        let done = timeout(SHORT_WAIT, work).await.ok();
         if done.is_none() {
             self.state()
                 .given_up_until
-                .insert(wait, Instant::now() + GIVEN_UP);
+                .insert(wait, Instant::now() + SKIP_WAITS_FOR);
         }
         done
     }
@@ -312,11 +300,7 @@ impl From<KeysError> for ClientError {
 
 /// Whether a retry may succeed without any action by the user.
 fn is_transient(error: &ClientError) -> bool {
-    error.is_temporary()
-        || matches!(
-            error,
-            ClientError::TooManyCalls { .. } | ClientError::Store(_)
-        )
+    error.is_transient() || matches!(error, ClientError::Store(_))
 }
 
 fn ids(users: &[Bytes]) -> Vec<Id> {

@@ -17,19 +17,19 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::group::Group;
 use crate::keys::{Keys, Patience, Showing, turned_off};
-use crate::responses::{Found, only};
+use crate::responses::{Found, by_seqs};
 use crate::unreadable::{SignedWith, Unreadable};
 
 /// Maximum number of characters in a "last line", the preview of a conversation's last message.
-const LINE: usize = 100;
+const PREVIEW_CHARS: usize = 100;
 /// Maximum number of last messages to decrypt at once for the list of conversations.
-const LINES_AT_ONCE: usize = 16;
+const PREVIEWS_AT_ONCE: usize = 16;
 /// Timeout for fetching a last message that was too long to be included in the list of
 /// conversations.
-const LINE_WAIT: Duration = Duration::from_secs(3);
+const PREVIEW_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The error for a node that returns another message for a seq than the application was given.
-fn exchanged() -> Fault {
+fn message_swapped() -> Fault {
     let detail = "the node has another message there than the one that was shown: open the conversation again";
     Fault::new(Code::TargetNotFound, detail)
 }
@@ -37,8 +37,9 @@ fn exchanged() -> Fault {
 impl Group {
     /// The keys, if this conversation is encrypted.
     pub(crate) fn keys(&self) -> Result<Option<Arc<dyn Keys>>> {
+        let keys = &self.client.shared().keys;
         match self.id.is_encrypted() {
-            true => Ok(Some(self.client.keys().ok_or_else(turned_off)?)),
+            true => Ok(Some(keys.clone().ok_or_else(turned_off)?)),
             false => Ok(None),
         }
     }
@@ -81,7 +82,7 @@ impl Group {
         let shown = shown.ok_or_else(|| Fault::new(Code::TargetNotFound, detail))?;
         let mut versions = Vec::new();
         for version in shown {
-            let mut found = self.look_up_unopened(only(version.seq)).await?;
+            let mut found = self.look_up_unopened(by_seqs(vec![version.seq])).await?;
             let is_recalled = found.changes.iter().any(|by| by.kind() == Kind::Recall);
             let Some(unopened) = found.entries.pop().filter(|it| !it.erased && !is_recalled) else {
                 return Ok(Vec::new());
@@ -90,10 +91,10 @@ impl Group {
                 .open(vec![unopened.clone()], Patience::OneAttempt)
                 .await?;
             let opened = opened.pop().filter(|opened| Version::of(opened) == version);
-            versions.push((unopened, opened.ok_or_else(exchanged)?));
+            versions.push((unopened, opened.ok_or_else(message_swapped)?));
         }
         match versions.is_empty() {
-            true => Err(exchanged().into()),
+            true => Err(message_swapped().into()),
             false => Ok(versions),
         }
     }
@@ -119,7 +120,7 @@ impl Group {
     /// Fetches the message that the user edits or responds to, without decrypting it. Fails if it
     /// differs from the message that the application was given for this seq.
     async fn target_unopened(&self, seq: u64) -> Result<Found> {
-        let mut found = self.look_up_unopened(only(seq)).await?;
+        let mut found = self.look_up_unopened(by_seqs(vec![seq])).await?;
         let Some(keys) = self.keys()? else {
             return Ok(found);
         };
@@ -128,7 +129,7 @@ impl Group {
             && let Some(shown) = keys.shown(self.id, seq)
             && !(shown.first()).is_some_and(|first| first.is_same_entry(&Version::of(message)))
         {
-            return Err(exchanged().into());
+            return Err(message_swapped().into());
         }
         let author = message
             .as_ref()
@@ -148,7 +149,8 @@ impl Group {
         self.open_found(found, Patience::OneAttempt).await
     }
 
-    /// Runs `work` on the first version of a message, whose key also encrypts its reactions and votes.
+    /// Runs `work` on the decrypted original of the message `seq`, whose key also encrypts its
+    /// reactions and votes.
     pub(crate) async fn with_key_of<T>(
         &self,
         seq: u64,
@@ -224,35 +226,34 @@ impl Group {
                 changes: Vec::from_iter(change),
                 more: false,
             },
-            None => timeout(LINE_WAIT, self.look_up_unopened(only(last.seq)))
-                .await
-                .ok()?
-                .ok()?,
+            None => timeout(
+                PREVIEW_TIMEOUT,
+                self.look_up_unopened(by_seqs(vec![last.seq])),
+            )
+            .await
+            .ok()?
+            .ok()?,
         };
         let mut found = self.open_found(found, Patience::Brief).await.ok()?;
-        let mut message = Message::new(found.entries.pop()?);
-        let seq = message.seq();
-        for change in found.changes.iter().filter(|by| by.header.target == seq) {
-            message.change(change);
-        }
-        Some(message)
+        Some(Message::with_changes(found.entries.pop()?, &found.changes))
     }
 }
 
 impl Client {
     /// Decrypts the last message of each encrypted conversation in `groups`. Returns the groups
     /// whose keys have not arrived yet.
-    pub(crate) async fn open_last_lines(&self, groups: &mut [GroupSummary]) -> Vec<GroupId> {
+    pub(crate) async fn decrypt_previews(&self, groups: &mut [GroupSummary]) -> Vec<GroupId> {
         let mut pending = Vec::new();
-        for groups in groups.chunks_mut(LINES_AT_ONCE) {
+        for groups in groups.chunks_mut(PREVIEWS_AT_ONCE) {
             let mut lines = Vec::new();
             for summary in groups {
-                self.check_peer(summary);
-                if let (Ok(group), Some(last)) =
-                    (GroupId::from_slice(&summary.group), &mut summary.last)
+                if let Ok(group) = GroupId::from_slice(&summary.group)
                     && group.is_encrypted()
                 {
-                    lines.push(self.open_last_line(group, last));
+                    self.check_peer(group, summary);
+                    if let Some(last) = &mut summary.last {
+                        lines.push(self.decrypt_preview(group, last));
+                    }
                 }
             }
             pending.extend(join_all(lines).await.into_iter().flatten());
@@ -262,29 +263,20 @@ impl Client {
 
     /// Clears the other user of an encrypted chat if they do not match the group's id, so that a
     /// node cannot pass the chat off as one with somebody else.
-    fn check_peer(&self, summary: &mut GroupSummary) {
-        if let Ok(group) = GroupId::from_slice(&summary.group)
-            && group.is_encrypted()
-            && group.is_direct()
-        {
-            summary.others.retain(|other| {
-                UserId::from_slice(&other.user)
-                    .is_ok_and(|user| group.is_direct_of(&self.user(), &user))
-            });
+    fn check_peer(&self, group: GroupId, summary: &mut GroupSummary) {
+        let is_peer = |user: UserId| group.is_direct_of(&self.user(), &user);
+        if group.is_direct() {
+            let others = &mut summary.others;
+            others.retain(|other| UserId::from_slice(&other.user).is_ok_and(is_peer));
         }
-        if let (Ok(group), Ok(peer)) = (
-            GroupId::from_slice(&summary.group),
-            UserId::from_slice(&summary.peer),
-        ) && group.is_encrypted()
-            && !group.is_direct_of(&self.user(), &peer)
-        {
+        if UserId::from_slice(&summary.peer).is_ok_and(|peer| !is_peer(peer)) {
             summary.peer.clear();
         }
     }
 
     /// Replaces the text of `last` with its decrypted preview. Returns the group if the key has not
     /// arrived yet.
-    async fn open_last_line(&self, group: GroupId, last: &mut LastMessage) -> Option<GroupId> {
+    async fn decrypt_preview(&self, group: GroupId, last: &mut LastMessage) -> Option<GroupId> {
         // Discard any plain text, which only a node can have written.
         last.text.clear();
         if last.recalled || last.seq == 0 {
@@ -298,7 +290,7 @@ impl Client {
             None if message.signed_with != Some(SignedWith::Current) => String::new(),
             None => {
                 let line = message.text.or_else(|| message.entry.text());
-                text::cut(&line.unwrap_or_default(), LINE).to_owned()
+                text::cut(&line.unwrap_or_default(), PREVIEW_CHARS).to_owned()
             }
         };
         (message.unreadable == Some(Unreadable::KeyPending)).then_some(group)

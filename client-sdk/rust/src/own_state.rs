@@ -1,24 +1,24 @@
 //! The local copy of the user's private state for all groups, and the task that keeps it in sync.
 
-use std::fmt;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, MutexGuard};
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{GetOwn, HiddenRange, OwnState, OwnStates, PrivateNotice};
 use folkmoot_wire::{Code, GroupId, UserId, limits};
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, broadcast, mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep_until, timeout};
 
+use crate::answer::Answer;
 use crate::commands::Command;
-use crate::core::own::Owned;
-use crate::error::{ClientError, Result, unexpected_answer};
+use crate::core::own::PrivateState;
+use crate::error::{ClientError, Result};
 use crate::event::{Event, Events};
 use crate::keys::Keys;
+use crate::mutex::Mutex;
 use crate::open_groups::RowChange;
 use crate::store::Archive;
 
@@ -77,7 +77,7 @@ enum Stage {
 /// The user's private state for all groups, such as drafts and deleted messages. All handles of a
 /// client share it, and a task keeps it in sync from its first use on.
 pub(crate) struct Own {
-    state: Mutex<Owned>,
+    state: Mutex<PrivateState>,
     /// Notifies subscribers whenever the state changes.
     changes: watch::Sender<()>,
     /// When the task next uploads the drafts. `None` if no upload is planned.
@@ -96,12 +96,6 @@ pub(crate) struct Own {
     /// Announces groups whose row in the list of conversations is outdated.
     groups: broadcast::Sender<RowChange>,
     keys: Option<Arc<dyn Keys>>,
-}
-
-impl fmt::Debug for Own {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Own").finish_non_exhaustive()
-    }
 }
 
 impl Own {
@@ -150,8 +144,8 @@ impl Own {
         self.stage.send_replace(Stage::Asked);
     }
 
-    pub(crate) fn lock(&self) -> MutexGuard<'_, Owned> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(crate) fn lock(&self) -> MutexGuard<'_, PrivateState> {
+        self.state.lock()
     }
 
     /// Keeps a draft in the local store, and has the task save it soon.
@@ -190,7 +184,7 @@ impl Own {
         self.reached(Stage::Restored).await;
     }
 
-    /// Waits a short time for the first answer of an edge.
+    /// Waits until the first request for the state has finished, at most for `PATIENCE`.
     pub(crate) async fn asked(&self) {
         let _ = timeout(PATIENCE, self.reached(Stage::Asked)).await;
     }
@@ -200,7 +194,7 @@ impl Own {
         let _ = self.stage.subscribe().wait_for(|now| *now >= stage).await;
     }
 
-    /// Asks the edge again, because changes may have been missed.
+    /// Makes the sync task ask the edge for changes, because pushes may have been missed.
     pub(crate) fn missed(&self) {
         self.missed.notify_one();
     }
@@ -353,17 +347,14 @@ impl Task {
             true => Command::EncryptedCall { request, reply },
             false => Command::Call { request, reply },
         };
-        let sent = match self.commands.upgrade() {
-            Some(commands) => commands.send(command).await.is_ok(),
-            None => return Err(ClientError::Closed),
-        };
-        match answer.await {
-            Ok(answer) => match answer? {
-                Body::Own(states) if sent => Ok(states),
-                other => Err(unexpected_answer(&other)),
-            },
-            Err(_) => Err(ClientError::Closed),
+        if let Some(commands) = self.commands.upgrade()
+            && commands.send(command).await.is_ok()
+        {
+            // Do not keep the client alive while waiting.
+            drop(commands);
+            return OwnStates::from_body(answer.await.unwrap_or(Err(ClientError::Closed))?);
         }
+        Err(ClientError::Closed)
     }
 
     async fn ask(&self) -> Result<()> {
@@ -431,8 +422,8 @@ impl Task {
     }
 }
 
-/// Whether stored moderators' notices lack their decisions, because an older version stored only
-/// their texts.
+/// Whether the stored notices of moderators lack their decisions, because an older version stored
+/// only their texts.
 fn lacks_decisions(kept: &OwnState) -> bool {
     let mut notices = kept.value.iter().flat_map(|own| &own.notices);
     GroupId::from_slice(&kept.group).is_ok_and(|group| group.self_user().is_some())

@@ -14,7 +14,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
 use crate::client::Client;
-use crate::error::{ClientError, Result};
+use crate::error::Result;
 use crate::event::{Event, Events};
 use crate::group::Group;
 
@@ -24,9 +24,9 @@ const ASK_AGAIN: Duration = Duration::from_millis(700);
 /// Maximum number of retries of a request that gave no useful response.
 const RETRIES: usize = 3;
 /// How long the nearest replica of a group may lag behind a new call.
-const COPY_LAG: Duration = Duration::from_secs(3);
+const REPLICA_LAG: Duration = Duration::from_secs(3);
 /// The age in milliseconds beyond which a call's message no longer rings.
-const FRESH_MS: u64 = RING_MS + 15_000;
+const RING_AGE_MAX_MS: u64 = RING_MS + 15_000;
 /// Maximum number of concurrent tasks that look for a call or follow a ring. Further groups wait.
 const TASKS_MAX: usize = 16;
 
@@ -96,7 +96,7 @@ impl Client {
             client: self.clone(),
             list: Vec::new(),
             events: self.events(),
-            called: self.called_groups().subscribe(),
+            called: self.shared().called.subscribe(),
             waiting: BTreeMap::new(),
             may_have_missed: true,
             rung: BTreeMap::new(),
@@ -107,7 +107,7 @@ impl Client {
     /// The groups with an unread mention and a recent entry.
     async fn recently_mentioned(self) -> Option<Step> {
         let groups = ask_with_retries(|| self.list_groups(), |_| true).await?;
-        let fresh_ms = self.expiry().now_ms().saturating_sub(FRESH_MS);
+        let fresh_ms = self.expiry().now_ms().saturating_sub(RING_AGE_MAX_MS);
         let may_ring = |group: &&GroupSummary| {
             let changed = group.head.as_ref().map(|head| Hlc::from_u64(head.hlc));
             group.mentions > 0 && changed.is_some_and(|time| time.millis() >= fresh_ms)
@@ -215,7 +215,7 @@ impl Group {
     /// That takes at most 45 seconds, even without a connection.
     pub async fn wait_for_ring_end(&self, seq: u64) {
         let until = SystemTime::now() + Duration::from_millis(RING_MS);
-        self.follow_ring(seq, until, COPY_LAG).await;
+        self.follow_ring(seq, until, REPLICA_LAG).await;
     }
 
     /// Polls until the call `seq` stops ringing, or at most until `until`. During the first `lag`,
@@ -284,7 +284,7 @@ impl Group {
     }
 }
 
-/// A ring whose end is awaited.
+/// The state of polling one ringing call until it stops ringing.
 struct FollowedRing {
     seq: u64,
     /// Until this time, a response without a call means that the call has not arrived yet. `None`
@@ -297,7 +297,7 @@ impl FollowedRing {
     fn may_ring(&mut self, answer: Result<CallInfo>, now: Instant) -> bool {
         let info = match answer {
             Ok(info) => info,
-            Err(error) => return is_transient(&error),
+            Err(error) => return error.is_transient(),
         };
         match info.call {
             None => self.awaited_until.is_some_and(|until| now < until),
@@ -324,10 +324,6 @@ fn note_rung(rung: &mut BTreeMap<GroupId, RunningCall>, group: GroupId, call: Ru
     is_new
 }
 
-fn is_transient(error: &ClientError) -> bool {
-    error.is_temporary() || matches!(error, ClientError::TooManyCalls { .. })
-}
-
 /// Calls `ask`, and retries up to [`RETRIES`] times after a temporary error or an answer that is
 /// not final. Returns the last answer, final or not, or `None` if the last attempt failed.
 async fn ask_with_retries<T, F: Future<Output = Result<T>>>(
@@ -337,7 +333,7 @@ async fn ask_with_retries<T, F: Future<Output = Result<T>>>(
     for _ in 0..RETRIES {
         match ask().await {
             Ok(answer) if is_final(&answer) => return Some(answer),
-            Err(error) if !is_transient(&error) => return None,
+            Err(error) if !error.is_transient() => return None,
             _ => {}
         }
         sleep(ASK_AGAIN).await;
@@ -391,11 +387,11 @@ mod tests {
         let (now, none) = (Instant::now(), CallInfo::default);
         let mut ring = FollowedRing {
             seq: 20,
-            awaited_until: Some(now + COPY_LAG),
+            awaited_until: Some(now + REPLICA_LAG),
         };
         assert!(ring.may_ring(Ok(ringing(10)), now));
         assert!(ring.may_ring(Ok(none()), now));
-        assert!(!ring.may_ring(Ok(none()), now + COPY_LAG));
+        assert!(!ring.may_ring(Ok(none()), now + REPLICA_LAG));
         assert!(ring.may_ring(Ok(ringing(20)), now));
         assert!(!ring.may_ring(Ok(none()), now));
         assert!(!ring.may_ring(Ok(ringing(30)), now));

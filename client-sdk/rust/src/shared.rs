@@ -16,6 +16,7 @@ use crate::rooms::Rooms;
 use crate::store::Archive;
 use crate::unsent::Unsents;
 
+/// The channels and caches that the engine writes and the application's handles read.
 #[derive(Clone)]
 pub(crate) struct Shared {
     pub(crate) wakers: Arc<Wakers>,
@@ -42,4 +43,11 @@ pub(crate) struct Shared {
     pub(crate) rooms: Arc<Rooms>,
     pub(crate) archive: Option<Arc<dyn Archive>>,
     pub(crate) keys: Option<Arc<dyn Keys>>,
+}
+
+impl Shared {
+    /// Tells the lists of conversations and the streams, if any, that a group has changed.
+    pub(crate) fn row_changed(&self, change: RowChange) {
+        let _ = self.changed.send(change);
+    }
 }

@@ -14,6 +14,7 @@ mod sqlite;
 mod tests;
 
 use std::collections::BTreeMap;
+use std::path::Path;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -39,7 +40,7 @@ pub struct Identity {
     pub user: UserId,
 }
 
-/// Whom a token names.
+/// A hash that identifies the user whom a token names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Subject {
     /// A hash of the claims `iss` and `sub`, which is the same for all tokens of one user.
@@ -48,7 +49,7 @@ pub enum Subject {
     Opaque([u8; 32]),
 }
 
-/// What lets a client tell without a connection whether its user owns the store.
+/// The stored evidence by which an offline client tells whether its user owns the store.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Claim {
     /// The subject of the owner's token in the last session.
@@ -259,6 +260,14 @@ pub enum StoreError {
         /// The file.
         path: String,
     },
+}
+
+impl StoreError {
+    /// The error for the operation `what` on the file `path`.
+    pub(crate) fn io(path: &Path, what: &'static str, reason: impl ToString) -> Self {
+        let (path, reason) = (path.display().to_string(), reason.to_string());
+        Self::Io { path, what, reason }
+    }
 }
 
 /// Keeps records across restarts.

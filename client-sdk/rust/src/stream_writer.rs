@@ -27,7 +27,7 @@ use crate::group::Group;
 use crate::message::SendOptions;
 use crate::post::Post;
 use crate::receipt::{Receipt, Sent};
-use crate::responses::only;
+use crate::responses::by_seqs;
 use draft::{Draft, Handover, Phase};
 
 /// What viewers see until the first piece.
@@ -41,12 +41,12 @@ const ASK_EVERY: Duration = Duration::from_secs(1);
 /// as interrupted.
 const IDLE_MAX: Duration = Duration::from_hours(1);
 
-/// Sends the placeholder of one message of a text, which has this many earlier messages. Returns
-/// its seq, and whether an earlier run has sent it.
+/// A function that sends the placeholder of a text's next message, given the number of earlier
+/// messages. It returns the seq, and whether an earlier run had already sent that placeholder.
 pub(crate) type Begin =
     Box<dyn Fn(usize, SendRequest) -> BoxFuture<'static, Result<(u64, bool)>> + Send + Sync>;
 
-/// Begins the messages of one text.
+/// Sends the placeholder of each message into which one long text is split.
 struct Messages {
     group: Group,
     begin: Begin,
@@ -155,7 +155,7 @@ impl Group {
         while has_past {
             let (text, phase) = self.written_so_far(draft.seq).await?;
             let is_finished = matches!(phase, Phase::Ended(Streaming::Finished));
-            if !is_finished || text.len() + STREAM_CUT_RANGE < draft.most {
+            if !is_finished || text.len() + STREAM_CUT_RANGE < draft.max_bytes {
                 (draft.text, draft.phase) = (text, phase);
                 break;
             }
@@ -192,7 +192,7 @@ impl Group {
 
     /// Fetches the text and the phase in which an earlier run left the message `seq`.
     async fn written_so_far(&self, seq: u64) -> Result<(String, Phase)> {
-        let mut found = self.look_up_unopened(only(seq)).await?;
+        let mut found = self.look_up_unopened(by_seqs(vec![seq])).await?;
         let Some(mut message) = found.entries.pop().map(Message::new) else {
             // This edge's replica may not have the message yet.
             return Ok((String::new(), Phase::Writing));
@@ -351,7 +351,7 @@ impl StreamWriter {
     }
 }
 
-/// How a message has ended, given the result of its final edit.
+/// Returns whether a message was finished or stopped, given the result of its final edit.
 fn end_after(edit: Result<Sent>) -> Result<Streaming> {
     match edit {
         Ok(_) => Ok(Streaming::Finished),
@@ -363,7 +363,8 @@ fn end_after(edit: Result<Sent>) -> Result<Streaming> {
 }
 
 impl Messages {
-    /// Like [`Begin`]. Only the first message has the files and the mentions.
+    /// Sends the placeholder of the message that follows `earlier` others, and returns what
+    /// [`Begin`] does. Only the first message has the files and the mentions.
     async fn begin(&self, earlier: usize) -> Result<(u64, bool)> {
         let mut send = self.placeholder.clone();
         if earlier > 0 {
@@ -470,22 +471,17 @@ async fn send_pieces(messages: &Messages, draft: &watch::Sender<Draft>) {
         drop(permit);
         has_failed = answer.as_ref().is_err_and(is_transient);
         match answer {
-            Err(error) if has_failed => sleep(asked_pause(&error).max(ASK_EVERY)).await,
+            Err(error) if has_failed => sleep(error.retry_after().max(ASK_EVERY)).await,
             answer => draft.send_modify(|draft| draft.answered(&piece, answer)),
         }
         sleep(PIECE_PAUSE).await;
     }
 }
 
-fn asked_pause(error: &ClientError) -> Duration {
-    Duration::from_millis(error.retry_after_ms())
-}
-
 /// Whether a retry of a piece may succeed before its message is marked as interrupted. That is not
 /// so after a long mute or at a daily limit. `TargetNotFound` is retried, because an edge may not
 /// have the message yet.
 fn is_transient(error: &ClientError) -> bool {
-    (error.is_temporary() && asked_pause(error) < STREAM_SILENCE)
-        || matches!(error, ClientError::TooManyCalls { .. })
+    (error.is_transient() && error.retry_after() < STREAM_SILENCE)
         || error.code() == Some(Code::TargetNotFound)
 }

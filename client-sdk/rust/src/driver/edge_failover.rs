@@ -13,8 +13,7 @@ use tracing::warn;
 
 use super::dial::Dialed;
 use super::edge_connection::EdgeConnection;
-use super::renewal::Renewal;
-use super::{Dialing, Run, State};
+use super::{Dialing, Run, State, output_of};
 use crate::error::{ClientError, Result};
 
 /// Maximum number of failover attempts in a burst. Further attempts wait, so that they do not add
@@ -27,8 +26,8 @@ const REFILL: Duration = Duration::from_secs(5);
 pub(super) struct EdgeFailover {
     dialing: Option<Dialing>,
     /// The number of recent attempts, which count against `BURST`.
-    made: u32,
-    /// When `made` is next decremented.
+    attempts: u32,
+    /// When `attempts` is next decremented.
     refill: Option<Instant>,
     /// One future for each edge that the client has left, which returns whether that edge answered
     /// after all.
@@ -40,32 +39,26 @@ impl EdgeFailover {
     /// cancelled at any time.
     pub(super) async fn advance(&mut self) -> Result<(Dialed, String)> {
         loop {
-            let dialing = async {
-                match &mut self.dialing {
-                    Some(dialing) => dialing.await,
-                    None => std::future::pending().await,
-                }
-            };
             tokio::select! {
                 biased;
-                found = dialing => return found,
-                Some(is_alive) = self.left.next() => self.judge(is_alive),
+                found = output_of(&mut self.dialing) => return found,
+                Some(is_alive) = self.left.next() => self.refund_if_dead(is_alive),
             }
         }
     }
 
     /// Refunds a failover attempt if the old edge was really dead, because several edges can die
     /// one after the other.
-    fn judge(&mut self, is_alive: bool) {
+    fn refund_if_dead(&mut self, is_alive: bool) {
         if !is_alive {
-            self.made = self.made.saturating_sub(1);
-            self.refill = self.refill.filter(|_| self.made > 0);
+            self.attempts = self.attempts.saturating_sub(1);
+            self.refill = self.refill.filter(|_| self.attempts > 0);
         }
     }
 
     /// Watches an edge that the client has left until `until`, to learn whether it was really dead.
     /// At most `BURST` edges are watched at once; attempts beyond that are never refunded.
-    fn listen(&mut self, connection: EdgeConnection, until: Instant) {
+    fn watch_left_edge(&mut self, connection: EdgeConnection, until: Instant) {
         if self.left.len() < BURST as usize {
             self.left.push(Box::pin(connection.sends_before(until)));
         }
@@ -74,13 +67,13 @@ impl EdgeFailover {
     /// Returns whether the rate limit allows another attempt, and counts the attempt if so.
     fn take(&mut self, now: Instant) -> bool {
         while let Some(at) = self.refill.filter(|at| *at <= now) {
-            self.made -= 1;
-            self.refill = (self.made > 0).then_some(at + REFILL);
+            self.attempts -= 1;
+            self.refill = (self.attempts > 0).then_some(at + REFILL);
         }
-        if self.made >= BURST {
+        if self.attempts >= BURST {
             return false;
         }
-        self.made += 1;
+        self.attempts += 1;
         self.refill.get_or_insert(now + REFILL);
         true
     }
@@ -90,22 +83,14 @@ impl Run {
     /// Starts to try other edges if the current one is late in answering a ping, and stops trying
     /// when it answers.
     pub(super) fn check_failover(&mut self) {
-        let now = self.now();
-        let connected = match &self.state {
-            State::Connected(connection) => Some(connection.edge().to_owned()),
-            State::Waiting(_) | State::Dialing(_) | State::Paused => None,
-        };
-        let doubted = connected.filter(|_| self.driver.engine.is_in_doubt(now));
-        match (doubted, self.failover.dialing.is_some()) {
-            (None, true) => self.failover.dialing = None,
-            (Some(edge), false) => {
-                let others = self.driver.edges.all().iter();
-                let others: Vec<String> = others.filter(|other| **other != edge).cloned().collect();
-                if !others.is_empty() && self.failover.take(Instant::now()) {
-                    self.failover.dialing = Some(self.dialing(others));
-                }
+        if !self.driver.engine.is_in_doubt(self.now()) {
+            self.failover.dialing = None;
+        } else if self.failover.dialing.is_none() {
+            let mut others = self.driver.edges.all().to_vec();
+            others.retain(|other| other != self.edge());
+            if !others.is_empty() && self.failover.take(Instant::now()) {
+                self.failover.dialing = Some(self.dialing(None, others));
             }
-            (None, false) | (Some(_), true) => {}
         }
     }
 
@@ -122,10 +107,10 @@ impl Run {
         let silent = "the edge stopped answering, and another edge is reachable";
         let reason = ClientError::Fault(Fault::new(Code::IdleTimeout, silent));
         warn!(from = self.edge(), to = %dialed.edge, "the edge stopped answering: moved to another edge");
-        let until = self.driver.engine.gone_at().map(|at| self.start + at);
+        let until = self.driver.engine.dead_at().map(|at| self.start + at);
         let left = std::mem::replace(&mut self.state, State::Waiting(Instant::now()));
         if let (State::Connected(connection), Some(until)) = (left, until) {
-            self.failover.listen(*connection, until);
+            self.failover.watch_left_edge(*connection, until);
         }
         self.switch(dialed, token, reason);
     }
@@ -142,7 +127,8 @@ impl Run {
     pub(super) fn begin_session(&mut self, dialed: Dialed, token: String) {
         let now = self.now();
         self.last_edge = None;
-        self.renewal = Renewal::of(&token);
+        self.renewal.token.clone_from(&token);
+        self.renewal.dialing = None;
         self.driver.engine.connected(token, now);
         self.state = State::Connected(Box::new(EdgeConnection::new(dialed)));
     }

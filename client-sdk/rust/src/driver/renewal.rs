@@ -10,7 +10,6 @@ use tracing::debug;
 
 use super::dial::Dialed;
 use super::{Dialing, Run, State, Step};
-use crate::engine::End;
 use crate::error::{ClientError, Result};
 use crate::token::expires_at_ms;
 
@@ -24,35 +23,15 @@ const PAUSE: Duration = Duration::from_secs(5);
 pub(super) struct Renewal {
     /// The token of the session.
     pub(super) token: String,
-    /// When the token of the session expires, in milliseconds since 1970.
-    expires_at_ms: Option<u64>,
-    dialing: Option<Dialing>,
-}
-
-impl Renewal {
-    pub(super) fn of(token: &str) -> Self {
-        Self {
-            token: token.to_owned(),
-            expires_at_ms: expires_at_ms(token),
-            dialing: None,
-        }
-    }
-
-    /// Waits for the result of the scheduled renewal, or forever if there is none. Can be cancelled
-    /// at any time.
-    pub(super) async fn advance(&mut self) -> Result<(Dialed, String)> {
-        match &mut self.dialing {
-            Some(dialing) => dialing.await,
-            None => std::future::pending().await,
-        }
-    }
+    /// The scheduled attempt to renew the token.
+    pub(super) dialing: Option<Dialing>,
 }
 
 impl Run {
     /// Schedules the next attempt to renew the token. Call this during a session.
     pub(super) fn plan_renewal(&mut self) {
         let provider = Arc::clone(&self.driver.token);
-        let Some(end_ms) = self.renewal.expires_at_ms.filter(|_| provider.renews()) else {
+        let Some(end_ms) = expires_at_ms(&self.renewal.token).filter(|_| provider.renews()) else {
             return;
         };
         let left = Duration::from_millis(end_ms.saturating_sub(self.driver.engine.cluster_ms()));
@@ -86,12 +65,7 @@ impl Run {
                 self.nearest.disconnected();
                 self.begin_session(dialed, token);
             }
-            Err(reason) if self.final_refusal(&reason).is_some() => {
-                return Step::Lost(End {
-                    retry_after_ms: 0,
-                    reason,
-                });
-            }
+            Err(reason) if self.final_refusal(&reason).is_some() => return Step::Lost(reason),
             Err(reason) => {
                 debug!(%reason, "the session keeps its token for now");
                 self.plan_renewal();

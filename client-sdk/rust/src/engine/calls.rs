@@ -57,7 +57,7 @@ impl Calls {
         self.waiting.first().map(|&(at, _)| at)
     }
 
-    /// Sends the call again at `at`.
+    /// Schedules the call `id` to be sent again at the time `at`.
     pub(super) fn again(&mut self, id: u64, at: Duration) {
         if self.open.contains_key(&id) {
             self.waiting.insert((at, id));
@@ -183,9 +183,7 @@ impl Engine {
             }
             (Request::GetSettings(get), Body::Settings(settings)) => {
                 if let Ok(group) = GroupId::from_slice(&get.group) {
-                    self.shared
-                        .open_groups
-                        .with(group, |open| open.take_settings(id, settings));
+                    self.with_open(group, |open| open.take_settings(id, settings));
                 }
             }
             (Request::JoinBy(join), Body::Joined(_)) => {

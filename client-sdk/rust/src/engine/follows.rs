@@ -21,7 +21,7 @@ use crate::core::timeline::{Fetch, Note, Output, Point, Start, Timeline};
 use crate::entry::Entry;
 use crate::error::{ClientError, Result, fault_of};
 use crate::event::Event;
-use crate::expiry::Kept;
+use crate::expiry::Retention;
 use crate::feed::Feed;
 use crate::open_groups::{OpenGroups, ResponseNews, RowChange};
 use crate::store::Record;
@@ -37,7 +37,7 @@ type Waiter = oneshot::Sender<Result<Activated>>;
 
 /// The state of one group that the application has activated.
 #[derive(Debug)]
-struct Follow {
+struct ActiveGroup {
     timeline: Timeline,
     /// The channel to the group's reader, if it has one.
     feed: Option<Feed>,
@@ -52,7 +52,7 @@ struct Follow {
     not_before: Option<Duration>,
 }
 
-impl Follow {
+impl ActiveGroup {
     /// The seq of the first entry shown, if the reader is a view.
     fn view_from(&self) -> Option<u64> {
         self.feed.as_ref()?.view_from()
@@ -75,6 +75,12 @@ impl Follow {
         resume
     }
 
+    /// Detaches the reader, and rewinds the timeline to the last entry that it has taken.
+    fn drop_reader(&mut self) {
+        let received = self.feed.take().and_then(|feed| feed.received());
+        self.timeline.rewind(received);
+    }
+
     fn fetch(&mut self) -> Option<Fetch> {
         if self.feed.as_ref().is_some_and(Feed::stays_at_end) {
             self.timeline.skip_to_newest();
@@ -85,12 +91,12 @@ impl Follow {
 
 /// The active groups.
 #[derive(Debug, Default)]
-pub(super) struct Follows {
-    groups: BTreeMap<GroupId, Follow>,
-    due: Due,
+pub(super) struct ActiveGroups {
+    groups: BTreeMap<GroupId, ActiveGroup>,
+    pub(super) due: Due,
 }
 
-impl Follows {
+impl ActiveGroups {
     /// Whether the application has activated the group, even if the edge has not confirmed it yet.
     pub(super) fn has(&self, group: &GroupId) -> bool {
         self.groups.contains_key(group)
@@ -102,13 +108,9 @@ impl Follows {
         follow.is_some_and(|follow| follow.timeline.is_active())
     }
 
-    pub(super) fn retry_at(&self) -> Option<Duration> {
-        self.due.next_at()
-    }
-
     /// Builds the activations of at most `max` groups for a `Hello`, and marks them as requested.
     pub(super) fn resume(&mut self, max: usize, open_groups: &OpenGroups) -> Vec<Resume> {
-        let resume = |(group, follow): (&GroupId, &mut Follow)| {
+        let resume = |(group, follow): (&GroupId, &mut ActiveGroup)| {
             follow.asked = true;
             follow.awaits_hello = true;
             follow.resume(*group, open_groups)
@@ -116,8 +118,7 @@ impl Follows {
         self.groups.iter_mut().take(max).map(resume).collect()
     }
 
-    /// Handles the end of the Welcome: groups that it did not mention are
-    /// activated separately.
+    /// Schedules an activation of each group that the `Welcome` has not activated.
     pub(super) fn greeted(&mut self) {
         for (&group, follow) in &mut self.groups {
             follow.asked = false;
@@ -171,19 +172,22 @@ impl Engine {
             (Start::Stored, Some(&point)) => Start::After(point),
             (start, _) => start,
         };
-        let follow = self.follows.groups.entry(group).or_insert_with(|| Follow {
-            timeline: Timeline::new(group, start),
-            feed: None,
-            waiters: Vec::new(),
-            activation: None,
-            asked: false,
-            awaits_hello: false,
-            failures: 0,
-            not_before: None,
-        });
+        let follow = self
+            .follows
+            .groups
+            .entry(group)
+            .or_insert_with(|| ActiveGroup {
+                timeline: Timeline::new(group, start),
+                feed: None,
+                waiters: Vec::new(),
+                activation: None,
+                asked: false,
+                awaits_hello: false,
+                failures: 0,
+                not_before: None,
+            });
         if let Some(feed) = feed {
-            let given = follow.feed.as_ref().and_then(Feed::given);
-            follow.timeline.rewind(given);
+            follow.drop_reader();
             follow.timeline.grant(feed.take_credit());
             follow.feed = Some(feed);
         }
@@ -215,11 +219,11 @@ impl Engine {
         self.save_point(group);
         if self.drop_follow(group, &ClientError::Inactive) && self.greeting.is_some() {
             self.send_mark(group, now);
-            self.tell_inactive(vec![group.to_bytes()], now);
+            self.send_deactivate(vec![group.to_bytes()], now);
         }
     }
 
-    fn tell_inactive(&mut self, groups: Vec<Bytes>, now: Duration) {
+    fn send_deactivate(&mut self, groups: Vec<Bytes>, now: Duration) {
         let request = Request::Deactivate(Deactivate { groups });
         self.request(request, Open::Deactivate, now);
     }
@@ -235,7 +239,7 @@ impl Engine {
         let strays = activated.iter().filter(is_stray);
         let strays: Vec<Bytes> = strays.map(|one| one.group.clone()).collect();
         if !strays.is_empty() {
-            self.tell_inactive(strays, now);
+            self.send_deactivate(strays, now);
         }
     }
 
@@ -287,7 +291,7 @@ impl Engine {
         self.abandon_requests(group);
         self.watches.forget(&group);
         self.shared.rooms.deactivated(group);
-        self.shared.expiry.set(group, Kept::default());
+        self.shared.expiry.set(group, Retention::default());
         self.shared.open_groups.replace(group, |_| None);
         self.follows.due.forget(&group);
         let follow = self.follows.groups.remove(&group);
@@ -357,11 +361,11 @@ impl Engine {
         self.report_change(group);
         let floor = answer.head.as_ref().map_or(0, Head::floor_seq);
         let (floor, keep_ms) = (floor.max(answer.expired_seq), answer.keep_ms);
-        self.note_kept(group, Kept { floor, keep_ms });
+        self.set_retention(group, Retention { floor, keep_ms });
     }
 
     /// Tells the view of a group and the archive which entries the group still has.
-    fn note_kept(&self, group: GroupId, kept: Kept) {
+    fn set_retention(&self, group: GroupId, kept: Retention) {
         self.shared.expiry.set(group, kept);
         if let Some(archive) = &self.shared.archive {
             archive.expire(group, kept.floor, kept.keep_ms);
@@ -377,11 +381,7 @@ impl Engine {
             return;
         }
         follow.asked = false;
-        follow.failures += 1;
-        let asked = Duration::from_millis(fault.retry_after_ms);
-        let backoff = self.options.backoff;
-        let delay = backoff.delay(follow.failures, asked, &mut *self.rng);
-        self.follows.wait_until(group, now + delay);
+        self.back_off(group, Duration::from_millis(fault.retry_after_ms), now);
     }
 
     pub(super) fn follows_disconnected(&mut self) {
@@ -396,8 +396,7 @@ impl Engine {
     /// Notifies chat lists and streams that an active group has progressed, because such a group
     /// gets no bumps.
     pub(super) fn report_change(&self, group: GroupId) {
-        // A send error means that no list or stream is subscribed.
-        let _ = self.shared.changed.send(RowChange::Progress(group));
+        self.shared.row_changed(RowChange::Progress(group));
     }
 
     /// Notifies [`Rings`](crate::Rings) if one of the entries is a call that mentions this user.
@@ -421,9 +420,7 @@ impl Engine {
     }
 
     pub(super) fn delivered(&mut self, group: GroupId, deliver: Deliver) {
-        self.shared
-            .open_groups
-            .with(group, |open| open.take_entries(&deliver.entries));
+        self.with_open(group, |open| open.take_entries(&deliver.entries));
         // Report the change even if no reader takes the entries.
         self.report_change(group);
         self.report_calls(group, &deliver.entries);
@@ -434,10 +431,9 @@ impl Engine {
     }
 
     pub(super) fn gap(&mut self, group: GroupId, head: &Head) {
-        self.shared.open_groups.with(group, |open| open.gap(head));
-        // Row changes may have been lost too. A send error means that no list or stream is
-        // subscribed.
-        let _ = self.shared.changed.send(RowChange::Other(group));
+        self.with_open(group, |open| open.gap(head));
+        // Row changes may have been lost too.
+        self.shared.row_changed(RowChange::Other(group));
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             follow.timeline.gap(head);
             self.follows.due.now(group);
@@ -453,12 +449,12 @@ impl Engine {
         if moved {
             follow.failures = 0;
         } else {
-            self.delay_fetch(group, Duration::ZERO, now);
+            self.back_off(group, Duration::ZERO, now);
         }
         let kept = self.shared.expiry.of(&group);
         let floor = slice.head.as_ref().map_or(0, Head::floor_seq);
         if floor > kept.floor {
-            self.note_kept(group, Kept { floor, ..kept });
+            self.set_retention(group, Retention { floor, ..kept });
         }
         self.pass_on(group, output);
     }
@@ -466,12 +462,12 @@ impl Engine {
     pub(super) fn fetch_failed(&mut self, group: GroupId, fault: &Fault, now: Duration) {
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             follow.timeline.fetch_failed();
-            self.delay_fetch(group, Duration::from_millis(fault.retry_after_ms), now);
+            self.back_off(group, Duration::from_millis(fault.retry_after_ms), now);
         }
     }
 
-    /// Delays the next fetch, at least as long as the edge asks.
-    fn delay_fetch(&mut self, group: GroupId, asked: Duration, now: Duration) {
+    /// Counts a failure, and delays the group's next activation or fetch by at least `asked`.
+    fn back_off(&mut self, group: GroupId, asked: Duration, now: Duration) {
         if let Some(follow) = self.follows.groups.get_mut(&group) {
             follow.failures += 1;
             let backoff = self.options.backoff;
@@ -490,9 +486,7 @@ impl Engine {
             return;
         };
         if feed.is_closed() {
-            let given = feed.given();
-            follow.feed = None;
-            follow.timeline.rewind(given);
+            follow.drop_reader();
         } else {
             follow.timeline.grant(feed.take_credit());
             self.follows.due.now(group);
@@ -534,10 +528,7 @@ impl Engine {
         for note in output.notes {
             match note {
                 Note::Reset => {
-                    let point = Point {
-                        seq: 0,
-                        chain: None,
-                    };
+                    let point = Point::without_chain(0);
                     if self.saved_points.insert(group, point).is_some() {
                         self.output.records.push(Record::Read { group, point });
                     }
@@ -571,9 +562,7 @@ impl Engine {
             return;
         };
         if !output.entries.into_iter().all(|entry| feed.push(entry)) {
-            let given = feed.given();
-            follow.feed = None;
-            follow.timeline.rewind(given);
+            follow.drop_reader();
         }
     }
 

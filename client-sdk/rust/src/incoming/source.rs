@@ -18,7 +18,7 @@ use crate::entry::Entry;
 use crate::error::{ClientError, Result};
 use crate::group::{Group, Range};
 use crate::keys::{Patience, Showing};
-use crate::responses::only;
+use crate::responses::by_seqs;
 use crate::unreadable::Unreadable;
 
 /// Maximum number of entries that one turn of a group fetches.
@@ -76,7 +76,7 @@ impl Source {
     /// head as its position.
     pub(super) async fn open(&self) -> Result<Vec<Listed>> {
         let groups = self.list_all().await?;
-        check_number(groups.len())?;
+        check_group_count(groups.len())?;
         // A position in the self group says that the stream of all groups has started before.
         let marker = self.only.unwrap_or(self.client.user().self_group());
         if self.start != IncomingStart::Now || self.positions.load(marker).await?.is_some() {
@@ -157,7 +157,7 @@ impl Source {
     async fn find_streamed(&self, group: &Group, turn: &mut Turn) -> Result<()> {
         for entry in std::mem::take(&mut turn.messages) {
             if entry.kind() == Kind::Edit {
-                let found = group.look_up_unopened(only(entry.header.target));
+                let found = group.look_up_unopened(by_seqs(vec![entry.header.target]));
                 let mut found = self.call(found).await?;
                 let Some(mut message) = found.entries.pop().map(Message::new) else {
                     continue;
@@ -196,7 +196,7 @@ impl Source {
 }
 
 /// Fails if the user is in more groups than an edge reports new entries for.
-pub(super) fn check_number(groups: usize) -> Result<()> {
+pub(super) fn check_group_count(groups: usize) -> Result<()> {
     if groups <= limits::PASSIVE_GROUPS_MAX {
         return Ok(());
     }

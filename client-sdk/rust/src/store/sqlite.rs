@@ -10,8 +10,8 @@ mod search;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -24,8 +24,10 @@ use tracing::warn;
 use super::{Archive, KeyStore, LocalStore, Record, Saved, StoreError};
 use crate::core::messages::Message;
 use crate::entry::Entry;
+use crate::mutex::Mutex;
 use database::{CONTACTS, Database, OWN, responses_name};
 
+/// The default size of the file above which the oldest entries are deleted.
 const MAX_BYTES: u64 = 500 * 1024 * 1024;
 const MAX_AGE: Duration = Duration::from_secs(365 * 24 * 3600);
 
@@ -154,7 +156,7 @@ impl LocalStore for SqliteStore {
             if let Some(error) = &trouble {
                 warn!(%error, "the local store does not use its file, or lost a part of it");
             }
-            set(&problem, trouble);
+            *problem.lock() = trouble;
             Ok(database.insert(opened).saved().clone())
         };
         let loaded = self.worker.run(load).await;
@@ -166,7 +168,7 @@ impl LocalStore for SqliteStore {
         let write = move |database: &mut Database| {
             if let Err(error) = database.write(records) {
                 warn!(%error, "the local store cannot write: unsent messages are only in memory");
-                set(&problem, Some(error));
+                *problem.lock() = Some(error);
             }
         };
         let written = self.worker.run_if_open(write).await;
@@ -290,10 +292,10 @@ impl Archive for StoreWorker {
             if let Err(error) = database.keep(&entries) {
                 let error = database.failed("write to it", &error);
                 // Entries arrive often, so only the first error is logged.
-                if lock(&problem).is_none() {
+                if problem.lock().is_none() {
                     warn!(%error, "the local store cannot keep messages");
                 }
-                set(&problem, Some(error));
+                *problem.lock() = Some(error);
             }
         });
     }
@@ -308,7 +310,7 @@ impl Archive for StoreWorker {
 
     fn expire(&self, group: GroupId, floor: u64, keep_ms: u64) {
         self.post(move |database| {
-            if let Err(error) = database.set_kept(&group, floor, keep_ms) {
+            if let Err(error) = database.set_retention(&group, floor, keep_ms) {
                 warn!(%error, "the local store cannot delete expired messages");
             }
         });
@@ -340,7 +342,7 @@ impl Archive for StoreWorker {
 
     fn keep_groups(&self, groups: Vec<GroupSummary>) {
         self.post(move |database| {
-            database.expect_last_messages(&groups);
+            database.schedule_preview_expiry(&groups);
             database.keep_groups(groups);
         });
     }
@@ -362,7 +364,7 @@ impl Archive for StoreWorker {
         let write = move |database: &mut Database| {
             if let Err(error) = database.keep_note_edits(key, edits) {
                 warn!(%error, "the local store cannot write: edits of a note are only in memory");
-                set(&problem, Some(database.failed("write to it", &error)));
+                *problem.lock() = Some(database.failed("write to it", &error));
             }
         };
         self.run_if_open(write).await;
@@ -398,7 +400,7 @@ impl Archive for StoreWorker {
     }
 
     fn problem(&self) -> Option<StoreError> {
-        lock(&self.problem).clone()
+        self.problem.lock().clone()
     }
 }
 
@@ -410,7 +412,7 @@ fn with_file<T>(
     work: impl FnOnce(&mut Option<Database>) -> T,
 ) -> T {
     if let Some(Err(error)) = database.as_mut().map(Database::reopen) {
-        set(problem, Some(error));
+        *problem.lock() = Some(error);
     }
     database.iter_mut().for_each(Database::delete_expired);
     let result = work(database);
@@ -418,12 +420,4 @@ fn with_file<T>(
         warn!(%error, "the local store cannot close its file for the pause");
     }
     result
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
-fn set(problem: &Mutex<Option<StoreError>>, to: Option<StoreError>) {
-    *lock(problem) = to;
 }

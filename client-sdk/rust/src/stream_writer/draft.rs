@@ -5,8 +5,9 @@ use folkmoot_wire::text::{fitting, full_message};
 
 use crate::error::{ClientError, Result};
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) enum Phase {
+    #[default]
     Writing,
     /// The edge has refused the current text.
     Refused(ClientError),
@@ -16,8 +17,9 @@ pub(super) enum Phase {
 }
 
 /// How far the change from a full message to the next one has got.
-#[derive(Debug, PartialEq)]
+#[derive(Debug, Default, PartialEq)]
 pub(super) enum Handover {
+    #[default]
     None,
     /// The final edit of the full message is being sent.
     Finishing,
@@ -25,18 +27,18 @@ pub(super) enum Handover {
     Finished,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Draft {
     /// The seq of the current message.
     pub(super) seq: u64,
     /// Number of messages so far.
     pub(super) messages: usize,
-    /// The start of the text, which finished messages have.
+    /// The part of the text that is in earlier, finished messages.
     pub(super) earlier: String,
-    /// The rest of the text.
+    /// The part of the text that no finished message has yet.
     pub(super) text: String,
     /// Maximum size of the text of one message, in bytes.
-    pub(super) most: usize,
+    pub(super) max_bytes: usize,
     pub(super) handover: Handover,
     /// Number of bytes of `text` that the edge has confirmed.
     sent: usize,
@@ -54,17 +56,10 @@ pub(super) struct Piece {
 
 impl Draft {
     /// A draft that has neither a message nor text.
-    pub(super) fn new(most: usize) -> Self {
+    pub(super) fn new(max_bytes: usize) -> Self {
         Self {
-            seq: 0,
-            messages: 0,
-            earlier: String::new(),
-            text: String::new(),
-            most,
-            handover: Handover::None,
-            sent: 0,
-            replacements: 0,
-            phase: Phase::Writing,
+            max_bytes,
+            ..Self::default()
         }
     }
 
@@ -72,9 +67,9 @@ impl Draft {
         matches!(self.phase, Phase::Writing)
     }
 
-    /// The text of the current message, if that is not full.
+    /// The start of `text` that fits into the current message.
     pub(super) fn fitting(&self) -> &str {
-        fitting(&self.text, self.most)
+        fitting(&self.text, self.max_bytes)
     }
 
     pub(super) fn has_unsent(&self) -> bool {
@@ -82,7 +77,7 @@ impl Draft {
     }
 
     pub(super) fn needs_next_message(&self) -> bool {
-        full_message(&self.text, self.most).is_some() || self.handover != Handover::None
+        full_message(&self.text, self.max_bytes).is_some() || self.handover != Handover::None
     }
 
     /// Replaces the whole text. If it does not begin with the text of the finished messages, all of
@@ -107,7 +102,7 @@ impl Draft {
         if !self.is_writing() || self.handover != Handover::None {
             return None;
         }
-        let full = full_message(&self.text, self.most)?.to_owned();
+        let full = full_message(&self.text, self.max_bytes)?.to_owned();
         self.handover = Handover::Finishing;
         Some(full)
     }
