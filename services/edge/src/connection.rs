@@ -183,7 +183,7 @@ async fn run(
     );
     let writer = tokio::spawn(writer);
     core.add(&session.recipient, &greeting.hello);
-    let time_ends = Box::pin(time_ends(&core, &session, greeting.token_key));
+    let time_ends = Box::pin(time_ends(&core, &session, greeting.identity.key));
     let end = tokio::select! {
         biased;
         code = outbound.failed() => match code {
@@ -194,9 +194,9 @@ async fn run(
             code => End::Broken(code),
         },
         () = core.turn_to_leave() => {
-            End::Close(session.retry_within(move_spread(&core), Code::Draining))
+            End::Close(core.retry_within(move_spread(&core), Code::Draining))
         }
-        () = core.sent_away() => End::Close(session.retry_within(MOVE_SPREAD, Code::ClockDrift)),
+        () = core.sent_away() => End::Close(core.retry_within(MOVE_SPREAD, Code::ClockDrift)),
         code = time_ends => End::Close(code.into()),
         end = session.read(greeting, &mut rx) => end,
     };

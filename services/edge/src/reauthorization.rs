@@ -14,14 +14,16 @@ use folkmoot_actions::consent::{Consent, consent_of, contact_in, is_friend};
 use folkmoot_actions::watching::{group_of, watching};
 use folkmoot_actions::{kinds, team};
 use folkmoot_ports::{member_at_home, member_of};
-use folkmoot_wire::proto::{GroupValue, Head, MemberValue, PersonValue, Rights, SessionsValue};
+use folkmoot_wire::proto::{
+    GroupValue, Head, MemberAuthority, MemberValue, PersonValue, Rights, SessionsValue,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::stream::{self, StreamExt};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use crate::auth::{Identity, check_creator};
-use crate::fanout::{GroupInfo, MemberVersion};
+use crate::fanout::GroupInfo;
 use crate::outbound::recipient::Recipient;
 use crate::state::Core;
 
@@ -208,6 +210,16 @@ impl Core {
         Ok(member)
     }
 
+    /// The role and status of a member. Fails like [`Core::member`].
+    pub(crate) async fn authority(
+        &self,
+        group: GroupId,
+        user: UserId,
+    ) -> Result<MemberAuthority, Fault> {
+        let member = self.member(group, user).await?;
+        Ok(member.authority.unwrap_or_default())
+    }
+
     /// Whether `user` shows their presence in a group. A member does, unless others have added them
     /// and they have not sent anything yet. In a self group, the owner's friends do. `colleague` is
     /// the asking user, if they may use the team's directory. The asker also sees the presence of a
@@ -325,21 +337,13 @@ impl Core {
         if self.fanout.watched_from(&recipient, &group).is_some() {
             return self.check_watcher(group, &recipient, head).await;
         }
-        match self.member(group, recipient.user).await {
-            Ok(member) => {
-                let authority = member.authority.unwrap_or_default();
+        match self.authority(group, recipient.user).await {
+            Ok(authority) => {
                 if authority.seq > head.seq {
                     // The entry that made the user a member has yet to arrive here.
                     return false;
                 }
-                let info = GroupInfo {
-                    head: head.clone(),
-                    visible_from: authority.visible_from.max(1),
-                    member_version: MemberVersion::of(&authority),
-                    value: value.clone(),
-                    only_added: authority.only_added,
-                    ..GroupInfo::default()
-                };
+                let info = GroupInfo::of_member(head.clone(), &authority, value.clone());
                 self.fanout.resume(&recipient, group, &info);
                 true
             }

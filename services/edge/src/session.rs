@@ -12,12 +12,11 @@ pub(crate) mod send_queue;
 mod watching;
 
 use std::sync::{Arc, Once, OnceLock};
-use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_actions::access::SessionClaim;
 use folkmoot_actions::watching::Visitor;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_ports::ClusterPort;
 use folkmoot_transport::{Carrier, Connection};
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{Hello, Ok as Done, Outcome, Place, command, outcome};
@@ -27,6 +26,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
+use crate::auth::Identity;
 use crate::calls::Calls;
 use crate::group_subscriptions::GroupSubscription;
 use crate::outbound::Outbound;
@@ -57,28 +57,12 @@ pub(crate) struct Greeting {
     pub(crate) id: u64,
     pub(crate) hello: Hello,
     pub(crate) user: UserId,
-    /// The issuer of the token.
-    pub(crate) realm: String,
-    /// The id of the user in the application.
-    pub(crate) subject: String,
-    /// The nick in the token. Empty if it has none.
-    pub(crate) nick: String,
+    /// The claims of the client's token.
+    pub(crate) identity: Identity,
     pub(crate) version: u32,
     pub(crate) features: Vec<String>,
     pub(crate) stamp: Hlc,
-    /// See [`crate::Identity::issued_ms`].
-    pub(crate) token_issued_ms: Option<u64>,
-    /// When the token expires, in milliseconds since 1970.
-    pub(crate) token_ends_ms: u64,
-    /// Who requested the token. See [`crate::Identity::creator`].
-    pub(crate) token_creator: String,
-    /// The fingerprint of the key that has verified the token.
-    pub(crate) token_key: u64,
     pub(crate) access: Access,
-    /// The account's sign-in session that the token belongs to, if any. See
-    /// [`Recipient::account_session`].
-    pub(crate) account_session: Option<SessionClaim>,
-    pub(crate) visitor: Option<Visitor>,
     pub(crate) quota: Arc<SessionQuota>,
     /// The client's admission permit, which is held until `Welcome` is sent.
     pub(crate) _admitted: Admitted,
@@ -156,12 +140,14 @@ impl Session {
         greeting: &Greeting,
         connection: Arc<dyn Connection>,
     ) -> Self {
+        let identity = &greeting.identity;
+        let nick = identity.nick.as_deref().unwrap_or_default();
         let has = |feature: &str| greeting.features.iter().any(|f| f == feature);
         let outbound = Outbound::new(core.options.queue, has(version::STREAMS)).over(&connection);
         let recipient = Arc::new(Recipient {
             id: core.next_session(),
             user: greeting.user,
-            is_visitor: greeting.visitor.is_some(),
+            is_visitor: identity.visitor.is_some(),
             outbound: Arc::new(outbound.showing_encrypted(has(version::ENCRYPTED))),
             rows: has("rows"),
             bumps: has("bumps"),
@@ -172,10 +158,10 @@ impl Session {
             faces: has(version::FACES),
             own_version: 0.into(),
             groups: parking_lot::Mutex::new(SessionGroups::default()),
-            name: parking_lot::Mutex::new(greeting.nick.clone()),
+            name: parking_lot::Mutex::new(nick.to_owned()),
             hides_receipts: greeting.access.hides_receipts.into(),
             signed_out_ms: greeting.access.signed_out_ms,
-            account_session: greeting.account_session,
+            account_session: identity.session,
             until_ms: greeting.access.until_ms.into(),
             until_changed: tokio::sync::Notify::new(),
             is_applicant: greeting.access.is_applicant,
@@ -187,13 +173,13 @@ impl Session {
         Self {
             user: greeting.user,
             device: DeviceId(greeting.hello.device),
-            realm: greeting.realm.clone(),
-            subject: greeting.subject.clone(),
-            token_nick: greeting.nick.clone(),
-            token_issued_ms: greeting.token_issued_ms,
-            token_ends_ms: greeting.token_ends_ms,
-            token_creator: greeting.token_creator.clone(),
-            visitor: greeting.visitor.clone().map(Box::new),
+            realm: identity.realm.clone(),
+            subject: identity.subject.clone(),
+            token_nick: nick.to_owned(),
+            token_issued_ms: identity.issued_ms,
+            token_ends_ms: identity.ends_ms,
+            token_creator: identity.creator.clone(),
+            visitor: identity.visitor.clone().map(Box::new),
             meeting: parking_lot::Mutex::default(),
             block_order: tokio::sync::Mutex::new(()),
             can_inflate: has(version::DEFLATE),
@@ -216,6 +202,11 @@ impl Session {
             calls,
             core,
         }
+    }
+
+    /// The port through which the session reads and writes the cluster's data.
+    pub(crate) fn port(&self) -> &dyn ClusterPort {
+        &*self.core.cluster_port
     }
 
     /// Compresses the answer to request `id`. Returns `frame` unchanged if the client does not
@@ -256,12 +247,6 @@ impl Session {
             Counters::add(&self.core.counters.too_many_requests);
         }
         waited
-    }
-
-    /// An error that tells the client to retry at a random time within `spread`. See
-    /// [`Core::retry_within`].
-    pub(crate) fn retry_within(&self, spread: Duration, code: Code) -> Fault {
-        self.core.retry_within(spread, code)
     }
 
     /// Proposes a command that changes rows and makes no entry, and returns the reply to its request.

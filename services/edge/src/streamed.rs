@@ -122,8 +122,7 @@ async fn check_writer(core: &Core, writer: Writer) -> Result<u64, Fault> {
     let Some(user) = writer.user else {
         return Ok(0);
     };
-    let member = core.member(writer.group, user).await?;
-    let authority = member.authority.unwrap_or_default();
+    let authority = core.authority(writer.group, user).await?;
     let found = core.cluster_port.row(writer.group, RowKey::Group).await?;
     let value = group_of(found).ok_or(Code::NotFound)?;
     let muted_ms = (authority.silenced_until_ms()).saturating_sub(core.cluster_port.wall_ms());
@@ -376,11 +375,10 @@ pub(crate) async fn stop(
     seq: u64,
     by: Option<UserId>,
 ) -> Result<(), Fault> {
-    let authority = match by {
-        Some(user) => core.member(group, user).await?.authority,
-        None => None,
+    let visible_from = match by {
+        Some(user) => core.authority(group, user).await?.visible_from,
+        None => 0,
     };
-    let visible_from = authority.map_or(0, |authority| authority.visible_from);
     // Try twice, because the first attempt can conflict with a save. Saves are seconds apart.
     for _ in 0..2 {
         let stored = StreamedMessage::read(&*core.cluster_port, group, seq, visible_from).await?;

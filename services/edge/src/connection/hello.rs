@@ -64,21 +64,13 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
     let mut features = version::common_features(&hello.features);
     features.retain(|feature| !hello.visit || feature != "bumps");
     Ok(Greeting {
-        token_issued_ms: identity.issued_ms,
         id,
         stamp: core.cluster_port.stamp().map_err(fault)?,
         user,
-        realm: identity.realm,
-        subject: identity.subject,
-        nick: identity.nick.unwrap_or_default(),
+        identity,
         version,
         features,
-        token_ends_ms: identity.ends_ms,
-        token_creator: identity.creator,
-        token_key: identity.key,
         access,
-        account_session: identity.session,
-        visitor: identity.visitor,
         quota: Arc::new(quota),
         _admitted: admitted,
         hello,

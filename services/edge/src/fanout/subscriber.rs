@@ -15,7 +15,7 @@ use bytes::Bytes;
 use folkmoot_actions::watching::Watching;
 use folkmoot_ports::media::Arrival;
 use folkmoot_wire::keys::WAITING;
-use folkmoot_wire::proto::{GroupValue, Head, Kind, Row, row};
+use folkmoot_wire::proto::{GroupValue, Head, Kind, MemberAuthority, Row, row};
 use folkmoot_wire::{Code, GroupId, without};
 
 use super::encode::{
@@ -48,6 +48,17 @@ pub(crate) struct GroupInfo {
 }
 
 impl GroupInfo {
+    pub(crate) fn of_member(head: Head, authority: &MemberAuthority, value: GroupValue) -> Self {
+        Self {
+            head,
+            visible_from: authority.visible_from.max(1),
+            member_version: MemberVersion::of(authority),
+            value,
+            only_added: authority.only_added,
+            group_version: MemberVersion::default(),
+        }
+    }
+
     pub(crate) fn of_watcher(head: Head, visible_from: u64, found: &Watching) -> Self {
         Self {
             head,

@@ -16,10 +16,8 @@ pub(crate) struct ReportQuota {
 
 impl Default for ReportQuota {
     fn default() -> Self {
-        let (day, keys) = (
-            Duration::from_millis(DAY_MS),
-            Keys::ForgetBeyond(COUNTED_REPORTERS),
-        );
+        let day = Duration::from_millis(DAY_MS);
+        let keys = Keys::ForgetBeyond(COUNTED_REPORTERS);
         Self {
             daily: Mutex::new(RateLimiter::new(REPORTS_PER_DAY, day, keys)),
             copying: Default::default(),

@@ -73,6 +73,13 @@ pub(crate) struct UserQuota {
 impl UserQuota {
     fn new(limits: &UserLimits, now: Instant) -> Self {
         let daily = |amount: u64| Mutex::new(TokenBucket::daily(amount, now));
+        let per_second = |rate: (u32, u32)| Mutex::new(TokenBucket::new(rate, now));
+        // The bucket holds one attempt less than a minute allows, because the last one may
+        // overdraw it.
+        let per_minute = |cost: Duration| {
+            let saved = 60.0 - cost.as_secs_f64();
+            Mutex::new(WorkTime::new(Duration::from_secs(1), saved, now))
+        };
         Self {
             sessions: AtomicUsize::new(0),
             daily_bytes: daily(limits.daily.bytes),
@@ -80,28 +87,15 @@ impl UserQuota {
             daily_adds: daily(limits.daily.adds.into()),
             daily_lookups: daily(limits.daily.lookups.into()),
             daily_previews: daily(limits::previews::DAILY),
-            previews: Mutex::new(WorkTime::new(
-                Duration::from_secs(1),
-                60.0 - PREVIEW.as_secs_f64(),
-                now,
-            )),
-            sends: Mutex::new(TokenBucket::new(limits.sends, now)),
-            searches: Mutex::new(TokenBucket::new(limits::search::USER_SEARCHES, now)),
-            signals: Mutex::new(TokenBucket::new(
-                (SIGNALS_PER_SECOND, SIGNALS_PER_SECOND),
-                now,
-            )),
+            previews: per_minute(PREVIEW),
+            sends: per_second(limits.sends),
+            searches: per_second(limits::search::USER_SEARCHES),
+            signals: per_second((SIGNALS_PER_SECOND, SIGNALS_PER_SECOND)),
             call_starts: Mutex::new(TokenBucket::per_minute(calls::STARTS_PER_MINUTE, now)),
             call_joins: Mutex::new(TokenBucket::per_minute(calls::JOINS_PER_MINUTE, now)),
             work: Mutex::new(WorkTime::new(limits.work, WORK_SAVED, now)),
             lookups: Mutex::new(WorkTime::new(Duration::from_secs(1), LOOKUPS_SAVED, now)),
-            // The bucket holds one attempt less than a minute allows, because the last one may
-            // overdraw it.
-            meetings: Mutex::new(WorkTime::new(
-                Duration::from_secs(1),
-                60.0 - MEETING.as_secs_f64(),
-                now,
-            )),
+            meetings: per_minute(MEETING),
             tells: Mutex::new(WorkTime::new(
                 TELL_TAKES,
                 f64::from(limits::TELLS_SAVED - 1),

@@ -18,7 +18,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 use super::arguments::{group_id, invalid};
 use super::groups::{list_version, remove_unlisted};
 use super::opening::add_openings;
-use crate::fanout::{GroupInfo, MemberVersion};
+use crate::fanout::GroupInfo;
 use crate::frames::{self, push};
 use crate::group_subscriptions::GroupSubscription;
 use crate::session::activation_queue::ActivationRequest;
@@ -46,20 +46,8 @@ pub(crate) struct Prepared {
     joined: Option<(GroupId, GroupInfo)>,
 }
 
-pub(super) fn queue_activate(session: &Arc<Session>, pending: PendingRequest, request: Activate) {
-    queue(session, ActivationRequest::Activate(pending, request));
-}
-
-pub(super) fn queue_deactivate(
-    session: &Arc<Session>,
-    pending: PendingRequest,
-    request: Deactivate,
-) {
-    queue(session, ActivationRequest::Deactivate(pending, request));
-}
-
 /// Queues an activation or deactivation behind the earlier ones of this session.
-fn queue(session: &Arc<Session>, request: ActivationRequest) {
+pub(super) fn queue(session: &Arc<Session>, request: ActivationRequest) {
     if session.activations.push(request) {
         session.spawn(run_queue(Arc::clone(session)));
     }
@@ -113,14 +101,11 @@ pub(crate) async fn prepare(session: &Arc<Session>, resumes: &[Resume]) -> Vec<P
     let prepare = |resume: &Resume| {
         let resume = resume.clone();
         async move {
-            let reply = Activated {
-                group: resume.group.clone(),
-                ..Activated::default()
-            };
+            let group = resume.group.clone();
             let may_watch = resume.watch || session.recipient.is_visitor;
             let joined = match join(session, resume, until).await {
                 Err(fault) if may_watch && fault.code == Code::NotFound => {
-                    Err(Box::pin(refuse_watcher(session, &reply.group, until)).await)
+                    Err(Box::pin(refuse_watcher(session, &group, until)).await)
                 }
                 joined => joined,
             };
@@ -130,10 +115,7 @@ pub(crate) async fn prepare(session: &Arc<Session>, resumes: &[Resume]) -> Vec<P
                     joined: Some((group, info)),
                 },
                 Err(fault) => Prepared {
-                    reply: Activated {
-                        error: Some(fault.into()),
-                        ..reply
-                    },
+                    reply: refused(group, fault),
                     joined: None,
                 },
             }
@@ -157,11 +139,7 @@ pub(crate) fn go_live(session: &Session, prepared: Vec<Prepared>) -> Vec<Activat
             Ok(live_from) => reply.live_from = live_from,
             Err(code) => {
                 fanout.leave(&session.recipient, &group);
-                reply = Activated {
-                    group: group.to_bytes(),
-                    error: Some(Fault::from(code).into()),
-                    ..Activated::default()
-                };
+                reply = refused(group.to_bytes(), code.into());
             }
         }
         reply
@@ -232,6 +210,15 @@ async fn refuse_watcher(session: &Session, group: &[u8], until: Instant) -> Faul
     }
 }
 
+/// The reply for a group whose activation has failed.
+fn refused(group: Bytes, fault: Fault) -> Activated {
+    Activated {
+        group,
+        error: Some(fault.into()),
+        ..Activated::default()
+    }
+}
+
 fn timed_out() -> Fault {
     Fault::new(
         Code::Unavailable,
@@ -276,7 +263,7 @@ async fn read_state(
 ) -> Result<(Activated, GroupInfo), Fault> {
     let deadline = Instant::now() + CATCH_UP;
     let head = catch_up(session, group, resume.seq, deadline).await?;
-    let (info, value, cursor) = if is_watcher {
+    let (info, cursor) = if is_watcher {
         let found = session.watching(group).await?;
         // The rows may have come from the home, which is ahead.
         let head = match head.seq < found.group.seq {
@@ -285,23 +272,12 @@ async fn read_state(
         };
         let visible_from = found.visible_from(head.seq);
         session.note_arrival(group, visible_from);
-        (
-            GroupInfo::of_watcher(head, visible_from, &found),
-            found.group,
-            None,
-        )
+        (GroupInfo::of_watcher(head, visible_from, &found), None)
     } else {
         let (head, member) = membership(session, group, head, deadline).await?;
         let value = session.group_value(group).await?;
-        let info = GroupInfo {
-            head,
-            visible_from: member.visible_from.max(1),
-            member_version: MemberVersion::of(&member),
-            value: value.clone(),
-            only_added: member.only_added,
-            ..GroupInfo::default()
-        };
-        (info, value, session.own_cursor(group).await?)
+        let info = GroupInfo::of_member(head, &member, value);
+        (info, session.own_cursor(group).await?)
     };
     let resumed = can_resume(session, group, resume, &info.head, info.visible_from).await?;
     let reply = Activated {
@@ -312,9 +288,9 @@ async fn read_state(
         cursor,
         visible_from: info.visible_from,
         error: None,
-        keep_ms: session.period(group, &value, &info.head).keep_ms(),
+        keep_ms: session.period(group, &info.value, &info.head).keep_ms(),
         // The newest entry never counts as expired, just as retention never deletes it.
-        expired_seq: (value.expired)
+        expired_seq: (info.value.expired)
             .map_or(0, |mark| mark.seq.min(info.head.seq.saturating_sub(1))),
         opening: None,
         watching: is_watcher,

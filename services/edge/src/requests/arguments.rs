@@ -28,6 +28,19 @@ pub(super) fn check_count(what: &str, count: usize, most: usize) -> Result<(), F
     Ok(())
 }
 
+/// Like [`check_count`] for the length of the list in `field`, but fails with `invalid`.
+pub(super) fn check_list<T>(field: &str, list: &[T], most: usize) -> Result<(), Fault> {
+    (list.len() <= most).ok_or_else(|| invalid(format!("{field}: at most {most}")))
+}
+
+/// The number of items in a page: the `requested` number up to `most`, or `most` for 0.
+pub(super) fn page_limit<T: Ord + Default>(requested: T, most: T) -> T {
+    match requested == T::default() {
+        true => most,
+        false => requested.min(most),
+    }
+}
+
 pub(super) fn group_id(bytes: &[u8]) -> Result<GroupId, Fault> {
     GroupId::from_slice(bytes).map_err(|error| invalid(error.to_string()))
 }

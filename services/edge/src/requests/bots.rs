@@ -4,19 +4,19 @@ use folkmoot_ports::bots::{bots_of, serving, webhook_hash, webhook_path};
 use folkmoot_wire::proto::change_bots::Change;
 use folkmoot_wire::proto::{
     ChangeBots, CreateWebhook, GetBots, GroupBots, IncomingWebhook, NewWebhook, RevokeWebhook,
-    Role, command, server_frame,
+    command, server_frame,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, limits};
 
+use super::applicants::is_admin;
 use super::arguments::{group_id, invalid};
 use super::contacts::text_line;
 use crate::session::Session;
 
 pub(super) async fn get(session: &Session, request: &GetBots) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
-    let member = session.member(group).await?;
-    let is_admin = member.authority.unwrap_or_default().role >= Role::Admin as i32;
+    let is_admin = is_admin(session, group).await?;
     let cluster_port = &session.core.cluster_port;
     let value = bots_of(cluster_port.row_at_home(group, RowKey::Bots).await?);
     let placement = cluster_port.placement();

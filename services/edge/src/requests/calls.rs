@@ -50,6 +50,10 @@ fn calls_of(session: &Session) -> Result<Arc<Calls>, Fault> {
     session.calls.clone().ok_or_else(off)
 }
 
+fn call_id(group: &[u8], seq: u64) -> Result<CallId, Fault> {
+    group_id(group).map(|group| CallId { group, seq })
+}
+
 pub(super) async fn start(session: &Session, request: StartCall) -> Result<Body, Fault> {
     let (calls, group) = (calls_of(session)?, group_id(&request.group)?);
     check_id(&request.client_msg_id)?;
@@ -127,11 +131,8 @@ fn check_seals(group: GroupId, seals: bool) -> Result<(), Fault> {
 /// the caller.
 async fn rung(session: &Session, group: GroupId, chosen: &[Bytes]) -> Result<Vec<Bytes>, Fault> {
     let mut users = (chosen.iter().map(|user| user_id(user))).collect::<Result<Vec<_>, _>>()?;
-    if newest_group(session, group, |value| value.seq > 0)
-        .await?
-        .kind()
-        == GroupKind::Direct
-    {
+    let value = newest_group(session, group, |value| value.seq > 0).await?;
+    if value.kind() == GroupKind::Direct {
         let cluster_port = &session.core.cluster_port;
         let members = cluster_port.rows(group, Some(RowKind::Member), Bytes::new(), 2);
         let (members, _) = members.await?;
@@ -183,10 +184,7 @@ fn answer_of(session: &Session, answer: AnswerCall) -> Change {
 
 pub(super) async fn answer(session: &Session, request: &AnswerRing) -> Result<Body, Fault> {
     calls_of(session)?;
-    let call = CallId {
-        group: group_id(&request.group)?,
-        seq: request.seq,
-    };
+    let call = call_id(&request.group, request.seq)?;
     // Accepting ends the ring on the user's other devices, which might have been able to join.
     check_seals(call.group, request.seals || !request.accept)?;
     let answer = AnswerCall {
@@ -209,10 +207,7 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, F
             calls.test(session.user, request.offer).await?,
         ));
     }
-    let call = CallId {
-        group: group_id(&request.group)?,
-        seq: request.seq,
-    };
+    let call = call_id(&request.group, request.seq)?;
     check_seals(call.group, request.seals)?;
     match find_seat(session, call, &request).await {
         // Clients take `TargetNotFound` as the end of the call. Confirm it with the home, because a
@@ -348,10 +343,7 @@ async fn take_seat(
 }
 
 pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Result<Body, Fault> {
-    let call = CallId {
-        group: group_id(&request.group)?,
-        seq: request.seq,
-    };
+    let call = call_id(&request.group, request.seq)?;
     let leave = What::LeaveSeat(LeaveSeat {
         user: session.user.to_bytes(),
         seat: request.seat,

@@ -53,15 +53,9 @@ pub(super) fn run(session: &Arc<Session>, request: PendingRequest, send: &Send, 
     let (thread, id) = (send.thread, ClientMsgId::from_slice(&send.client_msg_id));
     let me = Arc::clone(session);
     session.spawn(async move {
-        let started = start(
-            &me,
-            command,
-            thread,
-            id.map_err(|error| invalid(error.to_string())),
-        );
-        let reply = started
-            .await
-            .map(|()| server_frame::Body::Sent(Sent::default()));
+        let id = id.map_err(|error| invalid(error.to_string()));
+        let started = start(&me, command, thread, id).await;
+        let reply = started.map(|()| server_frame::Body::Sent(Sent::default()));
         request.reply_first(reply).await;
     });
 }

@@ -50,14 +50,7 @@ pub(super) async fn update(
         .map(|remark| text_line("remark", remark))
         .transpose()?;
     let cluster_port = &session.core.cluster_port;
-    // The outbox could never deliver an effect to an unknown region.
-    if cluster_port
-        .placement()
-        .region_name(user.region())
-        .is_none()
-    {
-        return Err(no_such_user());
-    }
+    session.require_known_region(user)?;
     if request.friend == Some(true) {
         may_ask(session, user).await?;
     }
@@ -185,30 +178,13 @@ async fn page(
     session: &Session,
     after: Bytes,
 ) -> Result<(Vec<(UserId, ContactValue)>, bool), Fault> {
-    let own = session.user.self_group();
-    let kind = Some(RowKind::Contact);
-    let page = session
-        .core
-        .cluster_port
-        .rows(own, kind, after, PAGE_CONTACTS);
-    let (rows, next) = match page.await {
-        Err(fault) if fault.code == Code::NotFound => return Ok((Vec::new(), false)),
-        page => page?,
-    };
+    let page = session.own_rows(RowKind::Contact, after, PAGE_CONTACTS);
+    let (rows, has_more) = page.await?;
     let contact = |row: Row| match RowKey::from_slice(&row.key) {
         Ok(RowKey::Contact(user)) => Some((user, row.content()?)),
         _ => None,
     };
-    let contacts = rows.into_iter().filter_map(contact).collect();
-    Ok((contacts, !next.is_empty()))
-}
-
-pub(super) async fn get_contacts(
-    session: &Session,
-    request: &GetContacts,
-) -> Result<server_frame::Body, Fault> {
-    let contacts = list(session, request).await?;
-    Ok(server_frame::Body::Contacts(contacts))
+    Ok((rows.into_iter().filter_map(contact).collect(), has_more))
 }
 
 /// Returns a page of the contacts that have changed since `request.since`. The first page also has

@@ -64,7 +64,10 @@ pub(super) async fn create(
         subject: first.subject,
         ..new_append(session)?
     };
-    created(group, propose(session, group, append).await?)
+    match refuse_rejected(propose(session, group, append).await?)?.result {
+        Some(outcome::Result::Committed(committed)) => Ok(created(group, committed.seq)),
+        _ => Err(Fault::new(Code::Internal, "unexpected outcome")),
+    }
 }
 
 /// Proposes the first entry of a group, within the user's daily limit of new groups. Only a newly
@@ -152,16 +155,10 @@ fn group_id_from(home: RegionId, bytes: &[u8; 32], is_encrypted: bool) -> GroupI
     }
 }
 
-fn created(group: GroupId, outcome: Outcome) -> Result<server_frame::Body, Fault> {
-    match refuse_rejected(outcome)?.result {
-        Some(outcome::Result::Committed(committed)) => {
-            Ok(server_frame::Body::GroupCreated(GroupCreated {
-                group: group.to_bytes(),
-                seq: committed.seq,
-            }))
-        }
-        _ => Err(Fault::new(Code::Internal, "unexpected outcome")),
-    }
+/// The reply that names a new group. `seq` is that of its first entry.
+pub(super) fn created(group: GroupId, seq: u64) -> server_frame::Body {
+    let group = group.to_bytes();
+    server_frame::Body::GroupCreated(GroupCreated { group, seq })
 }
 
 /// Whether a user exists. Every user has a self group, but that of a new user is created a moment
@@ -202,12 +199,7 @@ pub(super) async fn open_direct(
     }
     let first = commands::create_direct(peer, request.threads_apart || session.is_in_team());
     match create(session, group, request.client_msg_id.clone(), first).await {
-        Err(fault) if fault.code == Code::AlreadyExists => {
-            Ok(server_frame::Body::GroupCreated(GroupCreated {
-                group: group.to_bytes(),
-                seq: 1,
-            }))
-        }
+        Err(fault) if fault.code == Code::AlreadyExists => Ok(created(group, 1)),
         reply => reply,
     }
 }

@@ -12,7 +12,7 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
-use super::arguments::{group_id, invalid, user_id};
+use super::arguments::{check_list, group_id, invalid, user_id};
 use super::mentions;
 use crate::outbound::recipient::Recipient;
 use crate::session::Session;
@@ -51,11 +51,7 @@ pub(crate) async fn read_to(
     is_hidden: bool,
     reader: Option<&Recipient>,
 ) -> Result<Duration, Fault> {
-    let member = core
-        .member(group, user)
-        .await?
-        .authority
-        .unwrap_or_default();
+    let member = core.authority(group, user).await?;
     if seq == 0 {
         return Err(invalid("seq: must be at least 1"));
     }
@@ -216,10 +212,7 @@ fn cursor_for(viewer: UserId, has_receipts: bool, row: Row) -> Option<UserCursor
 
 /// Reads the cursor rows of these users. Users without one are left out.
 async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec<Row>, Fault> {
-    if users.len() > limits::PAGE_ROWS as usize {
-        let detail = format!("users: at most {}", limits::PAGE_ROWS);
-        return Err(invalid(detail));
-    }
+    check_list("users", users, limits::PAGE_ROWS as usize)?;
     let mut asks = Vec::with_capacity(users.len());
     for user in users {
         asks.push(

@@ -38,13 +38,8 @@ pub(super) fn refuse_plain(request: &Request) -> Result<(), Fault> {
         }
         _ => return Ok(()),
     };
-    match is_encrypted(group) {
-        true => Err(Fault::new(
-            Code::Forbidden,
-            format!("encrypted conversations have no {what}"),
-        )),
-        false => Ok(()),
-    }
+    let detail = || format!("encrypted conversations have no {what}");
+    (!is_encrypted(group)).ok_or_else(|| Fault::new(Code::Forbidden, detail()))
 }
 
 /// Whether this is a message, an action or an edit of an encrypted conversation.
@@ -112,12 +107,8 @@ pub(super) fn parts_of(send: &Send) -> Box<EncryptedParts> {
 /// emoji passes by mistake.
 pub(super) fn check_reaction(text: &str) -> Result<(), Fault> {
     let most = limits::keys::REACTION_MAX;
-    match (REACTION_MIN..=most).contains(&text.len())
-        && text.bytes().all(|byte| byte.is_ascii_graphic())
-    {
-        true => Ok(()),
-        false => Err(invalid(format!(
-            "emoji: must be encrypted, as {REACTION_MIN} to {most} ASCII characters"
-        ))),
-    }
+    let is_ascii = text.bytes().all(|byte| byte.is_ascii_graphic());
+    let detail =
+        || format!("emoji: must be encrypted, as {REACTION_MIN} to {most} ASCII characters");
+    (is_ascii && (REACTION_MIN..=most).contains(&text.len())).ok_or_else(|| invalid(detail()))
 }

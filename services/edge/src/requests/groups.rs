@@ -9,7 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_actions::blocks::hide_mentions;
 use folkmoot_actions::conversations::{
-    self, Audience, Conversations, hidden_in_groups, missing_groups, unread_counts,
+    Audience, Conversations, hidden_in_groups, list_page, missing_groups, unread_counts,
 };
 use folkmoot_ports::{Counts, HeadCounters, ReadState};
 use folkmoot_wire::proto::{
@@ -20,7 +20,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, limits, version};
 use tokio::time::{sleep, timeout};
 
-use super::arguments::{check_count, group_id, invalid};
+use super::arguments::{check_count, group_id, invalid, page_limit};
 use super::changed_since::Token;
 use super::last_messages::{add_last_messages, drop_entries_beyond_page};
 use crate::session::Session;
@@ -89,16 +89,6 @@ impl ListedGroup {
     }
 }
 
-/// Reads a page of the user's list of groups. Also returns the key for the next page, which is
-/// empty at the end.
-async fn list_page(
-    session: &Session,
-    after: Bytes,
-    limit: u32,
-) -> Result<(Vec<(GroupId, ListedValue)>, Bytes), Fault> {
-    conversations::list_page(&*session.core.cluster_port, session.user, after, limit).await
-}
-
 /// Reads these groups' rows in the user's list of groups. Groups without a row are left out.
 async fn named_groups(
     session: &Session,
@@ -126,7 +116,8 @@ async fn named_groups(
 async fn whole_list(session: &Session) -> Result<(Vec<(GroupId, ListedValue)>, bool), Fault> {
     let (mut all, mut after, mut listed) = (Vec::new(), Bytes::new(), 0);
     loop {
-        let (page, next) = list_page(session, after, limits::PAGE_ROWS).await?;
+        let (page, next) =
+            list_page(session.port(), session.user, after, limits::PAGE_ROWS).await?;
         listed += page.iter().filter(|(_, value)| value.listed).count();
         all.extend(page);
         if next.is_empty() || listed >= GROUPS_MAX || all.len() >= ROWS_MAX {
@@ -525,7 +516,7 @@ pub(super) async fn get_unread(
     while groups.len() < limits::UNREAD_GROUPS {
         let left = (limits::UNREAD_GROUPS - groups.len()) as u32;
         let limit = left.min(limits::PAGE_ROWS);
-        let (page, more) = list_page(session, after, limit).await?;
+        let (page, more) = list_page(session.port(), session.user, after, limit).await?;
         groups.extend(page);
         next = match groups.last() {
             Some((last, _)) if !more.is_empty() => last.to_bytes(),
@@ -570,10 +561,7 @@ pub(super) async fn list_groups(
         check_count("groups", request.groups.len(), NAMED_GROUPS)?;
         return Box::pin(super::deleted_groups::find(session, &request.groups)).await;
     }
-    let limit = match request.limit as usize {
-        0 => PAGE_GROUPS,
-        limit => limit.min(PAGE_GROUPS),
-    } as u32;
+    let limit = page_limit(request.limit, PAGE_GROUPS as u32);
     if request.newest_first
         && let Some(page) = Box::pin(newest_first(session, request, limit)).await?
     {
@@ -584,7 +572,8 @@ pub(super) async fn list_groups(
     }
     let (groups, mut next) = match request.groups.is_empty() {
         true => {
-            let (groups, more) = list_page(session, page_after(&request.page)?, limit).await?;
+            let after = page_after(&request.page)?;
+            let (groups, more) = list_page(session.port(), session.user, after, limit).await?;
             let next = match groups.last() {
                 Some((last, _)) if !more.is_empty() => last.to_bytes(),
                 _ => Bytes::new(),

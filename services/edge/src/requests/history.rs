@@ -10,7 +10,7 @@ use folkmoot_wire::proto::{Head, History, LogSlice, SealedEntry};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use tokio::time::Instant;
 
-use super::arguments::group_id;
+use super::arguments::{group_id, page_limit};
 use super::people::faces::{has_faces, newest_senders, push_faces};
 use crate::session::{PendingRequest, Session};
 use crate::stats::Counters;
@@ -41,7 +41,7 @@ async fn reply(session: Arc<Session>, pending: PendingRequest, request: History)
         }
         None => {
             Counters::add(&session.core.counters.refused_pages);
-            let fault = session.retry_within(limits::PAGES_RETRY, Code::Busy);
+            let fault = session.core.retry_within(limits::PAGES_RETRY, Code::Busy);
             pending.reply(Err(fault)).await;
         }
     }
@@ -128,12 +128,8 @@ fn range(request: &History, visible_from: u64) -> Option<LogRange> {
     {
         return None;
     }
-    let limit = match request.limit {
-        0 => limits::PAGE_ENTRIES,
-        limit => limit.min(limits::PAGE_ENTRIES),
-    };
     Some(LogRange {
-        limit,
+        limit: page_limit(request.limit, limits::PAGE_ENTRIES),
         backward,
         ..LogRange::between(after, request.before)
     })

@@ -162,12 +162,8 @@ pub(super) async fn change(
                 .quota
                 .may_look_up(Instant::now())
                 .map_err(too_soon)?;
-            // The outbox could never deliver an effect to an unknown region.
-            let region = cluster_port
-                .placement()
-                .region_name(user.region())
-                .is_some();
-            if !region || !exists(&**cluster_port, user).await? {
+            session.require_known_region(user)?;
+            if !exists(&**cluster_port, user).await? {
                 return Err(no_such_user());
             }
             session.require_reach(user).await?;
@@ -246,10 +242,8 @@ pub(super) async fn list(
     let mut answer = Invites::default();
     let mut after = Bytes::new();
     if request.page.is_empty() {
-        let (all, now) = (
-            cluster_port.row_at_home(group, RowKey::Invites).await?,
-            cluster_port.wall_ms(),
-        );
+        let all = cluster_port.row_at_home(group, RowKey::Invites).await?;
+        let now = cluster_port.wall_ms();
         let me = session.user.to_bytes();
         let sees_links = may_hold_secrets(&**cluster_port, &session.token_creator);
         let shown = |one: &Invite| {

@@ -157,15 +157,10 @@ pub(super) async fn get_copies(session: &Session, request: &GetKeyCopies) -> Res
 /// user's id: members of a group need them even if they cannot write to each other.
 pub(super) async fn get_devices(session: &Session, request: &GetDevices) -> Result<Body, Fault> {
     check_count("users", request.users.len(), limits::keys::DEVICES_USERS)?;
-    let users: Vec<UserId> = request
-        .users
-        .iter()
-        .map(|user| user_id(user))
-        .collect::<Result<_, _>>()?;
-    let reads: Vec<_> = users
-        .into_iter()
-        .map(|user| devices_of(session, user))
-        .collect();
+    let mut reads = Vec::with_capacity(request.users.len());
+    for user in &request.users {
+        reads.push(devices_of(session, user_id(user)?));
+    }
     let mut reads = stream::iter(reads).buffered(AT_ONCE);
     let (mut answer, mut bytes) = (Devices::default(), 0);
     let until = Instant::now() + HOME_WAIT;
@@ -223,11 +218,8 @@ pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Resul
         .as_ref()
         .ok_or_else(|| invalid("devices: must not be missing"))?;
     check_count("devices", devices.devices.len(), limits::keys::DEVICES)?;
-    let (replaces, signed, own_keys) = (
-        request.replaces,
-        devices.signed.clone(),
-        request.own_keys.clone(),
-    );
+    let (replaces, own_keys) = (request.replaces, request.own_keys.clone());
+    let signed = devices.signed.clone();
     let op = command::Op::ChangeDevices(ChangeDevices {
         set: Some(request),
         device: session.device.0,

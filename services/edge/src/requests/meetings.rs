@@ -9,14 +9,14 @@ use folkmoot_actions::kinds::UserRight;
 use folkmoot_actions::meetings::check;
 use folkmoot_actions::team;
 use folkmoot_wire::proto::{
-    ChangeInvite, Door, EnterMeeting, GroupCreated, JoinBy, LeaveMeeting, Meet, Meeting,
-    Ok as Done, Place, Visit, VisitKind, Visited, server_frame,
+    ChangeInvite, Door, EnterMeeting, JoinBy, LeaveMeeting, Meet, Meeting, Ok as Done, Place,
+    Visit, VisitKind, Visited, server_frame,
 };
 use folkmoot_wire::{ClientMsgId, Code, Fault, limits};
 use tokio::time::{Instant, sleep};
 
 use super::arguments::{group_id, too_soon};
-use super::create::{create, home, random_group_id};
+use super::create::{create, created, home, random_group_id};
 use super::invites;
 use crate::session::{Session, not_yet};
 
@@ -77,10 +77,7 @@ pub(super) async fn enter(
         }
         opened => opened?,
     }
-    Ok(server_frame::Body::GroupCreated(GroupCreated {
-        group: door.group,
-        seq: 1,
-    }))
+    Ok(created(group, 1))
 }
 
 /// Builds the name of a new group from the names of the first people in the meeting.

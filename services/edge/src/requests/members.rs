@@ -10,7 +10,7 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, bans, limits, text};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
-use super::arguments::{group_id, invalid, user_id};
+use super::arguments::{check_list, group_id, invalid, page_limit, user_id};
 use crate::fanout::seen_by_others;
 use crate::session::Session;
 use folkmoot_ports::{MembersWanted, is_member, member_in};
@@ -70,13 +70,6 @@ fn invalid_page() -> Fault {
     invalid("page: use the token of the previous reply to the same request")
 }
 
-fn limit(request: &GetMembers) -> u32 {
-    match request.limit {
-        0 => limits::PAGE_ROWS,
-        limit => limit.min(limits::PAGE_ROWS),
-    }
-}
-
 /// The requested order, or `None` for the order by user, which needs no index.
 fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
     let order = MemberOrder::try_from(request.order)
@@ -108,9 +101,7 @@ fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
 
 /// The members among these users.
 async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Members, Fault> {
-    if users.len() > limits::MEMBERS_NAMED {
-        return Err(invalid(format!("users: at most {}", limits::MEMBERS_NAMED)));
-    }
+    check_list("users", users, limits::MEMBERS_NAMED)?;
     let cluster_port = &session.core.cluster_port;
     let mut reads = Vec::with_capacity(users.len());
     for user in users {
@@ -138,7 +129,8 @@ async fn by_user(
             .map_err(|_| invalid_page())?,
     };
     let cluster_port = &session.core.cluster_port;
-    let (kind, limit) = (Some(RowKind::Member), limit(request));
+    let kind = Some(RowKind::Member);
+    let limit = page_limit(request.limit, limits::PAGE_ROWS);
     if request.banned {
         let wanted = MembersWanted {
             sorted: Sorted::Banned,
@@ -149,9 +141,10 @@ async fn by_user(
         return Ok(Members {
             group: group.to_bytes(),
             members: banned_users(session, found.rows),
-            next: user_of(&found.next)
-                .map(|user| user.to_bytes())
-                .unwrap_or_default(),
+            next: match RowKey::from_slice(&found.next) {
+                Ok(RowKey::Member(user)) => user.to_bytes(),
+                _ => Bytes::new(),
+            },
             counts: Vec::new(),
         });
     }
@@ -190,7 +183,7 @@ async fn by_index(
     let wanted = MembersWanted {
         sorted,
         after: request.page.clone(),
-        limit: limit(request),
+        limit: page_limit(request.limit, limits::PAGE_ROWS),
     };
     let found = session.core.cluster_port.members(group, &wanted).await?;
     let counts = match request.page.is_empty() {
@@ -210,13 +203,6 @@ fn counts(by_role: &[u64]) -> Vec<RoleCount> {
     let some = numbered.filter(|(_, members)| **members > 0);
     some.map(|(role, &members)| RoleCount { role, members })
         .collect()
-}
-
-fn user_of(key: &[u8]) -> Option<UserId> {
-    match RowKey::from_slice(key) {
-        Ok(RowKey::Member(user)) => Some(user),
-        _ => None,
-    }
 }
 
 /// The members among the rows, with the fields that the user of this session may see.

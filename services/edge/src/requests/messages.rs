@@ -7,7 +7,7 @@ use folkmoot_wire::proto::{GetMessages, Search, server_frame};
 use folkmoot_wire::{Code, Fault, limits};
 use tokio::time::Instant;
 
-use super::arguments::{group_id, invalid, too_many};
+use super::arguments::{check_list, group_id, too_many};
 use super::people::faces::{has_faces, newest_senders, push_faces};
 use crate::session::Session;
 
@@ -16,9 +16,7 @@ pub(super) async fn get_messages(
     request: GetMessages,
 ) -> Result<server_frame::Body, Fault> {
     let group = group_id(&request.group)?;
-    if request.seqs.len() > limits::MESSAGES {
-        return Err(invalid(format!("seqs: at most {}", limits::MESSAGES)));
-    }
+    check_list("seqs", &request.seqs, limits::MESSAGES)?;
     let (core, viewer) = (&session.core, session.viewer(group).await?);
     let visible_from = viewer.visible_from;
     let found = match viewer.is_watcher() {

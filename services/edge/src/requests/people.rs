@@ -21,7 +21,7 @@ use folkmoot_wire::{Code, Fault, UserId, limits, text};
 use futures_util::stream::{self, StreamExt};
 use tokio::time::{Instant, sleep};
 
-use super::arguments::{invalid, too_many, user_id};
+use super::arguments::{check_list, invalid, too_many, user_id};
 use super::blocks::shown_status;
 use super::files::check_form;
 use crate::session::files::FileUse;
@@ -95,10 +95,7 @@ fn wins_over_token(session: &Session, held: &PersonValue) -> bool {
 
 /// What the session's user may see of these users. Leaves out those whose row cannot be read.
 async fn details(session: &Session, users: Vec<UserId>) -> Vec<Person> {
-    let (placement, own) = (
-        session.core.cluster_port.placement(),
-        session.own_person().await,
-    );
+    let (placement, own) = (session.port().placement(), session.own_person().await);
     let (state, own) = (placement.state(), own.as_ref());
     let read = |user: UserId| async move {
         let value = person(&*session.core.cluster_port, user).await.ok()?;
@@ -143,9 +140,7 @@ async fn details(session: &Session, users: Vec<UserId>) -> Vec<Person> {
 }
 
 fn user_ids(users: &[Bytes]) -> Result<Vec<UserId>, Fault> {
-    if users.len() > limits::PEOPLE {
-        return Err(invalid(format!("users: at most {}", limits::PEOPLE)));
-    }
+    check_list("users", users, limits::PEOPLE)?;
     users.iter().map(|user| user_id(user)).collect()
 }
 

@@ -21,16 +21,10 @@ const AT_ONCE: usize = 16;
 /// ensures that the user is still a member.
 fn active_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {
     let group = group_id(group)?;
-    match session
-        .core
-        .fanout
-        .is_active_member(&session.recipient, &group)
-    {
-        true => Ok(group),
-        false => Err(invalid(
-            "the group is not active: activate it first, as a member",
-        )),
-    }
+    let fanout = &session.core.fanout;
+    let is_active = fanout.is_active_member(&session.recipient, &group);
+    is_active.ok_or_else(|| invalid("the group is not active: activate it first, as a member"))?;
+    Ok(group)
 }
 
 /// Replaces the users whose presence the session follows in a group, and returns their presence as
@@ -174,11 +168,7 @@ pub(crate) async fn check_may_type(
         let detail = format!("only available in groups of up to {max} members");
         return Err(invalid(detail));
     }
-    let me = core
-        .member(group, user)
-        .await?
-        .authority
-        .unwrap_or_default();
+    let me = core.authority(group, user).await?;
     if me.silenced_until_ms() > core.cluster_port.wall_ms() {
         return Err(Code::Muted.into());
     }

@@ -164,10 +164,6 @@ fn numbered(row: Row) -> Option<(GroupId, OwnValue)> {
     }
 }
 
-pub(super) async fn get(session: &Session, request: &GetOwn) -> Result<server_frame::Body, Fault> {
-    states(session, request).await.map(server_frame::Body::Own)
-}
-
 /// Returns a page of the user's private data, for the groups in which it has changed since
 /// `request.since`.
 pub(super) async fn states(session: &Session, request: &GetOwn) -> Result<OwnStates, Fault> {
@@ -178,11 +174,9 @@ pub(super) async fn states(session: &Session, request: &GetOwn) -> Result<OwnSta
     } else {
         after = RowKey::Own(group_id(&request.page)?).to_bytes();
     }
-    let (rows, more) = own_page(session, after, PAGE.0).await?;
-    let (since, now) = (
-        since_before(request.since),
-        session.core.cluster_port.wall_ms(),
-    );
+    let (rows, more) = session.own_rows(RowKind::Own, after, PAGE.0).await?;
+    let rows: Vec<_> = rows.into_iter().filter_map(numbered).collect();
+    let (since, now) = (since_before(request.since), session.port().wall_ms());
     let mut answer = OwnStates {
         since: request.since,
         ..OwnStates::default()
@@ -226,24 +220,4 @@ pub(super) async fn tell(
         ..Tell::default()
     });
     session.change(group, tell).await
-}
-
-/// Reads a page of the user's private data about groups. Also returns whether there is more.
-async fn own_page(
-    session: &Session,
-    after: Bytes,
-    limit: u32,
-) -> Result<(Vec<(GroupId, OwnValue)>, bool), Fault> {
-    let (own, kind) = (session.user.self_group(), Some(RowKind::Own));
-    let page = session.core.cluster_port.rows(own, kind, after, limit);
-    match page.await {
-        Err(fault) if fault.code == Code::NotFound => Ok((Vec::new(), false)),
-        page => {
-            let (rows, next) = page?;
-            Ok((
-                rows.into_iter().filter_map(numbered).collect(),
-                !next.is_empty(),
-            ))
-        }
-    }
 }

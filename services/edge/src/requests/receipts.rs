@@ -4,27 +4,20 @@ use folkmoot_storage::ReadersOf;
 use folkmoot_wire::proto::{GetReaders, GetReceipts, Readers, Receipts, server_frame};
 use folkmoot_wire::{Code, Fault, limits};
 
-use super::arguments::{group_id, invalid};
+use super::arguments::{check_list, group_id, invalid, page_limit};
 use super::members::visible_members;
 use crate::session::Session;
 use folkmoot_ports::ReadersWanted;
 
 /// Refuses requests about entries that the user may not see.
 fn check_visible(from: u64, seq: u64) -> Result<(), Fault> {
-    match seq < from {
-        true => Err(invalid(format!(
-            "seq {seq}: you can see entries from {from} on"
-        ))),
-        false => Ok(()),
-    }
+    (seq >= from).ok_or_else(|| invalid(format!("seq {seq}: you can see entries from {from} on")))
 }
 
 fn check_has_receipts(session: &Session) -> Result<(), Fault> {
     let detail = "you have turned your receipts off, so you cannot see those of others";
-    match session.recipient.has_receipts() {
-        true => Ok(()),
-        false => Err(Fault::new(Code::Forbidden, detail)),
-    }
+    let has_receipts = session.recipient.has_receipts();
+    has_receipts.ok_or_else(|| Fault::new(Code::Forbidden, detail))
 }
 
 pub(super) async fn get_receipts(
@@ -34,9 +27,7 @@ pub(super) async fn get_receipts(
     let group = group_id(&request.group)?;
     let from = session.visible_from(group).await?;
     check_has_receipts(session)?;
-    if request.seqs.len() > limits::RECEIPTS {
-        return Err(invalid(format!("seqs: at most {}", limits::RECEIPTS)));
-    }
+    check_list("seqs", &request.seqs, limits::RECEIPTS)?;
     let (first, last) = (request.seqs.iter().min(), request.seqs.iter().max());
     if let (Some(first), Some(last)) = (first, last)
         && last - first > limits::RECEIPTS_APART
@@ -84,10 +75,7 @@ pub(super) async fn get_readers(
             as_shown: true,
         },
         after: request.page.clone(),
-        limit: match request.limit {
-            0 => limits::PAGE_ROWS,
-            limit => limit.min(limits::PAGE_ROWS),
-        },
+        limit: page_limit(request.limit, limits::PAGE_ROWS),
     };
     let found = session
         .core

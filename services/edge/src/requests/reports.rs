@@ -36,10 +36,7 @@ pub(super) async fn report(
 /// Whether the user is an owner or a moderator. Their reports have no daily limit, because each
 /// message that a moderator deletes in the app begins as a report.
 fn moderates(session: &Session) -> bool {
-    let (placement, user) = (
-        session.core.cluster_port.placement(),
-        session.user.to_bytes(),
-    );
+    let (placement, user) = (session.port().placement(), session.user.to_bytes());
     let record = placement
         .state()
         .roles
@@ -102,10 +99,8 @@ async fn file(session: &Session, group: GroupId, request: SendReport) -> Result<
         proof: request.proof,
         judged: None,
     };
-    let (media, copying) = (
-        core.options.media.as_deref(),
-        core.report_quota.copying(group, seq),
-    );
+    let media = core.options.media.as_deref();
+    let copying = core.report_quota.copying(group, seq);
     let report = new.report.clone();
     let seq = cases::file(&*core.cluster_port, media, new, copying).await?;
     check_kept(session, group, seq, &report).await

@@ -51,14 +51,6 @@ pub(super) async fn react(
     session.change(group, op).await
 }
 
-pub(super) async fn get_responses(
-    session: &Session,
-    request: &GetResponses,
-) -> Result<server_frame::Body, Fault> {
-    let answer = responses(session, request).await?;
-    Ok(server_frame::Body::Responses(answer))
-}
-
 /// Returns the reactions, votes and reply counts of the messages in the requested range that the
 /// user may see.
 pub(super) async fn responses(
@@ -233,8 +225,6 @@ async fn totals(
     seq: u64,
 ) -> Result<Option<ReactionsValue>, Fault> {
     let row = session.core.cluster_port.row(group, RowKey::Reactions(seq));
-    Ok(match row.await?.and_then(|row| row.value) {
-        Some(row::Value::Reactions(all)) if !all.closed => Some(all),
-        _ => None,
-    })
+    let totals = row.await?.and_then(Row::content::<ReactionsValue>);
+    Ok(totals.filter(|totals| !totals.closed))
 }

@@ -28,13 +28,12 @@ use super::arguments::{check_count, check_json, group_id, invalid, user_id};
 use super::files::check_form;
 use super::{applicants, commands, encrypted, polls, streamed};
 use crate::session::files::FileUse;
-use crate::session::rights::no_such_user;
 use crate::session::{PendingRequest, QueuedCommand, Session};
 
-/// `Content` with unchecked text. Prost also rejects invalid UTF-8, but its error does not
-/// allow the reply `not_utf8`.
+/// The first field of `Content` (the text) or of `JoinBody` (the nick), unchecked. Prost also
+/// rejects invalid UTF-8, but its error does not allow the reply `not_utf8`.
 #[derive(Clone, PartialEq, Message)]
-struct RawContent {
+struct RawText {
     #[prost(bytes = "bytes", tag = "1")]
     text: Bytes,
 }
@@ -46,13 +45,6 @@ struct RawRename {
     from: Bytes,
     #[prost(bytes = "bytes", tag = "2")]
     to: Bytes,
-}
-
-/// `JoinBody` with an unchecked nick, so that invalid UTF-8 gets the reply `not_utf8`.
-#[derive(Clone, PartialEq, Message)]
-struct RawJoin {
-    #[prost(bytes = "bytes", tag = "1")]
-    nick: Bytes,
 }
 
 /// Checks a `Send`, and queues its entry behind the session's earlier ones. A slash command goes to
@@ -284,17 +276,6 @@ pub(super) fn new_append(session: &Session) -> Result<Append, Fault> {
     })
 }
 
-/// Refuses users of an unknown region. The outbox could never deliver a change of such a user's
-/// list of groups, and would keep it for ever.
-fn check_subject(session: &Session, subject: &[u8]) -> Result<(), Fault> {
-    let user = user_id(subject)?;
-    let placement = session.core.cluster_port.placement();
-    match placement.region_name(user.region()) {
-        Some(_) => Ok(()),
-        None => Err(no_such_user()),
-    }
-}
-
 /// Checks the form of an entry. Returns its group and, if it has text, its content.
 pub(super) fn checked(session: &Session, send: &Send) -> Result<(GroupId, Content), Fault> {
     let group = group_id(&send.group)?;
@@ -306,7 +287,7 @@ pub(super) fn checked(session: &Session, send: &Send) -> Result<(GroupId, Conten
         user_id(mention)?;
     }
     if !send.subject.is_empty() {
-        check_subject(session, &send.subject)?;
+        session.require_known_region(user_id(&send.subject)?)?;
     }
     let cipher = Cipher::try_from(send.cipher)
         .map_err(|_| invalid(format!("cipher: unknown value {}", send.cipher)))?;
@@ -343,9 +324,8 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
     match kind {
         Kind::Message | Kind::Action | Kind::Notice | Kind::Edit => {
             if cipher == Cipher::None {
-                let content: RawContent = decode(body)?;
-                check_text(&content.text, "text")?;
-                // The text field may occur twice. `RawContent` holds only the last value, whereas
+                check_text(&decode::<RawText>(body)?.text, "text")?;
+                // The text field may occur twice. `RawText` holds only the last value, whereas
                 // decoding `Content` checks both.
                 let content = decode::<Content>(body)?;
                 // An edit can remove the text below a file.
@@ -367,8 +347,7 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
             }
         }
         Kind::Join => {
-            let join: RawJoin = decode(body)?;
-            check_text(&join.nick, "nick")?;
+            check_text(&decode::<RawText>(body)?.text, "nick")?;
             decode::<JoinBody>(body)?;
         }
         Kind::Rename => {

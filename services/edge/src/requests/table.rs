@@ -8,6 +8,8 @@ use std::sync::Arc;
 use folkmoot_actions::kinds::UserRight;
 use folkmoot_wire::limits::{CREATE_SENDS, NOTE_SENDS, PROFILE_SENDS};
 use folkmoot_wire::proto::client_frame::Request;
+use folkmoot_wire::proto::server_frame::Body;
+use futures_util::TryFutureExt;
 
 use super::answer::{Handler, ReplySize, answer};
 use super::arguments::invalid;
@@ -22,6 +24,7 @@ use super::{
     profile, push, receipts, responses, send, settings, signals,
 };
 use super::{bans, calls, directory, keys, mentions, notes, reports, scheduled, stickers, threads};
+use crate::session::activation_queue::ActivationRequest::{Activate, Deactivate};
 use crate::session::{PendingRequest, Session};
 
 /// Users of all kinds may send the request.
@@ -70,14 +73,14 @@ requests! {
         // Threads and the inbox
         MarkThread(r): ALL, replaces(1), 0, Small, threads::mark(session, &r);
         MarkMentions(r): ALL, replaces(1), list(&r.seqs), Small, mentions::mark(session, &r);
-        GetInbox(r): ALL, FREE, list(&r.groups), Large, threads::get_inbox(session, &r);
+        GetInbox(r): ALL, FREE, list(&r.groups), Large, threads::inbox(session, &r).map_ok(Body::Inbox);
 
         // Messages, reactions and polls
         GetMessages(r): ALL, FREE, list(&r.seqs), Large, messages::get_messages(session, r);
         PreviewLink(r): ALL, FREE, 0, Small, previews::preview_link(session, &r);
         Search(r): ALL, FREE, 0, Large, messages::search(session, r);
         ReactTo(r): ALL, adds(1, r), 0, Small, responses::react(session, r);
-        GetResponses(r): ALL, FREE, 0, Large, responses::get_responses(session, &r);
+        GetResponses(r): ALL, FREE, 0, Large, responses::responses(session, &r).map_ok(Body::Responses);
         GetReactors(r): ALL, FREE, 0, Large, responses::get_reactors(session, &r);
         VoteIn(r): ALL, adds(1, r), list(&r.choices), Small, polls::vote(session, r);
         EndPoll(r): ALL, replaces(1), 0, Small, polls::end(session, &r);
@@ -122,7 +125,7 @@ requests! {
         SetCard(r): BY_CONTENT, replaces(1), 0, Small, people::set_card(session, r);
         UpdateContact(r): BY_CONTENT, replaces(1), 0, Small, contacts::update(session, r);
         GetDirectory(r): DIRECTORY, FREE, 0, Large, directory::get(session, &r);
-        GetContacts(r): ALL, FREE, 0, Large, contacts::get_contacts(session, &r);
+        GetContacts(r): ALL, FREE, 0, Large, contacts::list(session, &r).map_ok(Body::Contacts);
 
         // Invitations and meetings
         PreviewGroup(r): BY_CONTENT, FREE, 0, Small, invites::preview(session, &r);
@@ -136,7 +139,7 @@ requests! {
 
         // What only one user sees
         UpdateOwn(r): ALL, replaces(draft_sends(r)), list(&r.hide), Small, private::update(session, r);
-        GetOwn(r): ALL, FREE, 0, Large, private::get(session, &r);
+        GetOwn(r): ALL, FREE, 0, Large, private::states(session, &r).map_ok(Body::Own);
         TellMember(r): ALL, replaces(1), 0, Small, private::tell(session, r);
         GetPush(_): ALL, FREE, 0, Small, push::get(session);
         SetPush(r): ALL, replaces(1), 0, Small, push::set(session, r);
@@ -179,8 +182,8 @@ requests! {
             Box::pin(settings::set_data(session, pending, r)).await;
         ChangeSettings(r): adds(PROFILE_SENDS, r), 0,
             Box::pin(settings::change(session, pending, r)).await;
-        Activate(r): FREE, list(&r.groups), activation::queue_activate(session, pending, r);
-        Deactivate(r): FREE, list(&r.groups), activation::queue_deactivate(session, pending, r);
+        Activate(r): FREE, list(&r.groups), activation::queue(session, Activate(pending, r));
+        Deactivate(r): FREE, list(&r.groups), activation::queue(session, Deactivate(pending, r));
         History(r): FREE, 0, history::start(session, pending, r);
         Ping(_): FREE, 0, heartbeat::ping(session, pending).await;
         SetAway(r): FREE, 0, presence::set_away(session, pending, r.away).await;

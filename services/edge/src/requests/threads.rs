@@ -35,13 +35,6 @@ pub(super) async fn mark(
     Ok(answer)
 }
 
-pub(super) async fn get_inbox(
-    session: &Session,
-    request: &GetInbox,
-) -> Result<server_frame::Body, Fault> {
-    inbox(session, request).await.map(server_frame::Body::Inbox)
-}
-
 /// Reads the user's inbox for the requested groups. The replica that computes it also checks
 /// membership: a non-member has no inbox there.
 pub(super) async fn inbox(session: &Session, request: &GetInbox) -> Result<Inbox, Fault> {

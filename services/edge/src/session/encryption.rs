@@ -12,10 +12,8 @@ impl Session {
     /// # Errors
     /// `forbidden` for an encrypted conversation, if the client does not support them.
     pub(crate) fn require_support(&self, group: GroupId) -> Result<(), Fault> {
-        match self.recipient.outbound.shows(&group) {
-            true => Ok(()),
-            false => Err(withheld::refusal()),
-        }
+        let is_supported = self.recipient.outbound.shows(&group);
+        is_supported.ok_or_else(withheld::refusal)
     }
 
     /// Removes encrypted conversations from a reply if the client does not support them.

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use bytes::Bytes;
 use folkmoot_wire::expiry::Period;
-use folkmoot_wire::proto::{CursorValue, GroupValue, Head, MemberValue, Row, row};
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::proto::{CursorValue, GroupValue, Head, MemberValue, Row};
+use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId};
 use tokio::time::{Instant, sleep};
 
@@ -88,12 +89,27 @@ impl Session {
         Ok(self.core.paced_cursor(self.user, group, stored).or(stored))
     }
 
+    /// Reads a page of the rows of this `kind` in the user's self group. Also returns whether more
+    /// rows follow. A self group that does not exist yet has no rows.
+    pub(crate) async fn own_rows(
+        &self,
+        kind: RowKind,
+        after: Bytes,
+        limit: u32,
+    ) -> Result<(Vec<Row>, bool), Fault> {
+        let own = self.user.self_group();
+        match self.port().rows(own, Some(kind), after, limit).await {
+            Err(fault) if fault.code == Code::NotFound => Ok((Vec::new(), false)),
+            page => page.map(|(rows, next)| (rows, !next.is_empty())),
+        }
+    }
+
     /// The row of the group itself.
     pub(crate) async fn group_value(&self, group: GroupId) -> Result<GroupValue, Fault> {
         let row = self.core.cluster_port.row(group, RowKey::Group).await?;
-        match row.and_then(|r| r.value) {
-            Some(row::Value::Group(value)) => Ok(value),
-            _ => Err(Box::pin(self.missing_group(group)).await),
+        match row.and_then(Row::content) {
+            Some(value) => Ok(value),
+            None => Err(Box::pin(self.missing_group(group)).await),
         }
     }
 

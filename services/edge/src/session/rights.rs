@@ -76,6 +76,14 @@ impl Session {
         self.reaches(other).await?.ok_or_else(no_such_user)
     }
 
+    /// Refuses a user of an unknown region. The outbox could never deliver a change to that user's
+    /// self group, and would keep it for ever.
+    pub(crate) fn require_known_region(&self, user: UserId) -> Result<(), Fault> {
+        let placement = self.port().placement();
+        let is_known = placement.region_name(user.region()).is_some();
+        is_known.ok_or_else(no_such_user)
+    }
+
     /// Whether the groups that the user creates belong to a team.
     pub(crate) fn is_in_team(&self) -> bool {
         team::of(self.core.cluster_port.placement().state()).is_some()
