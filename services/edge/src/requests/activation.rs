@@ -8,8 +8,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_ports::LogRange;
 use folkmoot_wire::keys::WAITING;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Activate, Activated, Deactivate, Head, MemberAuthority, Ok as Done, Resume, server_frame,
+    Activate, Activated, Deactivate, Head, MemberAuthority, Ok as Done, Resume,
 };
 use folkmoot_wire::{Code, Fault, GroupId, limits, without};
 use futures_util::stream::{self, StreamExt};
@@ -86,9 +87,9 @@ async fn activate(session: &Arc<Session>, pending: PendingRequest, request: Acti
     Box::pin(add_openings(session, &request.groups, &mut replies)).await;
     let tentative = tentative(session, &replies);
     let last = replies.pop().unwrap_or_default();
-    let activated = |a| push(server_frame::Body::Activated(a));
+    let activated = |a| push(Body::Activated(a));
     let mut frames: Vec<_> = replies.into_iter().map(activated).collect();
-    frames.push(pending.frame(Ok(server_frame::Body::Activated(last))));
+    frames.push(pending.frame(Ok(Body::Activated(last))));
     frames.extend(tentative);
     outbound.uncork(frames);
 }
@@ -163,7 +164,7 @@ pub(crate) fn tentative(session: &Session, replies: &[Activated]) -> Vec<Bytes> 
         .collect();
     let share = TENTATIVE_BYTES / groups.len().max(1);
     let frames = groups.into_iter().flat_map(|group| {
-        let entries = session.core.cluster_port.tentative(&group);
+        let entries = session.port().tentative(&group);
         let mut room = share;
         let fits = move |frame: &Bytes| {
             let left = room.checked_sub(frame.len());
@@ -341,12 +342,7 @@ async fn end_before(session: &Session, group: GroupId, seq: u64) -> Option<u64> 
         return None;
     }
     sleep(ASK_HOME_AFTER).await;
-    let head = session
-        .core
-        .cluster_port
-        .confirmed_head(group)
-        .await
-        .ok()??;
+    let head = session.port().confirmed_head(group).await.ok()??;
     (head.seq < seq).then_some(head.seq)
 }
 
@@ -398,7 +394,7 @@ async fn can_resume(
 /// Whether the log has an entry with the client's seq and chain hash. False if it was deleted.
 async fn has_entry(session: &Session, group: GroupId, resume: &Resume) -> Result<bool, Fault> {
     let range = LogRange::entry(resume.seq);
-    let page = session.core.cluster_port.stored_log(group, range).await?;
+    let page = session.port().stored_log(group, range).await?;
     if page.slice.gone {
         return Ok(false);
     }
@@ -444,5 +440,5 @@ async fn deactivate(session: &Arc<Session>, pending: PendingRequest, request: De
         }
     }
     let _ = remove_unlisted(session, list, groups.into_iter()).await;
-    pending.reply(Ok(server_frame::Body::Ok(Done {}))).await;
+    pending.reply(Ok(Body::Ok(Done {}))).await;
 }

@@ -4,12 +4,15 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use folkmoot_wire::Fault;
-use folkmoot_wire::proto::server_frame;
+use folkmoot_wire::proto::server_frame::Body;
 
 use crate::session::{PendingRequest, Session};
 
+/// The result of a request handler: the body of the reply, or the error that the client gets.
+pub(super) type Reply = Result<Body, Fault>;
+
 /// The future of a request handler, not yet polled.
-pub(super) type Handler = Pin<Box<dyn Future<Output = Result<server_frame::Body, Fault>> + Send>>;
+pub(super) type Handler = Pin<Box<dyn Future<Output = Reply> + Send>>;
 
 /// How large the reply to a request can be. A session runs fewer handlers with large replies at the
 /// same time.

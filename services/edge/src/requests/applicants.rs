@@ -7,10 +7,11 @@ use folkmoot_actions::access::person_of;
 use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_actions::{applicant_of, is_accepted_by_invitation};
 use folkmoot_ports::ClusterPort;
-use folkmoot_wire::proto::{Invite, Role, command, server_frame};
+use folkmoot_wire::proto::{Invite, Role, command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
+use super::answer::Reply;
 use crate::session::send_queue::reply_to;
 use crate::session::{Session, refuse_rejected};
 
@@ -22,10 +23,7 @@ pub(super) async fn is_admin(session: &Session, group: GroupId) -> Result<bool, 
 /// Whether adding `user` accepts their request to join: they are an applicant, and the session's
 /// user is an admin. Returns false if a read fails, so that `user` gets no further rights.
 pub(super) async fn is_answer(session: &Session, group: GroupId, user: UserId) -> bool {
-    let asked = session
-        .core
-        .cluster_port
-        .row(group, RowKey::Applicant(user));
+    let asked = session.port().row(group, RowKey::Applicant(user));
     asked.await.ok().flatten().and_then(applicant_of).is_some()
         && is_admin(session, group).await == Ok(true)
 }
@@ -34,7 +32,7 @@ pub(super) async fn is_answer(session: &Session, group: GroupId, user: UserId) -
 /// false for a user who has the right to join anyway, and so is no applicant.
 pub(super) async fn is_invited(session: &Session, group: GroupId) -> Result<bool, Fault> {
     Ok(!session.may(UserRight::Join).await?
-        && is_accepted_by_invitation(&*session.core.cluster_port, group, session.user).await?)
+        && is_accepted_by_invitation(session.port(), group, session.user).await?)
 }
 
 /// Proposes the join of an applicant. If their account still has the kind `APPLICANT`, gives it the
@@ -45,10 +43,10 @@ pub(super) async fn accept(
     user: UserId,
     join: command::Op,
     link: Option<Invite>,
-) -> Result<server_frame::Body, Fault> {
+) -> Reply {
     // Read the kind before the join, so that the request to join stays open while the user's home
     // is unreachable.
-    let admit = admission(&*session.core.cluster_port, group, user, link).await?;
+    let admit = admission(session.port(), group, user, link).await?;
     let cluster_port = Arc::clone(&session.core.cluster_port);
     // In its own task: a guest who closes the session after the join must still get an expiry time.
     let accepted = tokio::spawn(async move {

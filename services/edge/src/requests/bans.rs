@@ -1,17 +1,17 @@
 //! Tells a banned user why, and for how long.
 
-use folkmoot_wire::proto::{
-    Ban, BanBody, GetBan, GetMessages, Kind, MemberStatus, row, server_frame,
-};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{Ban, BanBody, GetBan, GetMessages, Kind, MemberStatus, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, bans};
 use prost::Message;
 
+use super::answer::Reply;
 use super::arguments::group_id;
 use crate::session::Session;
 
-pub(super) async fn get(session: &Session, request: &GetBan) -> Result<server_frame::Body, Fault> {
-    let (cluster_port, group) = (&session.core.cluster_port, group_id(&request.group)?);
+pub(super) async fn get(session: &Session, request: &GetBan) -> Reply {
+    let (cluster_port, group) = (session.port(), group_id(&request.group)?);
     let row = cluster_port.row_at_home(group, RowKey::Member(session.user));
     let authority = match row.await?.and_then(|row| row.value) {
         Some(row::Value::Member(member)) => member.authority.unwrap_or_default(),
@@ -31,7 +31,7 @@ pub(super) async fn get(session: &Session, request: &GetBan) -> Result<server_fr
         header.kind() == Kind::Ban && header.subject == session.user.to_bytes()
     });
     let body = entry.and_then(|entry| BanBody::decode(entry.body).ok());
-    Ok(server_frame::Body::Ban(Ban {
+    Ok(Body::Ban(Ban {
         name: known_name(session, group).await?,
         reason: body.unwrap_or_default().reason,
         until_ms: authority.banned_until_ms,
@@ -41,7 +41,7 @@ pub(super) async fn get(session: &Session, request: &GetBan) -> Result<server_fr
 /// Returns the group's name as stored in the user's self group. A banned user must not learn later
 /// names of the group.
 async fn known_name(session: &Session, group: GroupId) -> Result<String, Fault> {
-    let (cluster_port, own) = (&session.core.cluster_port, session.user.self_group());
+    let (cluster_port, own) = (session.port(), session.user.self_group());
     for key in [RowKey::Listed(group), RowKey::Departure(group)] {
         match cluster_port.row(own, key).await?.and_then(|row| row.value) {
             Some(row::Value::Listed(listed)) => return Ok(listed.name),

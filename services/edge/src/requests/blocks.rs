@@ -17,7 +17,7 @@ pub(super) async fn may_be_blocked_by(session: &Session, user: UserId) -> bool {
     if user == session.user {
         return false;
     }
-    let read = contact_in(&*session.core.cluster_port, user.self_group(), session.user);
+    let read = contact_in(session.port(), user.self_group(), session.user);
     match timeout(WAIT, Box::pin(read)).await {
         Ok(Ok(contact)) => contact.is_some_and(|contact| contact.blocked),
         _ => true,

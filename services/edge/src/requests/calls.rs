@@ -27,6 +27,7 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId};
 use prost::Message;
 use tokio::time::{Instant, sleep, timeout};
 
+use super::answer::Reply;
 use super::arguments::{check_count, group_id, invalid, too_many, user_id};
 use super::send::{check_id, new_append};
 use crate::calls::Calls;
@@ -54,7 +55,7 @@ fn call_id(group: &[u8], seq: u64) -> Result<CallId, Fault> {
     group_id(group).map(|group| CallId { group, seq })
 }
 
-pub(super) async fn start(session: &Session, request: StartCall) -> Result<Body, Fault> {
+pub(super) async fn start(session: &Session, request: StartCall) -> Reply {
     let (calls, group) = (calls_of(session)?, group_id(&request.group)?);
     check_id(&request.client_msg_id)?;
     check_count("ring", request.ring.len(), RUNG)?;
@@ -73,7 +74,7 @@ pub(super) async fn start(session: &Session, request: StartCall) -> Result<Body,
         holds: holds::CALL,
         mentions: rung(session, group, &request.ring).await?,
         call: Some(NewCall {
-            forwarder: session.core.cluster_port.node().0,
+            forwarder: session.port().node().0,
             camera: request.camera,
             running: request.running,
         }),
@@ -133,7 +134,7 @@ async fn rung(session: &Session, group: GroupId, chosen: &[Bytes]) -> Result<Vec
     let mut users = (chosen.iter().map(|user| user_id(user))).collect::<Result<Vec<_>, _>>()?;
     let value = newest_group(session, group, |value| value.seq > 0).await?;
     if value.kind() == GroupKind::Direct {
-        let cluster_port = &session.core.cluster_port;
+        let cluster_port = session.port();
         let members = cluster_port.rows(group, Some(RowKind::Member), Bytes::new(), 2);
         let (members, _) = members.await?;
         let members = members.into_iter().filter_map(member_in);
@@ -152,7 +153,7 @@ async fn newest_group(
     group: GroupId,
     is_expected: impl Fn(&GroupValue) -> bool,
 ) -> Result<GroupValue, Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let nearest = group_of(cluster_port.row(group, RowKey::Group).await?);
     if is_expected(&nearest) {
         return Ok(nearest);
@@ -170,7 +171,7 @@ async fn forwarder_of(session: &Session, call: CallId) -> Result<NodeId, Fault> 
     Ok(NodeId(running_call(&value, call.seq)?.forwarder))
 }
 
-async fn propose(session: &Session, call: CallId, change: Change) -> Result<Body, Fault> {
+async fn propose(session: &Session, call: CallId, change: Change) -> Reply {
     session.change(call.group, call.change(change)).await
 }
 
@@ -182,7 +183,7 @@ fn answer_of(session: &Session, answer: AnswerCall) -> Change {
     })
 }
 
-pub(super) async fn answer(session: &Session, request: &AnswerRing) -> Result<Body, Fault> {
+pub(super) async fn answer(session: &Session, request: &AnswerRing) -> Reply {
     calls_of(session)?;
     let call = call_id(&request.group, request.seq)?;
     // Accepting ends the ring on the user's other devices, which might have been able to join.
@@ -195,7 +196,7 @@ pub(super) async fn answer(session: &Session, request: &AnswerRing) -> Result<Bo
     propose(session, call, answer_of(session, answer)).await
 }
 
-pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, Fault> {
+pub(super) async fn join(session: &Session, request: JoinCall) -> Reply {
     let calls = calls_of(session)?;
     check_count("bytes of the offer", request.offer.len(), OFFER_BYTES)?;
     if let Err(wait) = session.quota.may_join_call(Instant::now()) {
@@ -213,7 +214,7 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, F
         // Clients take `TargetNotFound` as the end of the call. Confirm it with the home, because a
         // replica may just not have the call's start yet.
         Err(fault) if fault.code == Code::TargetNotFound => {
-            let cluster_port = &session.core.cluster_port;
+            let cluster_port = session.port();
             let row = cluster_port.confirmed_row(call.group, RowKey::Group);
             running_call(&group_of(row.await?), call.seq)?;
             let detail = "a copy of the group does not know the call yet";
@@ -224,8 +225,8 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, F
 }
 
 /// Gives a member a seat in a call, or renews the one that the request names.
-async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Result<Body, Fault> {
-    let cluster_port = &session.core.cluster_port;
+async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Reply {
+    let cluster_port = session.port();
     let former = forwarder_of(session, call).await?;
     let is_silent = |fault: &Fault| fault.code != Code::TargetNotFound;
     let mut described = locate(session, call, former, request.seat).await;
@@ -293,7 +294,7 @@ async fn locate(
     forwarder: NodeId,
     seat: u64,
 ) -> Result<CallReply, Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let edge = cluster_port.node().0;
     let request = call.request(What::Describe(DescribeCall { edge, seat }));
     cluster_port.call(forwarder, request).await
@@ -305,7 +306,7 @@ fn node_of_seat(session: &Session, located: &Result<CallReply, Fault>) -> NodeId
     match located {
         Ok(reply) if reply.seat_node != 0 => NodeId(reply.seat_node),
         Ok(reply) => NodeId(reply.node),
-        Err(_) => session.core.cluster_port.node(),
+        Err(_) => session.port().node(),
     }
 }
 
@@ -318,7 +319,7 @@ async fn take_seat(
     forwarder: NodeId,
     offer: &str,
     seat: u64,
-) -> Result<Body, Fault> {
+) -> Reply {
     let recipient = &session.recipient;
     let name = recipient.name.lock().clone();
     let wanted = TakeSeat {
@@ -338,11 +339,11 @@ async fn take_seat(
         }),
     };
     let request = call.request(What::TakeSeat(wanted));
-    let reply = session.core.cluster_port.call(forwarder, request).await?;
+    let reply = session.port().call(forwarder, request).await?;
     Ok(Body::CallSeat(reply.seat.ok_or(Code::Internal)?))
 }
 
-pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Result<Body, Fault> {
+pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Reply {
     let call = call_id(&request.group, request.seq)?;
     let leave = What::LeaveSeat(LeaveSeat {
         user: session.user.to_bytes(),
@@ -353,7 +354,7 @@ pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Result<Body
         if request.seat != 0 {
             node = node_of_seat(session, &locate(session, call, node, request.seat).await);
         }
-        let cluster_port = &session.core.cluster_port;
+        let cluster_port = session.port();
         cluster_port.call(node, call.request(leave)).await
     };
     match left.await {
@@ -371,7 +372,7 @@ pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Result<Body
 /// Waits until the end of a direct call is committed, so that the user's next `StartCall` does not
 /// find this call still running.
 async fn until_direct_call_ends(session: &Session, call: CallId) -> Result<(), Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let mut value = group_of(cluster_port.row(call.group, RowKey::Group).await?);
     // A replica that does not have the call's start yet cannot know whether the call has ended.
     while value.kind() == GroupKind::Direct
@@ -385,12 +386,12 @@ async fn until_direct_call_ends(session: &Session, call: CallId) -> Result<(), F
 
 /// Whether an unread message mentions the user. A call's message mentions the users whom it rings.
 async fn is_mentioned(session: &Session, group: GroupId) -> bool {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let states = cluster_port.read_states(session.user, &[group]).await;
     states.iter().flatten().any(|state| state.mentions > 0)
 }
 
-pub(super) async fn get(session: &Session, request: &GetCall) -> Result<Body, Fault> {
+pub(super) async fn get(session: &Session, request: &GetCall) -> Reply {
     let (calls, group) = (calls_of(session)?, group_id(&request.group)?);
     let member = session.member(group).await?;
     let is_enough = |value: &GroupValue| value.call.is_some() || value.member_count > CROWD;
@@ -403,7 +404,7 @@ pub(super) async fn get(session: &Session, request: &GetCall) -> Result<Body, Fa
     };
     let seq = running.seq;
     let people = calls.people(CallId { group, seq }, NodeId(running.forwarder));
-    let cluster_port = &*session.core.cluster_port;
+    let cluster_port = session.port();
     let ring = ring_of(
         cluster_port,
         (group, &value),

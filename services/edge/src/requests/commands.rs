@@ -6,7 +6,8 @@ use std::sync::Arc;
 use folkmoot_chat::{may_post, must_wait};
 use folkmoot_ports::bots::{CommandCall, bots_of, check_bot, serving};
 use folkmoot_ports::member_at_home;
-use folkmoot_wire::proto::{BotRecord, GetMessages, Role, Send, Sent, row, server_frame};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{BotRecord, GetMessages, Role, Send, Sent, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId};
 
@@ -32,7 +33,7 @@ pub(super) async fn find(session: &Session, group: GroupId, line: &str) -> Optio
         let mut commands = record.bot.iter().flat_map(|bot| &bot.commands);
         commands.any(|command| command.name == name)
     };
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let placement = cluster_port.placement();
     // Most messages with a slash return here, without a read of the group's rows.
     placement.state().bots.iter().find(knows)?;
@@ -55,7 +56,7 @@ pub(super) fn run(session: &Arc<Session>, request: PendingRequest, send: &Send, 
     session.spawn(async move {
         let id = id.map_err(|error| invalid(error.to_string()));
         let started = start(&me, command, thread, id).await;
-        let reply = started.map(|()| server_frame::Body::Sent(Sent::default()));
+        let reply = started.map(|()| Body::Sent(Sent::default()));
         request.reply_first(reply).await;
     });
 }
@@ -68,7 +69,7 @@ async fn start(
     client_msg_id: Result<ClientMsgId, Fault>,
 ) -> Result<(), Fault> {
     let nick = may_write(session, command.group, thread).await?;
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let now_ms = cluster_port.wall_ms();
     check_bot(cluster_port.placement().state(), &command.bot, now_ms)?;
     let call = CommandCall {
@@ -95,9 +96,9 @@ async fn start(
 /// Checks that the user may post in the group, with the rows at the group's home. Returns the
 /// user's nick.
 async fn may_write(session: &Session, group: GroupId, thread: u64) -> Result<String, Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let (member, value) = futures_util::try_join!(
-        member_at_home(&**cluster_port, group, session.user),
+        member_at_home(cluster_port, group, session.user),
         cluster_port.row_at_home(group, RowKey::Group),
     )?;
     let Some(row::Value::Group(value)) = value.and_then(|row| row.value) else {
@@ -137,10 +138,7 @@ async fn has_thread(
         seqs: vec![root],
         ..GetMessages::default()
     };
-    let found = session
-        .core
-        .cluster_port
-        .messages(group, wanted, visible_from);
+    let found = session.port().messages(group, wanted, visible_from);
     let found = found.await?;
     let root = found.entries.first().map(|entry| entry.decode_header());
     Ok(matches!(root, Some(Ok(root)) if root.can_begin_thread()))

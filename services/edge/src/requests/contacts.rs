@@ -7,9 +7,10 @@ use bytes::Bytes;
 use folkmoot_actions::consent::is_friend;
 use folkmoot_actions::kinds;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     ContactState, ContactValue, Contacts, GetContacts, Row, SetCard, SetContact, UpdateContact,
-    command, server_frame,
+    command,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::{check_length, clean_name};
@@ -17,6 +18,7 @@ use folkmoot_wire::{Code, Fault, UserId, limits};
 use prost::Message;
 use tokio::time::{Instant, sleep};
 
+use super::answer::Reply;
 use super::arguments::{invalid, too_soon, user_id};
 use super::create::exists;
 use super::people::person;
@@ -36,10 +38,7 @@ const FOLLOWED: (u32, Duration) = (100, Duration::from_millis(30));
 const REPEATED_MS: u64 = 60_000;
 
 /// Changes the user's relation to another user: friendship, remark or block.
-pub(super) async fn update(
-    session: &Arc<Session>,
-    request: UpdateContact,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn update(session: &Arc<Session>, request: UpdateContact) -> Reply {
     let user = user_id(&request.user)?;
     if user == session.user {
         return Err(invalid("user: nobody is their own contact"));
@@ -49,7 +48,7 @@ pub(super) async fn update(
     let remark = remark
         .map(|remark| text_line("remark", remark))
         .transpose()?;
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     session.require_known_region(user)?;
     if request.friend == Some(true) {
         may_ask(session, user).await?;
@@ -79,7 +78,7 @@ pub(super) async fn update(
     let now = now
         .and_then(Row::content::<ContactValue>)
         .unwrap_or_default();
-    Ok(server_frame::Body::Contacts(Contacts {
+    Ok(Body::Contacts(Contacts {
         contacts: vec![contact(user, &now)],
         ..Contacts::default()
     }))
@@ -88,12 +87,7 @@ pub(super) async fn update(
 /// Whether the session's user blocks `user`. `None` if the home cannot confirm it now.
 async fn stored_block(session: &Session, user: UserId) -> Option<bool> {
     let (own, key) = (session.user.self_group(), RowKey::Contact(user));
-    let row = session
-        .core
-        .cluster_port
-        .confirmed_row(own, key)
-        .await
-        .ok()?;
+    let row = session.port().confirmed_row(own, key).await.ok()?;
     let stored = row.and_then(Row::content::<ContactValue>);
     Some(stored.is_some_and(|stored| stored.blocked))
 }
@@ -118,7 +112,7 @@ pub(super) fn text_line(field: &str, line: &str) -> Result<String, Fault> {
 
 /// Checks the limits of a user who sends or accepts a friend request.
 async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let own = session.user.self_group();
     let known = cluster_port.row(own, RowKey::Contact(user)).await;
     let known = match known {
@@ -138,8 +132,8 @@ async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
             .quota
             .may_look_up(Instant::now())
             .map_err(too_soon)?;
-        if !exists(&**cluster_port, user).await?
-            || kinds::person(&**cluster_port, user).await?.erased_ms > 0
+        if !exists(cluster_port, user).await?
+            || kinds::person(cluster_port, user).await?.erased_ms > 0
         {
             return Err(no_such_user());
         }
@@ -212,7 +206,7 @@ pub(super) async fn list(session: &Session, request: &GetContacts) -> Result<Con
     let changed = contacts.iter().filter(|(_, value)| value.changed > since);
     let latest = contacts.iter().map(|(_, value)| value.changed).max();
     let card = match is_first {
-        true => person(&*session.core.cluster_port, session.user).await?,
+        true => person(session.port(), session.user).await?,
         false => None,
     };
     Ok(Contacts {

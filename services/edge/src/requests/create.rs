@@ -8,12 +8,14 @@ use folkmoot_actions::commands::{self, NewGroup};
 use folkmoot_actions::consent::{Consent, consent_of};
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::error::Reason;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Append, CreateGroup, GroupCreated, OpenDirect, Outcome, command, outcome, server_frame,
+    Append, CreateGroup, GroupCreated, OpenDirect, Outcome, command, outcome,
 };
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId, limits};
 use tokio::time::{Instant, sleep};
 
+use super::answer::Reply;
 use super::arguments::{invalid, too_many, user_id};
 use super::send::{check_id, new_append};
 use crate::overload::newcomer::Newcomer;
@@ -28,10 +30,7 @@ const USER_LOOKUP_PAUSES: [Duration; 3] = [
     Duration::from_millis(750),
 ];
 
-pub(super) async fn create_group(
-    session: &Arc<Session>,
-    request: CreateGroup,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn create_group(session: &Arc<Session>, request: CreateGroup) -> Reply {
     check_id(&request.client_msg_id)?;
     let first = commands::create_group(NewGroup {
         name: &request.name,
@@ -53,7 +52,7 @@ pub(super) async fn create(
     group: GroupId,
     client_msg_id: Bytes,
     first: Append,
-) -> Result<server_frame::Body, Fault> {
+) -> Reply {
     if group.is_encrypted() {
         session.require_encryption(group).await?;
     }
@@ -109,7 +108,7 @@ fn charge(session: &Session, is_newcomer: bool) -> Result<(), Fault> {
 /// has a jurisdiction, so that a traveller's group stays at home. Otherwise it is `first`, the
 /// region of the node that the client asked first, or else this node's.
 pub(super) fn home(session: &Session, region: &str, first: &str) -> Result<RegionId, Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let placement = cluster_port.placement();
     placement.check_not_removed(region)?;
     let own = session.user.region();
@@ -141,7 +140,7 @@ fn new_group_id(
 /// Returns a random id for a group that somebody may create later.
 pub(super) fn random_group_id(session: &Session, home: RegionId) -> GroupId {
     let mut bytes = [0; 32];
-    session.core.cluster_port.random(&mut bytes);
+    session.port().random(&mut bytes);
     group_id_from(home, &bytes, false)
 }
 
@@ -156,9 +155,9 @@ fn group_id_from(home: RegionId, bytes: &[u8; 32], is_encrypted: bool) -> GroupI
 }
 
 /// The reply that names a new group. `seq` is that of its first entry.
-pub(super) fn created(group: GroupId, seq: u64) -> server_frame::Body {
+pub(super) fn created(group: GroupId, seq: u64) -> Body {
     let group = group.to_bytes();
-    server_frame::Body::GroupCreated(GroupCreated { group, seq })
+    Body::GroupCreated(GroupCreated { group, seq })
 }
 
 /// Whether a user exists. Every user has a self group, but that of a new user is created a moment
@@ -174,26 +173,23 @@ pub(super) async fn exists(cluster_port: &dyn ClusterPort, user: UserId) -> Resu
 }
 
 /// Returns the direct group with another user. Creates the group if necessary.
-pub(super) async fn open_direct(
-    session: &Arc<Session>,
-    request: &OpenDirect,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn open_direct(session: &Arc<Session>, request: &OpenDirect) -> Reply {
     check_id(&request.client_msg_id)?;
     let peer = user_id(&request.peer)?;
     if peer == session.user {
         return Err(invalid("a direct group needs two members"));
     }
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let group = match request.encrypted {
         true => GroupId::encrypted_direct(&session.user, &peer),
         false => GroupId::direct(&session.user, &peer),
     };
     // A user who may no longer reach the peer can still open an existing direct group.
     let is_hidden = !session.reaches(peer).await? && session.member(group).await.is_err();
-    if !exists(&**cluster_port, peer).await? || is_hidden {
+    if !exists(cluster_port, peer).await? || is_hidden {
         return Err(no_such_user());
     }
-    let consent = consent_of(&*session.core.cluster_port, peer, session.user).await?;
+    let consent = consent_of(session.port(), peer, session.user).await?;
     if consent == Consent::Refused && session.member(group).await.is_err() {
         return Err(unwanted());
     }

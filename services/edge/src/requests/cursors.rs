@@ -4,14 +4,16 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     CursorValue, Cursors, GetCursors, Head, LastMessage, MarkRead, Marked, Ok as Done, Row,
-    UserCursor, row, server_frame,
+    UserCursor, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
+use super::answer::Reply;
 use super::arguments::{check_list, group_id, invalid, user_id};
 use super::mentions;
 use crate::outbound::recipient::Recipient;
@@ -23,10 +25,7 @@ use folkmoot_ports::{LogRange, Progress};
 /// Number of cursors that are read at the same time.
 const AT_ONCE: usize = 16;
 
-pub(super) async fn mark_read(
-    session: &Session,
-    request: &MarkRead,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn mark_read(session: &Session, request: &MarkRead) -> Reply {
     let group = group_id(&request.group)?;
     let is_hidden = !session.recipient.has_receipts();
     let (core, reader) = (&session.core, Some(&*session.recipient));
@@ -34,8 +33,8 @@ pub(super) async fn mark_read(
     let pause = read_to(core, group, session.user, seqs, is_hidden, reader).await?;
     let pause_ms = pause.as_millis() as u32;
     Ok(match session.pauses_marks {
-        true => server_frame::Body::Marked(Marked { pause_ms }),
-        false => server_frame::Body::Ok(Done {}),
+        true => Body::Marked(Marked { pause_ms }),
+        false => Body::Ok(Done {}),
     })
 }
 
@@ -129,7 +128,7 @@ const DELIVERY_AGE_MS: u64 = 30 * 24 * 3_600_000;
 /// Marks a message as delivered because it is in a response to this session. A request shows that
 /// the device is online, whereas a push may wait in the queue of a dead connection.
 pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, last: &LastMessage) {
-    let now_ms = session.core.cluster_port.wall_ms();
+    let now_ms = session.port().wall_ms();
     let is_recent = now_ms.saturating_sub(Hlc::from_u64(last.hlc).millis()) < DELIVERY_AGE_MS;
     if is_recent && members <= limits::DELIVERY_GROUP && session.recipient.has_receipts() {
         let progress = Progress {
@@ -137,10 +136,7 @@ pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, las
             ..Progress::default()
         };
         // If the queue is full, the message shows as sent, not delivered, until the user reads it.
-        let _ = session
-            .core
-            .cluster_port
-            .move_cursor(group, session.user, progress);
+        let _ = session.port().move_cursor(group, session.user, progress);
     }
 }
 
@@ -166,10 +162,7 @@ async fn cursor_at(core: &Core, group: GroupId, head: &Head, seq: u64) -> Option
     Some(cursor(header.count, header.at_all))
 }
 
-pub(super) async fn get_cursors(
-    session: &Session,
-    request: &GetCursors,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_cursors(session: &Session, request: &GetCursors) -> Reply {
     let group = group_id(&request.group)?;
     session.member(group).await?;
     let (rows, mut delivered) = if request.users.is_empty() {
@@ -182,7 +175,7 @@ pub(super) async fn get_cursors(
         delivered.clear();
     }
     let cursor = |row| cursor_for(session.user, has_receipts, row);
-    Ok(server_frame::Body::Cursors(Cursors {
+    Ok(Body::Cursors(Cursors {
         group: group.to_bytes(),
         cursors: rows.into_iter().filter_map(cursor).collect(),
         delivered,
@@ -215,12 +208,7 @@ async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec
     check_list("users", users, limits::PAGE_ROWS as usize)?;
     let mut asks = Vec::with_capacity(users.len());
     for user in users {
-        asks.push(
-            session
-                .core
-                .cluster_port
-                .row(group, RowKey::Cursor(user_id(user)?)),
-        );
+        asks.push(session.port().row(group, RowKey::Cursor(user_id(user)?)));
     }
     let rows = stream::iter(asks).buffered(AT_ONCE);
     let rows: Vec<Option<Row>> = rows.try_collect().await?;
@@ -238,7 +226,7 @@ async fn all(session: &Session, group: GroupId) -> Result<(Vec<Row>, Vec<Row>), 
         return Err(invalid(detail));
     }
     // One page is enough, although users who have left keep their cursors.
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let page = |kind| cluster_port.rows(group, Some(kind), Bytes::new(), limits::PAGE_ROWS);
     let delivered = async {
         match members <= limits::DELIVERY_GROUP {

@@ -2,9 +2,11 @@
 //! rows.
 
 use bytes::Bytes;
-use folkmoot_wire::proto::{Digest, server_frame};
+use folkmoot_wire::proto::Digest;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::{Fault, GroupId, limits};
 
+use super::answer::Reply;
 use super::arguments::group_id;
 use crate::session::Session;
 use folkmoot_actions::row_digests::RowDigests;
@@ -13,10 +15,7 @@ use folkmoot_actions::row_digests::RowDigests;
 /// groups, the reply contains only the digest of all rows, which is part of the head.
 const ROWS_MAX: u64 = 50_000;
 
-pub(super) async fn digest_rows(
-    session: &Session,
-    group: &[u8],
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn digest_rows(session: &Session, group: &[u8]) -> Reply {
     let group = group_id(group)?;
     session.member(group).await?;
     let head = session.head(group).await?;
@@ -32,11 +31,11 @@ pub(super) async fn digest_rows(
         digest.cursors = digests.cursors();
         digest.profile = digests.profile();
     }
-    Ok(server_frame::Body::Digest(digest))
+    Ok(Body::Digest(digest))
 }
 
 async fn row_digests(session: &Session, group: GroupId) -> Result<RowDigests, Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let mut digests = RowDigests::new(&cluster_port.cluster(), group);
     let mut after = Bytes::new();
     loop {

@@ -6,7 +6,8 @@ use bytes::Bytes;
 use folkmoot_actions::profile::profile_content;
 use folkmoot_actions::{kinds, team};
 use folkmoot_wire::limits::team::{DIRECTORY_PAGE, DIRECTORY_PAGE_MAX};
-use folkmoot_wire::proto::{Directory, DirectoryEntry, GetDirectory, server_frame};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{Directory, DirectoryEntry, GetDirectory};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::words::search_form;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits, text};
@@ -14,6 +15,7 @@ use futures_util::stream::{self, StreamExt};
 use prost::Message;
 use tokio::time::{sleep, timeout};
 
+use super::answer::Reply;
 use super::arguments::invalid;
 use super::blocks::shown_status;
 use crate::directory::Item;
@@ -27,10 +29,7 @@ const TOPICS: (usize, Duration) = (16, Duration::from_secs(1));
 /// Pauses before further attempts to add a colleague to the groups of the team.
 const JOIN_PAUSES: [Duration; 2] = [Duration::from_secs(2), Duration::from_secs(30)];
 
-pub(super) async fn get(
-    session: &Session,
-    request: &GetDirectory,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get(session: &Session, request: &GetDirectory) -> Reply {
     if !session.is_in_team() {
         return Err(Fault::new(Code::Forbidden, "this server has no team"));
     }
@@ -72,7 +71,7 @@ pub(super) async fn get(
     let end = first + entries.len();
     let last = found[..end].last().filter(|_| end < found.len());
     let next = last.map(|last| Bytes::from([&last.entry.id[..], last.key.as_bytes()].concat()));
-    Ok(server_frame::Body::Directory(Directory {
+    Ok(Body::Directory(Directory {
         entries,
         next: next.unwrap_or_default(),
         total: found.len() as u32,
@@ -94,7 +93,7 @@ fn position(page: &[u8]) -> Result<Option<Position<'_>>, Fault> {
 /// Adds the group's shortened topic to its entry, if the profile can be read in time.
 async fn with_topic(session: &Session, mut entry: DirectoryEntry) -> DirectoryEntry {
     if let Ok(group) = GroupId::from_slice(&entry.id)
-        && let read = session.core.cluster_port.row(group, RowKey::Profile)
+        && let read = session.port().row(group, RowKey::Profile)
         && let Ok(Ok(Some(row))) = timeout(TOPICS.1, read).await
         && let Some(profile) = profile_content(&group, &row)
     {
@@ -112,7 +111,7 @@ async fn with_shown_status(session: &Session, mut entry: DirectoryEntry) -> Dire
 
 /// Adds the user to the groups of the team. If this fails, the next session tries again.
 pub(crate) async fn join_team_groups(session: &Session) {
-    let (cluster_port, mut pauses) = (&*session.core.cluster_port, JOIN_PAUSES.iter());
+    let (cluster_port, mut pauses) = (session.port(), JOIN_PAUSES.iter());
     while let Err(fault) =
         team::join_groups(cluster_port, session.user, &session.token_nick, &[]).await
     {

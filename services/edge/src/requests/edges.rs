@@ -2,9 +2,11 @@
 
 use std::net::IpAddr;
 
-use folkmoot_wire::proto::{EdgeInfo, Edges, FindEdges, server_frame};
-use folkmoot_wire::{Fault, NodeId};
+use folkmoot_wire::NodeId;
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{EdgeInfo, Edges, FindEdges};
 
+use super::answer::Reply;
 use crate::session::Session;
 use crate::state::Core;
 
@@ -15,17 +17,14 @@ const EDGES_MAX: usize = 4;
 const MEASURE_AGAIN: u64 = 100;
 
 /// Records the round-trip times that the client measured, and returns the best edges.
-pub(super) async fn find_edges(
-    session: &Session,
-    request: &FindEdges,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn find_edges(session: &Session, request: &FindEdges) -> Reply {
     let (core, client) = (&session.core, session.connection.remote().ip());
     for trip in request.round_trips.iter().take(EDGES_MAX) {
         // `measured` ignores impossible times, and edges that have left the cluster.
         let node = NodeId(trip.node);
         core.options.steering.measured(client, node, trip.ms);
     }
-    Ok(server_frame::Body::Edges(best_edges(core, client)))
+    Ok(Body::Edges(best_edges(core, client)))
 }
 
 /// The best edges for a client of this edge. This edge comes first unless another one is clearly

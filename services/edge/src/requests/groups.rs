@@ -12,14 +12,16 @@ use folkmoot_actions::conversations::{
     Audience, Conversations, hidden_in_groups, list_page, missing_groups, unread_counts,
 };
 use folkmoot_ports::{Counts, HeadCounters, ReadState};
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     GetUnread, GroupFilter, GroupInfo, GroupSummary, Groups, HiddenRange, ListGroups, ListedValue,
-    ThreadState, Unread, row, server_frame,
+    ThreadState, Unread, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, limits, version};
 use tokio::time::{sleep, timeout};
 
+use super::answer::Reply;
 use super::arguments::{check_count, group_id, invalid, page_limit};
 use super::changed_since::Token;
 use super::last_messages::{add_last_messages, drop_entries_beyond_page};
@@ -99,11 +101,7 @@ async fn named_groups(
     let mut listed = Vec::with_capacity(groups.len());
     for group in groups {
         let group = group_id(group)?;
-        let row = session
-            .core
-            .cluster_port
-            .row(own, RowKey::Listed(group))
-            .await?;
+        let row = session.port().row(own, RowKey::Listed(group)).await?;
         if let Some(row::Value::Listed(value)) = row.and_then(|row| row.value) {
             listed.push((group, value));
         }
@@ -137,7 +135,7 @@ async fn with_standings(
 ) -> Vec<ListedGroup> {
     let listed = groups.iter().filter(|(_, listed)| listed.listed);
     let wanted: Vec<GroupId> = listed.map(|(group, _)| *group).collect();
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let standings = match with_threads {
         true => cluster_port.inboxes(session.user, &wanted),
         false => cluster_port.read_states(session.user, &wanted),
@@ -168,12 +166,7 @@ async fn correct_counts(session: &Session, groups: &mut [ListedGroup]) {
         .iter_mut()
         .map(|one| (one.group, &mut one.standing))
         .collect();
-    Box::pin(hide_mentions(
-        &*session.core.cluster_port,
-        session.user,
-        states,
-    ))
-    .await;
+    Box::pin(hide_mentions(session.port(), session.user, states)).await;
     let has_mentions = |state: &ReadState| {
         (state.inbox.iter()).any(|of| !(of.unread_edits.is_empty() && of.unread.is_empty()))
     };
@@ -181,7 +174,7 @@ async fn correct_counts(session: &Session, groups: &mut [ListedGroup]) {
         .iter()
         .filter(|one| one.standing.unread() > 0 || has_mentions(&one.standing));
     let unread: Vec<GroupId> = unread.map(|one| one.group).collect();
-    let hidden = hidden_in_groups(&*session.core.cluster_port, session.user, &unread).await;
+    let hidden = hidden_in_groups(session.port(), session.user, &unread).await;
     for one in groups {
         one.deleted = deleted(&hidden, &one.group, &one.standing);
         if let Some(hidden) = hidden.get(&one.group) {
@@ -211,11 +204,7 @@ pub(super) fn newest<H: HeadCounters>(
 }
 
 fn shard_of(session: &Session, group: &GroupId) -> Option<ShardId> {
-    session
-        .core
-        .cluster_port
-        .home_of(group)
-        .map(|shard| shard.id)
+    session.port().home_of(group).map(|shard| shard.id)
 }
 
 /// Returns the highest head version in each shard, and reads the heads with lower versions again.
@@ -240,11 +229,7 @@ async fn read_versions(session: &Session, groups: &mut [ListedGroup]) -> BTreeMa
     };
     let older: Vec<&mut ListedGroup> = groups.iter_mut().filter(is_older).collect();
     let wanted: Vec<GroupId> = older.iter().map(|one| one.group).collect();
-    let standings = session
-        .core
-        .cluster_port
-        .read_states(session.user, &wanted)
-        .await;
+    let standings = session.port().read_states(session.user, &wanted).await;
     for (one, standing) in older.into_iter().zip(standings) {
         one.standing = standing.unwrap_or_default();
     }
@@ -284,7 +269,7 @@ pub(crate) async fn changed_since(session: &Arc<Session>, since: &[u8]) -> Group
 async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fault> {
     let own = session.user.self_group();
     // Read the version before the list, so that the next token covers later changes of the list.
-    let (list, collected) = match session.core.cluster_port.head(own).await {
+    let (list, collected) = match session.port().head(own).await {
         Ok(head) => head.map_or((0, 0), |head| (head.version, head.tombstones)),
         Err(fault) if fault.code == Code::NotFound => (0, 0),
         Err(fault) => return Err(fault),
@@ -360,21 +345,14 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
 /// Whether the home confirms that the user's list of groups is older than `version`, which means
 /// that an operator has restored a backup.
 async fn is_undone(session: &Session, version: u64) -> bool {
-    let confirmed = session
-        .core
-        .cluster_port
-        .confirmed_head(session.user.self_group());
+    let confirmed = session.port().confirmed_head(session.user.self_group());
     let confirmed = timeout(limits::WELCOME_LIST / 2, confirmed).await;
     matches!(confirmed, Ok(Ok(Some(head))) if head.version < version)
 }
 
 /// The version of the user's list of groups.
 pub(super) async fn list_version(session: &Session) -> Result<u64, Fault> {
-    let head = session
-        .core
-        .cluster_port
-        .head(session.user.self_group())
-        .await?;
+    let head = session.port().head(session.user.self_group()).await?;
     Ok(head.map_or(0, |head| head.version))
 }
 
@@ -487,7 +465,7 @@ impl Audience for Session {
 
 fn matching<'a>(session: &'a Session, filter: Option<&GroupFilter>) -> Conversations<'a> {
     Conversations {
-        cluster_port: &*session.core.cluster_port,
+        cluster_port: session.port(),
         user: session.user,
         audience: session,
         most: session.core.most_listed(),
@@ -497,13 +475,10 @@ fn matching<'a>(session: &'a Session, filter: Option<&GroupFilter>) -> Conversat
 
 /// The unread counts of up to [`limits::UNREAD_GROUPS`] groups. The count of a group is the
 /// running count at its head minus the one at the user's cursor, without what is deleted.
-pub(super) async fn get_unread(
-    session: &Session,
-    request: &GetUnread,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_unread(session: &Session, request: &GetUnread) -> Reply {
     if request.total {
         let list = matching(session, request.filter.as_ref());
-        return Ok(server_frame::Body::Unread(Unread {
+        return Ok(Body::Unread(Unread {
             total: Some(list.unread_total().await?),
             ..Unread::default()
         }));
@@ -529,11 +504,7 @@ pub(super) async fn get_unread(
     }
     let listed = groups.iter().filter(|(_, value)| value.listed);
     let listed: Vec<GroupId> = listed.map(|(group, _)| *group).collect();
-    let counts = session
-        .core
-        .cluster_port
-        .counts(session.user, &listed)
-        .await;
+    let counts = session.port().counts(session.user, &listed).await;
     let mut unread = Unread {
         next,
         ..Unread::default()
@@ -547,16 +518,13 @@ pub(super) async fn get_unread(
             Some(_) => {}
         }
     }
-    let cluster_port = &*session.core.cluster_port;
+    let cluster_port = session.port();
     unread.groups = unread_counts(cluster_port, session.user, &mut with_unread).await;
     unread.groups.retain(|count| count.unread > 0);
-    Ok(server_frame::Body::Unread(unread))
+    Ok(Body::Unread(unread))
 }
 
-pub(super) async fn list_groups(
-    session: &Session,
-    request: &ListGroups,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn list_groups(session: &Session, request: &ListGroups) -> Reply {
     if request.only_deleted {
         check_count("groups", request.groups.len(), NAMED_GROUPS)?;
         return Box::pin(super::deleted_groups::find(session, &request.groups)).await;
@@ -565,7 +533,7 @@ pub(super) async fn list_groups(
     if request.newest_first
         && let Some(page) = Box::pin(newest_first(session, request, limit)).await?
     {
-        return Ok(server_frame::Body::Groups(page));
+        return Ok(Body::Groups(page));
     }
     if request.filter.is_some() {
         return Err(invalid("filter: requires `newest_first`"));
@@ -591,7 +559,7 @@ pub(super) async fn list_groups(
     if let Some(last) = groups.last().filter(|_| groups.len() < count) {
         next = last.group.clone();
     }
-    Ok(server_frame::Body::Groups(Groups {
+    Ok(Body::Groups(Groups {
         groups,
         next,
         ..Groups::default()
@@ -661,20 +629,16 @@ async fn summaries(
     groups
 }
 
-pub(super) async fn get_group(
-    session: &Session,
-    group: &[u8],
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_group(session: &Session, group: &[u8]) -> Reply {
     let info = group_info(session, group_id(group)?).await?;
-    Ok(server_frame::Body::Group(info))
+    Ok(Body::Group(info))
 }
 
 pub(super) async fn group_info(session: &Session, group: GroupId) -> Result<GroupInfo, Fault> {
     let viewer = session.viewer(group).await?;
-    let placement = session.core.cluster_port.placement();
+    let placement = session.port().placement();
     let home = session
-        .core
-        .cluster_port
+        .port()
         .home_of(&group)
         .and_then(|shard| placement.region_name(shard.region))
         .unwrap_or_default()

@@ -60,7 +60,7 @@ pub(super) async fn history(session: &Session, request: &History) -> Result<LogP
                 reader: (!viewer.is_watcher()).then_some(session.user),
                 ..range
             };
-            let page = session.core.cluster_port.log(group, range).await;
+            let page = session.port().log(group, range).await;
             if let Err(fault) = &page
                 && matches!(fault.code, Code::NotFound | Code::Banned)
                 && session.core.fanout.is_active(&session.recipient, &group)
@@ -107,12 +107,7 @@ fn empty(head: Head) -> LogPage {
 /// Returns an empty page if the home confirms that `range` begins after its last entry. `None`: the
 /// entries may exist, and the client should retry.
 async fn past_the_end(session: &Session, group: GroupId, range: &LogRange) -> Option<LogPage> {
-    let head = session
-        .core
-        .cluster_port
-        .confirmed_head(group)
-        .await
-        .ok()??;
+    let head = session.port().confirmed_head(group).await.ok()??;
     (head.seq < range.after).then(|| empty(head.for_others()))
 }
 

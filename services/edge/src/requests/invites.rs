@@ -7,10 +7,11 @@ use bytes::Bytes;
 use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_actions::{applicant_of, invite_holds, invites_of};
 use folkmoot_chat::is_valid;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     AnswerApplicant, Append, Applicant, AskToJoin, ChangeInvite, GetInvites, GroupPreview, Invite,
     Invites, JoinBody, JoinBy, Joined, Kind, Ok as Done, PreviewGroup, Row, SetInvite, TurnDown,
-    command, row, server_frame,
+    command, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, limits};
@@ -18,6 +19,7 @@ use futures_util::future::join_all;
 use prost::Message;
 use tokio::time::{Instant, timeout};
 
+use super::answer::Reply;
 use super::applicants::{accept, is_admin, is_invited};
 use super::arguments::{group_id, invalid, too_soon, user_id};
 use super::contacts::{text, text_line};
@@ -33,14 +35,11 @@ const PAGE_APPLICANTS: u32 = 200;
 /// Timeout for asking the home of an invitation's creator whether the invitation is still valid.
 const CREATOR_WAIT: Duration = Duration::from_secs(1);
 
-pub(super) async fn preview(
-    session: &Session,
-    request: &PreviewGroup,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn preview(session: &Session, request: &PreviewGroup) -> Reply {
     let group = group_id(&request.group)?;
     let found = session.entrance(group, &request.secret).await?;
     let watchable = found.group.admits_watchers() && session.may(UserRight::Join).await?;
-    Ok(server_frame::Body::GroupPreview(GroupPreview {
+    Ok(Body::GroupPreview(GroupPreview {
         group: group.to_bytes(),
         name: found.group.name,
         picture: found.group.picture,
@@ -54,7 +53,7 @@ pub(super) async fn preview(
 
 /// Joins a group that is open or has invited the user. If the group requires approval, only files a
 /// request to join.
-pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_frame::Body, Fault> {
+pub(super) async fn join(session: &Session, request: JoinBy) -> Reply {
     let group = group_id(&request.group)?;
     let reason = text("reason", &request.reason, limits::GREETING_MAX)?;
     let nick = match text_line("nick", &request.nick)? {
@@ -85,7 +84,7 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Result<server_fr
         })
         .await?;
     }
-    Ok(server_frame::Body::Joined(Joined {
+    Ok(Body::Joined(Joined {
         group: group.to_bytes(),
         seq,
         asked: asks,
@@ -105,10 +104,10 @@ async fn add(
     let join = join_of(session, nick, fill)?;
     let answer = match link.is_some() || is_invited(session, group).await? {
         true => accept(session, group, session.user, join, link).await?,
-        false => reply_to(session.core.cluster_port.propose(group, join).await?)?,
+        false => reply_to(session.port().propose(group, join).await?)?,
     };
     Ok(match answer {
-        server_frame::Body::Sent(sent) => sent.seq,
+        Body::Sent(sent) => sent.seq,
         _ => 0,
     })
 }
@@ -119,7 +118,7 @@ fn join_of(
     nick: String,
     fill: impl FnOnce(Append) -> Append,
 ) -> Result<command::Op, Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let body = JoinBody { nick, role: 0 };
     Ok(command::Op::Append(fill(Append {
         client_msg_id: ClientMsgId::new(cluster_port.stamp()?, session.core.random()).to_bytes(),
@@ -130,12 +129,9 @@ fn join_of(
 }
 
 /// Adds an invitation, or withdraws one.
-pub(super) async fn change(
-    session: &Session,
-    request: ChangeInvite,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn change(session: &Session, request: ChangeInvite) -> Reply {
     let group = group_id(&request.group)?;
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let valid_ms = match request.valid_ms {
         0 => limits::INVITE_MS,
         ms if ms > limits::INVITE_MAX_MS => {
@@ -163,7 +159,7 @@ pub(super) async fn change(
                 .may_look_up(Instant::now())
                 .map_err(too_soon)?;
             session.require_known_region(user)?;
-            if !exists(&**cluster_port, user).await? {
+            if !exists(cluster_port, user).await? {
                 return Err(no_such_user());
             }
             session.require_reach(user).await?;
@@ -201,7 +197,7 @@ pub(super) async fn change(
         withdrawn: request.withdraw,
     });
     session.change(group, set).await?;
-    Ok(server_frame::Body::Invites(Invites {
+    Ok(Body::Invites(Invites {
         invites: if request.withdraw {
             Vec::new()
         } else {
@@ -218,7 +214,7 @@ fn is_for_guests(invite: &Invite) -> bool {
 
 /// Checks the user kind and the expiry time of the accounts that a link creates.
 fn check_for_guests(session: &Session, invite: &Invite) -> Result<(), Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     if !invite.accounts {
         return Err(invalid(
             "account_kind: only for a link that creates accounts",
@@ -232,12 +228,9 @@ fn check_for_guests(session: &Session, invite: &Invite) -> Result<(), Fault> {
 
 /// Returns the valid invitations that the user may see (on the first page only), and for an admin a
 /// page of the users who ask to join.
-pub(super) async fn list(
-    session: &Session,
-    request: &GetInvites,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn list(session: &Session, request: &GetInvites) -> Reply {
     let group = group_id(&request.group)?;
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let is_admin = is_admin(session, group).await?;
     let mut answer = Invites::default();
     let mut after = Bytes::new();
@@ -245,7 +238,7 @@ pub(super) async fn list(
         let all = cluster_port.row_at_home(group, RowKey::Invites).await?;
         let now = cluster_port.wall_ms();
         let me = session.user.to_bytes();
-        let sees_links = may_hold_secrets(&**cluster_port, &session.token_creator);
+        let sees_links = may_hold_secrets(cluster_port, &session.token_creator);
         let shown = |one: &Invite| {
             is_valid(one, now)
                 && (is_admin || one.by == me)
@@ -269,7 +262,7 @@ pub(super) async fn list(
         }
         answer.applicants = rows.into_iter().filter_map(applicant).collect();
     }
-    Ok(server_frame::Body::Invites(answer))
+    Ok(Body::Invites(answer))
 }
 
 /// Removes the invitations that are no longer valid because of their creator's state, so that
@@ -282,7 +275,7 @@ async fn without_ended(
     if invites.is_empty() {
         return Ok(invites);
     }
-    let cluster_port = &*session.core.cluster_port;
+    let cluster_port = session.port();
     let row = cluster_port.row(group, RowKey::Group).await?;
     let Some(row::Value::Group(value)) = row.and_then(|row| row.value) else {
         return Ok(invites);
@@ -314,12 +307,9 @@ fn applicant(row: Row) -> Option<Applicant> {
 }
 
 /// Accepts or turns down a user's request to join.
-pub(super) async fn answer(
-    session: &Arc<Session>,
-    request: AnswerApplicant,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn answer(session: &Arc<Session>, request: AnswerApplicant) -> Reply {
     let (group, user) = (group_id(&request.group)?, user_id(&request.user)?);
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     if !request.add {
         let turn = command::Op::TurnDown(TurnDown {
             by: session.user.to_bytes(),
@@ -342,5 +332,5 @@ pub(super) async fn answer(
         })?;
         accept(session, group, user, join, None).await?;
     }
-    Ok(server_frame::Body::Ok(Done {}))
+    Ok(Body::Ok(Done {}))
 }

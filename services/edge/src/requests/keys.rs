@@ -19,6 +19,7 @@ use futures_util::stream::{self, StreamExt};
 use prost::Message;
 use tokio::time::{Instant, sleep, timeout};
 
+use super::answer::Reply;
 use super::arguments::{check_count, group_id, invalid, user_id};
 use super::contacts::followed;
 use super::send::{check_id, new_append};
@@ -58,7 +59,7 @@ fn encrypted_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {
     session.require_support(group).map(|()| group)
 }
 
-pub(super) async fn rekey(session: &Session, request: Rekey) -> Result<Body, Fault> {
+pub(super) async fn rekey(session: &Session, request: Rekey) -> Reply {
     let group = encrypted_group(session, &request.group)?;
     check_id(&request.client_msg_id)?;
     let body = request
@@ -82,7 +83,7 @@ pub(super) async fn rekey(session: &Session, request: Rekey) -> Result<Body, Fau
         })),
         ..new_append(session)?
     });
-    reply_to(session.core.cluster_port.propose(group, op).await?)
+    reply_to(session.port().propose(group, op).await?)
 }
 
 /// Waits until each user who gets a first leaf in this rekey has the group in their list of groups.
@@ -97,7 +98,7 @@ async fn wait_for_group_lists(
         return Ok(());
     }
     session.member(group).await?;
-    let port = &*session.core.cluster_port;
+    let port = session.port();
     let keys = keys::group_keys(port, group, false)
         .await?
         .value
@@ -123,10 +124,7 @@ async fn wait_for_group_lists(
 }
 
 /// Requests the removal of the user's leaves from a group, because the user has new own keys.
-pub(super) async fn give_up_leaves(
-    session: &Session,
-    request: &GiveUpLeaves,
-) -> Result<Body, Fault> {
+pub(super) async fn give_up_leaves(session: &Session, request: &GiveUpLeaves) -> Reply {
     let group = encrypted_group(session, &request.group)?;
     let op = command::Op::EndLeaves(EndLeaves {
         user: session.user.to_bytes(),
@@ -135,27 +133,24 @@ pub(super) async fn give_up_leaves(
     session.change(group, op).await
 }
 
-pub(super) async fn get_group_keys(
-    session: &Session,
-    request: &GetGroupKeys,
-) -> Result<Body, Fault> {
+pub(super) async fn get_group_keys(session: &Session, request: &GetGroupKeys) -> Reply {
     let group = encrypted_group(session, &request.group)?;
     session.member(group).await?;
-    let found = keys::group_keys(&*session.core.cluster_port, group, request.with_tree);
+    let found = keys::group_keys(session.port(), group, request.with_tree);
     Ok(Body::GroupKeys(found.await?))
 }
 
-pub(super) async fn get_copies(session: &Session, request: &GetKeyCopies) -> Result<Body, Fault> {
+pub(super) async fn get_copies(session: &Session, request: &GetKeyCopies) -> Reply {
     let group = encrypted_group(session, &request.group)?;
     session.member(group).await?;
-    let port = &*session.core.cluster_port;
+    let port = session.port();
     let found = keys::key_copies(port, group, session.user, request.from, request.to);
     Ok(Body::KeyCopies(found.await?))
 }
 
 /// Returns the devices and public keys of users. Like names, these are open to all who know the
 /// user's id: members of a group need them even if they cannot write to each other.
-pub(super) async fn get_devices(session: &Session, request: &GetDevices) -> Result<Body, Fault> {
+pub(super) async fn get_devices(session: &Session, request: &GetDevices) -> Reply {
     check_count("users", request.users.len(), limits::keys::DEVICES_USERS)?;
     let mut reads = Vec::with_capacity(request.users.len());
     for user in &request.users {
@@ -187,7 +182,7 @@ pub(super) async fn get_devices(session: &Session, request: &GetDevices) -> Resu
 /// Reads the devices of a user. Returns `None` if the user's home does not answer, which is not the
 /// same as having no devices.
 async fn devices_of(session: &Session, user: UserId) -> Option<UserDevices> {
-    let read = keys::devices(&*session.core.cluster_port, user);
+    let read = keys::devices(session.port(), user);
     let value = timeout(HOME_WAIT, read).await.ok()?.ok()?;
     Some(UserDevices {
         user: user.to_bytes(),
@@ -195,7 +190,7 @@ async fn devices_of(session: &Session, user: UserId) -> Option<UserDevices> {
     })
 }
 
-pub(super) async fn get_own(session: &Session) -> Result<Body, Fault> {
+pub(super) async fn get_own(session: &Session) -> Reply {
     // Otherwise the session could miss a change between this reply and the first push.
     followed(session).await;
     Ok(Body::OwnKeys(current_own_keys(session).await?))
@@ -204,7 +199,7 @@ pub(super) async fn get_own(session: &Session) -> Result<Body, Fault> {
 /// Reads the user's own keys, and waits until this node has that version of the devices. A device
 /// that learns of a removed device reads the list of groups next, and that list must not be older.
 pub(super) async fn current_own_keys(session: &Session) -> Result<OwnKeys, Fault> {
-    let (port, user) = (&*session.core.cluster_port, session.user);
+    let (port, user) = (session.port(), session.user);
     let own = keys::own_keys(port, user).await?;
     if let Some(change) = own.devices.as_ref().map(|devices| devices.change) {
         wait_until(move || keys::has_devices_here(port, user, change)).await?;
@@ -212,7 +207,7 @@ pub(super) async fn current_own_keys(session: &Session) -> Result<OwnKeys, Fault
     Ok(own)
 }
 
-pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Result<Body, Fault> {
+pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Reply {
     let devices = request
         .devices
         .as_ref()

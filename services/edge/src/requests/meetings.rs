@@ -8,13 +8,15 @@ use folkmoot_actions::commands::{self, NewGroup};
 use folkmoot_actions::kinds::UserRight;
 use folkmoot_actions::meetings::check;
 use folkmoot_actions::team;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     ChangeInvite, Door, EnterMeeting, JoinBy, LeaveMeeting, Meet, Meeting, Ok as Done, Place,
-    Visit, VisitKind, Visited, server_frame,
+    Visit, VisitKind, Visited,
 };
 use folkmoot_wire::{ClientMsgId, Code, Fault, limits};
 use tokio::time::{Instant, sleep};
 
+use super::answer::Reply;
 use super::arguments::{group_id, too_soon};
 use super::create::{create, created, home, random_group_id};
 use super::invites;
@@ -31,30 +33,22 @@ const LINK: [Duration; 4] = [
 const NAMES: usize = 3;
 
 /// Joins or stays in the meeting with these digits at this place, and returns who is there.
-pub(super) async fn meet(session: &Session, request: &Meet) -> Result<server_frame::Body, Fault> {
+pub(super) async fn meet(session: &Session, request: &Meet) -> Reply {
     let (digits, place) = (&request.digits, request.place.as_ref());
     let visited = visit(session, digits, place, VisitKind::Stay).await?;
-    Ok(server_frame::Body::Meeting(
-        visited.meeting.unwrap_or_default(),
-    ))
+    Ok(Body::Meeting(visited.meeting.unwrap_or_default()))
 }
 
-pub(super) async fn leave(
-    session: &Session,
-    request: &LeaveMeeting,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn leave(session: &Session, request: &LeaveMeeting) -> Reply {
     let (digits, place) = (&request.digits, request.place.as_ref());
     visit(session, digits, place, VisitKind::Leave).await?;
     *session.meeting.lock() = None;
-    Ok(server_frame::Body::Ok(Done {}))
+    Ok(Body::Ok(Done {}))
 }
 
 /// Enters the group of a meeting. The first user creates it, and a link with which the others
 /// join. All use the same id, so there is only one group, and a repeated request changes nothing.
-pub(super) async fn enter(
-    session: &Session,
-    request: &EnterMeeting,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn enter(session: &Session, request: &EnterMeeting) -> Reply {
     let (digits, place) = (&request.digits, request.place.as_ref());
     let visited = visit(session, digits, place, VisitKind::Enter).await?;
     let door = visited.door.unwrap_or_default();
@@ -65,7 +59,7 @@ pub(super) async fn enter(
         in_team: session.is_in_team(),
         ..NewGroup::default()
     })?;
-    let id = ClientMsgId::new(session.core.cluster_port.stamp()?, session.core.random());
+    let id = ClientMsgId::new(session.port().stamp()?, session.core.random());
     match create(session, group, id.to_bytes(), first).await {
         Err(fault) if fault.code != Code::AlreadyExists => return Err(fault),
         _ => {}
@@ -138,7 +132,7 @@ async fn visit(
 ) -> Result<Visited, Fault> {
     let place = check(digits, place)?;
     if kind != VisitKind::Leave {
-        team::require_on(session.core.cluster_port.placement().state(), team::NEARBY)?;
+        team::require_on(session.port().placement().state(), team::NEARBY)?;
         // Require both rights, because it is not yet known who will create the group with its link,
         // and who will join.
         session.require(UserRight::Invite).await?;
@@ -146,7 +140,7 @@ async fn visit(
         count_meeting(session, digits, place)?;
     }
     let mut secret = [0; limits::SECRET_LEN];
-    session.core.cluster_port.random(&mut secret);
+    session.port().random(&mut secret);
     let door = Door {
         group: random_group_id(session, home(session, "", "")?).to_bytes(),
         secret: Bytes::copy_from_slice(&secret),
@@ -161,7 +155,7 @@ async fn visit(
         kind: kind as i32,
         ..Visit::default()
     };
-    session.core.cluster_port.visit(visit).await
+    session.port().visit(visit).await
 }
 
 /// Charges the user's quota for a new attempt if the digits or the place have changed. Otherwise a

@@ -2,14 +2,15 @@
 
 use bytes::Bytes;
 use folkmoot_storage::Sorted;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     GetMembers, Member, MemberOrder, MemberStatus, MemberValue, Members, Role, RoleCount, Row,
-    server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, bans, limits, text};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
+use super::answer::Reply;
 use super::arguments::{check_list, group_id, invalid, page_limit, user_id};
 use crate::fanout::seen_by_others;
 use crate::session::Session;
@@ -20,17 +21,14 @@ const AT_ONCE: usize = 16;
 
 /// Returns a page of members. The token for the next page is opaque to clients. In the order
 /// by user it is the last member's id; in other orders the cluster creates it.
-pub(super) async fn get_members(
-    session: &Session,
-    request: &GetMembers,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_members(session: &Session, request: &GetMembers) -> Reply {
     let group = group_id(&request.group)?;
     let me = session.member(group).await?;
     if request.banned && me.authority.unwrap_or_default().role < Role::Admin as i32 {
         return Err(Fault::new(Code::Forbidden, "only admins can list the bans"));
     }
     let page = page(session, group, request).await?;
-    Ok(server_frame::Body::Members(page))
+    Ok(Body::Members(page))
 }
 
 /// The page as the user of this session may see it. The caller has checked the user's rights.
@@ -102,7 +100,7 @@ fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
 /// The members among these users.
 async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Members, Fault> {
     check_list("users", users, limits::MEMBERS_NAMED)?;
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let mut reads = Vec::with_capacity(users.len());
     for user in users {
         reads.push(cluster_port.row(group, RowKey::Member(user_id(user)?)));
@@ -128,7 +126,7 @@ async fn by_user(
             .map(|user| RowKey::Member(user).to_bytes())
             .map_err(|_| invalid_page())?,
     };
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let kind = Some(RowKind::Member);
     let limit = page_limit(request.limit, limits::PAGE_ROWS);
     if request.banned {
@@ -185,7 +183,7 @@ async fn by_index(
         after: request.page.clone(),
         limit: page_limit(request.limit, limits::PAGE_ROWS),
     };
-    let found = session.core.cluster_port.members(group, &wanted).await?;
+    let found = session.port().members(group, &wanted).await?;
     let counts = match request.page.is_empty() {
         true => counts(&found.by_role),
         false => Vec::new(),
@@ -213,7 +211,7 @@ pub(super) fn visible_members(session: &Session, rows: Vec<Row>) -> Vec<Member> 
 }
 
 fn banned_users(session: &Session, rows: Vec<Row>) -> Vec<Member> {
-    let now_ms = session.core.cluster_port.wall_ms();
+    let now_ms = session.port().wall_ms();
     users_among(rows, |value| {
         bans::status_at(&value.authority.unwrap_or_default(), now_ms) == MemberStatus::Banned
     })

@@ -1,24 +1,23 @@
 //! Marks mentions as read.
 
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     FollowedValue, Head, MarkMentions, MemberAuthority, MentionsOfAllValue, Ok as Done,
-    ReadMentions, Row, command, server_frame,
+    ReadMentions, Row, command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, UserId, limits};
 
+use super::answer::Reply;
 use super::arguments::{check_count, group_id};
 use crate::session::{Session, refuse_rejected};
 use crate::state::Core;
 
-pub(super) async fn mark(
-    session: &Session,
-    request: &MarkMentions,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn mark(session: &Session, request: &MarkMentions) -> Reply {
     let group = group_id(&request.group)?;
     check_count("seqs", request.seqs.len(), limits::MENTIONS_KEPT)?;
     propose(&session.core, group, session.user, request.seqs.clone(), 0).await?;
-    Ok(server_frame::Body::Ok(Done {}))
+    Ok(Body::Ok(Done {}))
 }
 
 /// Marks a member's mentions outside threads as read, up to the seq `up_to`. Proposes a command only

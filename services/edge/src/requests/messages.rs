@@ -3,18 +3,17 @@
 use std::sync::Arc;
 
 use folkmoot_ports::search::Reader;
-use folkmoot_wire::proto::{GetMessages, Search, server_frame};
-use folkmoot_wire::{Code, Fault, limits};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{GetMessages, Search};
+use folkmoot_wire::{Code, limits};
 use tokio::time::Instant;
 
+use super::answer::Reply;
 use super::arguments::{check_list, group_id, too_many};
 use super::people::faces::{has_faces, newest_senders, push_faces};
 use crate::session::Session;
 
-pub(super) async fn get_messages(
-    session: &Arc<Session>,
-    request: GetMessages,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_messages(session: &Arc<Session>, request: GetMessages) -> Reply {
     let group = group_id(&request.group)?;
     check_list("seqs", &request.seqs, limits::MESSAGES)?;
     let (core, viewer) = (&session.core, session.viewer(group).await?);
@@ -33,13 +32,10 @@ pub(super) async fn get_messages(
         let senders = newest_senders(found.entries.iter());
         push_faces(session, group, senders).await;
     }
-    Ok(server_frame::Body::Messages(found))
+    Ok(Body::Messages(found))
 }
 
-pub(super) async fn search(
-    session: &Session,
-    request: Search,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn search(session: &Session, request: Search) -> Reply {
     let service = session.core.options.search.as_ref();
     let service = service.ok_or(Code::UnknownRequest)?;
     if let Err(wait) = session.quota.may_search(Instant::now()) {
@@ -49,5 +45,5 @@ pub(super) async fn search(
         session.member(group_id(&request.group)?).await?;
     }
     let results = service.search(Reader::User(session.user), request).await?;
-    Ok(server_frame::Body::SearchResults(results))
+    Ok(Body::SearchResults(results))
 }

@@ -2,34 +2,33 @@
 //! without decoding them.
 
 use bytes::Bytes;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     DeleteNote, EditNote, GetNote, GetNotes, MemberAuthority, NoteState, NoteVersion,
-    NoteVersionsValue, Notes, RemoveNote, RestartNote, Row, WriteNote, command, row, server_frame,
+    NoteVersionsValue, Notes, RemoveNote, RestartNote, Row, WriteNote, command, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
+use super::answer::Reply;
 use super::arguments::group_id;
 use crate::fanout::note_state;
 use crate::session::Session;
 
-pub(super) async fn list(
-    session: &Session,
-    request: &GetNotes,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn list(session: &Session, request: &GetNotes) -> Reply {
     let group = group_id(&request.group)?;
     session.member(group).await?;
-    let (cluster_port, kind) = (&session.core.cluster_port, Some(RowKind::Note));
+    let (cluster_port, kind) = (session.port(), Some(RowKind::Note));
     let page = cluster_port.rows(group, kind, Bytes::new(), limits::PAGE_ROWS);
     let (rows, _) = page.await?;
     let notes = rows.iter().filter_map(|row| note_state(row, None));
     Ok(answer(session, group, notes.collect()))
 }
 
-pub(super) async fn get(session: &Session, request: &GetNote) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get(session: &Session, request: &GetNote) -> Reply {
     let group = group_id(&request.group)?;
     let member = session.member(group).await?.authority.unwrap_or_default();
-    let (cluster_port, key) = (&session.core.cluster_port, RowKey::Note(request.id));
+    let (cluster_port, key) = (session.port(), RowKey::Note(request.id));
     let mut row = match cluster_port.row(group, key).await? {
         Some(row) => Some(row),
         // The home may have created it a moment ago.
@@ -70,26 +69,20 @@ async fn restart(session: &Session, group: GroupId, id: u64) -> Result<(), Fault
 }
 
 async fn versions(session: &Session, group: GroupId, id: u64) -> Result<Vec<NoteVersion>, Fault> {
-    let row = session
-        .core
-        .cluster_port
-        .row(group, RowKey::NoteVersions(id));
+    let row = session.port().row(group, RowKey::NoteVersions(id));
     let value: NoteVersionsValue = row.await?.and_then(Row::content).unwrap_or_default();
     Ok(value.versions)
 }
 
-fn answer(session: &Session, group: GroupId, notes: Vec<NoteState>) -> server_frame::Body {
-    server_frame::Body::Notes(Notes {
+fn answer(session: &Session, group: GroupId, notes: Vec<NoteState>) -> Body {
+    Body::Notes(Notes {
         group: group.to_bytes(),
         notes,
-        now_ms: session.core.cluster_port.wall_ms(),
+        now_ms: session.port().wall_ms(),
     })
 }
 
-pub(super) async fn write(
-    session: &Session,
-    request: WriteNote,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn write(session: &Session, request: WriteNote) -> Reply {
     let group = group_id(&request.group)?;
     let max = limits::NOTE.write;
     // An empty change takes bytes in the log too, so it counts as 2.
@@ -105,10 +98,7 @@ pub(super) async fn write(
     session.change(group, op).await
 }
 
-pub(super) async fn delete(
-    session: &Session,
-    request: &DeleteNote,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn delete(session: &Session, request: &DeleteNote) -> Reply {
     let group = group_id(&request.group)?;
     let op = command::Op::RemoveNote(RemoveNote {
         user: session.user.to_bytes(),

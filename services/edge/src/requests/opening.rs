@@ -51,7 +51,7 @@ async fn opening(session: &Session, group: &[u8], wanted: &GetOpening) -> Result
     let is_member = info.me.is_some();
     let members = info.value.as_ref().map_or(0, |value| value.member_count);
     let newest = info.head.as_ref().map_or(0, |head| head.seq);
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let (profile, scheduled, admins, responses, inbox) = tokio::try_join!(
         biased;
         cluster_port.row(group, RowKey::Profile),

@@ -3,25 +3,24 @@
 use bytes::Bytes;
 use folkmoot_actions::team;
 use folkmoot_wire::entry::{APPEND_PACKET, holds};
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     Append, Balance, Content, Packet, PacketRules, Payment, PaymentStep, Refuse, SendPacket, Take,
-    TakeShare, command, outcome, server_frame,
+    TakeShare, command, outcome,
 };
 use folkmoot_wire::row::PAYMENT_ID_LEN;
 use folkmoot_wire::text::check_length;
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, limits};
 use prost::Message;
 
+use super::answer::Reply;
 use super::arguments::{check_count, group_id, invalid};
 use super::send::{check_id, new_append};
 use crate::session::send_queue::reply_to;
 use crate::session::{Session, refuse_rejected};
 
 /// Reserves the money, and then sends the message.
-pub(super) async fn send(
-    session: &Session,
-    request: SendPacket,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn send(session: &Session, request: SendPacket) -> Reply {
     let group = group_id(&request.group)?;
     check_id(&request.client_msg_id)?;
     check(&request)?;
@@ -59,7 +58,7 @@ fn frees_money(code: Code) -> bool {
 
 /// Fails if red packets are turned off, or the user is not a member.
 async fn admit(session: &Session, group: GroupId) -> Result<(), Fault> {
-    team::require_on(session.core.cluster_port.placement().state(), team::PACKETS)?;
+    team::require_on(session.port().placement().state(), team::PACKETS)?;
     session.visible_from(group).await.map(drop)
 }
 
@@ -70,7 +69,7 @@ async fn refuse_unless_sent(
     group: GroupId,
     request: &SendPacket,
     refusal: Fault,
-) -> Result<server_frame::Body, Fault> {
+) -> Reply {
     if refusal.code.temporary() || session.recipient.is_visitor {
         return Err(refusal);
     }
@@ -80,7 +79,7 @@ async fn refuse_unless_sent(
         client_msg_id: request.client_msg_id.clone(),
         ..Refuse::default()
     });
-    let outcome = session.core.cluster_port.propose(group, op).await;
+    let outcome = session.port().propose(group, op).await;
     match outcome.and_then(reply_to) {
         // No attempt was committed, there is no such group, or its shard does not know the command.
         Err(fault)
@@ -90,7 +89,7 @@ async fn refuse_unless_sent(
             ) =>
         {
             // The home does not tell a sender whom it no longer knows that the id has expired.
-            let now_ms = session.core.cluster_port.wall_ms();
+            let now_ms = session.port().wall_ms();
             let is_expired = ClientMsgId::from_slice(&request.client_msg_id)
                 .is_ok_and(|id| id.stamp().millis() + limits::DEDUP_WINDOW_MS < now_ms);
             match is_expired {
@@ -171,17 +170,14 @@ fn append(session: &Session, request: &SendPacket, payment: &Payment) -> Result<
             cents: request.cents,
             shares: request.shares,
             equal: request.equal,
-            ends_at_ms: session.core.cluster_port.wall_ms() + life_ms,
+            ends_at_ms: session.port().wall_ms() + life_ms,
         }),
         payment: Some(payment.clone()),
         ..new_append(session)?
     })
 }
 
-pub(super) async fn take(
-    session: &Session,
-    request: &TakeShare,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn take(session: &Session, request: &TakeShare) -> Reply {
     let group = group_id(&request.group)?;
     let op = command::Op::Take(Take {
         user: session.user.to_bytes(),
@@ -190,14 +186,14 @@ pub(super) async fn take(
         issuer: session.realm.clone(),
         subject: session.subject.clone(),
     });
-    let outcome = session.core.cluster_port.propose(group, op).await?;
+    let outcome = session.port().propose(group, op).await?;
     match refuse_rejected(outcome)?.result {
-        Some(outcome::Result::Taken(taken)) => Ok(server_frame::Body::Taken(taken)),
+        Some(outcome::Result::Taken(taken)) => Ok(Body::Taken(taken)),
         _ => Err(Code::Internal.into()),
     }
 }
 
-pub(super) async fn balance(session: &Session) -> Result<server_frame::Body, Fault> {
+pub(super) async fn balance(session: &Session) -> Reply {
     let cents = session.core.ledger.balance(session.user).await?;
-    Ok(server_frame::Body::Balance(Balance { cents }))
+    Ok(Body::Balance(Balance { cents }))
 }

@@ -12,15 +12,17 @@ use folkmoot_actions::kinds::{self, UserRight};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::media::picture_id;
 use folkmoot_wire::limits::names::{LATE_JOIN_MS, PAUSE_PER_ROW_MS, ROWS_WITHOUT_PAUSE};
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     Content, FindUser, GetDetails, GetPeople, People, Person, PersonValue, QuietTime, Row, SetCard,
-    SetDetails, SetPerson, SetQuietTime, UpdateDetails, command, server_frame,
+    SetDetails, SetPerson, SetQuietTime, UpdateDetails, command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits, text};
 use futures_util::stream::{self, StreamExt};
 use tokio::time::{Instant, sleep};
 
+use super::answer::Reply;
 use super::arguments::{check_list, invalid, too_many, user_id};
 use super::blocks::shown_status;
 use super::files::check_form;
@@ -53,28 +55,22 @@ pub(super) async fn names(session: &Session, users: Vec<UserId>) -> BTreeMap<Use
     names.into_iter().flatten().collect()
 }
 
-pub(super) async fn get_people(
-    session: &Session,
-    request: &GetPeople,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_people(session: &Session, request: &GetPeople) -> Reply {
     Ok(people_found(
         names(session, user_ids(&request.users)?).await,
     ))
 }
 
-pub(super) async fn get_details(
-    session: &Session,
-    request: &GetDetails,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_details(session: &Session, request: &GetDetails) -> Reply {
     let people = details(session, user_ids(&request.users)?).await;
-    Ok(server_frame::Body::People(People { people }))
+    Ok(Body::People(People { people }))
 }
 
 /// The details of the session's user, with the name that [`store_name_and_sub`] is about to store.
 pub(super) async fn own_details(session: &Session) -> Result<Person, Fault> {
     let me = details(session, vec![session.user]).await.pop();
     let mut me = me.ok_or(Code::Unavailable)?;
-    let stored = person(&*session.core.cluster_port, session.user).await?;
+    let stored = person(session.port(), session.user).await?;
     if !session.token_nick.is_empty() && !stored.is_some_and(|held| wins_over_token(session, &held))
     {
         me.name.clone_from(&session.token_nick);
@@ -88,7 +84,7 @@ pub(super) async fn own_details(session: &Session) -> Result<Person, Fault> {
 fn wins_over_token(session: &Session, held: &PersonValue) -> bool {
     let is_token_older = match session.token_issued_ms {
         Some(issued_ms) => issued_ms / 1_000 <= held.renamed_ms / 1_000,
-        None => session.core.cluster_port.wall_ms() < held.renamed_ms + LATE_JOIN_MS,
+        None => session.port().wall_ms() < held.renamed_ms + LATE_JOIN_MS,
     };
     held.chosen || (is_token_older && held.former_names.contains(&session.token_nick))
 }
@@ -98,7 +94,7 @@ async fn details(session: &Session, users: Vec<UserId>) -> Vec<Person> {
     let (placement, own) = (session.port().placement(), session.own_person().await);
     let (state, own) = (placement.state(), own.as_ref());
     let read = |user: UserId| async move {
-        let value = person(&*session.core.cluster_port, user).await.ok()?;
+        let value = person(session.port(), user).await.ok()?;
         let value = value.unwrap_or_default();
         if value.erased_ms > 0 {
             return Some(Person {
@@ -125,8 +121,7 @@ async fn details(session: &Session, users: Vec<UserId>) -> Vec<Person> {
         Some(Person {
             status: shown_status(session, user, value.status).await,
             data: value.data,
-            disabled: value.disabled
-                || (1..=session.core.cluster_port.wall_ms()).contains(&value.until_ms),
+            disabled: value.disabled || (1..=session.port().wall_ms()).contains(&value.until_ms),
             kind: kind.unwrap_or_default(),
             until_ms: value.until_ms,
             hides_receipts: value.hides_receipts && is_own,
@@ -144,23 +139,20 @@ fn user_ids(users: &[Bytes]) -> Result<Vec<UserId>, Fault> {
     users.iter().map(|user| user_id(user)).collect()
 }
 
-fn people_found(people: BTreeMap<UserId, String>) -> server_frame::Body {
+fn people_found(people: BTreeMap<UserId, String>) -> Body {
     let person = |(user, name): (UserId, String)| Person {
         user: user.to_bytes(),
         name,
         ..Person::default()
     };
-    server_frame::Body::People(People {
+    Body::People(People {
         people: people.into_iter().map(person).collect(),
     })
 }
 
 /// Finds a user of the same issuer of tokens. The answer is the same for a missing user and
 /// for one who does not want to be found.
-pub(super) async fn find_user(
-    session: &Session,
-    request: &FindUser,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn find_user(session: &Session, request: &FindUser) -> Reply {
     let (core, nobody) = (&session.core, || Ok(people_found(BTreeMap::new())));
     if let Err(wait) = session.quota.may_look_up(Instant::now()) {
         return Err(too_many("look-ups", wait));
@@ -198,10 +190,7 @@ pub(super) async fn find_user(
 }
 
 /// Sets the user's name, whether others can find them, and whether only friends can reach them.
-pub(super) async fn set_card(
-    session: &Session,
-    request: SetCard,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn set_card(session: &Session, request: SetCard) -> Reply {
     let name = request.name.trim();
     text::check_length("name", name, limits::NICK_MAX).map_err(|fault| invalid(fault.detail))?;
     if name.chars().any(char::is_control) {
@@ -209,7 +198,7 @@ pub(super) async fn set_card(
     }
     let name = text::clean_name(name);
     let may_rename = session.may(UserRight::Rename).await?;
-    let held = person(&*session.core.cluster_port, session.user).await?;
+    let held = person(session.port(), session.user).await?;
     let held = held.unwrap_or_default();
     // An empty name resets the name to the one in the token.
     let keeps_name = match name.is_empty() {
@@ -245,7 +234,7 @@ async fn check_rename_pause(session: &Session, held: &PersonValue) -> Result<(),
     if held.renamed_ms == 0 {
         return Ok(());
     }
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let head = cluster_port.head(session.user.self_group()).await?;
     let rows = head.map_or(0, |head| head.rows_count);
     let pause_ms = rows.saturating_sub(ROWS_WITHOUT_PAUSE) * PAUSE_PER_ROW_MS;
@@ -257,11 +246,8 @@ async fn check_rename_pause(session: &Session, held: &PersonValue) -> Result<(),
     Err(Fault::new(Code::TooManyRequests, detail).retry_after(pause_ms - passed_ms))
 }
 
-pub(super) async fn update_details(
-    session: &Session,
-    request: UpdateDetails,
-) -> Result<server_frame::Body, Fault> {
-    let (cluster_port, self_group) = (&session.core.cluster_port, session.user.self_group());
+pub(super) async fn update_details(session: &Session, request: UpdateDetails) -> Reply {
+    let (cluster_port, self_group) = (session.port(), session.user.self_group());
     // Take the timestamp before the slow check of the picture: a later request must get a later
     // timestamp.
     let hlc = cluster_port.stamp()?.as_u64();
@@ -326,7 +312,7 @@ fn set_person(
     person: PersonValue,
     by_token: bool,
 ) -> Result<command::Op, Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     Ok(command::Op::SetPerson(SetPerson {
         person: Some(PersonValue {
             hlc: cluster_port.stamp()?.as_u64(),
@@ -367,7 +353,7 @@ fn is_worth_retrying(fault: &Fault) -> bool {
 /// One attempt of [`store_name_and_sub`], with at most one proposal. Sets `has_name` once the name
 /// needs no further attempt.
 async fn store_missing(session: &Session, has_name: &mut bool) -> Result<(), Fault> {
-    let (cluster_port, own) = (&*session.core.cluster_port, session.user.self_group());
+    let (cluster_port, own) = (session.port(), session.user.self_group());
     let held = person(cluster_port, session.user).await;
     let held = held.map_err(|_| not_yet())?;
     // Do not spend a Raft round on commands that the shard would refuse.

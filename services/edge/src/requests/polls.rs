@@ -1,11 +1,10 @@
 //! Polls: checks their form, and takes votes.
 
-use folkmoot_wire::proto::{
-    ClosePoll, EndPoll, Kind, Poll, PollRules, Vote, VoteIn, command, server_frame,
-};
+use folkmoot_wire::proto::{ClosePoll, EndPoll, Kind, Poll, PollRules, Vote, VoteIn, command};
 use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Fault, limits};
 
+use super::answer::Reply;
 use super::arguments::{check_count, group_id, invalid};
 use crate::session::Session;
 
@@ -51,7 +50,7 @@ pub(super) fn rules(poll: &Poll) -> PollRules {
     }
 }
 
-pub(super) async fn vote(session: &Session, request: VoteIn) -> Result<server_frame::Body, Fault> {
+pub(super) async fn vote(session: &Session, request: VoteIn) -> Reply {
     let group = group_id(&request.group)?;
     check_count(
         "choices",
@@ -62,12 +61,12 @@ pub(super) async fn vote(session: &Session, request: VoteIn) -> Result<server_fr
         user: session.user.to_bytes(),
         seq: request.seq,
         choices: request.choices,
-        hlc: session.core.cluster_port.stamp()?.as_u64(),
+        hlc: session.port().stamp()?.as_u64(),
     });
     session.change(group, op).await
 }
 
-pub(super) async fn end(session: &Session, request: &EndPoll) -> Result<server_frame::Body, Fault> {
+pub(super) async fn end(session: &Session, request: &EndPoll) -> Reply {
     let group = group_id(&request.group)?;
     let op = command::Op::ClosePoll(ClosePoll {
         user: session.user.to_bytes(),

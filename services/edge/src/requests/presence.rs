@@ -4,11 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use folkmoot_actions::kinds::UserRight;
-use folkmoot_wire::proto::{Ok as Done, Presences, Typing, WatchPresence, server_frame};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{Ok as Done, Presences, Typing, WatchPresence};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use tokio::time::sleep;
 
+use super::answer::Reply;
 use super::arguments::{group_id, invalid, user_id};
 use super::blocks::may_be_blocked_by;
 use crate::session::{PendingRequest, Session};
@@ -29,10 +31,7 @@ fn active_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {
 
 /// Replaces the users whose presence the session follows in a group, and returns their presence as
 /// far as it is known.
-pub(super) async fn watch(
-    session: &Arc<Session>,
-    request: &WatchPresence,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn watch(session: &Arc<Session>, request: &WatchPresence) -> Reply {
     let own = session.user.self_group();
     let group = match group_id(&request.group)? {
         group if group == own => group, // to watch friends and colleagues
@@ -74,7 +73,7 @@ pub(super) async fn watch(
         // changes that were pushed meanwhile.
         users = watch(members)?;
     }
-    Ok(server_frame::Body::Presences(Presences {
+    Ok(Body::Presences(Presences {
         group: group.to_bytes(),
         users,
     }))
@@ -143,16 +142,13 @@ async fn members_among(
     Ok(members.into_iter().flatten().collect())
 }
 
-pub(super) async fn typing(
-    session: &Session,
-    request: &Typing,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn typing(session: &Session, request: &Typing) -> Reply {
     let group = active_group(session, &request.group)?;
     let members = session.group_value(group).await?.member_count;
     check_may_type(&session.core, group, session.user, members).await?;
     let group = (!request.stopped).then_some(group);
     session.core.presence.typing(&session.recipient, group);
-    Ok(server_frame::Body::Ok(Done {}))
+    Ok(Body::Ok(Done {}))
 }
 
 /// Checks that the user may send typing notifications: the group is small, and the user is not
@@ -177,5 +173,5 @@ pub(crate) async fn check_may_type(
 
 pub(super) async fn set_away(session: &Session, pending: PendingRequest, is_away: bool) {
     session.core.set_away(&session.recipient, is_away);
-    pending.reply(Ok(server_frame::Body::Ok(Done {}))).await;
+    pending.reply(Ok(Body::Ok(Done {}))).await;
 }

@@ -1,16 +1,15 @@
 //! Makes the preview of a link for the user who is about to send it.
 
-use folkmoot_wire::proto::{PreviewLink, server_frame};
+use folkmoot_wire::proto::PreviewLink;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::{Code, Fault, link_preview};
 use tokio::time::Instant;
 
+use super::answer::Reply;
 use super::arguments::too_many;
 use crate::session::Session;
 
-pub(super) async fn preview_link(
-    session: &Session,
-    request: &PreviewLink,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn preview_link(session: &Session, request: &PreviewLink) -> Reply {
     let Some(previews) = session.core.previews() else {
         let detail = "the operator has turned link previews off";
         return Err(Fault::new(Code::Forbidden, detail));
@@ -20,5 +19,5 @@ pub(super) async fn preview_link(
         return Err(too_many("link previews", wait));
     }
     let preview = previews.preview(&request.url).await?;
-    Ok(server_frame::Body::LinkPreview(preview.unwrap_or_default()))
+    Ok(Body::LinkPreview(preview.unwrap_or_default()))
 }

@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_ports::Progress;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     GetOwn, HiddenRange, History, OwnStates, OwnValue, Row, SetOwn, SetThread, Tell, TellMember,
-    UpdateOwn, command, server_frame,
+    UpdateOwn, command,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::check_length;
@@ -16,6 +17,7 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 use prost::Message;
 use tokio::time::Instant;
 
+use super::answer::Reply;
 use super::arguments::{group_id, invalid, too_many, user_id};
 use super::contacts::{followed, since_before};
 use super::history::history;
@@ -28,10 +30,7 @@ const PAGE: (u32, usize) = (100, limits::CLIENT_FRAME_MAX / 2);
 /// Number of rows or entries that are read at the same time.
 const AT_ONCE: usize = 16;
 
-pub(super) async fn update(
-    session: &Arc<Session>,
-    request: UpdateOwn,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn update(session: &Arc<Session>, request: UpdateOwn) -> Reply {
     let group = group_id(&request.group)?;
     let dismissal = UpdateOwn {
         group: request.group.clone(),
@@ -71,7 +70,7 @@ pub(super) async fn update(
             counted: cleared_count,
         });
     }
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let (own, now_ms) = (session.user.self_group(), cluster_port.wall_ms());
     let set = command::Op::SetOwn(SetOwn {
         group: group.to_bytes(),
@@ -97,7 +96,7 @@ pub(super) async fn update(
     }
     let now = cluster_port.row_at_home(own, RowKey::Own(group)).await?;
     let now = now.and_then(Row::content::<OwnValue>).unwrap_or_default();
-    Ok(server_frame::Body::Own(OwnStates {
+    Ok(Body::Own(OwnStates {
         groups: vec![own_state(now_ms, group, &now)],
         ..OwnStates::default()
     }))
@@ -197,10 +196,7 @@ pub(super) async fn states(session: &Session, request: &GetOwn) -> Result<OwnSta
 }
 
 /// Sends a private notice: a line of text that only one member of the group sees.
-pub(super) async fn tell(
-    session: &Session,
-    request: TellMember,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn tell(session: &Session, request: TellMember) -> Reply {
     let (group, user) = (group_id(&request.group)?, user_id(&request.user)?);
     let id = ClientMsgId::from_slice(&request.client_msg_id);
     let id = id.map_err(|error| invalid(error.to_string()))?;

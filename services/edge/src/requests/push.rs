@@ -3,9 +3,11 @@
 use std::sync::Arc;
 
 use folkmoot_ports::push::PushService;
-use folkmoot_wire::proto::{ChangePush, SetPush, command, server_frame};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{ChangePush, SetPush, command};
 use folkmoot_wire::{Code, Fault};
 
+use super::answer::Reply;
 use crate::auth::creator_of;
 use crate::session::Session;
 
@@ -14,13 +16,11 @@ fn service(session: &Session) -> Result<&Arc<dyn PushService>, Fault> {
     service.ok_or_else(|| Code::UnknownRequest.into())
 }
 
-pub(super) async fn get(session: &Session) -> Result<server_frame::Body, Fault> {
-    Ok(server_frame::Body::PushOffer(
-        service(session)?.offer().await?,
-    ))
+pub(super) async fn get(session: &Session) -> Reply {
+    Ok(Body::PushOffer(service(session)?.offer().await?))
 }
 
-pub(super) async fn set(session: &Session, request: SetPush) -> Result<server_frame::Body, Fault> {
+pub(super) async fn set(session: &Session, request: SetPush) -> Reply {
     let claimed = request.target.is_some();
     if let Some(target) = &request.target {
         let service = service(session)?;

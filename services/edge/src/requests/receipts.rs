@@ -1,9 +1,11 @@
 //! Returns how many members have read an entry, and which.
 
 use folkmoot_storage::ReadersOf;
-use folkmoot_wire::proto::{GetReaders, GetReceipts, Readers, Receipts, server_frame};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{GetReaders, GetReceipts, Readers, Receipts};
 use folkmoot_wire::{Code, Fault, limits};
 
+use super::answer::Reply;
 use super::arguments::{check_list, group_id, invalid, page_limit};
 use super::members::visible_members;
 use crate::session::Session;
@@ -20,10 +22,7 @@ fn check_has_receipts(session: &Session) -> Result<(), Fault> {
     has_receipts.ok_or_else(|| Fault::new(Code::Forbidden, detail))
 }
 
-pub(super) async fn get_receipts(
-    session: &Session,
-    request: &GetReceipts,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_receipts(session: &Session, request: &GetReceipts) -> Reply {
     let group = group_id(&request.group)?;
     let from = session.visible_from(group).await?;
     check_has_receipts(session)?;
@@ -39,22 +38,15 @@ pub(super) async fn get_receipts(
         .seqs
         .iter()
         .try_for_each(|seq| check_visible(from, *seq))?;
-    let found = session
-        .core
-        .cluster_port
-        .readers(group, &request.seqs)
-        .await?;
-    Ok(server_frame::Body::Receipts(Receipts {
+    let found = session.port().readers(group, &request.seqs).await?;
+    Ok(Body::Receipts(Receipts {
         group: group.to_bytes(),
         readers: found.by_seq,
         members: found.members,
     }))
 }
 
-pub(super) async fn get_readers(
-    session: &Session,
-    request: &GetReaders,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_readers(session: &Session, request: &GetReaders) -> Reply {
     let group = group_id(&request.group)?;
     let from = session.visible_from(group).await?;
     check_has_receipts(session)?;
@@ -77,12 +69,8 @@ pub(super) async fn get_readers(
         after: request.page.clone(),
         limit: page_limit(request.limit, limits::PAGE_ROWS),
     };
-    let found = session
-        .core
-        .cluster_port
-        .find_readers(group, &wanted)
-        .await?;
-    Ok(server_frame::Body::Readers(Readers {
+    let found = session.port().find_readers(group, &wanted).await?;
+    Ok(Body::Readers(Readers {
         group: group.to_bytes(),
         members: visible_members(session, found.rows),
         next: found.next,

@@ -4,22 +4,21 @@ use bytes::Bytes;
 use folkmoot_actions::cases::{self, NewReport};
 use folkmoot_wire::limits::keys::PROOF_MAX;
 use folkmoot_wire::limits::reports::{QUOTE_MAX, REPORT_TEXT_MAX, REPORTS_PER_DAY};
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     AnswerCase, AnswerNotice, CaseId, CaseNotice, CaseReport, MarkNotice, Ok as Done, ReportReason,
-    SendReport, command, row, server_frame,
+    SendReport, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::check_length;
 use folkmoot_wire::{Code, Fault, GroupId};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 
+use super::answer::Reply;
 use super::arguments::{check_count, group_id, invalid, too_many, user_id};
 use crate::session::Session;
 
-pub(super) async fn report(
-    session: &Session,
-    request: SendReport,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn report(session: &Session, request: SendReport) -> Reply {
     let group = check_form(&request)?;
     let quota = &session.core.report_quota;
     let is_counted = !moderates(session);
@@ -30,7 +29,7 @@ pub(super) async fn report(
     if is_counted && filed.as_ref().is_err_and(|fault| fault.code.temporary()) {
         quota.give_back(session.user);
     }
-    filed.map(|()| server_frame::Body::Ok(Done {}))
+    filed.map(|()| Body::Ok(Done {}))
 }
 
 /// Whether the user is an owner or a moderator. Their reports have no daily limit, because each
@@ -114,7 +113,7 @@ async fn check_kept(
     seq: u64,
     report: &CaseReport,
 ) -> Result<(), Fault> {
-    let port = &*session.core.cluster_port;
+    let port = session.port();
     let record = cases::record_for(port, group)?;
     let case = cases::read(port, record, group, seq).await?;
     let mut own = case.unwrap_or_default().reports;
@@ -150,18 +149,15 @@ async fn visible_from(session: &Session, group: GroupId, seq: u64) -> Result<Opt
 
 /// Marks the user's notice of a moderator's decision as seen. A text in the request is stored in
 /// the case, as the user's answer.
-pub(super) async fn answer(
-    session: &Session,
-    request: AnswerNotice,
-) -> Result<server_frame::Body, Fault> {
-    let (cluster_port, text) = (&session.core.cluster_port, request.text.trim());
+pub(super) async fn answer(session: &Session, request: AnswerNotice) -> Reply {
+    let (cluster_port, text) = (session.port(), request.text.trim());
     check_length("text", text, REPORT_TEXT_MAX)?;
     let answered = !text.is_empty();
     let Some(notice) = find_notice(session, &request.id).await? else {
         return match answered {
             true => Err(Fault::new(Code::TargetNotFound, "there is no such notice")),
             // A later decision may have replaced the notice.
-            false => Ok(server_frame::Body::Ok(Done {})),
+            false => Ok(Body::Ok(Done {})),
         };
     };
     if answered {
@@ -181,11 +177,7 @@ pub(super) async fn answer(
 
 async fn find_notice(session: &Session, id: &Bytes) -> Result<Option<CaseNotice>, Fault> {
     let own = session.user.self_group();
-    let row = session
-        .core
-        .cluster_port
-        .row_at_home(own, RowKey::Own(own))
-        .await?;
+    let row = session.port().row_at_home(own, RowKey::Own(own)).await?;
     let Some(row::Value::Own(value)) = row.and_then(|row| row.value) else {
         return Ok(None);
     };
@@ -200,7 +192,7 @@ async fn record_for_answer(
     notice: &CaseNotice,
     text: &str,
 ) -> Result<GroupId, Fault> {
-    let (port, group) = (&*session.core.cluster_port, group_id(&notice.group)?);
+    let (port, group) = (session.port(), group_id(&notice.group)?);
     let mut reads = FuturesUnordered::new();
     for record in cases::records(port) {
         reads.push(async move { (record, cases::read(port, record, group, notice.seq).await) });

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     GetReactors, GetResponses, MessageResponses, React, ReactTo, Reaction, ReactionsValue, Reactor,
-    Reactors, Responses, Row, command, row, server_frame,
+    Reactors, Responses, Row, command, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::check_reaction;
@@ -14,6 +15,7 @@ use futures_util::FutureExt;
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 use ring::aead::NONCE_LEN;
 
+use super::answer::Reply;
 use super::arguments::{group_id, invalid, user_id};
 use super::{encrypted, stickers};
 use crate::fanout::{message_reactions, own_reactions};
@@ -23,10 +25,7 @@ use crate::session::Session;
 /// Number of the user's own rows that are read at the same time.
 const AT_ONCE: usize = 16;
 
-pub(super) async fn react(
-    session: &Session,
-    request: ReactTo,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn react(session: &Session, request: ReactTo) -> Reply {
     let group = group_id(&request.group)?;
     let emoji = request.emoji;
     // A removal needs no valid emoji: earlier releases accepted any word, and members can still
@@ -44,7 +43,7 @@ pub(super) async fn react(
         seq: request.seq,
         reaction: Some(Reaction {
             emoji,
-            hlc: session.core.cluster_port.stamp()?.as_u64(),
+            hlc: session.port().stamp()?.as_u64(),
             removed: request.remove,
         }),
     });
@@ -99,7 +98,7 @@ async fn reactions(
     from: u64,
     to: u64,
 ) -> Result<BTreeMap<u64, MessageResponses>, Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let kind = Some(RowKind::Reactions);
     let mut after = RowKey::Reactions(from - 1).to_bytes();
     let mut messages = BTreeMap::new();
@@ -127,10 +126,7 @@ async fn reactions(
 
 /// Returns a page of the users who have reacted to a message, voted in its poll or taken a share of
 /// its red packet. Votes in an anonymous poll are left out.
-pub(super) async fn get_reactors(
-    session: &Session,
-    request: &GetReactors,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_reactors(session: &Session, request: &GetReactors) -> Reply {
     let group = group_id(&request.group)?;
     if request.seq < session.visible_from(group).await? {
         return Err(invalid("seq: you cannot see this message"));
@@ -138,7 +134,7 @@ pub(super) async fn get_reactors(
     let Some(all) = totals(session, group, request.seq).await? else {
         // Return nobody: the rows with members' reactions can outlast their message, and only the
         // totals say whether votes are secret.
-        return Ok(server_frame::Body::Reactors(Reactors {
+        return Ok(Body::Reactors(Reactors {
             group: group.to_bytes(),
             ..Reactors::default()
         }));
@@ -158,7 +154,7 @@ pub(super) async fn get_reactors(
         after.extend_from_slice(user.as_bytes());
     }
     let kind = Some(RowKind::Reaction);
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let page = cluster_port.rows(group, kind, after.into(), limits::PAGE_ROWS);
     let (rows, more) = page.await?;
     let of_message = |row: &Row| match RowKey::from_slice(&row.key) {
@@ -205,7 +201,7 @@ pub(super) async fn get_reactors(
             share_at_ms: own.share_at_ms,
         })
     };
-    Ok(server_frame::Body::Reactors(Reactors {
+    Ok(Body::Reactors(Reactors {
         group: group.to_bytes(),
         reactors: rows.iter().filter_map(reactor).collect(),
         next,
@@ -224,7 +220,7 @@ async fn totals(
     group: GroupId,
     seq: u64,
 ) -> Result<Option<ReactionsValue>, Fault> {
-    let row = session.core.cluster_port.row(group, RowKey::Reactions(seq));
+    let row = session.port().row(group, RowKey::Reactions(seq));
     let totals = row.await?.and_then(Row::content::<ReactionsValue>);
     Ok(totals.filter(|totals| !totals.closed))
 }

@@ -2,38 +2,36 @@
 
 use bytes::Bytes;
 use folkmoot_wire::content::holds;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     AddScheduled, Append, EditScheduled, GetScheduled, Kind, MoveScheduled, Ok as Done,
     ReplaceScheduled, Reschedule, Row, Schedule, ScheduledMessage, ScheduledValue, Send, command,
-    server_frame,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{ClientMsgId, Fault, GroupId};
 
+use super::answer::Reply;
 use super::arguments::{group_id, invalid};
 use super::send::{checked, new_append};
 use crate::session::Session;
 use crate::session::files::FileUse;
 
-pub(super) async fn get(
-    session: &Session,
-    request: &GetScheduled,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get(session: &Session, request: &GetScheduled) -> Reply {
     let group = group_id(&request.group)?;
     session.member(group).await?;
     let mut value = stored(session, group).await?;
     value.finished.clear();
-    Ok(server_frame::Body::Scheduled(value))
+    Ok(Body::Scheduled(value))
 }
 
 /// Reads the user's scheduled messages in a group from the group's home.
 async fn stored(session: &Session, group: GroupId) -> Result<ScheduledValue, Fault> {
-    let (cluster_port, key) = (&session.core.cluster_port, RowKey::Scheduled(session.user));
+    let (cluster_port, key) = (session.port(), RowKey::Scheduled(session.user));
     let row = cluster_port.row_at_home(group, key).await?;
     Ok(row.and_then(Row::content).unwrap_or_default())
 }
 
-pub(super) async fn add(session: &Session, request: Schedule) -> Result<server_frame::Body, Fault> {
+pub(super) async fn add(session: &Session, request: Schedule) -> Reply {
     let (group, message) = prepare(session, request.group, request.message).await?;
     if let Err(fault) = review(session, group, &message).await {
         // This may be a retry of a request that passed under older rules. If the message is already
@@ -44,7 +42,7 @@ pub(super) async fn add(session: &Session, request: Schedule) -> Result<server_f
         if !waiting.chain(held.finished).any(|id| id == message.id) {
             return Err(fault);
         }
-        return Ok(server_frame::Body::Ok(Done {}));
+        return Ok(Body::Ok(Done {}));
     }
     let op = command::Op::AddScheduled(AddScheduled {
         user: session.user.to_bytes(),
@@ -53,10 +51,7 @@ pub(super) async fn add(session: &Session, request: Schedule) -> Result<server_f
     session.change(group, op).await
 }
 
-pub(super) async fn edit(
-    session: &Session,
-    request: EditScheduled,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn edit(session: &Session, request: EditScheduled) -> Reply {
     let (group, message) = prepare(session, request.group, request.message).await?;
     review(session, group, &message).await?;
     let op = command::Op::ReplaceScheduled(ReplaceScheduled {
@@ -99,7 +94,7 @@ async fn prepare(
     if message.id == 0 {
         return Err(invalid("id: must be a random number"));
     }
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let send = Send {
         group,
         client_msg_id: ClientMsgId::new(cluster_port.stamp()?, message.id).to_bytes(),
@@ -127,10 +122,7 @@ async fn prepare(
     Ok((group, message))
 }
 
-pub(super) async fn reschedule(
-    session: &Session,
-    request: &Reschedule,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn reschedule(session: &Session, request: &Reschedule) -> Reply {
     let group = group_id(&request.group)?;
     let op = command::Op::MoveScheduled(MoveScheduled {
         user: session.user.to_bytes(),

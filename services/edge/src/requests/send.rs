@@ -67,7 +67,7 @@ pub(super) async fn send(session: &Arc<Session>, request: PendingRequest, mut se
     }
     let mut applicant = None;
     if matches!(send.kind(), Kind::Join | Kind::Rename)
-        && kinds::are_in_use(session.core.cluster_port.placement().state())
+        && kinds::are_in_use(session.port().placement().state())
     {
         match Box::pin(check_rights(session, group, &mut send)).await {
             Ok(accepted) => applicant = accepted,
@@ -254,7 +254,7 @@ pub(super) async fn change_profile(
 
 /// An append by this session, with the fields that the edge sets in every append.
 pub(super) fn new_append(session: &Session) -> Result<Append, Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let id = MessageId {
         hlc: cluster_port.stamp()?,
         node: cluster_port.node(),

@@ -5,31 +5,30 @@ use std::sync::Arc;
 use folkmoot_actions::profile::profile_content;
 use folkmoot_actions::watching::group_of;
 use folkmoot_wire::entry::APPEND_GROUP_DATA;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    ChangeSettings, Content, GroupDataBody, ProfileBody, SetGroupData, Settings, server_frame,
+    ChangeSettings, Content, GroupDataBody, ProfileBody, SetGroupData, Settings,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
-use folkmoot_wire::{Code, Fault, app_data, limits};
+use folkmoot_wire::{Code, app_data, limits};
 
+use super::answer::Reply;
 use super::arguments::{check_json, group_id};
 use super::files::check_form;
 use super::send::change_profile;
 use crate::session::files::FileUse;
 use crate::session::{PendingRequest, Session};
 
-pub(super) async fn get_settings(
-    session: &Session,
-    group: &[u8],
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_settings(session: &Session, group: &[u8]) -> Reply {
     let group = group_id(group)?;
     let viewer = session.viewer(group).await?;
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let row = cluster_port.row(group, RowKey::Group).await?;
     let value = group_of(row).ok_or(Code::NotFound)?;
     let row = cluster_port.row(group, RowKey::Profile).await?;
     let profile = row.and_then(|row| profile_content(&group, &row));
-    Ok(server_frame::Body::Settings(Settings {
+    Ok(Body::Settings(Settings {
         value: Some(viewer.shown(value)),
         // Self groups have no profile.
         profile: Some(profile.unwrap_or_default()),

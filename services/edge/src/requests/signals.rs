@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{Ok as Done, SendSignal, server_frame};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{Ok as Done, SendSignal};
 use folkmoot_wire::{Code, Fault};
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::Instant;
 
+use super::answer::Reply;
 use super::arguments::{group_id, invalid, too_many};
 use super::encrypted::refuse_plain;
 use crate::session::Session;
@@ -38,10 +40,7 @@ pub(crate) async fn send_unanswered(
     }
 }
 
-pub(super) async fn send(
-    session: &Session,
-    request: SendSignal,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn send(session: &Session, request: SendSignal) -> Reply {
     let core = &session.core;
     // Check the rate limit first, so that a flood reads no rows and takes no lock that other users
     // need.
@@ -63,5 +62,5 @@ pub(super) async fn send(
         });
     }
     signals::send(core, group, Some(session.user), request.name, signal).await?;
-    Ok(server_frame::Body::Ok(Done {}))
+    Ok(Body::Ok(Done {}))
 }

@@ -1,30 +1,24 @@
 //! The custom emoji and stickers of a group.
 
-use folkmoot_wire::proto::{
-    AddSticker, GetStickers, RemoveSticker, SetSticker, Sticker, command, server_frame,
-};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{AddSticker, GetStickers, RemoveSticker, SetSticker, Sticker, command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, limits, stickers};
 
+use super::answer::Reply;
 use super::arguments::{group_id, invalid};
 use crate::session::Session;
 use crate::session::files::FileUse;
 
-pub(super) async fn get(
-    session: &Session,
-    request: &GetStickers,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get(session: &Session, request: &GetStickers) -> Reply {
     let group = group_id(&request.group)?;
     session.member(group).await?;
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let row = cluster_port.row_at_home(group, RowKey::Stickers).await?;
-    Ok(server_frame::Body::Stickers(stickers::of_row(row)))
+    Ok(Body::Stickers(stickers::of_row(row)))
 }
 
-pub(super) async fn add(
-    session: &Session,
-    request: AddSticker,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn add(session: &Session, request: AddSticker) -> Reply {
     let group = group_id(&request.group)?;
     let mut sticker = request.sticker.unwrap_or_default();
     sticker.by.clear();
@@ -35,10 +29,7 @@ pub(super) async fn add(
     set(session, group, sticker, false).await
 }
 
-pub(super) async fn remove(
-    session: &Session,
-    request: RemoveSticker,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn remove(session: &Session, request: RemoveSticker) -> Reply {
     if request.name.len() > limits::EMOJI_MAX {
         return Err(invalid("name: no sticker has such a long one"));
     }
@@ -50,12 +41,7 @@ pub(super) async fn remove(
 }
 
 /// Stores a sticker in the group, or with `removed`, deletes the one with its name.
-async fn set(
-    session: &Session,
-    group: GroupId,
-    sticker: Sticker,
-    removed: bool,
-) -> Result<server_frame::Body, Fault> {
+async fn set(session: &Session, group: GroupId, sticker: Sticker, removed: bool) -> Reply {
     let op = command::Op::SetSticker(SetSticker {
         user: session.user.to_bytes(),
         sticker: Some(sticker),
@@ -71,7 +57,7 @@ pub(super) async fn is_emoji(session: &Session, group: GroupId, text: &str) -> R
         return Ok(false);
     };
     session.member(group).await?;
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let all = stickers::of_row(cluster_port.row_at_home(group, RowKey::Stickers).await?);
     let mut all = all.stickers.iter();
     Ok(all.any(|sticker| sticker.emoji && sticker.name == name))

@@ -11,6 +11,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{Fault, GroupId};
 use tokio::time::Instant;
 
+use super::answer::Reply;
 use super::arguments::{group_id, invalid, too_many};
 use crate::session::Session;
 use crate::streamed::{self, Piece};
@@ -39,7 +40,7 @@ pub(super) async fn admit(session: &Session, group: GroupId, send: &Send) -> Res
     }
 }
 
-pub(super) async fn append(session: &Session, request: &AppendPiece) -> Result<Body, Fault> {
+pub(super) async fn append(session: &Session, request: &AppendPiece) -> Reply {
     let writer = Writer {
         group: group_id(&request.group)?,
         seq: request.seq,
@@ -56,10 +57,7 @@ pub(super) async fn append(session: &Session, request: &AppendPiece) -> Result<B
     Ok(Body::Appended(appended))
 }
 
-pub(super) async fn get_text(
-    session: &Arc<Session>,
-    request: &GetStreamText,
-) -> Result<Body, Fault> {
+pub(super) async fn get_text(session: &Arc<Session>, request: &GetStreamText) -> Reply {
     let (core, group) = (&session.core, group_id(&request.group)?);
     let from = session.viewer(group).await?.visible_from;
     let stored = StreamedMessage::read(&*core.cluster_port, group, request.seq, from).await?;
@@ -73,7 +71,7 @@ pub(super) async fn get_text(
     })))
 }
 
-pub(super) async fn stop(session: &Session, request: &StopStream) -> Result<Body, Fault> {
+pub(super) async fn stop(session: &Session, request: &StopStream) -> Reply {
     let group = group_id(&request.group)?;
     streamed::stop(&session.core, group, request.seq, Some(session.user)).await?;
     Ok(Body::Ok(Done {}))

@@ -3,19 +3,17 @@
 use folkmoot_actions::blocks::hide_mentions;
 use folkmoot_actions::conversations::hidden_in_groups;
 use folkmoot_wire::limits::threads::INBOX_GROUPS;
-use folkmoot_wire::proto::{GetInbox, Inbox, MarkThread, SetThread, command, server_frame};
+use folkmoot_wire::proto::{GetInbox, Inbox, MarkThread, SetThread, command};
 use folkmoot_wire::{Fault, GroupId, hiding, limits};
 use prost::Message;
 
+use super::answer::Reply;
 use super::arguments::{check_count, group_id, invalid};
 use super::groups::newest;
 use crate::session::Session;
 
 /// Sets how far the user has read a thread, and whether they follow it.
-pub(super) async fn mark(
-    session: &Session,
-    request: &MarkThread,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn mark(session: &Session, request: &MarkThread) -> Reply {
     let group = group_id(&request.group)?;
     if request.root == 0 && request.follow.is_some() {
         return Err(invalid("root: following needs one thread"));
@@ -25,7 +23,7 @@ pub(super) async fn mark(
         root: request.root,
         read: request.read,
         follow: request.follow,
-        hlc: session.core.cluster_port.stamp()?.as_u64(),
+        hlc: session.port().stamp()?.as_u64(),
         keeps_mentions: request.keeps_mentions,
     });
     let answer = session.change(group, op).await?;
@@ -41,8 +39,8 @@ pub(super) async fn inbox(session: &Session, request: &GetInbox) -> Result<Inbox
     check_count("groups", request.groups.len(), INBOX_GROUPS)?;
     let groups = request.groups.iter().map(|group| group_id(group));
     let groups: Vec<GroupId> = groups.collect::<Result<_, _>>()?;
-    let states = session.core.cluster_port.inboxes(session.user, &groups);
-    let hidden = hidden_in_groups(&*session.core.cluster_port, session.user, &groups).await;
+    let states = session.port().inboxes(session.user, &groups);
+    let hidden = hidden_in_groups(session.port(), session.user, &groups).await;
     let (mut answer, mut bytes) = (Inbox::default(), 0);
     let mut known = Vec::new();
     for (group, state) in groups.iter().zip(states.await) {
@@ -55,12 +53,7 @@ pub(super) async fn inbox(session: &Session, request: &GetInbox) -> Result<Inbox
         .iter_mut()
         .map(|(group, state)| (**group, state))
         .collect();
-    Box::pin(hide_mentions(
-        &*session.core.cluster_port,
-        session.user,
-        states,
-    ))
-    .await;
+    Box::pin(hide_mentions(session.port(), session.user, states)).await;
     for (group, mut state) in known {
         let unread = state.mentions.min(state.unread()) as usize;
         let deleted = hidden.get(group).map_or(&[][..], Vec::as_slice);

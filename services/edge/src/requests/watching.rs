@@ -4,10 +4,12 @@
 use folkmoot_actions::kinds::UserRight;
 use folkmoot_actions::watching::not_in_token;
 use folkmoot_wire::proto::client_frame::Request;
-use folkmoot_wire::proto::{FindGroup, FoundGroup, server_frame};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{FindGroup, FoundGroup};
 use folkmoot_wire::watching::check_group_key;
 use folkmoot_wire::{Code, Fault, GroupId};
 
+use super::answer::Reply;
 use crate::auth::may_hold_secrets;
 use crate::session::Session;
 
@@ -44,7 +46,7 @@ pub(super) fn admit(session: &Session, request: &Request) -> Result<(), Fault> {
         Request::ChangeInvite(invite) => !invite.withdraw && !invite.secret.is_empty(),
         _ => false,
     };
-    if creates_secret && !may_hold_secrets(&*session.core.cluster_port, &session.token_creator) {
+    if creates_secret && !may_hold_secrets(session.port(), &session.token_creator) {
         let detail = "a token that an owner or an API key has asked for, or that a node of an earlier release has signed, cannot create webhooks or links: sign in again as the user, or use a token from your application or a node's machine";
         return Err(Fault::new(Code::Forbidden, detail));
     }
@@ -53,10 +55,7 @@ pub(super) fn admit(session: &Session, request: &Request) -> Result<(), Fault> {
 
 /// Finds a group by the application's key. The response is the same for an unknown key as for a
 /// group that the user may not know of.
-pub(super) async fn find_group(
-    session: &Session,
-    request: &FindGroup,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn find_group(session: &Session, request: &FindGroup) -> Reply {
     check_group_key(&request.key)?;
     let found = session.core.group_by_key(&request.key).await?;
     if let Some(visitor) = &session.visitor {
@@ -67,7 +66,7 @@ pub(super) async fn find_group(
     }
     let group = found.ok_or(Code::NotFound)?;
     match check_may_know(session, group).await {
-        Ok(()) => Ok(server_frame::Body::FoundGroup(FoundGroup {
+        Ok(()) => Ok(Body::FoundGroup(FoundGroup {
             group: group.to_bytes(),
         })),
         Err(fault) if fault.code.temporary() => Err(fault),

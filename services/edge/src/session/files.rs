@@ -57,7 +57,7 @@ impl Session {
             )),
             // If this fails, the media service's hourly scan finds the files.
             (FileUse::Recalls(seq), Some(_)) => {
-                let found = files_of_message(&*self.core.cluster_port, group, *seq).await;
+                let found = files_of_message(self.port(), group, *seq).await;
                 Ok(found.map(|(seqs, files)| FileChanges::Recalled(seqs, files)))
             }
             _ => Ok(None),

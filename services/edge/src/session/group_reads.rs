@@ -38,7 +38,7 @@ impl Session {
 
     /// The head of a group. The caller has checked that the user may see it.
     pub(crate) async fn head(&self, group: GroupId) -> Result<Head, Fault> {
-        match self.core.cluster_port.head(group).await? {
+        match self.port().head(group).await? {
             Some(head) => Ok(head),
             None => Err(Box::pin(self.missing_group(group)).await),
         }
@@ -84,7 +84,7 @@ impl Session {
     /// home. `None` if the user has not read anything yet.
     pub(crate) async fn own_cursor(&self, group: GroupId) -> Result<Option<CursorValue>, Fault> {
         let key = RowKey::Cursor(self.user);
-        let row = self.core.cluster_port.row(group, key).await?;
+        let row = self.port().row(group, key).await?;
         let stored = row.and_then(Row::content::<CursorValue>);
         Ok(self.core.paced_cursor(self.user, group, stored).or(stored))
     }
@@ -106,7 +106,7 @@ impl Session {
 
     /// The row of the group itself.
     pub(crate) async fn group_value(&self, group: GroupId) -> Result<GroupValue, Fault> {
-        let row = self.core.cluster_port.row(group, RowKey::Group).await?;
+        let row = self.port().row(group, RowKey::Group).await?;
         match row.and_then(Row::content) {
             Some(value) => Ok(value),
             None => Err(Box::pin(self.missing_group(group)).await),
@@ -115,7 +115,7 @@ impl Session {
 
     /// How long a group keeps its entries.
     pub(crate) fn period(&self, group: GroupId, value: &GroupValue, head: &Head) -> Period {
-        let limits = self.core.cluster_port.placement().retention_limits();
+        let limits = self.port().placement().retention_limits();
         Period::of(&group, value, head, &limits)
     }
 }

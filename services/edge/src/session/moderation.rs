@@ -34,7 +34,7 @@ impl Session {
         group: GroupId,
         op: command::Op,
     ) -> Result<Outcome, Fault> {
-        let cluster_port = &*self.core.cluster_port;
+        let cluster_port = self.port();
         moderation::propose(cluster_port, self.moderation(), group, &self.subject, op).await
     }
 
@@ -72,7 +72,7 @@ impl Session {
                 None => it.unanswered_at = Some(now),
             });
         }
-        created_ms.is_none_or(|ms| self.core.cluster_port.wall_ms() < ms + new_ms)
+        created_ms.is_none_or(|ms| self.port().wall_ms() < ms + new_ms)
     }
 
     /// Returns when the user was created: the time of the self group's first entry, which never
@@ -84,8 +84,7 @@ impl Session {
             ..LogRange::between(0, 2)
         };
         let page = self
-            .core
-            .cluster_port
+            .port()
             .stored_log(self.user.self_group(), range)
             .await?;
         // The self group is created a moment after its user.

@@ -30,7 +30,7 @@ impl Session {
     /// Reads the user's row for a check of rights. Returns the default row if user kinds are not in
     /// use.
     pub(crate) async fn own_person(&self) -> Result<PersonValue, Fault> {
-        let cluster_port = &*self.core.cluster_port;
+        let cluster_port = self.port();
         match kinds::are_in_use(cluster_port.placement().state()) {
             true => kinds::person(cluster_port, self.user).await,
             false => Ok(PersonValue::default()),
@@ -40,7 +40,7 @@ impl Session {
     /// Whether the user's kind has this right.
     pub(crate) async fn may(&self, right: UserRight) -> Result<bool, Fault> {
         let person = self.own_person().await?;
-        let placement = self.core.cluster_port.placement();
+        let placement = self.port().placement();
         Ok(kinds::may(placement.state(), &person, right))
     }
 
@@ -54,7 +54,7 @@ impl Session {
 
     /// Whether the user can find, write to, add and befriend another one.
     pub(crate) async fn reaches(&self, other: UserId) -> Result<bool, Fault> {
-        let (cluster_port, own) = (&*self.core.cluster_port, self.own_person().await?);
+        let (cluster_port, own) = (self.port(), self.own_person().await?);
         let placement = cluster_port.placement();
         let state = placement.state();
         if other == self.user || kinds::reaches(state, &own, None) {
@@ -86,7 +86,7 @@ impl Session {
 
     /// Whether the groups that the user creates belong to a team.
     pub(crate) fn is_in_team(&self) -> bool {
-        team::of(self.core.cluster_port.placement().state()).is_some()
+        team::of(self.port().placement().state()).is_some()
     }
 
     /// Returns the nick with which the user enters a group: `wanted`, or the user's name if they
@@ -112,7 +112,7 @@ impl Session {
         group: GroupId,
         secret: &[u8],
     ) -> Result<(Entrance, Option<Invite>), Fault> {
-        let found = entrance(&*self.core.cluster_port, group, self.user, secret).await?;
+        let found = entrance(self.port(), group, self.user, secret).await?;
         self.require_support(group)?;
         if found.member {
             return Ok((found, None));
@@ -121,7 +121,7 @@ impl Session {
         if link.is_some() || found.asked || self.may(UserRight::Join).await? {
             return Ok((found, link));
         }
-        let (cluster_port, person) = (&*self.core.cluster_port, self.own_person().await?);
+        let (cluster_port, person) = (self.port(), self.own_person().await?);
         let invites = invites_of(cluster_port.row_at_home(group, RowKey::Invites).await?);
         let placement = cluster_port.placement();
         let own_kind = kinds::kind_of(placement.state(), &person);
@@ -145,7 +145,7 @@ impl Session {
         if secret.is_empty() || self.own_person().await?.kind != kinds::APPLICANT {
             return Ok(None);
         }
-        let cluster_port = &*self.core.cluster_port;
+        let cluster_port = self.port();
         let invites = invites_of(cluster_port.row_at_home(group, RowKey::Invites).await?);
         let (placement, now_ms) = (cluster_port.placement(), cluster_port.wall_ms());
         let Some(link) = invitation(&invites, secret, &self.user, now_ms) else {

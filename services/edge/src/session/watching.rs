@@ -94,7 +94,7 @@ impl Session {
     /// # Errors
     /// As [`watching`].
     pub(crate) async fn watching(&self, group: GroupId) -> Result<Watching, Fault> {
-        watching(&*self.core.cluster_port, group, self.recipient.known_user()).await
+        watching(self.port(), group, self.recipient.known_user()).await
     }
 
     /// Checks that a visitor's token names the group. Users always pass.
@@ -154,7 +154,7 @@ impl Session {
     /// Whether the nearest replica or the home knows the user as a member. A false "no" only makes
     /// the user a watcher, so no leader has to confirm the answer.
     async fn has_joined(&self, group: GroupId) -> bool {
-        let (port, key) = (&self.core.cluster_port, RowKey::Member(self.user));
+        let (port, key) = (self.port(), RowKey::Member(self.user));
         let is_member = |row| member_of(row).is_ok();
         port.row(group, key).await.is_ok_and(is_member)
             || port.row_at_home(group, key).await.is_ok_and(is_member)
