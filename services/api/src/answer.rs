@@ -178,18 +178,18 @@ impl IntoResponse for Failure {
             let headers = response.headers_mut();
             headers.insert(header::WWW_AUTHENTICATE, scheme);
         }
-        let waits = matches!(
-            status,
-            StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE
-        );
-        if waits {
-            let seconds = retry_after_ms.div_ceil(1_000).max(1);
-            response
-                .headers_mut()
-                .insert(header::RETRY_AFTER, seconds.into());
-        }
-        response
+        with_retry_after(response, retry_after_ms)
     }
+}
+
+/// Adds the header `Retry-After` to a response whose status asks the client to wait.
+pub(crate) fn with_retry_after(mut response: Response, wait_ms: u64) -> Response {
+    if let StatusCode::TOO_MANY_REQUESTS | StatusCode::SERVICE_UNAVAILABLE = response.status() {
+        let seconds = wait_ms.div_ceil(1_000).max(1);
+        let headers = response.headers_mut();
+        headers.insert(header::RETRY_AFTER, seconds.into());
+    }
+    response
 }
 
 /// The answer for a path that the node does not serve.

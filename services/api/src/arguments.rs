@@ -50,10 +50,8 @@ impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for Body<T> {
 
 /// Rejects integers above `i64::MAX`, which many programming languages cannot represent.
 pub(crate) fn check_number(name: &str, number: Option<u64>) -> Result<(), Failure> {
-    match number > Some(i64::MAX as u64) {
-        true => Err(Failure::invalid(format!("{name}: is too large"))),
-        false => Ok(()),
-    }
+    let fits = number <= Some(i64::MAX as u64);
+    fits.ok_or_else(|| Failure::invalid(format!("{name}: is too large")))
 }
 
 /// A change of the data of a group or of a user.

@@ -14,6 +14,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::arguments::{PageQuery, Params, Place, next_page, rows_after};
+use crate::path_params::UserPath;
 use crate::{Api, Application, Failure};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -44,10 +45,7 @@ pub(crate) struct BlockList {
 /// A page can be short or empty although more follow.
 #[utoipa::path(
     get, path = "/v1/users/{user}/blocks",
-    params(
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-        PageQuery,
-    ),
+    params(UserPath, PageQuery),
     responses((status = 200, body = BlockList, description = "A page of blocked users")),
 )]
 async fn list_blocks(

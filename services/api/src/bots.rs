@@ -25,8 +25,9 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::arguments::{Body, Place};
+use crate::fields::user_text;
 use crate::groups::group_id;
-use crate::subs::user_text;
+use crate::path_params::GroupPath;
 use crate::{Api, Application, Failure};
 
 /// How long to wait until this node learns of a bot that was registered at another node, and the
@@ -192,7 +193,7 @@ async fn delete_bot(
 /// List the bots that serve a group
 #[utoipa::path(
     get, path = "/v1/groups/{group}/bots",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = BotList, description = "The bots")),
 )]
 async fn list_group_bots(
@@ -212,7 +213,7 @@ async fn list_group_bots(
 #[utoipa::path(
     put, path = "/v1/groups/{group}/bots/{bot}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("bot" = String, Path, description = "The name of the bot"),
     ),
     responses((status = 204, description = "The bot serves the group")),
@@ -237,7 +238,7 @@ async fn add_bot(
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/bots/{bot}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("bot" = String, Path, description = "The name of the bot"),
     ),
     responses((status = 204, description = "The bot does not serve the group")),
@@ -253,7 +254,7 @@ async fn remove_bot(
 /// List the webhooks that post into a group
 #[utoipa::path(
     get, path = "/v1/groups/{group}/webhooks",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = WebhookList, description = "The webhooks")),
 )]
 async fn list_webhooks(
@@ -283,7 +284,7 @@ async fn list_webhooks(
 /// the webhook.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/webhooks", request_body = NewWebhook,
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 201, body = Webhook, description = "The webhook")),
 )]
 async fn create_webhook(
@@ -316,7 +317,7 @@ async fn create_webhook(
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/webhooks/{webhook}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("webhook" = String, Path, description = "The id of the webhook"),
     ),
     responses((status = 204, description = "Nobody can post with its URL any longer")),

@@ -31,12 +31,11 @@ pub struct Commands {
 }
 
 /// What a bot answers.
-#[derive(Deserialize)]
+#[derive(Default, Deserialize)]
+#[serde(default)]
 struct Answer {
-    #[serde(default)]
     text: String,
     /// Only the member who asked sees the text.
-    #[serde(default)]
     only_me: bool,
 }
 
@@ -196,10 +195,7 @@ async fn answer(caller: &Caller, call: &CommandCall, ids: &Ids) -> Result<Answer
     }
     match body.is_empty() {
         // The bot has nothing to say.
-        true => Ok(Answer {
-            text: String::new(),
-            only_me: false,
-        }),
+        true => Ok(Answer::default()),
         false => serde_json::from_slice(&replace_lone_surrogates(&body))
             .map_err(|_| NoAnswer::from("The answer of the bot is invalid.".to_owned())),
     }

@@ -9,7 +9,7 @@ use axum::extract::{Extension, State};
 use folkmoot_actions::conversations::{Audience, Conversations, Details, details, missing_groups};
 use folkmoot_wire::limits::conversations::WAIT;
 use folkmoot_wire::proto::{GroupFilter, MissingGroups, NotifyAbout, PersonValue, UnreadCount};
-use folkmoot_wire::{GroupId, ObjectId, UserId};
+use folkmoot_wire::{GroupId, UserId};
 use futures_util::future::join;
 use futures_util::stream::{self, StreamExt};
 use serde::{Deserialize, Serialize};
@@ -21,6 +21,8 @@ use utoipa_axum::routes;
 use crate::app_data::{self, AppData};
 use crate::arguments::{PAGE_MAX, Params, Place, next_page, page_limit, page_start};
 use crate::entries::{Entry, users_of, with_subs};
+use crate::fields::{file_text, non_empty};
+use crate::path_params::UserPath;
 use crate::{Api, Application, Failure, Scope};
 
 /// Number of users who are read at the same time.
@@ -205,10 +207,7 @@ impl Audience for Selection<'_> {
 /// sees direct chats only with `direct`.
 #[utoipa::path(
     get, path = "/v1/users/{user}/conversations",
-    params(
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-        ConversationsQuery,
-    ),
+    params(UserPath, ConversationsQuery),
     responses((status = 200, body = ConversationList, description = "A page of conversations")),
 )]
 async fn list_conversations(
@@ -262,10 +261,7 @@ async fn list_conversations(
 /// The key also needs the scope `as`. Direct chats count only with `direct`.
 #[utoipa::path(
     get, path = "/v1/users/{user}/unread/total",
-    params(
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-        UnreadTotalQuery,
-    ),
+    params(UserPath, UnreadTotalQuery),
     responses((status = 200, body = UnreadTotal, description = "The sums")),
 )]
 async fn sum_unread(
@@ -378,15 +374,13 @@ fn conversation(
     last_message: Option<Entry>,
     people: &BTreeMap<UserId, PersonValue>,
 ) -> Conversation {
-    let named = |text: &str| (!text.is_empty()).then(|| text.to_owned());
-    let picture = |id: &[u8]| ObjectId::from_slice(id).ok().map(|id| id.to_string());
     let other = |(user, nick): (&UserId, &String)| {
         let person = people.get(user);
         ConversationMember {
             id: user.to_string(),
-            sub: person.and_then(|person| named(&person.sub)),
-            name: named(person.map_or(nick.as_str(), |person| person.name.as_str())),
-            picture: person.and_then(|person| picture(&person.picture)),
+            sub: person.and_then(|person| non_empty(&person.sub)),
+            name: non_empty(person.map_or(nick.as_str(), |person| person.name.as_str())),
+            picture: person.and_then(|person| file_text(&person.picture)),
         }
     };
     if details.authority.waits_for_keys() {
@@ -401,9 +395,9 @@ fn conversation(
     };
     Conversation {
         id: group.to_string(),
-        key: named(&value.key),
+        key: non_empty(&value.key),
         name: details.name.unwrap_or(value.name),
-        picture: picture(&value.picture),
+        picture: file_text(&value.picture),
         data: app_data::parse(&value.data),
         direct: group.is_direct(),
         encrypted: group.is_encrypted(),

@@ -23,9 +23,11 @@ use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
 use crate::arguments::{Params, Place, check_number, page_limit, parse_page};
+use crate::fields::{non_empty, user_text};
 use crate::files::File;
 use crate::messages::only_text;
-use crate::subs::{Subs, user_text};
+use crate::path_params::{GroupPath, MessagePath};
+use crate::subs::Subs;
 use crate::{Api, Application, Failure};
 
 /// Maximum number of entries in a page.
@@ -155,7 +157,7 @@ impl Visible {
 /// included, so follow `next`.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages",
-    params(("group" = String, Path, description = "The id of the group"), EntriesQuery),
+    params(GroupPath, EntriesQuery),
     responses((status = 200, body = EntryList, description = "A page of entries")),
 )]
 async fn list_entries(
@@ -188,10 +190,7 @@ async fn list_entries(
 /// A recalled message has no content. One that has expired does not exist.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
-    ),
+    params(GroupPath, MessagePath),
     responses((status = 200, body = Entry, description = "The message with its latest edit")),
 )]
 async fn get_entry(
@@ -212,7 +211,7 @@ async fn get_entry(
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}/replies",
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("seq" = u64, Path, description = "The number of the message with which the thread begins"),
         RepliesQuery,
     ),
@@ -273,10 +272,8 @@ fn by_target(changes: Vec<SealedEntry>) -> BTreeMap<u64, SealedEntry> {
 
 /// Pairs each entry with its decoded header, and skips entries whose header cannot be decoded.
 fn headers(entries: &[SealedEntry]) -> impl Iterator<Item = (EntryHeader, &SealedEntry)> {
-    let with_header = |entry: &SealedEntry| entry.decode_header().ok();
-    entries
-        .iter()
-        .filter_map(move |entry| Some((with_header(entry)?, entry)))
+    let entries = entries.iter();
+    entries.filter_map(|entry| Some((entry.decode_header().ok()?, entry)))
 }
 
 /// The content of an entry; empty if it has none, or if users have encrypted it.
@@ -312,7 +309,6 @@ pub(crate) fn entry(
     let edited = changed_by(Kind::Edit) && streaming.is_none();
     let recalled = changed_by(Kind::Recall);
     let some = |seq: u64| (seq > 0).then_some(seq);
-    let named = |name: &str| (!name.is_empty()).then(|| name.to_owned());
     let kind = header.kind().as_str_name().to_lowercase();
     let content = match &change {
         _ if recalled => Content::default(),
@@ -334,11 +330,11 @@ pub(crate) fn entry(
         subject_sub: subs.of(&header.subject),
         mention_subs: header.mentions.iter().map(|user| subs.of(user)).collect(),
         name: chosen_nick(header).to_owned(),
-        key: named(&header.key_name),
-        webhook: named(&header.webhook_name),
+        key: non_empty(&header.key_name),
+        webhook: non_empty(&header.webhook_name),
         subject: user_text(&header.subject),
         text: content.text,
-        content_kind: named(&content.kind),
+        content_kind: non_empty(&content.kind),
         data: app_data::parse(&content.data),
         files: content.attachments.into_iter().map(File::from).collect(),
         time_ms: header.time_ms(),
@@ -497,13 +493,11 @@ impl Api {
             .filter(|_| bytes < limits::PAGE_BYTES && events < limits::live::PAGE_EVENTS)
         {
             let from = next.unwrap_or_default();
+            let (after, before) = if backward { (0, from) } else { (from, 0) };
             let range = LogRange {
-                after: if backward { 0 } else { from },
-                before: if backward { from } else { 0 },
                 limit: size,
-                max_bytes: limits::PAGE_BYTES,
                 backward,
-                reader: None,
+                ..LogRange::between(after, before)
             };
             let mut page = self.page(group, range).await?;
             if backward {

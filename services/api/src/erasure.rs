@@ -14,6 +14,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::arguments::Place;
+use crate::path_params::UserPath;
 use crate::{Api, Application, Failure};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -55,7 +56,7 @@ impl Erasure {
 /// Stop issuing tokens first: a later token with the same `sub` creates a new user.
 #[utoipa::path(
     delete, path = "/v1/users/{user}",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = Erasure, description = "The erasure has begun")),
 )]
 async fn erase_user(
@@ -79,7 +80,7 @@ async fn erase_user(
 /// without the user's name. A later `DELETE` with the user's id removes them.
 #[utoipa::path(
     post, path = "/v1/users/{user}/anonymize",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = Erasure, description = "The erasure has begun")),
 )]
 async fn anonymize_user(

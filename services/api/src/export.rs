@@ -13,6 +13,7 @@ use utoipa_axum::routes;
 
 use crate::arguments::Place;
 use crate::files::FileContent;
+use crate::path_params::UserPath;
 use crate::{Api, Application, Failure, Scope};
 
 /// Exports the data of users. The route needs it as a request extension, in an `Arc`.
@@ -47,7 +48,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 /// scopes `read` and `direct`.
 #[utoipa::path(
     get, path = "/v1/users/{user}/export",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = FileContent, content_type = "application/zip", description = "The archive")),
 )]
 async fn export_user(

@@ -19,6 +19,8 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::arguments::{Params, Place};
+use crate::fields::file_text;
+use crate::path_params::{GroupPath, UserPath};
 use crate::{Api, Application, Failure};
 
 pub(crate) fn read_routes() -> OpenApiRouter<Arc<Api>> {
@@ -62,17 +64,16 @@ pub(crate) struct File {
 
 impl From<Attachment> for File {
     fn from(file: Attachment) -> Self {
-        let id = |bytes: &[u8]| ObjectId::from_slice(bytes).ok().map(|id| id.to_string());
         let known = |number: u32| (number > 0).then_some(number);
         Self {
-            id: id(&file.object).unwrap_or_default(),
+            id: file_text(&file.object).unwrap_or_default(),
             media_type: file.r#type,
             name: file.name,
             size: file.size,
             width: known(file.width),
             height: known(file.height),
             duration_ms: known(file.duration_ms),
-            thumbnail: id(&file.thumbnail),
+            thumbnail: file_text(&file.thumbnail),
         }
     }
 }
@@ -93,7 +94,7 @@ pub(crate) struct FileName {
 #[utoipa::path(
     post, path = "/v1/groups/{group}/files",
     request_body(content = FileContent, content_type = "application/octet-stream"),
-    params(("group" = String, Path, description = "The id of the group"), FileName),
+    params(GroupPath, FileName),
     responses((status = 201, body = File, description = "The file")),
 )]
 async fn upload_file(
@@ -105,9 +106,7 @@ async fn upload_file(
 ) -> Result<(StatusCode, Json<File>), Failure> {
     let file = new_file(query.name, request)?;
     let group = api.chat_to_write(&application, &group).await?;
-    if api.group_value(group).await?.dissolved {
-        return Err(Code::Dissolved.into());
-    }
+    api.writable_group(group).await?;
     let stored = api.media()?.store(group, file).await?;
     Ok((StatusCode::CREATED, Json(stored.into())))
 }
@@ -116,7 +115,7 @@ async fn upload_file(
 #[utoipa::path(
     get, path = "/v1/groups/{group}/files/{file}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("file" = String, Path, description = "`id` or `thumbnail` of a file"),
     ),
     responses((status = 200, body = FileContent, content_type = "application/octet-stream", description = "The file")),
@@ -137,7 +136,7 @@ async fn download_file(
 /// Download the picture of a user
 #[utoipa::path(
     get, path = "/v1/users/{user}/picture",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = FileContent, content_type = "application/octet-stream", description = "The picture")),
 )]
 async fn download_picture(
@@ -158,7 +157,7 @@ async fn download_picture(
 #[utoipa::path(
     put, path = "/v1/users/{user}/picture",
     request_body(content = FileContent, content_type = "application/octet-stream"),
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 204, description = "The user has the picture")),
 )]
 async fn set_picture(
@@ -181,7 +180,7 @@ async fn set_picture(
 /// Remove the picture of a user
 #[utoipa::path(
     delete, path = "/v1/users/{user}/picture",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 204, description = "The user has no picture")),
 )]
 async fn remove_picture(

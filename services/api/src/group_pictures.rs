@@ -14,6 +14,7 @@ use utoipa_axum::routes;
 use crate::arguments::Place;
 use crate::attempt::Attempt;
 use crate::files::{FileContent, new_file};
+use crate::path_params::GroupPath;
 use crate::{Api, Application, Failure};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -27,7 +28,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 /// Download the picture of a group
 #[utoipa::path(
     get, path = "/v1/groups/{group}/picture",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = FileContent, content_type = "application/octet-stream", description = "The picture")),
 )]
 async fn download_group_picture(
@@ -49,7 +50,7 @@ async fn download_group_picture(
 #[utoipa::path(
     put, path = "/v1/groups/{group}/picture",
     request_body(content = FileContent, content_type = "application/octet-stream"),
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 204, description = "The group has the picture")),
 )]
 async fn set_group_picture(
@@ -60,9 +61,7 @@ async fn set_group_picture(
 ) -> Result<StatusCode, Failure> {
     let file = new_file("picture".into(), request)?;
     let group = api.chat_to_write(&attempt.application, &group).await?;
-    if api.group_value(group).await?.dissolved {
-        return Err(Code::Dissolved.into());
-    }
+    api.writable_group(group).await?;
     let stored = api.media()?.store(group, file).await?;
     let new = picture_id(&stored)?;
     // Read the group again, because an upload takes time.
@@ -77,7 +76,7 @@ async fn set_group_picture(
 /// Remove the picture of a group
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/picture",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 204, description = "The group has no picture")),
 )]
 async fn remove_group_picture(

@@ -14,7 +14,7 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, Slot, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
@@ -23,7 +23,8 @@ use utoipa_axum::routes;
 use crate::app_data::{self, AppData};
 use crate::arguments::{Body, DataChange, Place};
 use crate::attempt::Attempt;
-use crate::subs::user_text;
+use crate::fields::{file_text, non_empty, user_text};
+use crate::path_params::GroupPath;
 use crate::{Api, Failure, Scope};
 
 /// Index of the command that sets a new group's data, among the commands of the attempt. The joins
@@ -327,7 +328,7 @@ async fn open_direct_chat(
 /// Show a group
 #[utoipa::path(
     get, path = "/v1/groups/{group}",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = Group, description = "The group")),
 )]
 async fn get_group(
@@ -340,7 +341,7 @@ async fn get_group(
 /// Change the settings of a group
 #[utoipa::path(
     patch, path = "/v1/groups/{group}", request_body = GroupChange,
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = Group, description = "The changed group")),
 )]
 async fn change_group(
@@ -376,8 +377,7 @@ async fn change_group(
         let change = Append::with_body(Kind::Slow as i32, &body);
         // Use another index than the settings command: with an Idempotency-Key, both would
         // otherwise get the same id.
-        api.propose(group, api.command(&attempt, 1, change)?)
-            .await?;
+        api.act_at(&attempt, 1, group, change).await?;
     }
     api.describe_group(group).await
 }
@@ -388,7 +388,7 @@ async fn change_group(
 /// its key: `POST /v1/groups/{group}/delete` removes them.
 #[utoipa::path(
     delete, path = "/v1/groups/{group}",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 204, description = "The group is dissolved")),
 )]
 async fn dissolve_group(
@@ -408,7 +408,7 @@ async fn dissolve_group(
 /// them. A dissolved group can be deleted too, but no direct chat.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/delete",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 204, description = "The group is deleted, or was deleted before")),
 )]
 async fn delete_group(
@@ -435,17 +435,6 @@ pub(crate) fn group_id(text: &str) -> Result<GroupId, Failure> {
 
 fn no_group() -> Failure {
     Failure::new(Code::NotFound, "there is no such group")
-}
-
-/// The key of a group, for an answer.
-pub(crate) fn key_text(value: &GroupValue) -> Option<String> {
-    Some(value.key.clone()).filter(|key| !key.is_empty())
-}
-
-/// The id of a group's picture, for an answer.
-pub(crate) fn picture_text(value: &GroupValue) -> Option<String> {
-    let picture = ObjectId::from_slice(&value.picture);
-    picture.ok().map(|id| id.to_string())
 }
 
 pub(crate) fn new_id(home: RegionId, bytes: [u8; 32]) -> GroupId {
@@ -549,11 +538,11 @@ impl Api {
         group: GroupId,
         settings: SettingsChange,
     ) -> Result<(), Fault> {
-        if settings == SettingsChange::default() {
-            return Ok(());
+        if settings != SettingsChange::default() {
+            let change = Append::of_settings(settings);
+            self.act_at(attempt, place, group, change).await?;
         }
-        let change = self.command(attempt, place, Append::of_settings(settings))?;
-        self.propose(group, change).await.map(drop)
+        Ok(())
     }
 
     /// Replaces the data of a group. `None` changes nothing.
@@ -564,12 +553,11 @@ impl Api {
         group: GroupId,
         data: Option<String>,
     ) -> Result<(), Fault> {
-        if data.is_none() {
-            return Ok(());
+        if data.is_some() {
+            let change = Append::with_body(APPEND_GROUP_DATA, &GroupDataBody { data });
+            self.act_at(attempt, place, group, change).await?;
         }
-        let change = Append::with_body(APPEND_GROUP_DATA, &GroupDataBody { data });
-        let change = self.command(attempt, place, change)?;
-        self.propose(group, change).await.map(drop)
+        Ok(())
     }
 
     /// Chooses the home of a new group: the region `name`, else the region of `user`, else the
@@ -600,6 +588,13 @@ impl Api {
         (!value.deleted).then_some(value).ok_or_else(no_group)
     }
 
+    /// Like [`Api::group_value`], for a request that writes: also refuses a dissolved group.
+    pub(crate) async fn writable_group(&self, group: GroupId) -> Result<GroupValue, Failure> {
+        let value = self.group_value(group).await?;
+        (!value.dissolved).ok_or(Code::Dissolved)?;
+        Ok(value)
+    }
+
     /// Reads the row of a group, also of a deleted one.
     pub(crate) async fn stored_value(&self, group: GroupId) -> Result<GroupValue, Failure> {
         match self.cluster_port.row_at_home(group, RowKey::Group).await {
@@ -627,8 +622,8 @@ impl Api {
         let home = self.home_in(self.region_of(&group));
         Ok(Json(Group {
             id: group.to_string(),
-            key: key_text(&value),
-            picture: picture_text(&value),
+            key: non_empty(&value.key),
+            picture: file_text(&value.picture),
             encrypted: group.is_encrypted(),
             region: home.region,
             jurisdiction: home.jurisdiction,

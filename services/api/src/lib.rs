@@ -15,6 +15,7 @@ mod document;
 mod entries;
 mod erasure;
 mod export;
+mod fields;
 mod files;
 mod group_keys;
 mod group_pictures;
@@ -26,6 +27,7 @@ mod members;
 mod messages;
 mod migration;
 mod moderation;
+mod path_params;
 mod rate_limit;
 mod reactions;
 mod search;
@@ -154,11 +156,9 @@ impl Application {
     }
 
     fn require(&self, scope: Scope) -> Result<(), Failure> {
-        if self.has(scope) {
-            return Ok(());
-        }
-        let message = format!("this key does not have the scope `{}`", scope.name());
-        Err(Failure::new(Code::Forbidden, message))
+        let message = || format!("this key does not have the scope `{}`", scope.name());
+        let has_scope = self.has(scope);
+        has_scope.ok_or_else(|| Failure::new(Code::Forbidden, message()))
     }
 }
 

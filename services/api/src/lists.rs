@@ -20,8 +20,8 @@ use crate::app_data::{self, AppData};
 use crate::arguments::{
     PAGE_MAX, PageQuery, Params, Place, next_page, page_limit, page_start, rows_after,
 };
-use crate::groups::{key_text, picture_text};
-use crate::subs::user_text;
+use crate::fields::{file_text, non_empty, user_text};
+use crate::path_params::UserPath;
 use crate::users::User;
 use crate::{Api, Application, Failure};
 
@@ -155,10 +155,7 @@ async fn list_groups(
 /// although more follow. The list changes a moment after the user joins or leaves a group.
 #[utoipa::path(
     get, path = "/v1/users/{user}/groups",
-    params(
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-        PageQuery,
-    ),
+    params(UserPath, PageQuery),
     responses((status = 200, body = GroupList, description = "A page of groups")),
 )]
 async fn list_groups_of_user(
@@ -235,8 +232,8 @@ impl Api {
             let home = self.home_in(region);
             ListedGroup {
                 id: group.to_string(),
-                key: key_text(&value),
-                picture: picture_text(&value),
+                key: non_empty(&value.key),
+                picture: file_text(&value.picture),
                 name: value.name,
                 direct: group.is_direct(),
                 encrypted: group.is_encrypted(),

@@ -11,7 +11,6 @@ use folkmoot_wire::proto::{Append, JoinBody, Kind, MemberValue, Role, RoleBody, 
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
-use prost::Message;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
@@ -20,6 +19,7 @@ use utoipa_axum::routes;
 use crate::arguments::{Body, Params, Place, next_page, page_limit, page_start};
 use crate::attempt::Attempt;
 use crate::groups::group_id;
+use crate::path_params::{GroupPath, UserPath};
 use crate::{Api, Application, Failure};
 
 /// Maximum number of users in one request.
@@ -121,7 +121,7 @@ pub(crate) struct MemberChange {
 /// List the members of a group by name
 #[utoipa::path(
     get, path = "/v1/groups/{group}/members",
-    params(("group" = String, Path, description = "The id of the group"), MembersQuery),
+    params(GroupPath, MembersQuery),
     responses((status = 200, body = MemberList, description = "A page of members")),
 )]
 async fn list_members(
@@ -163,7 +163,7 @@ async fn list_members(
 #[utoipa::path(
     post, path = "/v1/groups/{group}/members", request_body = NewMembers,
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("Idempotency-Key" = Option<String>, Header, description = "A repeated request with the same key adds nobody again who has left since"),
     ),
     responses((status = 204, description = "All users are members")),
@@ -186,10 +186,7 @@ async fn add_members(
 /// Show a member
 #[utoipa::path(
     get, path = "/v1/groups/{group}/members/{user}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 200, body = Member, description = "The member")),
 )]
 async fn get_member(
@@ -205,10 +202,7 @@ async fn get_member(
 /// Change the role of a member
 #[utoipa::path(
     patch, path = "/v1/groups/{group}/members/{user}", request_body = MemberChange,
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 200, body = Member, description = "The changed member")),
 )]
 async fn change_member(
@@ -217,12 +211,9 @@ async fn change_member(
     Place((group, user)): Place<(String, String)>,
     Body(change): Body<MemberChange>,
 ) -> Result<Json<Member>, Failure> {
-    let group = group_id(&group)?;
-    let user = api.user(&attempt.application, &user).await?;
-    let body = RoleBody {
-        role: Role::from(change.role) as u32,
-    };
-    api.decide(&attempt, group, Kind::Role, user, &body).await?;
+    let role = Role::from(change.role) as u32;
+    let append = Append::with_body(Kind::Role as i32, &RoleBody { role });
+    let (group, user) = api.append_about(&attempt, &group, &user, append).await?;
     api.describe_member(group, user).await
 }
 
@@ -231,10 +222,7 @@ async fn change_member(
 /// Nobody can remove the owner: make another member the owner first.
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/members/{user}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 204, description = "The user is no member")),
 )]
 async fn remove_member(
@@ -242,9 +230,8 @@ async fn remove_member(
     attempt: Attempt,
     Place((group, user)): Place<(String, String)>,
 ) -> Result<StatusCode, Failure> {
-    let group = group_id(&group)?;
-    let user = api.user(&attempt.application, &user).await?;
-    api.decide(&attempt, group, Kind::Leave, user, &()).await?;
+    let append = Append::with_body(Kind::Leave as i32, &());
+    api.append_about(&attempt, &group, &user, append).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -327,22 +314,20 @@ impl Api {
         Ok(())
     }
 
-    /// Appends an entry of this `kind` whose subject is `user`, such as a role change, a removal or
-    /// a ban.
-    pub(crate) async fn decide(
+    /// Appends an entry whose subject is `user`, such as a role change, a removal or a ban. `group`
+    /// and `user` are the texts in the request's path. Returns the ids that they name.
+    pub(crate) async fn append_about(
         &self,
         attempt: &Attempt,
-        group: GroupId,
-        kind: Kind,
-        user: UserId,
-        body: &impl Message,
-    ) -> Result<(), Failure> {
-        let append = Append {
-            subject: user.to_bytes(),
-            ..Append::with_body(kind as i32, body)
-        };
+        group: &str,
+        user: &str,
+        mut append: Append,
+    ) -> Result<(GroupId, UserId), Failure> {
+        let group = group_id(group)?;
+        let user = self.user(&attempt.application, user).await?;
+        append.subject = user.to_bytes();
         self.act(attempt, group, append).await?;
-        Ok(())
+        Ok((group, user))
     }
 
     async fn describe_member(&self, group: GroupId, user: UserId) -> Result<Json<Member>, Failure> {

@@ -26,6 +26,7 @@ use crate::app_data::{self, AppData};
 use crate::arguments::{Body, Params, Place};
 use crate::attempt::Attempt;
 use crate::groups::group_id;
+use crate::path_params::{GroupPath, MessagePath};
 use crate::{Api, Application, Failure, Scope};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -123,7 +124,7 @@ pub(crate) struct OnlyText {
 #[utoipa::path(
     post, path = "/v1/groups/{group}/messages", request_body = NewMessage,
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         Author,
         ("Idempotency-Key" = Option<String>, Header, description = "A repeated request with the same key posts nothing and gets the same answer"),
     ),
@@ -175,11 +176,7 @@ async fn post_message(
 /// Users edit their own messages. The application edits those that have no sender.
 #[utoipa::path(
     patch, path = "/v1/groups/{group}/messages/{seq}", request_body = NewText,
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
-        Author,
-    ),
+    params(GroupPath, MessagePath, Author),
     responses((status = 204, description = "The message has the new text")),
 )]
 async fn edit_message(
@@ -202,11 +199,7 @@ async fn edit_message(
 /// The message keeps its kind, data and files, also if another edit changes them at the same moment.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/messages/{seq}/text", request_body = OnlyText,
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
-        Author,
-    ),
+    params(GroupPath, MessagePath, Author),
     responses((status = 204, description = "The message has the new text")),
 )]
 async fn edit_text(
@@ -273,11 +266,7 @@ pub(crate) fn edit(author: Append, seq: u64, content: &Content) -> Append {
 /// The nodes erase its text and its files.
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/messages/{seq}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
-        Author,
-    ),
+    params(GroupPath, MessagePath, Author),
     responses((status = 204, description = "The message is recalled")),
 )]
 async fn recall_message(
@@ -306,8 +295,8 @@ async fn recall_message(
 #[utoipa::path(
     put, path = "/v1/groups/{group}/messages/{seq}/reactions/{emoji}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
+        GroupPath,
+        MessagePath,
         ("emoji" = String, Path, description = "The reaction"),
         Reactor,
     ),
@@ -326,8 +315,8 @@ async fn add_reaction(
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/messages/{seq}/reactions/{emoji}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
+        GroupPath,
+        MessagePath,
         ("emoji" = String, Path, description = "The reaction"),
         Reactor,
     ),

@@ -25,6 +25,7 @@ use crate::app_data::AppData;
 use crate::arguments::{Body, Place};
 use crate::attempt::identified;
 use crate::messages::{check_mentions, with_bot, with_content};
+use crate::path_params::GroupPath;
 use crate::{Api, Application, Failure, KeyLimits};
 
 /// Maximum number of users or messages that one request looks up at the same time.
@@ -117,7 +118,7 @@ pub(crate) struct MigratedMessage {
 /// refused, none is added, and the error names its position.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/migrated-messages", request_body = MigrationBatch,
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = MigratedMessages, description = "The place of each message")),
 )]
 async fn migrate_messages(
@@ -311,11 +312,8 @@ impl<'a> Migration<'a> {
             ..Append::default()
         };
         let append = with_bot(append, source.bot.as_deref())?;
-        let (text, kind, data) = (
-            source.text.clone(),
-            source.kind.clone(),
-            source.data.clone(),
-        );
+        let text = source.text.clone();
+        let (kind, data) = (source.kind.clone(), source.data.clone());
         let content = (self.api).new_content(self.group, text, &source.files, kind, data);
         let content = content.await?;
         let append = identified(&*self.api.cluster_port, with_content(append, &content))?;

@@ -6,7 +6,7 @@ use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use folkmoot_ports::{MembersWanted, Sorted, member_in};
-use folkmoot_wire::proto::{Kind, MemberStatus, MemberValue, MuteBody, Row};
+use folkmoot_wire::proto::{Append, Kind, MemberStatus, MemberValue, MuteBody, Row};
 use folkmoot_wire::row::RowKind;
 use folkmoot_wire::{UserId, bans};
 use serde::{Deserialize, Serialize};
@@ -16,7 +16,7 @@ use utoipa_axum::routes;
 
 use crate::arguments::{Body, PageQuery, Params, Place, next_page, rows_after};
 use crate::attempt::Attempt;
-use crate::groups::group_id;
+use crate::path_params::{GroupPath, UserPath};
 use crate::{Api, Application, Failure};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -37,10 +37,7 @@ pub(crate) struct Mute {
 /// Mute a member
 #[utoipa::path(
     put, path = "/v1/groups/{group}/members/{user}/mute", request_body = Mute,
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 204, description = "The member is muted")),
 )]
 async fn mute_member(
@@ -53,16 +50,15 @@ async fn mute_member(
         return Err(Failure::invalid("seconds: must be at least 1"));
     }
     let until_ms = api.cluster_port.wall_ms() + u64::from(mute.seconds) * 1_000;
-    mute_until(&api, &attempt, &group, &user, until_ms).await
+    let append = mute_until(until_ms);
+    api.append_about(&attempt, &group, &user, append).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Let a muted member post again
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/members/{user}/mute",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 204, description = "The member is not muted")),
 )]
 async fn unmute_member(
@@ -70,24 +66,15 @@ async fn unmute_member(
     attempt: Attempt,
     Place((group, user)): Place<(String, String)>,
 ) -> Result<StatusCode, Failure> {
-    mute_until(&api, &attempt, &group, &user, 0).await
+    let append = mute_until(0);
+    api.append_about(&attempt, &group, &user, append).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
-async fn mute_until(
-    api: &Api,
-    attempt: &Attempt,
-    group: &str,
-    user: &str,
-    until_ms: u64,
-) -> Result<StatusCode, Failure> {
-    let group = group_id(group)?;
-    let user = api.user(&attempt.application, user).await?;
-    let body = MuteBody {
-        until_ms,
-        reason: String::new(),
-    };
-    api.decide(attempt, group, Kind::Mute, user, &body).await?;
-    Ok(StatusCode::NO_CONTENT)
+/// Builds the entry that mutes a member until this time. 0 ends the mute.
+fn mute_until(until_ms: u64) -> Append {
+    let reason = String::new();
+    Append::with_body(Kind::Mute as i32, &MuteBody { until_ms, reason })
 }
 
 /// A page of banned users.
@@ -115,7 +102,7 @@ pub(crate) struct BannedUser {
 /// A page can be empty although more follow.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/bans",
-    params(("group" = String, Path, description = "The id of the group"), PageQuery),
+    params(GroupPath, PageQuery),
     responses((status = 200, body = BanList, description = "A page of bans")),
 )]
 async fn list_bans(
@@ -163,10 +150,7 @@ fn banned(row: Row, now_ms: u64) -> Option<(UserId, MemberValue)> {
 /// The user is removed and cannot return.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/bans/{user}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 204, description = "The user is banned")),
 )]
 async fn ban_user(
@@ -174,19 +158,15 @@ async fn ban_user(
     attempt: Attempt,
     Place((group, user)): Place<(String, String)>,
 ) -> Result<StatusCode, Failure> {
-    let group = group_id(&group)?;
-    let user = api.user(&attempt.application, &user).await?;
-    api.decide(&attempt, group, Kind::Ban, user, &()).await?;
+    let append = Append::with_body(Kind::Ban as i32, &());
+    api.append_about(&attempt, &group, &user, append).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 /// Let a banned user return to a group
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/bans/{user}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 204, description = "The user is not banned")),
 )]
 async fn unban_user(
@@ -194,8 +174,7 @@ async fn unban_user(
     attempt: Attempt,
     Place((group, user)): Place<(String, String)>,
 ) -> Result<StatusCode, Failure> {
-    let group = group_id(&group)?;
-    let user = api.user(&attempt.application, &user).await?;
-    api.decide(&attempt, group, Kind::Unban, user, &()).await?;
+    let append = Append::with_body(Kind::Unban as i32, &());
+    api.append_about(&attempt, &group, &user, append).await?;
     Ok(StatusCode::NO_CONTENT)
 }

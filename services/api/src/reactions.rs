@@ -15,6 +15,7 @@ use utoipa_axum::routes;
 
 use crate::arguments::{PageQuery, Params, Place, parse_page};
 use crate::entries::content_of;
+use crate::path_params::{GroupPath, MessagePath};
 use crate::{Api, Application, Failure};
 
 /// Maximum number of pages of rows that one request scans. The rows of anonymous voters, which are
@@ -79,11 +80,7 @@ pub(crate) struct ReactingUser {
 /// A recalled message has none. In an encrypted conversation, each emoji is empty.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}/reactions",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
-        PageQuery,
-    ),
+    params(GroupPath, MessagePath, PageQuery),
     responses((status = 200, body = ReactionList, description = "The totals, and a page of users")),
 )]
 async fn list_reactions(

@@ -20,6 +20,7 @@ use utoipa_axum::routes;
 
 use crate::arguments::{Body, Params, Place};
 use crate::messages::Author;
+use crate::path_params::{GroupPath, UserPath};
 use crate::{Api, Application, Failure};
 
 /// How long a request waits for the home to store a read cursor. `CURSOR_CHECK` is the interval
@@ -127,7 +128,7 @@ pub(crate) struct ReadUpTo {
 /// Only members can type, in groups of up to 200.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/typing",
-    params(("group" = String, Path, description = "The id of the group"), Typist),
+    params(GroupPath, Typist),
     responses((status = 204, description = "The member is typing")),
 )]
 async fn show_typing(
@@ -138,10 +139,7 @@ async fn show_typing(
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&application, &group).await?;
     let (user, _) = api.enabled_user(&application, &typist.user).await?;
-    let value = api.group_value(group).await?;
-    if value.dissolved {
-        return Err(Code::Dissolved.into());
-    }
+    let value = api.writable_group(group).await?;
     api.signals
         .start_typing(group, user, value.member_count)
         .await?;
@@ -154,7 +152,7 @@ async fn show_typing(
 /// and may be lost. A repeated request counts again.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/signals", request_body = NewSignal,
-    params(("group" = String, Path, description = "The id of the group"), Author),
+    params(GroupPath, Author),
     responses((status = 204, description = "The node has taken the signal")),
 )]
 async fn send_signal(
@@ -170,9 +168,7 @@ async fn send_signal(
         _ => return Err(Failure::invalid("a signal has either `count` or `value`")),
     };
     let group = api.chat_to_write(&application, &group).await?;
-    if api.group_value(group).await?.dissolved {
-        return Err(Code::Dissolved.into());
-    }
+    api.writable_group(group).await?;
     let sender = match &author.user {
         Some(user) => Some(api.enabled_user(&application, user).await?.0),
         None => None,
@@ -189,7 +185,7 @@ async fn send_signal(
 /// only after their first message. The viewers at a node that has failed count for some more seconds.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/viewers",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = ViewerCount, description = "The number of viewers")),
 )]
 async fn count_viewers(
@@ -211,11 +207,7 @@ async fn count_viewers(
 /// after about a second. The key also needs the scope `as`.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/members/{user}/read",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-        ReadUpTo,
-    ),
+    params(GroupPath, UserPath, ReadUpTo),
     responses((status = 204, description = "The mark is stored")),
 )]
 async fn mark_read(

@@ -22,6 +22,7 @@ use utoipa_axum::routes;
 use crate::arguments::{Params, Place};
 use crate::attempt::{Attempt, number};
 use crate::messages::{Author, edit, message, only_text, with_bot};
+use crate::path_params::{GroupPath, MessagePath};
 use crate::{Api, Application, Failure};
 use received::{FULL_MIN, Received};
 
@@ -71,7 +72,7 @@ pub(crate) struct Streamed {
     post, path = "/v1/groups/{group}/streamed-messages",
     request_body(content = String, content_type = "text/plain"),
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         NewStream,
         ("Idempotency-Key" = Option<String>, Header, description = "A repeated request with the same key writes the same message from its beginning, unless that is finished or stopped. Of a long text, it writes the last message"),
     ),
@@ -233,11 +234,7 @@ async fn until_refused(api: &Api, application: &Application, author: &Author) ->
 /// it answers and admins can do this.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/messages/{seq}/stop",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
-        Author,
-    ),
+    params(GroupPath, MessagePath, Author),
     responses((status = 204, description = "The message has ended")),
 )]
 async fn stop_message(

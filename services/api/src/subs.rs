@@ -82,8 +82,3 @@ impl Api {
         Some((user, sub))
     }
 }
-
-/// The id of a user as text. `None`: the field is empty.
-pub(crate) fn user_text(bytes: &[u8]) -> Option<String> {
-    UserId::from_slice(bytes).ok().map(|user| user.to_string())
-}

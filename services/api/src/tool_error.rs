@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
-use axum::http::{StatusCode, header};
+use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use folkmoot_wire::{Code, Fault};
 
-use crate::answer::is_lasting_mute;
+use crate::answer::{is_lasting_mute, with_retry_after};
 
 /// An error response of an incoming webhook, with Slack's error code in `reason`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,16 +55,7 @@ impl From<Fault> for ToolError {
 
 impl IntoResponse for ToolError {
     fn into_response(self) -> Response {
-        let mut response = (self.status, self.reason).into_response();
-        let waits = [
-            StatusCode::TOO_MANY_REQUESTS,
-            StatusCode::SERVICE_UNAVAILABLE,
-        ];
-        if waits.contains(&self.status) {
-            let seconds = self.retry_after.as_millis().div_ceil(1_000).max(1) as u64;
-            let headers = response.headers_mut();
-            headers.insert(header::RETRY_AFTER, seconds.into());
-        }
-        response
+        let response = (self.status, self.reason).into_response();
+        with_retry_after(response, self.retry_after.as_millis() as u64)
     }
 }

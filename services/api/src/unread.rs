@@ -14,6 +14,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::arguments::{PageQuery, Params, Place, next_page, rows_after};
+use crate::path_params::UserPath;
 use crate::{Api, Application, Failure, Scope};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -53,10 +54,7 @@ pub(crate) struct UnreadGroup {
 /// `limit` groups, so a page can be empty although more follow.
 #[utoipa::path(
     get, path = "/v1/users/{user}/unread",
-    params(
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-        PageQuery,
-    ),
+    params(UserPath, PageQuery),
     responses((status = 200, body = UnreadList, description = "A page of groups")),
 )]
 async fn count_unread(

@@ -11,7 +11,7 @@ use folkmoot_actions::{commands, kinds};
 use folkmoot_ports::UserCreation;
 use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson, command};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, ObjectId, UserId, limits, text};
+use folkmoot_wire::{Code, Fault, UserId, limits, text};
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 use utoipa::ToSchema;
@@ -20,7 +20,9 @@ use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
 use crate::arguments::{Body, DataChange, Place, check_number};
+use crate::fields::file_text;
 use crate::homes::Home;
+use crate::path_params::UserPath;
 use crate::{Api, Application, Failure};
 
 /// The pauses between checks whether a new user's self group exists.
@@ -83,7 +85,6 @@ pub(crate) struct User {
 
 impl User {
     pub(crate) fn new(user: UserId, person: PersonValue, home: Home) -> Self {
-        let picture = ObjectId::from_slice(&person.picture).ok();
         Self {
             id: user.to_string(),
             name: person.name,
@@ -92,7 +93,7 @@ impl User {
             jurisdiction: home.jurisdiction,
             sub: (!person.sub.is_empty()).then_some(person.sub),
             folkmoot_user: None,
-            picture: picture.map(|picture| picture.to_string()),
+            picture: file_text(&person.picture),
             status: (!person.status.is_empty()).then_some(person.status),
             data: app_data::parse(&person.data),
             kind: (!person.kind.is_empty()).then_some(person.kind),
@@ -200,7 +201,7 @@ async fn create_user(
 /// Show a user
 #[utoipa::path(
     get, path = "/v1/users/{user}",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = User, description = "The user")),
 )]
 async fn get_user(
@@ -215,7 +216,7 @@ async fn get_user(
 /// Change name, status, data or kind of a user, disable it, or enable it again
 #[utoipa::path(
     patch, path = "/v1/users/{user}", request_body = UserChange,
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = User, description = "The user")),
 )]
 async fn change_user(
@@ -236,7 +237,7 @@ async fn change_user(
 /// All nodes refuse the tokens that were issued until now. The user can connect with a new one.
 #[utoipa::path(
     delete, path = "/v1/users/{user}/sessions",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 204, description = "The sessions end within seconds.")),
 )]
 async fn end_sessions(
@@ -403,12 +404,9 @@ impl Api {
 
     /// Waits until the self group of a new user exists.
     async fn wait_for(&self, user: UserId) -> Result<(), Fault> {
+        let own = user.self_group();
         for pause in USER_LOOKUP_PAUSES {
-            match self
-                .cluster_port
-                .row_at_home(user.self_group(), RowKey::Group)
-                .await
-            {
+            match self.cluster_port.row_at_home(own, RowKey::Group).await {
                 Ok(Some(_)) => return Ok(()),
                 Ok(None) => {}
                 Err(fault) if fault.code == Code::NotFound => {}

@@ -1,0 +1,28 @@
+//! Describes the path parameters that many operations share, for the OpenAPI document.
+#![expect(dead_code, reason = "only the document uses the fields")]
+
+use utoipa::IntoParams;
+
+/// The parameter `{group}`.
+#[derive(IntoParams)]
+#[into_params(parameter_in = Path)]
+pub(crate) struct GroupPath {
+    /// The id of the group
+    group: String,
+}
+
+/// The parameter `{user}`.
+#[derive(IntoParams)]
+#[into_params(parameter_in = Path)]
+pub(crate) struct UserPath {
+    /// The id of the user, or `sub:` and the `sub` of its tokens
+    user: String,
+}
+
+/// The parameter `{seq}`.
+#[derive(IntoParams)]
+#[into_params(parameter_in = Path)]
+pub(crate) struct MessagePath {
+    /// The number of the message
+    seq: u64,
+}
