@@ -126,11 +126,9 @@ impl Media {
         };
         let record = self.store_upload(file, &open).await?;
         let preview = async {
-            let preview = record
-                .attachment
-                .as_ref()
-                .map(|it| ObjectId::from_slice(&it.thumbnail));
-            if let Some(Ok(preview)) = preview {
+            if let Some(attachment) = &record.attachment
+                && let Ok(preview) = ObjectId::from_slice(&attachment.thumbnail)
+            {
                 self.replicate_new(preview, &record).await;
             }
         };
@@ -169,9 +167,7 @@ impl Media {
             ..Attachment::default()
         };
         let checksums = checksums::of_file(&ready).await.map_err(disk)?;
-        let name = object_name(&file);
-        let stored = self.records.objects.put_file(&name, &ready).await;
-        stored.map_err(|error| failed(&error))?;
+        self.records.put_content(&file, &ready).await?;
         // Store the preview last, because each attempt creates a new one.
         if let Some(preview) = picture.preview {
             attachment.thumbnail = self.store_preview(file, upload, preview).await?.to_bytes();

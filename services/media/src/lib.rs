@@ -194,22 +194,16 @@ impl Media {
         cluster_port: Arc<dyn ClusterPort>,
         options: MediaOptions,
     ) -> std::io::Result<Arc<Self>> {
-        let (uploads, parts) = (
-            Uploads::open(&options.folder)?,
-            Parts::open(
-                options.cache_in.as_ref().unwrap_or(&options.folder),
-                options.cache,
-            )?,
-        );
+        let uploads = Uploads::open(&options.folder)?;
+        let cache_in = options.cache_in.as_ref().unwrap_or(&options.folder);
+        let parts = Parts::open(cache_in, options.cache)?;
         let record = options.inventory.with_extension("marked");
         let inventory = Arc::new(Inventory::open(options.inventory)?);
         mount_check::mark_at_first_start(&options.folder, &record, &inventory);
         // The reference to the cluster is weak to avoid a cycle: the cluster owns the archive,
         // which shares this fence.
-        let (fence, port) = (
-            Arc::clone(options.objects.fence()),
-            Arc::downgrade(&cluster_port),
-        );
+        let port = Arc::downgrade(&cluster_port);
+        let fence = Arc::clone(options.objects.fence());
         fence.follow(move || match port.upgrade() {
             Some(port) => cluster_state(port.placement().state(), port.wall_ms()),
             None => ClusterState::Restored { shares_store: true },

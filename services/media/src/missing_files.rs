@@ -5,12 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use folkmoot_wire::proto::StoredObject;
-use folkmoot_wire::{Fault, GroupId, ObjectId, UserId, limits};
+use folkmoot_wire::{Fault, GroupId, ObjectId, UserId};
 
 use crate::Media;
 use crate::inventory::{Condition, Origin};
 use crate::kept_by_rows::Files;
 use crate::objects::Replica;
+use crate::search::unused_before;
 
 impl Media {
     /// Records the missing files of these erased users as deleted, unless an entry, a row or a
@@ -26,7 +27,7 @@ impl Media {
     /// Records lost files as deleted, unless an entry, a row or a report still names them. Covers
     /// only files that have been lost for so long that no first message can name them any more.
     pub(crate) async fn end_unneeded_losses(&self, now_ms: u64) {
-        let before_ms = now_ms.saturating_sub(limits::MEDIA_UNUSED.as_millis() as u64);
+        let before_ms = unused_before(now_ms);
         let files = self.inventory.select(|file, entry| match entry.condition {
             Condition::Lost(since_ms) if since_ms < before_ms => Some((file, entry.origin?)),
             _ => None,

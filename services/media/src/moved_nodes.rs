@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use folkmoot_ports::restored::setting;
 use folkmoot_wire::NodeId;
-use folkmoot_wire::proto::{SetSetting, Setting, meta_command};
+use folkmoot_wire::proto::meta_command;
 
 use crate::Media;
 
@@ -42,11 +42,7 @@ impl Media {
         }
         nodes.retain(|node| !placement.has_left(*node));
         let numbers: Vec<String> = nodes.iter().map(|node| node.0.to_string()).collect();
-        let setting = Some(Setting {
-            key: MOVED_NODES.to_owned(),
-            value: numbers.join(","),
-        });
-        let change = meta_command::Op::SetSetting(SetSetting { setting });
+        let change = meta_command::Op::set_setting(MOVED_NODES, numbers.join(","));
         if let Err(fault) = self.cluster_port.change_cluster(change).await {
             tracing::debug!(%fault, "cannot record whether this node's files are in the bucket");
         }

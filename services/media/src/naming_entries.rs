@@ -141,12 +141,9 @@ impl Media {
         let (mut read, mut tries) = (0, 0);
         while found.searched < last && read < ENTRIES {
             let range = LogRange {
-                after: found.searched,
-                before: 0,
                 limit: PAGE.min(ENTRIES - read),
                 max_bytes: PAGE_BYTES,
-                backward: false,
-                reader: None,
+                ..LogRange::between(found.searched, 0)
             };
             let page = self.cluster_port.stored_log(group, range).await?;
             let floor = page.slice.head.as_ref().map_or(0, Head::floor_seq);
@@ -159,12 +156,11 @@ impl Media {
             if found.searched > range.after {
                 continue;
             }
-            if tries < CATCH_UP_TRIES {
-                tries += 1;
-                tokio::time::sleep(CATCH_UP_PAUSE).await;
-            } else {
+            if tries == CATCH_UP_TRIES {
                 return Err(unreadable("this copy of the log is behind the home"));
             }
+            tries += 1;
+            tokio::time::sleep(CATCH_UP_PAUSE).await;
         }
         found.is_complete = found.searched >= last;
         Ok(found)

@@ -1,7 +1,8 @@
 //! The finished files of this node, or of all nodes if they are in S3, and the record of each.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, PoisonError};
+use std::path::Path;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -82,7 +83,7 @@ pub(crate) struct Records {
     /// Held while a record changes.
     changing: Mutex<()>,
     /// The folders in which this node has written or deleted objects.
-    changed_folders: std::sync::Mutex<BTreeSet<String>>,
+    changed_folders: parking_lot::Mutex<BTreeSet<String>>,
 }
 
 impl Records {
@@ -97,7 +98,7 @@ impl Records {
             inventory: None,
             cluster_port: None,
             changing: Mutex::default(),
-            changed_folders: std::sync::Mutex::default(),
+            changed_folders: parking_lot::Mutex::default(),
         }
     }
 
@@ -145,15 +146,12 @@ impl Records {
 
     fn note_change(&self, file: &ObjectId) {
         if let Some((folder, _)) = object_name(file).rsplit_once('/') {
-            let folders = self.changed_folders.lock();
-            let mut folders = folders.unwrap_or_else(PoisonError::into_inner);
-            folders.insert(folder.to_owned());
+            self.changed_folders.lock().insert(folder.to_owned());
         }
     }
 
     pub(crate) fn take_changed_folders(&self) -> BTreeSet<String> {
-        let folders = self.changed_folders.lock();
-        std::mem::take(&mut *folders.unwrap_or_else(PoisonError::into_inner))
+        std::mem::take(&mut *self.changed_folders.lock())
     }
 
     /// Returns the cached record of a file, if it is younger than [`FRESH`].
@@ -227,6 +225,12 @@ impl Records {
     async fn drop_withdrawal(&self, file: &ObjectId) -> Result<(), Fault> {
         let deleted = self.withdrawals.delete(&file.to_string()).await;
         deleted.map_err(|error| failed(&error))
+    }
+
+    /// Stores the local file at `path` as the content of `file`.
+    pub(crate) async fn put_content(&self, file: &ObjectId, path: &Path) -> Result<(), Fault> {
+        let stored = self.objects.put_file(&object_name(file), path).await;
+        stored.map_err(|error| failed(&error))
     }
 
     /// Writes the record of a file. The file exists from then on.
@@ -397,13 +401,20 @@ impl Records {
         kept.map_err(|error| failed(&error))
     }
 
+    /// Lists the files that have a record in `withdrawals`.
+    async fn withdrawn_files(&self) -> Result<Vec<ObjectId>, Fault> {
+        let (mut withdrawals, mut files) = (self.withdrawals.list(""), Vec::new());
+        while let Some(listed) = withdrawals.next().await {
+            files.extend(Self::file_of(&listed.map_err(|error| failed(&error))?.name));
+        }
+        Ok(files)
+    }
+
     /// Lists the files that have a record in `withdrawals`, each with its group.
     pub(crate) async fn list_withdrawals(&self) -> Result<Vec<(ObjectId, GroupId)>, Fault> {
-        let (mut withdrawals, mut found) = (self.withdrawals.list(""), Vec::new());
-        while let Some(listed) = withdrawals.next().await {
-            let listed = listed.map_err(|error| failed(&error))?;
-            if let Some(file) = Self::file_of(&listed.name)
-                && let Some(bytes) = self.withdrawal(&file).await?
+        let mut found = Vec::new();
+        for file in self.withdrawn_files().await? {
+            if let Some(bytes) = self.withdrawal(&file).await?
                 && let Ok(record) = StoredObject::decode(bytes)
                 && let Ok(group) = GroupId::from_slice(&record.group)
             {
@@ -426,12 +437,7 @@ impl Records {
     /// Moves the records in `withdrawals` into `objects`, for files that no entry names. For the
     /// other files the log decides, because a newer message may have put one back into use.
     pub(crate) async fn store_withdrawals(&self) -> Result<(), Fault> {
-        let mut withdrawals = self.withdrawals.list("");
-        while let Some(listed) = withdrawals.next().await {
-            let listed = listed.map_err(|error| failed(&error))?;
-            let Some(file) = Self::file_of(&listed.name) else {
-                continue;
-            };
+        for file in self.withdrawn_files().await? {
             let stored = match self.objects.get(&Self::record_name(&file)).await {
                 Err(ObjectError::NotFound) => continue,
                 stored => stored.map_err(|error| failed(&error))?,
@@ -446,12 +452,7 @@ impl Records {
     /// Deletes the records in `withdrawals` whose files another node has deleted. They must not
     /// stay, because they contain the id of the uploader.
     pub(crate) async fn drop_orphaned_withdrawals(&self) -> Result<(), Fault> {
-        let mut withdrawals = self.withdrawals.list("");
-        while let Some(listed) = withdrawals.next().await {
-            let listed = listed.map_err(|error| failed(&error))?;
-            let Some(file) = Self::file_of(&listed.name) else {
-                continue;
-            };
+        for file in self.withdrawn_files().await? {
             match self.objects.get(&Self::record_name(&file)).await {
                 Err(ObjectError::NotFound) => self.drop_withdrawal(&file).await?,
                 found => drop(found.map_err(|error| failed(&error))?),

@@ -85,9 +85,7 @@ impl Media {
         file: &ObjectId,
         group: Option<GroupId>,
     ) -> (Vec<NodeId>, Vec<NodeId>) {
-        let mut likely = group
-            .map(|group| self.storage_nodes(group))
-            .unwrap_or_default();
+        let mut likely = group.map_or_default(|group| self.storage_nodes(group));
         likely.push(self.owner(file));
         let placement = self.cluster_port.placement();
         // A node without votes has a bucket, and so no files of its own.

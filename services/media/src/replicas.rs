@@ -20,7 +20,7 @@ use crate::Media;
 use crate::checksums::{parts_of, size_of};
 use crate::inventory::Condition;
 use crate::lookup::{group_of, unexpected};
-use crate::objects::{Replica, disk, failed, is_unneeded, missing};
+use crate::objects::{Replica, disk, is_unneeded, missing};
 use crate::uploads::Scratch;
 
 /// Maximum number of files in one comparison with another node. A request with more is refused.
@@ -111,12 +111,7 @@ impl Media {
             let _permit = self.confirmed_permit(group).await?;
             self.check_mounted(group)?;
             let (scratch, checksums) = self.fetch_file(&file, &record, Some(source), &file).await?;
-            let stored = self
-                .records
-                .objects
-                .put_file(&object_name(&file), &scratch.0)
-                .await;
-            stored.map_err(|error| failed(&error))?;
+            self.records.put_content(&file, &scratch.0).await?;
             // Read the record again: during the transfer, this node missed any notification of a
             // message or a recall.
             let newer = self
@@ -272,13 +267,9 @@ impl Media {
         self.once(file, async {
             if matches!(self.records.replica(&file).await?, Replica::Missing) {
                 self.check_bucket_not_paused()?;
-                let (record, name) = (folder.verify(&file).await?, object_name(&file));
-                let stored = self
-                    .records
-                    .objects
-                    .put_file(&name, &self.folder.join(&name))
-                    .await;
-                stored.map_err(|error| failed(&error))?;
+                let record = folder.verify(&file).await?;
+                let path = self.folder.join(object_name(&file));
+                self.records.put_content(&file, &path).await?;
                 self.records.adopt(&file, record).await?;
             }
             if self.records.is_keeping_all() {

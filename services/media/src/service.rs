@@ -188,9 +188,7 @@ impl Media {
         }
         let reader = (Some(user), self.check_member(group, user).await?);
         let is_known = self.is_in_history(group, file, &record, reader).await?;
-        is_known
-            .then_some(())
-            .ok_or_else(|| not_uploaded(missing()))
+        is_known.ok_or_else(|| not_uploaded(missing()))
     }
 
     /// Checks that an attachment describes a file of this group correctly, and that the file and
@@ -218,14 +216,8 @@ impl Media {
         }
         let file = ObjectId::from_slice(&one.thumbnail).map_err(|e| invalid(e.to_string()))?;
         let preview = self.record_to_send(group, &file).await?;
-        match preview
-            .attachment
-            .as_ref()
-            .is_some_and(|file| file.width > 0)
-        {
-            true => Ok(()),
-            false => Err(invalid(format!("{file}: a preview must be a picture"))),
-        }
+        let is_picture = preview.attachment.iter().any(|file| file.width > 0);
+        is_picture.ok_or_else(|| invalid(format!("{file}: a preview must be a picture")))
     }
 
     /// The record of a file, if it belongs to the group and its members may still read it.
@@ -235,10 +227,8 @@ impl Media {
         file: &ObjectId,
     ) -> Result<Arc<StoredObject>, Fault> {
         let record = self.listed_record(group, file).await?;
-        match self.is_readable(group, *file, &record).await? {
-            true => Ok(record),
-            false => Err(missing()),
-        }
+        let is_readable = self.is_readable(group, *file, &record).await?;
+        is_readable.then_some(record).ok_or_else(missing)
     }
 
     /// The record of a file of this group that is not withdrawn.
@@ -374,8 +364,8 @@ impl Media {
         self.check_bucket_not_paused()?;
         let source = self.locations.get(file).await.map(|found| found.node);
         let (scratch, checksums) = self.fetch_file(file, original, source, id).await?;
-        let stored = objects.put_file(&to, &scratch.0).await;
-        stored.map(|()| checksums).map_err(|error| failed(&error))
+        self.records.put_content(id, &scratch.0).await?;
+        Ok(checksums)
     }
 
     /// The seq of a group's newest entry. Only later entries can name a file that is uploaded now.
