@@ -37,22 +37,11 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum MemberRole {
-    ReadOnly,
-    Member,
-    Admin,
+    ReadOnly = Role::ReadOnly as isize,
+    Member = Role::Member as isize,
+    Admin = Role::Admin as isize,
     /// A group has one owner. The previous one becomes an admin.
-    Owner,
-}
-
-impl From<MemberRole> for Role {
-    fn from(role: MemberRole) -> Self {
-        match role {
-            MemberRole::ReadOnly => Self::ReadOnly,
-            MemberRole::Member => Self::Member,
-            MemberRole::Admin => Self::Admin,
-            MemberRole::Owner => Self::Owner,
-        }
-    }
+    Owner = Role::Owner as isize,
 }
 
 impl From<Role> for MemberRole {
@@ -134,7 +123,7 @@ async fn list_members(
         (Some(_), Some(_)) => {
             return Err(Failure::invalid("use either `search` or `role`"));
         }
-        (Some(role), None) => Sorted::Role(Role::from(role) as u8),
+        (Some(role), None) => Sorted::Role(role as u8),
         (None, search) => Sorted::Nick(search.unwrap_or_default()),
     };
     let limit = page_limit(query.limit.unwrap_or(100), limits::PAGE_ROWS)?;
@@ -211,7 +200,7 @@ async fn change_member(
     Place((group, user)): Place<(String, String)>,
     Body(change): Body<MemberChange>,
 ) -> Result<Json<Member>, Failure> {
-    let role = Role::from(change.role) as u32;
+    let role = change.role as u32;
     let append = Append::with_body(Kind::Role as i32, &RoleBody { role });
     let (group, user) = api.append_about(&attempt, &group, &user, append).await?;
     api.describe_member(group, user).await

@@ -63,10 +63,6 @@ impl Connection {
         now: Instant,
     ) -> Self {
         shared.demux.open(&endpoint);
-        let (media, control) = (
-            Allowance::new(SEAT_BITS, now),
-            Allowance::new(CONTROL_BITS, now),
-        );
         let unix_time = UNIX_EPOCH.elapsed().unwrap_or_default();
         Self {
             egress: Egress::new(peer.places(false), peer.places(true), unix_time, now),
@@ -77,8 +73,8 @@ impl Connection {
             endpoint,
             shared,
             streams: Streams::default(),
-            media,
-            control,
+            media: Allowance::new(SEAT_BITS, now),
+            control: Allowance::new(CONTROL_BITS, now),
             has_news: false,
             wake: None,
         }

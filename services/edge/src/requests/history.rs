@@ -18,12 +18,9 @@ use crate::stats::Counters;
 /// Maximum time that a watcher's request waits for this node to receive the entries of the page.
 const CATCH_UP: Duration = Duration::from_secs(1);
 
-/// Answers a `History` request in a task of its own, because the page may have to wait for memory.
-pub(super) fn start(session: &Arc<Session>, pending: PendingRequest, request: History) {
-    session.spawn(reply(Arc::clone(session), pending, request));
-}
-
-async fn reply(session: Arc<Session>, pending: PendingRequest, request: History) {
+/// Answers a `History` request. Run it in a task of its own, because the page may have to wait for
+/// memory.
+pub(super) async fn reply(session: Arc<Session>, pending: PendingRequest, request: History) {
     if let Err(fault) = session.wait_for_quota().await {
         return pending.reply(Err(fault)).await;
     }

@@ -184,7 +184,7 @@ requests! {
             Box::pin(settings::change(session, pending, r)).await;
         Activate(r): FREE, list(&r.groups), activation::queue(session, Activate(pending, r));
         Deactivate(r): FREE, list(&r.groups), activation::queue(session, Deactivate(pending, r));
-        History(r): FREE, 0, history::start(session, pending, r);
+        History(r): FREE, 0, session.spawn(history::reply(Arc::clone(session), pending, r));
         Ping(_): FREE, 0, heartbeat::ping(session, pending).await;
         SetAway(r): FREE, 0, presence::set_away(session, pending, r.away).await;
         Hello(r): FREE, list(&r.features) + list(&r.active),
