@@ -86,7 +86,7 @@ pub(crate) struct Params<T>(pub(crate) T);
 /// Extracts the path parameters of a request.
 #[derive(FromRequestParts)]
 #[from_request(via(axum::extract::Path), rejection(Failure))]
-pub(crate) struct Place<T>(pub(crate) T);
+pub(crate) struct PathParams<T>(pub(crate) T);
 
 /// Checks the number of items that a request wants in a page.
 pub(crate) fn page_limit(limit: u32, max: u32) -> Result<u32, Failure> {

@@ -21,7 +21,7 @@ const KEY_MAX: usize = 255;
 /// Length of the periods into which time is divided for idempotency keys. All command ids derived
 /// from keys in one period have the same timestamp. A key stays valid until the end of the
 /// following period.
-const KEPT_MS: u64 = Duration::from_secs(24 * 3600).as_millis() as u64;
+const KEY_PERIOD_MS: u64 = Duration::from_secs(24 * 3600).as_millis() as u64;
 
 /// An application's request to change something, with its idempotency key if it has one.
 #[derive(Debug, Clone)]
@@ -80,12 +80,15 @@ impl Attempt {
     /// The device id in this application's entries. It is a hash of the application's name, so that
     /// its command ids do not collide with those of other clients.
     fn device(&self) -> u64 {
-        number(blake3::hash(self.application.name.as_bytes()).as_bytes())
+        hash_prefix(blake3::hash(self.application.name.as_bytes()).as_bytes())
     }
 }
 
 /// Gives a new append its message id and its salt.
-pub(crate) fn identified(cluster_port: &dyn ClusterPort, append: Append) -> Result<Append, Fault> {
+pub(crate) fn with_id_and_salt(
+    cluster_port: &dyn ClusterPort,
+    append: Append,
+) -> Result<Append, Fault> {
     let (hlc, node) = (cluster_port.stamp()?, cluster_port.node());
     let mut salt = [0; SALT_LEN];
     cluster_port.random(&mut salt);
@@ -97,33 +100,33 @@ pub(crate) fn identified(cluster_port: &dyn ClusterPort, append: Append) -> Resu
 }
 
 /// Returns the first 8 bytes of a hash as a number.
-pub(crate) fn number(hash: &[u8; 32]) -> u64 {
+pub(crate) fn hash_prefix(hash: &[u8; 32]) -> u64 {
     let mut bytes = [0; 8];
     bytes.copy_from_slice(&hash[..8]);
     u64::from_be_bytes(bytes)
 }
 
 impl Api {
-    /// Builds a command of `attempt`. `place` is its index among the attempt's commands. If
+    /// Builds a command of `attempt`. `index` is its index among the attempt's commands. If
     /// `append` has neither `sender` nor `sender_name`, the entry gets the application's name.
     pub(crate) fn command(
         &self,
         attempt: &Attempt,
-        place: u64,
+        index: u64,
         append: Append,
     ) -> Result<command::Op, Fault> {
         let cluster_port = &self.cluster_port;
         let (id, earlier) = match attempt.key {
             None => {
-                let unique = number(&attempt.unique(self));
+                let unique = hash_prefix(&attempt.unique(self));
                 (ClientMsgId::new(cluster_port.stamp()?, unique), None)
             }
             Some(key) => {
-                let keyed = blake3::keyed_hash(key.as_bytes(), &place.to_be_bytes());
-                let unique = number(keyed.as_bytes());
-                let begin = cluster_port.wall_ms() / KEPT_MS * KEPT_MS;
+                let keyed = blake3::keyed_hash(key.as_bytes(), &index.to_be_bytes());
+                let unique = hash_prefix(keyed.as_bytes());
+                let begin = cluster_port.wall_ms() / KEY_PERIOD_MS * KEY_PERIOD_MS;
                 let at = |ms| ClientMsgId::new(Hlc::from_parts(ms, 0), unique);
-                (at(begin), Some(at(begin.saturating_sub(KEPT_MS))))
+                (at(begin), Some(at(begin.saturating_sub(KEY_PERIOD_MS))))
             }
         };
         let append = Append {
@@ -133,7 +136,7 @@ impl Api {
                 true => attempt.application.name.clone(),
                 false => append.sender_name.clone(),
             },
-            ..identified(&**cluster_port, append)?
+            ..with_id_and_salt(&**cluster_port, append)?
         };
         Ok(command::Op::ForApplication(ForApplication {
             append: Some(append),
@@ -144,24 +147,24 @@ impl Api {
     }
 
     /// Runs a command. Returns its entry, or `None` if there was nothing to change.
-    pub(crate) async fn act(
+    pub(crate) async fn commit(
         &self,
         attempt: &Attempt,
         group: GroupId,
         append: Append,
     ) -> Result<Option<Committed>, Fault> {
-        self.act_at(attempt, 0, group, append).await
+        self.commit_at(attempt, 0, group, append).await
     }
 
-    /// Like [`Api::act`], for one of several commands. `place` is its index among them.
-    pub(crate) async fn act_at(
+    /// Like [`Api::commit`], for one of several commands. `index` is its index among them.
+    pub(crate) async fn commit_at(
         &self,
         attempt: &Attempt,
-        place: u64,
+        index: u64,
         group: GroupId,
         append: Append,
     ) -> Result<Option<Committed>, Fault> {
-        let op = self.command(attempt, place, append)?;
+        let op = self.command(attempt, index, append)?;
         match self.propose(group, op).await?.result {
             Some(outcome::Result::Committed(committed)) => Ok(Some(committed)),
             _ => Ok(None),
@@ -184,7 +187,7 @@ pub(crate) async fn post(
         return Err(Fault::new(Code::TooLarge, detail));
     }
     let post = command::Op::ForApplication(ForApplication {
-        append: Some(identified(cluster_port, message)?),
+        append: Some(with_id_and_salt(cluster_port, message)?),
         webhook_name: webhook.name,
         webhook_by: webhook.by,
         ..ForApplication::default()

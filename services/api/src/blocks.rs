@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{PageQuery, Params, Place, next_page, rows_after};
+use crate::arguments::{PageQuery, Params, PathParams, next_page, rows_after};
 use crate::path_params::UserPath;
 use crate::{Api, Application, Failure};
 
@@ -51,7 +51,7 @@ pub(crate) struct BlockList {
 async fn list_blocks(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     Params(query): Params<PageQuery>,
 ) -> Result<Json<BlockList>, Failure> {
     let limit = query.limit()?;
@@ -89,7 +89,7 @@ async fn list_blocks(
 async fn block_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((user, other)): Place<(String, String)>,
+    PathParams((user, other)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     api.set_block(&application, &user, &other, true).await
 }
@@ -108,7 +108,7 @@ async fn block_user(
 async fn unblock_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((user, other)): Place<(String, String)>,
+    PathParams((user, other)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     api.set_block(&application, &user, &other, false).await
 }

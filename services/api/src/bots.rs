@@ -24,7 +24,7 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Body, Place};
+use crate::arguments::{Body, PathParams};
 use crate::fields::user_text;
 use crate::groups::group_id;
 use crate::path_params::GroupPath;
@@ -32,7 +32,7 @@ use crate::{Api, Application, Failure};
 
 /// How long to wait until this node learns of a bot that was registered at another node, and the
 /// interval between checks.
-const NEW_BOT: (Duration, Duration) = (Duration::from_secs(2), Duration::from_millis(50));
+const NEW_BOT_WAIT: (Duration, Duration) = (Duration::from_secs(2), Duration::from_millis(50));
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
@@ -127,7 +127,7 @@ pub(crate) struct WebhookList {
 async fn list_bots(State(api): State<Arc<Api>>) -> Json<BotList> {
     let placement = api.cluster_port.placement();
     let bots = placement.state().bots.iter();
-    let bots = bots.map(|record| api.described(record)).collect();
+    let bots = bots.map(|record| api.describe_bot(record)).collect();
     Json(BotList { bots })
 }
 
@@ -183,7 +183,7 @@ async fn register_bot(
 )]
 async fn delete_bot(
     State(api): State<Arc<Api>>,
-    Place(bot): Place<String>,
+    PathParams(bot): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
     let remove = meta_command::Op::RemoveBot(bot);
     api.cluster_port.change_cluster(remove).await?;
@@ -198,12 +198,12 @@ async fn delete_bot(
 )]
 async fn list_group_bots(
     State(api): State<Arc<Api>>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<Json<BotList>, Failure> {
     let value = api.bots(group_id(&group)?).await?;
     let placement = api.cluster_port.placement();
     let bots = serving(&value, placement.state());
-    let bots = bots.map(|record| api.described(record)).collect();
+    let bots = bots.map(|record| api.describe_bot(record)).collect();
     Ok(Json(BotList { bots }))
 }
 
@@ -220,16 +220,16 @@ async fn list_group_bots(
 )]
 async fn add_bot(
     State(api): State<Arc<Api>>,
-    Place((group, bot)): Place<(String, String)>,
+    PathParams((group, bot)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     let group = group_id(&group)?;
-    let end = Instant::now() + NEW_BOT.0;
+    let end = Instant::now() + NEW_BOT_WAIT.0;
     while bot_named(api.cluster_port.placement().state(), &bot).is_none() {
         if Instant::now() > end {
             let message = format!("there is no bot with the name {bot}");
             return Err(Failure::new(Code::TargetNotFound, message));
         }
-        sleep(NEW_BOT.1).await;
+        sleep(NEW_BOT_WAIT.1).await;
     }
     api.change_bots(group, Change::AddBot(bot)).await
 }
@@ -245,7 +245,7 @@ async fn add_bot(
 )]
 async fn remove_bot(
     State(api): State<Arc<Api>>,
-    Place((group, bot)): Place<(String, String)>,
+    PathParams((group, bot)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     let group = group_id(&group)?;
     api.change_bots(group, Change::RemoveBot(bot)).await
@@ -259,7 +259,7 @@ async fn remove_bot(
 )]
 async fn list_webhooks(
     State(api): State<Arc<Api>>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<Json<WebhookList>, Failure> {
     let value = api.bots(group_id(&group)?).await?;
     let creators = value
@@ -289,7 +289,7 @@ async fn list_webhooks(
 )]
 async fn create_webhook(
     State(api): State<Arc<Api>>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Extension(application): Extension<Application>,
     Body(new): Body<NewWebhook>,
 ) -> Result<(StatusCode, Json<Webhook>), Failure> {
@@ -324,7 +324,7 @@ async fn create_webhook(
 )]
 async fn revoke_webhook(
     State(api): State<Arc<Api>>,
-    Place((group, webhook)): Place<(String, String)>,
+    PathParams((group, webhook)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     let group = group_id(&group)?;
     let hash = id_text::decode::<{ blake3::OUT_LEN }>(&webhook);
@@ -359,7 +359,7 @@ impl Api {
         }
     }
 
-    fn described(&self, record: &BotRecord) -> RegisteredBot {
+    fn describe_bot(&self, record: &BotRecord) -> RegisteredBot {
         let bot = record.bot.clone().unwrap_or_default();
         let commands = bot.commands.into_iter().map(|one| SlashCommand {
             name: one.name,

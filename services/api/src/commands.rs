@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
-use crate::attempt::{self, number};
+use crate::attempt::{self, hash_prefix};
 use crate::messages::message;
 use crate::surrogates::replace_lone_surrogates;
 
@@ -26,7 +26,7 @@ const TOO_LONG: &str = "The answer of the bot is too long.";
 #[derive(Debug, Clone)]
 pub struct Commands {
     caller: Caller,
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     calls: Arc<CallLog<String>>,
 }
 
@@ -40,13 +40,13 @@ struct Answer {
 }
 
 /// Why a bot has given no answer.
-struct NoAnswer {
+struct BotFailure {
     for_member: String,
     /// The reason for the operator. It may contain addresses, which members must not see.
     for_operator: String,
 }
 
-impl From<String> for NoAnswer {
+impl From<String> for BotFailure {
     fn from(why: String) -> Self {
         Self {
             for_operator: why.clone(),
@@ -66,7 +66,7 @@ impl Commands {
         let wait = limits::COMMAND_WAIT + Duration::from_secs(1);
         Ok(Self {
             caller: Caller::new(Reach::Public(networks), wait)?,
-            places: Arc::new(Semaphore::new(limits::COMMANDS_AT_ONCE)),
+            permits: Arc::new(Semaphore::new(limits::COMMANDS_AT_ONCE)),
             calls: Arc::default(),
         })
     }
@@ -100,17 +100,17 @@ impl Commands {
 impl CommandService for Commands {
     fn run(&self, cluster_port: Arc<dyn ClusterPort>, call: CommandCall) -> Result<(), Fault> {
         folkmoot_ports::restored::check_live(cluster_port.placement().state())?;
-        let place = Arc::clone(&self.places).try_acquire_owned();
-        let place =
-            place.map_err(|_| Fault::from(Code::Busy).retry_after(limits::BUSY_RETRY_MS))?;
+        let permit = Arc::clone(&self.permits).try_acquire_owned();
+        let permit =
+            permit.map_err(|_| Fault::from(Code::Busy).retry_after(limits::BUSY_RETRY_MS))?;
         let (caller, calls) = (self.caller.clone(), Arc::clone(&self.calls));
         tokio::spawn(async move {
-            let ids = Ids::of(&call);
+            let ids = CallIds::of(&call);
             let answered = timeout(limits::COMMAND_WAIT, answer(&caller, &call, &ids)).await;
             let late = || {
                 let seconds = limits::COMMAND_WAIT.as_secs();
                 let why = format!("The bot did not answer within {seconds} seconds.");
-                Err(NoAnswer::from(why))
+                Err(BotFailure::from(why))
             };
             let answered = answered.unwrap_or_else(|_| late());
             let error = answered.as_ref().err();
@@ -122,11 +122,11 @@ impl CommandService for Commands {
             };
             if let Err(why) = shown {
                 let text = format!("/{}: {why}", call.command);
-                if let Err(fault) = tell(&*cluster_port, &call, &ids, text).await {
+                if let Err(fault) = send_notice(&*cluster_port, &call, &ids, text).await {
                     tracing::warn!(%fault, "cannot tell a member that a command failed");
                 }
             }
-            drop(place);
+            drop(permit);
         });
         Ok(())
     }
@@ -134,9 +134,9 @@ impl CommandService for Commands {
 
 /// The hash from which the ids of a bot call and of its response are derived. When a client retries
 /// its message, the ids stay the same, so the bot's response appears only once.
-struct Ids(blake3::Hash);
+struct CallIds(blake3::Hash);
 
-impl Ids {
+impl CallIds {
     fn of(call: &CommandCall) -> Self {
         let mut hasher = blake3::Hasher::new_derive_key("folkmoot v1 command of a bot");
         hasher.update(call.user.as_bytes());
@@ -156,10 +156,10 @@ async fn post(
     bot: &BotRecord,
     id: &str,
     (kind, data): (&str, Value),
-) -> Result<Bytes, NoAnswer> {
+) -> Result<Bytes, BotFailure> {
     let unusable = |why: &dyn std::fmt::Display| {
         tracing::warn!(bot = name_of(bot), %why, "cannot call a bot");
-        NoAnswer {
+        BotFailure {
             for_member: "The bot cannot be reached.".to_owned(),
             for_operator: why.to_string(),
         }
@@ -177,7 +177,7 @@ async fn post(
 }
 
 /// Sends the member's command to the bot, and parses the bot's response.
-async fn answer(caller: &Caller, call: &CommandCall, ids: &Ids) -> Result<Answer, NoAnswer> {
+async fn answer(caller: &Caller, call: &CommandCall, ids: &CallIds) -> Result<Answer, BotFailure> {
     let data = json!({
         "command": call.command,
         "text": call.text,
@@ -197,7 +197,7 @@ async fn answer(caller: &Caller, call: &CommandCall, ids: &Ids) -> Result<Answer
         // The bot has nothing to say.
         true => Ok(Answer::default()),
         false => serde_json::from_slice(&replace_lone_surrogates(&body))
-            .map_err(|_| NoAnswer::from("The answer of the bot is invalid.".to_owned())),
+            .map_err(|_| BotFailure::from("The answer of the bot is invalid.".to_owned())),
     }
 }
 
@@ -206,17 +206,17 @@ async fn answer(caller: &Caller, call: &CommandCall, ids: &Ids) -> Result<Answer
 async fn show(
     cluster_port: &dyn ClusterPort,
     call: &CommandCall,
-    ids: &Ids,
+    ids: &CallIds,
     answer: Answer,
 ) -> Result<(), String> {
     if answer.text.trim().is_empty() {
         return Ok(());
     }
     let shown = match answer.only_me {
-        true => tell(cluster_port, call, ids, answer.text).await,
+        true => send_notice(cluster_port, call, ids, answer.text).await,
         false => {
             let append = Append {
-                device: number(ids.0.as_bytes()),
+                device: hash_prefix(ids.0.as_bytes()),
                 client_msg_id: call.client_msg_id.to_bytes(),
                 sender_name: bot(call).to_owned(),
                 thread: call.thread,
@@ -243,21 +243,21 @@ async fn show(
 }
 
 /// Sends a private notice to the member who asked.
-async fn tell(
+async fn send_notice(
     cluster_port: &dyn ClusterPort,
     call: &CommandCall,
-    ids: &Ids,
+    ids: &CallIds,
     text: String,
 ) -> Result<(), Fault> {
     let propose = |text| {
-        let tell = command::Op::Tell(Tell {
+        let send_notice = command::Op::Tell(Tell {
             user: call.user.to_bytes(),
             id: ids.notice(),
             text,
             bot: bot(call).to_owned(),
             ..Tell::default()
         });
-        cluster_port.propose(call.group, tell)
+        cluster_port.propose(call.group, send_notice)
     };
     let outcome = match propose(text.clone()).await {
         // Truncate the text, because the bot cannot be asked for a shorter one.

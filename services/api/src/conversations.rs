@@ -19,7 +19,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{PAGE_MAX, Params, Place, next_page, page_limit, page_start};
+use crate::arguments::{PAGE_MAX, Params, PathParams, next_page, page_limit, page_start};
 use crate::entries::{Entry, users_of, with_subs};
 use crate::fields::{file_text, non_empty};
 use crate::path_params::UserPath;
@@ -213,7 +213,7 @@ impl Audience for Selection<'_> {
 async fn list_conversations(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     Params(query): Params<ConversationsQuery>,
 ) -> Result<Json<ConversationList>, Failure> {
     let limit = page_limit(query.limit.unwrap_or(PAGE_MAX), PAGE_MAX)?;
@@ -267,7 +267,7 @@ async fn list_conversations(
 async fn sum_unread(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     Params(query): Params<UnreadTotalQuery>,
 ) -> Result<Json<UnreadTotal>, Failure> {
     let filter = GroupFilter {

@@ -22,7 +22,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Params, Place, check_number, page_limit, parse_page};
+use crate::arguments::{Params, PathParams, check_number, page_limit, parse_page};
 use crate::fields::{non_empty, user_text};
 use crate::files::File;
 use crate::messages::only_text;
@@ -138,14 +138,14 @@ pub(crate) struct RepliesQuery {
 }
 
 /// An entry that applications may see.
-pub(crate) struct Visible {
+pub(crate) struct VisibleEntry {
     pub(crate) header: EntryHeader,
     pub(crate) sealed: SealedEntry,
     /// The entry's latest edit or its recall, if it has one.
     change: Option<SealedEntry>,
 }
 
-impl Visible {
+impl VisibleEntry {
     pub(crate) fn is_recalled(&self) -> bool {
         headers(self.change.as_slice()).any(|(change, _)| change.kind() == Kind::Recall)
     }
@@ -163,7 +163,7 @@ impl Visible {
 async fn list_entries(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(mut query): Params<EntriesQuery>,
 ) -> Result<Json<EntryList>, Failure> {
     if query.before.is_some() && query.after.is_some() {
@@ -196,7 +196,7 @@ async fn list_entries(
 async fn get_entry(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
 ) -> Result<Json<Entry>, Failure> {
     let group = api.chat_to_read(&application, &group).await?;
     let found = api.visible_entry(group, seq).await?;
@@ -220,7 +220,7 @@ async fn get_entry(
 async fn list_replies(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
     Params(query): Params<RepliesQuery>,
 ) -> Result<Json<EntryList>, Failure> {
     check_number("seq", Some(seq))?;
@@ -355,8 +355,8 @@ pub(crate) fn entry(
 }
 
 /// The users whose `sub` the descriptions of these entries need.
-pub(crate) fn users_of(entries: &[Visible]) -> BTreeSet<Bytes> {
-    let users = entries.iter().flat_map(|Visible { header, .. }| {
+pub(crate) fn users_of(entries: &[VisibleEntry]) -> BTreeSet<Bytes> {
+    let users = entries.iter().flat_map(|VisibleEntry { header, .. }| {
         [&header.sender, &header.subject]
             .into_iter()
             .chain(&header.mentions)
@@ -365,8 +365,8 @@ pub(crate) fn users_of(entries: &[Visible]) -> BTreeSet<Bytes> {
 }
 
 /// Describes entries whose `subs` are already read.
-pub(crate) fn with_subs(entries: &[Visible], subs: &Subs) -> Vec<Entry> {
-    let describe = |one: &Visible| entry(&one.header, &one.sealed, one.change.as_ref(), subs);
+pub(crate) fn with_subs(entries: &[VisibleEntry], subs: &Subs) -> Vec<Entry> {
+    let describe = |one: &VisibleEntry| entry(&one.header, &one.sealed, one.change.as_ref(), subs);
     entries.iter().map(describe).collect()
 }
 
@@ -393,7 +393,7 @@ impl Api {
         &self,
         entries: &[SealedEntry],
         mut changes: BTreeMap<u64, SealedEntry>,
-    ) -> Vec<Visible> {
+    ) -> Vec<VisibleEntry> {
         let now_ms = self.cluster_port.wall_ms();
         let visible = headers(entries).filter_map(|(header, sealed)| {
             let change = changes.remove(&header.seq);
@@ -402,7 +402,7 @@ impl Api {
             let has_expired =
                 has_timed_out(sealed, now_ms) || (sealed.is_erased() && change.is_none());
             let sealed = sealed.clone();
-            (!has_expired && !is_change(&header)).then_some(Visible {
+            (!has_expired && !is_change(&header)).then_some(VisibleEntry {
                 header,
                 sealed,
                 change,
@@ -411,13 +411,17 @@ impl Api {
         visible.collect()
     }
 
-    pub(crate) async fn describe_entries(&self, entries: &[Visible]) -> Vec<Entry> {
+    pub(crate) async fn describe_entries(&self, entries: &[VisibleEntry]) -> Vec<Entry> {
         let subs = self.subs(users_of(entries)).await;
         with_subs(entries, &subs)
     }
 
     /// Reads one entry, with the latest edit or recall that the group's home knows.
-    pub(crate) async fn visible_entry(&self, group: GroupId, seq: u64) -> Result<Visible, Failure> {
+    pub(crate) async fn visible_entry(
+        &self,
+        group: GroupId,
+        seq: u64,
+    ) -> Result<VisibleEntry, Failure> {
         let head = self.cluster_port.home_head(group).await?;
         self.entry_as_of(group, seq, head.unwrap_or_default().seq)
             .await
@@ -425,7 +429,12 @@ impl Api {
 
     /// Reads the entry `seq`. Also requests the entry `newest`, which makes a lagging replica catch
     /// up first.
-    async fn entry_as_of(&self, group: GroupId, seq: u64, newest: u64) -> Result<Visible, Failure> {
+    async fn entry_as_of(
+        &self,
+        group: GroupId,
+        seq: u64,
+        newest: u64,
+    ) -> Result<VisibleEntry, Failure> {
         check_number("seq", Some(seq))?;
         let found = all_messages(&*self.cluster_port, group, vec![seq, newest]).await?;
         let mut visible = self

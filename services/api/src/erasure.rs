@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::Place;
+use crate::arguments::PathParams;
 use crate::path_params::UserPath;
 use crate::{Api, Application, Failure};
 
@@ -62,7 +62,7 @@ impl Erasure {
 async fn erase_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     RawQuery(query): RawQuery,
 ) -> Result<Json<Erasure>, Failure> {
     // Ignoring a parameter such as `keep_messages` would delete what the caller wants to keep.
@@ -86,7 +86,7 @@ async fn erase_user(
 async fn anonymize_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<Json<Erasure>, Failure> {
     begin(&api, &application, &user, true).await
 }
@@ -118,7 +118,7 @@ async fn begin(
 async fn get_erasure(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<Json<Erasure>, Failure> {
     let user = api.user(&application, &user).await?;
     match erasure::progress(&*api.cluster_port, user).await? {

@@ -11,7 +11,7 @@ use folkmoot_wire::{Fault, UserId};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::Place;
+use crate::arguments::PathParams;
 use crate::files::FileContent;
 use crate::path_params::UserPath;
 use crate::{Api, Application, Failure, Scope};
@@ -55,7 +55,7 @@ async fn export_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
     Extension(exports): Extension<Arc<dyn PersonExports>>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<Response, Failure> {
     application.require(Scope::Read)?;
     application.require(Scope::Direct)?;

@@ -18,7 +18,7 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Params, Place};
+use crate::arguments::{Params, PathParams};
 use crate::fields::file_text;
 use crate::path_params::{GroupPath, UserPath};
 use crate::{Api, Application, Failure};
@@ -100,7 +100,7 @@ pub(crate) struct FileName {
 async fn upload_file(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(query): Params<FileName>,
     request: Request,
 ) -> Result<(StatusCode, Json<File>), Failure> {
@@ -123,7 +123,7 @@ async fn upload_file(
 async fn download_file(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, file)): Place<(String, String)>,
+    PathParams((group, file)): PathParams<(String, String)>,
 ) -> Result<Response, Failure> {
     let group = api.chat(&application, &group).await?;
     // A deleted group can still store its picture and its stickers.
@@ -142,7 +142,7 @@ async fn download_file(
 async fn download_picture(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<Response, Failure> {
     let user = api.user(&application, &user).await?;
     let picture = ObjectId::from_slice(&api.person(user).await?.picture);
@@ -163,7 +163,7 @@ async fn download_picture(
 async fn set_picture(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     request: Request,
 ) -> Result<StatusCode, Failure> {
     let file = new_file("picture".into(), request)?;
@@ -186,7 +186,7 @@ async fn set_picture(
 async fn remove_picture(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
     let user = api.user(&application, &user).await?;
     let held = api.person(user).await?;

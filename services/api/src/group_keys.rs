@@ -18,7 +18,7 @@ use folkmoot_wire::{Code, GroupId};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Body, Place};
+use crate::arguments::{Body, PathParams};
 use crate::attempt::Attempt;
 use crate::groups::{Group, GroupPlan, NewGroup, new_id};
 use crate::{Api, Failure};
@@ -46,7 +46,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 async fn find_or_create_group(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(key): Place<String>,
+    PathParams(key): PathParams<String>,
     Body(new): Body<NewGroup>,
 ) -> Result<(StatusCode, Json<Group>), Failure> {
     check_group_key(&key)?;
@@ -91,7 +91,7 @@ async fn find_or_create_group(
 )]
 async fn find_group(
     State(api): State<Arc<Api>>,
-    Place(key): Place<String>,
+    PathParams(key): PathParams<String>,
 ) -> Result<Json<Group>, Failure> {
     check_group_key(&key)?;
     match api.cluster_port.group_by_key(&key).await? {
@@ -127,7 +127,7 @@ impl Api {
             Err(fault) => return Err(fault.into()),
         };
         if !is_ready || status == StatusCode::CREATED {
-            self.fill_group(attempt, group, plan.clone()).await?;
+            self.complete_group(attempt, group, plan.clone()).await?;
             let ready = ClaimGroupKey {
                 key: key.to_owned(),
                 group: group.to_bytes(),

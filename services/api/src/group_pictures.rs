@@ -11,7 +11,7 @@ use folkmoot_wire::{Code, GroupId, ObjectId};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::Place;
+use crate::arguments::PathParams;
 use crate::attempt::Attempt;
 use crate::files::{FileContent, new_file};
 use crate::path_params::GroupPath;
@@ -34,7 +34,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 async fn download_group_picture(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<Response, Failure> {
     let group = api.chat(&application, &group).await?;
     let picture = ObjectId::from_slice(&api.group_value(group).await?.picture);
@@ -56,7 +56,7 @@ async fn download_group_picture(
 async fn set_group_picture(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     request: Request,
 ) -> Result<StatusCode, Failure> {
     let file = new_file("picture".into(), request)?;
@@ -82,7 +82,7 @@ async fn set_group_picture(
 async fn remove_group_picture(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&attempt.application, &group).await?;
     if api.group_value(group).await?.picture.is_empty() {

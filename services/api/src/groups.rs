@@ -21,7 +21,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Body, DataChange, Place};
+use crate::arguments::{Body, DataChange, PathParams};
 use crate::attempt::Attempt;
 use crate::fields::{file_text, non_empty, user_text};
 use crate::path_params::GroupPath;
@@ -29,10 +29,10 @@ use crate::{Api, Failure, Scope};
 
 /// Index of the command that sets a new group's data, among the commands of the attempt. The joins
 /// use the indexes from 1 on.
-const DATA_PLACE: u64 = u64::MAX;
+const DATA_INDEX: u64 = u64::MAX;
 /// Index of the command that sets a new group's further settings, among the commands of the
 /// attempt.
-const SETTINGS_PLACE: u64 = u64::MAX - 1;
+const SETTINGS_INDEX: u64 = u64::MAX - 1;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
@@ -282,8 +282,8 @@ async fn create_group(
 ) -> Result<(StatusCode, Json<Group>), Failure> {
     let plan = api.plan_group(&attempt, new).await?;
     let group = plan.id;
-    api.act(&attempt, group, plan.create.clone()).await?;
-    api.fill_group(&attempt, group, plan).await?;
+    api.commit(&attempt, group, plan.create.clone()).await?;
+    api.complete_group(&attempt, group, plan).await?;
     Ok((StatusCode::CREATED, api.describe_group(group).await?))
 }
 
@@ -317,7 +317,7 @@ async fn open_direct_chat(
         ..commands::create_direct(peer, is_in_team)
     };
     let group = GroupId::direct(&opener, &peer);
-    match api.act(&attempt, group, create).await {
+    match api.commit(&attempt, group, create).await {
         Err(fault) if fault.code != Code::AlreadyExists => Err(fault.into()),
         _ => Ok(Json(DirectChat {
             id: group.to_string(),
@@ -333,7 +333,7 @@ async fn open_direct_chat(
 )]
 async fn get_group(
     State(api): State<Arc<Api>>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<Json<Group>, Failure> {
     api.describe_group(group_id(&group)?).await
 }
@@ -347,7 +347,7 @@ async fn get_group(
 async fn change_group(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Body(change): Body<GroupChange>,
 ) -> Result<Json<Group>, Failure> {
     let group = group_id(&group)?;
@@ -377,7 +377,7 @@ async fn change_group(
         let change = Append::with_body(Kind::Slow as i32, &body);
         // Use another index than the settings command: with an Idempotency-Key, both would
         // otherwise get the same id.
-        api.act_at(&attempt, 1, group, change).await?;
+        api.commit_at(&attempt, 1, group, change).await?;
     }
     api.describe_group(group).await
 }
@@ -394,9 +394,9 @@ async fn change_group(
 async fn dissolve_group(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
-    api.act(&attempt, group_id(&group)?, commands::dissolve())
+    api.commit(&attempt, group_id(&group)?, commands::dissolve())
         .await?;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -414,7 +414,7 @@ async fn dissolve_group(
 async fn delete_group(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
     let key_name = attempt.application.name;
     let delete = command::Op::DeleteGroup(DeleteGroup { key_name });
@@ -516,14 +516,14 @@ impl Api {
 
     /// Applies the parts of the plan that the group's first entry does not cover: data, further
     /// settings and members. A retry changes nothing.
-    pub(crate) async fn fill_group(
+    pub(crate) async fn complete_group(
         &self,
         attempt: &Attempt,
         group: GroupId,
         plan: GroupPlan,
     ) -> Result<(), Failure> {
-        self.set_data(attempt, DATA_PLACE, group, plan.data).await?;
-        self.set_settings(attempt, SETTINGS_PLACE, group, plan.settings)
+        self.set_data(attempt, DATA_INDEX, group, plan.data).await?;
+        self.set_settings(attempt, SETTINGS_INDEX, group, plan.settings)
             .await?;
         let mut everybody = plan.members.clone();
         everybody.extend(UserId::from_slice(&plan.create.subject));
@@ -534,13 +534,13 @@ impl Api {
     pub(crate) async fn set_settings(
         &self,
         attempt: &Attempt,
-        place: u64,
+        index: u64,
         group: GroupId,
         settings: SettingsChange,
     ) -> Result<(), Fault> {
         if settings != SettingsChange::default() {
             let change = Append::of_settings(settings);
-            self.act_at(attempt, place, group, change).await?;
+            self.commit_at(attempt, index, group, change).await?;
         }
         Ok(())
     }
@@ -549,13 +549,13 @@ impl Api {
     async fn set_data(
         &self,
         attempt: &Attempt,
-        place: u64,
+        index: u64,
         group: GroupId,
         data: Option<String>,
     ) -> Result<(), Fault> {
         if data.is_some() {
             let change = Append::with_body(APPEND_GROUP_DATA, &GroupDataBody { data });
-            self.act_at(attempt, place, group, change).await?;
+            self.commit_at(attempt, index, group, change).await?;
         }
         Ok(())
     }

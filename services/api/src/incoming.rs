@@ -23,7 +23,7 @@ use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, UserId, limits};
 use futures_util::StreamExt;
 use tokio::time::{Instant, timeout};
 
-use crate::attempt::{self, number};
+use crate::attempt::{self, hash_prefix};
 use crate::messages::message;
 use crate::tool_error::ToolError;
 use crate::{answer, slack};
@@ -73,8 +73,8 @@ async fn receive(
     let mut random = [0; 32];
     cluster_port.random(&mut random);
     let append = Append {
-        device: number(blake3::hash(&webhook.hash).as_bytes()),
-        client_msg_id: ClientMsgId::new(cluster_port.stamp()?, number(&random)).to_bytes(),
+        device: hash_prefix(blake3::hash(&webhook.hash).as_bytes()),
+        client_msg_id: ClientMsgId::new(cluster_port.stamp()?, hash_prefix(&random)).to_bytes(),
         sender_name: posted.name.unwrap_or_else(|| webhook.name.clone()),
         mentions_all: posted.mentions_all,
         ..Append::default()

@@ -18,7 +18,7 @@ use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
 use crate::arguments::{
-    PAGE_MAX, PageQuery, Params, Place, next_page, page_limit, page_start, rows_after,
+    PAGE_MAX, PageQuery, Params, PathParams, next_page, page_limit, page_start, rows_after,
 };
 use crate::fields::{file_text, non_empty, user_text};
 use crate::path_params::UserPath;
@@ -161,7 +161,7 @@ async fn list_groups(
 async fn list_groups_of_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     Params(query): Params<PageQuery>,
 ) -> Result<Json<GroupList>, Failure> {
     let limit = query.limit()?;

@@ -16,7 +16,7 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Body, Params, Place, next_page, page_limit, page_start};
+use crate::arguments::{Body, Params, PathParams, next_page, page_limit, page_start};
 use crate::attempt::Attempt;
 use crate::groups::group_id;
 use crate::path_params::{GroupPath, UserPath};
@@ -115,7 +115,7 @@ pub(crate) struct MemberChange {
 )]
 async fn list_members(
     State(api): State<Arc<Api>>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(query): Params<MembersQuery>,
 ) -> Result<Json<MemberList>, Failure> {
     let group = group_id(&group)?;
@@ -160,7 +160,7 @@ async fn list_members(
 async fn add_members(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Body(new): Body<NewMembers>,
 ) -> Result<StatusCode, Failure> {
     let group = group_id(&group)?;
@@ -181,7 +181,7 @@ async fn add_members(
 async fn get_member(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
 ) -> Result<Json<Member>, Failure> {
     let group = group_id(&group)?;
     let user = api.user(&application, &user).await?;
@@ -197,7 +197,7 @@ async fn get_member(
 async fn change_member(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
     Body(change): Body<MemberChange>,
 ) -> Result<Json<Member>, Failure> {
     let role = change.role as u32;
@@ -217,7 +217,7 @@ async fn change_member(
 async fn remove_member(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     let append = Append::with_body(Kind::Leave as i32, &());
     api.append_about(&attempt, &group, &user, append).await?;
@@ -271,7 +271,7 @@ impl Api {
         let people: Vec<_> = stream::iter(names).buffered(AT_ONCE).try_collect().await?;
         let mut joins = Vec::with_capacity(users.len());
         let mut accepted = Vec::new();
-        for ((place, user), person) in (1..).zip(users).zip(people) {
+        for ((index, user), person) in (1..).zip(users).zip(people) {
             let port = &*self.cluster_port;
             let request = match person.kind == kinds::APPLICANT {
                 true => port.row_at_home(group, RowKey::Applicant(*user)).await?,
@@ -289,7 +289,7 @@ impl Api {
                 subject: user.to_bytes(),
                 ..Append::with_body(Kind::Join as i32, &body)
             };
-            joins.push(self.command(attempt, place, join)?);
+            joins.push(self.command(attempt, index, join)?);
         }
         let answers = self.cluster_port.propose_many(group, joins, false).await;
         for (answer, applicant) in answers.iter().zip(accepted) {
@@ -315,7 +315,7 @@ impl Api {
         let group = group_id(group)?;
         let user = self.user(&attempt.application, user).await?;
         append.subject = user.to_bytes();
-        self.act(attempt, group, append).await?;
+        self.commit(attempt, group, append).await?;
         Ok((group, user))
     }
 

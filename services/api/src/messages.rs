@@ -23,7 +23,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Body, Params, Place};
+use crate::arguments::{Body, Params, PathParams};
 use crate::attempt::Attempt;
 use crate::groups::group_id;
 use crate::path_params::{GroupPath, MessagePath};
@@ -133,7 +133,7 @@ pub(crate) struct OnlyText {
 async fn post_message(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(author): Params<Author>,
     Body(new): Body<NewMessage>,
 ) -> Result<(StatusCode, Json<Posted>), Failure> {
@@ -155,7 +155,7 @@ async fn post_message(
         ..with_content(append, &content)
     };
     let sender = UserId::from_slice(&append.sender);
-    let committed = api.act(&attempt, group, append).await?;
+    let committed = api.commit(&attempt, group, append).await?;
     let committed = committed.ok_or(Code::Internal)?;
     if let Ok(sender) = sender {
         api.signals.stop_typing(group, sender);
@@ -182,14 +182,14 @@ async fn post_message(
 async fn edit_message(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
     Params(author): Params<Author>,
     Body(new): Body<NewText>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat_to_write(&attempt.application, &group).await?;
     let content = checked_content(new.text, new.kind, new.data)?;
     let author = api.author(&attempt.application, &author).await?;
-    api.act(&attempt, group, edit(author, seq, &content))
+    api.commit(&attempt, group, edit(author, seq, &content))
         .await?;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -205,7 +205,7 @@ async fn edit_message(
 async fn edit_text(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
     Params(author): Params<Author>,
     Body(new): Body<OnlyText>,
 ) -> Result<StatusCode, Failure> {
@@ -225,7 +225,7 @@ async fn edit_text(
             based_on,
             ..edit(author.clone(), seq, &content)
         };
-        match (api.act(&attempt, group, append).await, pauses_ms.next()) {
+        match (api.commit(&attempt, group, append).await, pauses_ms.next()) {
             (Ok(_), _) => return Ok(StatusCode::NO_CONTENT),
             (Err(fault), Some(ms)) if fault.code == Code::Conflict => {
                 tokio::time::sleep(Duration::from_millis(ms)).await;
@@ -272,7 +272,7 @@ pub(crate) fn edit(author: Append, seq: u64, content: &Content) -> Append {
 async fn recall_message(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
     Params(author): Params<Author>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&attempt.application, &group).await?;
@@ -284,7 +284,7 @@ async fn recall_message(
     // Read the message's files before the recall makes it unreadable. If the read fails, the hourly
     // search finds them.
     let named = files_of_message(&*api.cluster_port, group, seq).await;
-    api.act(&attempt, group, recall).await?;
+    api.commit(&attempt, group, recall).await?;
     if let (Some(media), Some((seqs, files))) = (&api.media, named) {
         media.recalled(seqs, files);
     }
@@ -305,7 +305,7 @@ async fn recall_message(
 async fn add_reaction(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(place): Place<(String, u64, String)>,
+    PathParams(place): PathParams<(String, u64, String)>,
     Params(reactor): Params<Reactor>,
 ) -> Result<StatusCode, Failure> {
     react(&api, &attempt, place, reactor, false).await
@@ -325,7 +325,7 @@ async fn add_reaction(
 async fn remove_reaction(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(place): Place<(String, u64, String)>,
+    PathParams(place): PathParams<(String, u64, String)>,
     Params(reactor): Params<Reactor>,
 ) -> Result<StatusCode, Failure> {
     react(&api, &attempt, place, reactor, true).await

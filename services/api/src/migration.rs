@@ -22,8 +22,8 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::AppData;
-use crate::arguments::{Body, Place};
-use crate::attempt::identified;
+use crate::arguments::{Body, PathParams};
+use crate::attempt::with_id_and_salt;
 use crate::messages::{check_mentions, with_bot, with_content};
 use crate::path_params::GroupPath;
 use crate::{Api, Application, Failure, KeyLimits};
@@ -125,7 +125,7 @@ async fn migrate_messages(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
     Extension(key_limits): Extension<Arc<KeyLimits>>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Body(batch): Body<MigrationBatch>,
 ) -> Result<Json<MigratedMessages>, Failure> {
     let most = key_limits.batches().messages;
@@ -144,7 +144,7 @@ async fn migrate_messages(
     let prepared: Vec<_> = stream::iter(prepared).buffered(AT_ONCE).collect().await;
     let (mut messages, mut attached) = (Vec::new(), Vec::new());
     for (at, result) in prepared.into_iter().enumerate() {
-        let (message, files) = result.map_err(|failure| about(at, failure))?;
+        let (message, files) = result.map_err(|failure| at_position(at, failure))?;
         messages.push(message);
         attached.push(files);
     }
@@ -179,7 +179,7 @@ async fn migrate_messages(
 }
 
 /// Names the message that a refusal concerns, by its position in the request.
-fn about(at: usize, failure: Failure) -> Failure {
+fn at_position(at: usize, failure: Failure) -> Failure {
     failure.in_field(&format!("messages[{at}]"))
 }
 
@@ -192,7 +192,7 @@ fn parse(messages: Vec<Value>, most: usize, now_ms: u64) -> Result<Vec<SourceMes
     }
     let (mut sources, mut ids) = (Vec::new(), BTreeSet::new());
     for (at, message) in messages.into_iter().enumerate() {
-        let invalid = |why: &str| about(at, Failure::invalid(why));
+        let invalid = |why: &str| at_position(at, Failure::invalid(why));
         let source: SourceMessage =
             serde_json::from_value(message).map_err(|error| invalid(&error.to_string()))?;
         if source.id.is_empty() {
@@ -316,7 +316,7 @@ impl<'a> Migration<'a> {
         let (kind, data) = (source.kind.clone(), source.data.clone());
         let content = (self.api).new_content(self.group, text, &source.files, kind, data);
         let content = content.await?;
-        let append = identified(&*self.api.cluster_port, with_content(append, &content))?;
+        let append = with_id_and_salt(&*self.api.cluster_port, with_content(append, &content))?;
         Ok((append, files(&content.attachments)))
     }
 }

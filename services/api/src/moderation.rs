@@ -14,7 +14,7 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Body, PageQuery, Params, Place, next_page, rows_after};
+use crate::arguments::{Body, PageQuery, Params, PathParams, next_page, rows_after};
 use crate::attempt::Attempt;
 use crate::path_params::{GroupPath, UserPath};
 use crate::{Api, Application, Failure};
@@ -43,7 +43,7 @@ pub(crate) struct Mute {
 async fn mute_member(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
     Body(mute): Body<Mute>,
 ) -> Result<StatusCode, Failure> {
     if mute.seconds == 0 {
@@ -64,7 +64,7 @@ async fn mute_member(
 async fn unmute_member(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     let append = mute_until(0);
     api.append_about(&attempt, &group, &user, append).await?;
@@ -108,7 +108,7 @@ pub(crate) struct BannedUser {
 async fn list_bans(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(query): Params<PageQuery>,
 ) -> Result<Json<BanList>, Failure> {
     let after = rows_after(query.page.as_deref(), RowKind::Member)?;
@@ -156,7 +156,7 @@ fn banned(row: Row, now_ms: u64) -> Option<(UserId, MemberValue)> {
 async fn ban_user(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     let append = Append::with_body(Kind::Ban as i32, &());
     api.append_about(&attempt, &group, &user, append).await?;
@@ -172,7 +172,7 @@ async fn ban_user(
 async fn unban_user(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     let append = Append::with_body(Kind::Unban as i32, &());
     api.append_about(&attempt, &group, &user, append).await?;

@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{PageQuery, Params, Place, parse_page};
+use crate::arguments::{PageQuery, Params, PathParams, parse_page};
 use crate::entries::content_of;
 use crate::path_params::{GroupPath, MessagePath};
 use crate::{Api, Application, Failure};
@@ -86,7 +86,7 @@ pub(crate) struct ReactingUser {
 async fn list_reactions(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
     Params(query): Params<PageQuery>,
 ) -> Result<Json<ReactionList>, Failure> {
     let after = parse_page::<UserId>(query.page.as_deref())?;

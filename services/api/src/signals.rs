@@ -18,7 +18,7 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Body, Params, Place};
+use crate::arguments::{Body, Params, PathParams};
 use crate::messages::Author;
 use crate::path_params::{GroupPath, UserPath};
 use crate::{Api, Application, Failure};
@@ -134,7 +134,7 @@ pub(crate) struct ReadUpTo {
 async fn show_typing(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(typist): Params<Typist>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&application, &group).await?;
@@ -158,7 +158,7 @@ async fn show_typing(
 async fn send_signal(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(author): Params<Author>,
     Body(new): Body<NewSignal>,
 ) -> Result<StatusCode, Failure> {
@@ -191,7 +191,7 @@ async fn send_signal(
 async fn count_viewers(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<Json<ViewerCount>, Failure> {
     let group = api.chat(&application, &group).await?;
     api.group_value(group).await?;
@@ -213,7 +213,7 @@ async fn count_viewers(
 async fn mark_read(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
     Params(read): Params<ReadUpTo>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&application, &group).await?;

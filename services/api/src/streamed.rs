@@ -19,8 +19,8 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Params, Place};
-use crate::attempt::{Attempt, number};
+use crate::arguments::{Params, PathParams};
+use crate::attempt::{Attempt, hash_prefix};
 use crate::messages::{Author, edit, message, only_text, with_bot};
 use crate::path_params::{GroupPath, MessagePath};
 use crate::{Api, Application, Failure};
@@ -81,7 +81,7 @@ pub(crate) struct Streamed {
 async fn stream_message(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(new): Params<NewStream>,
     body: Body,
 ) -> Result<(StatusCode, Json<Streamed>), Failure> {
@@ -105,7 +105,7 @@ async fn stream_message(
     };
     tokio::select! {
         biased;
-        failure = until_refused(&api, &attempt.application, &author) => Err(failure),
+        failure = wait_for_refusal(&api, &attempt.application, &author) => Err(failure),
         streamed = text.write(body) => Ok((StatusCode::CREATED, Json(streamed?))),
     }
 }
@@ -128,10 +128,10 @@ impl StreamedText<'_> {
         let mut received = Received::new(body.into_data_stream(), limits);
         let mut seqs = Vec::new();
         loop {
-            let (place, placeholder) = (seqs.len() as u64, self.placeholder.clone());
+            let (index, placeholder) = (seqs.len() as u64, self.placeholder.clone());
             let begun = self
                 .api
-                .act_at(self.attempt, place, self.group, placeholder);
+                .commit_at(self.attempt, index, self.group, placeholder);
             let seq = begun.await?.ok_or(Code::Internal)?.seq;
             seqs.push(seq);
             if let Some(state) = self.write_message(seq, &mut received).await? {
@@ -159,23 +159,23 @@ impl StreamedText<'_> {
                 group: self.group,
                 seq,
                 user: UserId::from_slice(&self.sender.sender).ok(),
-                session: number(&attempt.unique(api)),
+                session: hash_prefix(&attempt.unique(api)),
             },
             has_ended: false,
         };
         if let Some(user) = writing.writer.user {
             api.signals.stop_typing(self.group, user);
         }
-        let end = match writing.pass_on(received).await? {
-            End::Early(Streaming::Finished) => {
+        let end = match writing.forward_text(received).await? {
+            MessageEnd::Early(Streaming::Finished) => {
                 let stored = StreamedMessage::read(&*api.cluster_port, self.group, seq, 0);
                 let stored = stored.await?.content.text;
                 let continues = stored.len() >= FULL_MIN && received.skip(&stored).await?;
                 (!continues).then_some(Streaming::Finished)
             }
-            End::Early(state) => Some(state),
-            End::Last(text) => Some(self.finish(&attempt, seq, text).await?),
-            End::Full(text) => {
+            MessageEnd::Early(state) => Some(state),
+            MessageEnd::Last(text) => Some(self.finish(&attempt, seq, text).await?),
+            MessageEnd::Full(text) => {
                 received.drop_first(text.len());
                 let state = self.finish(&attempt, seq, text).await?;
                 (state != Streaming::Finished).then_some(state)
@@ -204,7 +204,7 @@ impl StreamedText<'_> {
             streaming: Streaming::Finished as i32,
             ..edit(self.sender.clone(), seq, &only_text(text))
         };
-        match self.api.act(attempt, self.group, finish).await {
+        match self.api.commit(attempt, self.group, finish).await {
             Ok(_) => Ok(Streaming::Finished),
             Err(fault) if matches!(fault.code, Code::Conflict | Code::TargetNotFound) => {
                 Ok(Streaming::Stopped)
@@ -216,7 +216,7 @@ impl StreamedText<'_> {
 
 /// Returns once the user in whose name the application writes is disabled, or could not be checked
 /// for `UNJUDGED_TIME`. Bans are detected by the edge instead.
-async fn until_refused(api: &Api, application: &Application, author: &Author) -> Failure {
+async fn wait_for_refusal(api: &Api, application: &Application, author: &Author) -> Failure {
     let mut judged = Instant::now();
     loop {
         sleep(JUDGE_INTERVAL).await;
@@ -240,7 +240,7 @@ async fn until_refused(api: &Api, application: &Application, author: &Author) ->
 async fn stop_message(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
     Params(author): Params<Author>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat_to_write(&application, &group).await?;
@@ -250,7 +250,7 @@ async fn stop_message(
 }
 
 /// Why a message gets no more pieces.
-enum End {
+enum MessageEnd {
     /// The body has ended with this text.
     Last(String),
     /// This text fills the message, and more follows.
@@ -280,13 +280,16 @@ impl Writing<'_> {
 
     /// Forwards the received text to the edge a few times a second, until the body ends, or the
     /// message ends or is full. Empty pieces keep the message open while the writer thinks.
-    async fn pass_on(&self, received: &mut Received<BodyDataStream>) -> Result<End, Failure> {
+    async fn forward_text(
+        &self,
+        received: &mut Received<BodyDataStream>,
+    ) -> Result<MessageEnd, Failure> {
         let mut taken = 0;
         loop {
             let text = received.fitting();
             let end = match received.full_message() {
-                Some(full) => Some(End::Full(full.to_owned())),
-                None if received.is_complete == Ok(true) => Some(End::Last(text.to_owned())),
+                Some(full) => Some(MessageEnd::Full(full.to_owned())),
+                None if received.is_complete == Ok(true) => Some(MessageEnd::Last(text.to_owned())),
                 None => None,
             };
             let rest = match end {
@@ -296,7 +299,7 @@ impl Writing<'_> {
             };
             match self.streams.append_piece(self.writer, taken, rest).await {
                 Ok(appended) if appended.streaming().is_open() => taken = appended.length as usize,
-                Ok(appended) => return Ok(End::Early(appended.streaming())),
+                Ok(appended) => return Ok(MessageEnd::Early(appended.streaming())),
                 // Ignore temporary errors, as during a leader change: viewers only miss the text
                 // for a moment.
                 Err(fault) if fault.code.temporary() && fault.code != Code::Muted => {}

@@ -19,7 +19,7 @@ const AT_ONCE: usize = 64;
 /// How long a response waits for the `sub`s from its users' home regions.
 const WAIT: Duration = Duration::from_secs(3);
 /// How long to wait for the refresh of a cached `sub`, before using the cached value.
-const WAIT_AGAIN: Duration = Duration::from_millis(500);
+const REFRESH_WAIT: Duration = Duration::from_millis(500);
 
 /// Caches each user's `sub`, with the time at which it was read. Only an erasure changes a `sub`.
 pub(crate) type SubCache = Mutex<BTreeMap<UserId, (String, Instant)>>;
@@ -64,7 +64,7 @@ impl Api {
         let known = self.sub_cache.lock().get(&user).cloned();
         let sub = match known {
             Some((sub, read)) if read.elapsed() < SUB_CACHED => return Some((user, sub)),
-            Some((sub, _)) => match timeout(WAIT_AGAIN, self.person(user)).await {
+            Some((sub, _)) => match timeout(REFRESH_WAIT, self.person(user)).await {
                 Ok(Ok(person)) => person.sub,
                 _ => sub,
             },

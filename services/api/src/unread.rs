@@ -13,7 +13,7 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{PageQuery, Params, Place, next_page, rows_after};
+use crate::arguments::{PageQuery, Params, PathParams, next_page, rows_after};
 use crate::path_params::UserPath;
 use crate::{Api, Application, Failure, Scope};
 
@@ -60,7 +60,7 @@ pub(crate) struct UnreadGroup {
 async fn count_unread(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     Params(query): Params<PageQuery>,
 ) -> Result<Json<UnreadList>, Failure> {
     application.require(Scope::As)?;

@@ -19,7 +19,7 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Body, DataChange, Place, check_number};
+use crate::arguments::{Body, DataChange, PathParams, check_number};
 use crate::fields::file_text;
 use crate::homes::Home;
 use crate::path_params::UserPath;
@@ -207,7 +207,7 @@ async fn create_user(
 async fn get_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<Json<User>, Failure> {
     let user = api.user(&application, &user).await?;
     api.describe(user).await
@@ -222,7 +222,7 @@ async fn get_user(
 async fn change_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     Body(change): Body<UserChange>,
 ) -> Result<Json<User>, Failure> {
     let change = change.checked()?;
@@ -243,7 +243,7 @@ async fn change_user(
 async fn end_sessions(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
     let user = api.user(&application, &user).await?;
     api.change_access(user, Change::SignOut).await?;
@@ -286,7 +286,7 @@ impl Api {
             kinds::check(port.placement().state(), kind)?;
         }
         let user = self.resolve_in(realm, &sub, new.region.as_deref()).await?;
-        self.wait_for(user).await?;
+        self.wait_for_self_group(user).await?;
         let mut person = self.person(user).await?;
         if person.erased_ms > 0 {
             let message = "this user is being erased: afterwards, the `sub` creates a new user";
@@ -403,7 +403,7 @@ impl Api {
     }
 
     /// Waits until the self group of a new user exists.
-    async fn wait_for(&self, user: UserId) -> Result<(), Fault> {
+    async fn wait_for_self_group(&self, user: UserId) -> Result<(), Fault> {
         let own = user.self_group();
         for pause in USER_LOOKUP_PAUSES {
             match self.cluster_port.row_at_home(own, RowKey::Group).await {

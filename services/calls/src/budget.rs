@@ -4,7 +4,7 @@ use crate::media::LAYERS;
 
 /// A video stream that a seat wants to receive.
 #[derive(Debug, Clone, Copy)]
-pub struct Wish {
+pub struct VideoDemand {
     /// The bit rate of each simulcast layer, in bits a second. `None` for a layer that does not
     /// arrive from the sender.
     pub bits: [Option<u64>; LAYERS],
@@ -14,7 +14,7 @@ pub struct Wish {
     pub present: Option<usize>,
 }
 
-impl Wish {
+impl VideoDemand {
     /// Returns the next layer above `layer` that arrives and is at most `top`, with its cost. If
     /// `layer` is `None`, the search begins at the smallest layer.
     fn above(&self, layer: Option<usize>) -> Option<(usize, u64)> {
@@ -55,9 +55,9 @@ pub struct Shares {
 /// Divides `bits` among `wishes`, which has the most important first. Each wish first gets its
 /// smallest layer. Then the first wish gets the largest layer that fits, and then the others go up
 /// in turn, one layer at a time.
-pub fn divide(bits: u64, wishes: &[Wish], growth: Growth) -> Shares {
+pub fn divide(bits: u64, wishes: &[VideoDemand], growth: Growth) -> Shares {
     let mut given: Vec<Option<(usize, u64)>> = vec![None; wishes.len()];
-    let step = |wish: &Wish, has: Option<(usize, u64)>| {
+    let step = |wish: &VideoDemand, has: Option<(usize, u64)>| {
         let (layer, cost) = wish.above(has.map(|(layer, _)| layer))?;
         Some((layer, cost, has.map_or(0, |(_, paid)| paid)))
     };

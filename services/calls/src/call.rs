@@ -243,7 +243,7 @@ impl Call {
         let is_its = |seat: &Seat| {
             seat.connection
                 .as_ref()
-                .is_some_and(|connection| connection.transport.is_behind(&arrival.endpoint))
+                .is_some_and(|connection| connection.transport.has_endpoint(&arrival.endpoint))
         };
         let Some(index) = self.seats.iter().position(is_its) else {
             return false;
@@ -269,8 +269,8 @@ impl Call {
             self.free(|seat| seat.has_expired(now), None, now);
             self.forget_silent_nodes(now);
             self.plan(load, now);
-            self.tell_seats(now);
-            self.tell_nodes(load, now);
+            self.send_views(now);
+            self.send_states(load, now);
             (self.planned, self.has_changed) = (now, false);
         }
         let mut reports = Vec::new();
@@ -320,7 +320,7 @@ impl Call {
             };
             match (event, &mut self.seats[index].connection) {
                 (Event::Packet(packet), _) => self.forward(index, &packet, now),
-                (Event::Message(bytes), _) => self.hear(index, &bytes, now),
+                (Event::Message(bytes), _) => self.handle_message(index, &bytes, now),
                 (Event::NeedsKeyFrame(place), Some(connection)) => {
                     let place = &connection.pictures[place];
                     if let (Some(source), layer) = (place.source, place.layer) {
@@ -397,7 +397,7 @@ impl Call {
 
     /// Handles a message from a seat's data channel. Ignores messages that this version does not
     /// know.
-    fn hear(&mut self, index: usize, bytes: &[u8], now: Instant) {
+    fn handle_message(&mut self, index: usize, bytes: &[u8], now: Instant) {
         let Ok(ToForwarder { what: Some(what) }) = ToForwarder::decode(bytes) else {
             return;
         };

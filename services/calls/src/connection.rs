@@ -47,8 +47,8 @@ pub struct Connection {
     media: Allowance,
     control: Allowance,
     /// Whether the peer was modified since it last ran, and so may have something to send.
-    has_news: bool,
-    /// When the peer next has to run, unless `has_news` makes it due at once.
+    needs_run: bool,
+    /// When the peer next has to run, unless `needs_run` makes it due at once.
     wake: Option<Instant>,
 }
 
@@ -75,7 +75,7 @@ impl Connection {
             streams: Streams::default(),
             media: Allowance::new(SEAT_BITS, now),
             control: Allowance::new(CONTROL_BITS, now),
-            has_news: false,
+            needs_run: false,
             wake: None,
         }
     }
@@ -86,7 +86,7 @@ impl Connection {
 
     /// Returns the peer for modification, and makes the connection due to run.
     pub fn change(&mut self) -> &mut Peer {
-        self.has_news = true;
+        self.needs_run = true;
         &mut self.peer
     }
 
@@ -96,7 +96,7 @@ impl Connection {
     }
 
     /// Whether `endpoint` is the one through which this connection gets its packets.
-    pub fn is_behind(&self, endpoint: &Arc<ConnectionEndpoint>) -> bool {
+    pub fn has_endpoint(&self, endpoint: &Arc<ConnectionEndpoint>) -> bool {
         Arc::ptr_eq(&self.endpoint, endpoint)
     }
 
@@ -110,7 +110,7 @@ impl Connection {
     }
 
     fn peer_wake(&self, now: Instant) -> Option<Instant> {
-        if self.has_news { Some(now) } else { self.wake }.filter(|_| !self.routes.is_empty())
+        if self.needs_run { Some(now) } else { self.wake }.filter(|_| !self.routes.is_empty())
     }
 
     /// Processes a packet from the client. Returns false if it was dropped, or is an ICE check that
@@ -198,7 +198,7 @@ impl Connection {
         }
         if is_due(self.peer_wake(now)) {
             let earlier = events.len();
-            self.has_news = false;
+            self.needs_run = false;
             self.wake = self.peer.run(now, events, |from, to, packet| {
                 // ICE checks are answered on all routes, so STUN packets do not show the chosen
                 // path.
@@ -242,7 +242,7 @@ impl Drop for Connection {
 pub struct Farewell {
     pub connection: Connection,
     /// Why the seat has ended. `None` once the data channel has taken that message.
-    unsaid: Option<SeatEnd>,
+    unsent: Option<SeatEnd>,
     until: Instant,
     /// The deadline that replaces `until` while the client has not acknowledged the reason.
     at_most_until: Instant,
@@ -259,7 +259,7 @@ impl Farewell {
         };
         connection.peer.has_channel().then(|| Self {
             connection,
-            unsaid: Some(why),
+            unsent: Some(why),
             until: now + FAREWELL,
             at_most_until: now + longest,
         })
@@ -268,10 +268,10 @@ impl Farewell {
     /// Tries to deliver the reason. Returns when to call it again, or `None` when the connection
     /// can be closed.
     pub fn run(&mut self, now: Instant) -> Option<Instant> {
-        self.unsaid
+        self.unsent
             .take_if(|why| self.connection.tell(What::End(*why as i32)));
         self.connection.run(now, &mut Vec::new());
-        let is_unconfirmed = self.unsaid.is_some() || self.connection.peer.has_unconfirmed();
+        let is_unconfirmed = self.unsent.is_some() || self.connection.peer.has_unconfirmed();
         let until = if is_unconfirmed {
             self.at_most_until
         } else {

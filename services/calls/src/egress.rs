@@ -29,7 +29,7 @@ const PADDING_BURST: Duration = Duration::from_millis(20);
 /// After the pacer has had to wait, it sends at least this time's worth of packets at once.
 const PACING_STEP: Duration = Duration::from_millis(10);
 /// Maximum time by which voices, which are not paced, delay later video packets.
-const MOST_DEBT: Duration = Duration::from_millis(250);
+const VOICE_DELAY_MAX: Duration = Duration::from_millis(250);
 /// The pace for a client that reports no arrivals, in bits a second.
 const DEFAULT_PACE: u64 = 20_000_000;
 /// A queued packet is dropped after this time, which suffices for the key frame of a shared screen.
@@ -106,7 +106,7 @@ impl Transport {
             .as_ref()
             .map_or(DEFAULT_PACE, Estimator::pace);
         let time = Duration::from_nanos(bits * 1_000_000_000 / pace);
-        self.busy_until = (self.busy_until.max(now) + time).min(now + MOST_DEBT);
+        self.busy_until = (self.busy_until.max(now) + time).min(now + VOICE_DELAY_MAX);
         let transport_seq = self.estimator.as_mut().and_then(|estimator| {
             // Some browsers report no arrivals of audio packets. Only video has RTX, so that
             // identifies it.

@@ -38,7 +38,7 @@ pub struct Forwarder {
 }
 
 /// Converts an IPv4-mapped IPv6 address, as a dual-stack socket reports it, back to IPv4.
-fn plain(mut address: SocketAddr) -> SocketAddr {
+fn unmapped(mut address: SocketAddr) -> SocketAddr {
     address.set_ip(address.ip().to_canonical());
     address
 }
@@ -59,7 +59,7 @@ impl Forwarder {
         socket: UdpSocket,
         cpu_time: fn() -> u64,
     ) -> io::Result<Arc<Self>> {
-        let addresses: Vec<_> = options.addresses.iter().copied().map(plain).collect();
+        let addresses: Vec<_> = options.addresses.iter().copied().map(unmapped).collect();
         if addresses.is_empty() || !addresses.iter().copied().all(peer::is_candidate) {
             let text = format!("calls need addresses that clients can reach, not {addresses:?}");
             return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
@@ -88,7 +88,7 @@ impl Forwarder {
     /// or whose queue is full. Answers are sent from `to`, the address at which the socket got the
     /// datagram.
     pub fn receive(&self, from: SocketAddr, to: Option<IpAddr>, packet: &[u8]) {
-        let from = plain(from);
+        let from = unmapped(from);
         self.deliver(self.shared.demux.find(from, packet).and_then(|endpoint| {
             // Behind a router (NAT), `to` is none of our ICE candidates. Then any candidate of the
             // same IP family will do.
@@ -121,7 +121,7 @@ impl Forwarder {
             .relay
             .serve(
                 stream,
-                plain(from),
+                unmapped(from),
                 &self.addresses,
                 &self.shared.demux,
                 deliver,

@@ -41,13 +41,13 @@ pub struct Layers {
 
 /// A snapshot of the layers of a track, from which one is chosen for each receiver.
 #[derive(Debug, Clone, Copy)]
-pub struct Choice {
+pub struct LayerOffer {
     /// The bit rate of each layer, in bits a second. `None` for a layer that does not arrive.
     pub bits: [Option<u64>; LAYERS],
     heights: [u32; LAYERS],
 }
 
-impl Choice {
+impl LayerOffer {
     /// Reads the layers of a track as another node reports them.
     pub fn from_wire(layers: &[OfferedLayer]) -> Self {
         Self {
@@ -131,8 +131,8 @@ impl Layers {
         }
     }
 
-    pub fn choice(&self, now: Instant) -> Choice {
-        Choice {
+    pub fn choice(&self, now: Instant) -> LayerOffer {
+        LayerOffer {
             bits: std::array::from_fn(|n| {
                 self.has(n, now)
                     .then(|| self.bits(n, now).unwrap_or(USUAL_BITS[n]))

@@ -9,11 +9,11 @@ use folkmoot_wire::{NodeId, UserId};
 use crate::api::Rights;
 use crate::clock::Clock;
 use crate::connection::Connection;
-use crate::layers::{Choice, Layers};
+use crate::layers::{LayerOffer, Layers};
 use crate::load::Allowance;
 use crate::media::{HEADER_BYTES, Packet, Track};
 use crate::places::Place;
-use crate::users::Ticket;
+use crate::users::SeatGuard;
 
 /// Maximum bits a second of a seat's audio that are forwarded. Voices go to all seats at any load,
 /// so one sender could otherwise use up the node's bandwidth.
@@ -44,8 +44,8 @@ impl Default for Received {
 struct Remote {
     node: NodeId,
     is_reconnecting: bool,
-    camera: Choice,
-    screen: Choice,
+    camera: LayerOffer,
+    screen: LayerOffer,
     /// What arrives here from the seat: its audio while it is among its node's loudest voices, and
     /// the pictures that somebody here watches.
     received: Received,
@@ -67,13 +67,13 @@ pub struct SeatConnection {
     /// When a picture last shrank for lack of bandwidth.
     pub last_downgrade: Option<Instant>,
     pub lacks_bandwidth: bool,
-    pub told_places: Option<CallPlaces>,
-    pub told_view: Option<ToldView>,
+    pub sent_places: Option<CallPlaces>,
+    pub sent_view: Option<SentView>,
 }
 
 /// The inputs of the `CallView` that a seat was last sent. It gets a new view when they change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ToldView {
+pub struct SentView {
     /// The version of the list of people that all seats share.
     pub version: u64,
     /// The seat's own flags, as [`Seat::state`] returns them.
@@ -103,8 +103,8 @@ impl SeatConnection {
             received: Received::default(),
             last_downgrade: None,
             lacks_bandwidth: false,
-            told_places: None,
-            told_view: None,
+            sent_places: None,
+            sent_view: None,
         }
     }
 
@@ -136,7 +136,7 @@ pub struct Seat {
     /// Whether an admin has muted the seat, and the client has not yet confirmed it. Signals that
     /// were already on their way must not unmute it.
     is_silenced: bool,
-    _ticket: Option<Ticket>,
+    _ticket: Option<SeatGuard>,
 }
 
 impl Seat {
@@ -144,7 +144,7 @@ impl Seat {
         number: u64,
         user: UserId,
         rights: Rights,
-        ticket: Option<Ticket>,
+        ticket: Option<SeatGuard>,
         now: Instant,
     ) -> Self {
         Self {
@@ -175,7 +175,7 @@ impl Seat {
 
     /// Describes this seat for the other nodes.
     pub fn to_wire(&self, now: Instant) -> SeatAtNode {
-        let layers = |track| self.offer(track, now).map(Choice::to_wire);
+        let layers = |track| self.offer(track, now).map(LayerOffer::to_wire);
         SeatAtNode {
             person: Some(self.person(now)),
             may_send: self.rights.may_send,
@@ -193,8 +193,8 @@ impl Seat {
         self.remote = Some(Remote {
             node,
             is_reconnecting: person.reconnecting,
-            camera: Choice::from_wire(&seat.camera),
-            screen: Choice::from_wire(&seat.screen),
+            camera: LayerOffer::from_wire(&seat.camera),
+            screen: LayerOffer::from_wire(&seat.screen),
             received: received.unwrap_or_default(),
         });
         self.signals = Some(OwnSignals {
@@ -256,7 +256,7 @@ impl Seat {
         now - self.seen >= SEAT_KEPT
     }
 
-    fn choice(&self, track: Track, now: Instant) -> Option<Choice> {
+    fn choice(&self, track: Track, now: Instant) -> Option<LayerOffer> {
         let received = match (&self.remote, track) {
             (Some(remote), Track::Camera) => return Some(remote.camera),
             (Some(remote), Track::Screen) => return Some(remote.screen),
@@ -297,7 +297,7 @@ impl Seat {
     }
 
     /// The layers of a track, or `None` unless the seat [delivers](Self::delivers) it.
-    pub fn offer(&self, track: Track, now: Instant) -> Option<Choice> {
+    pub fn offer(&self, track: Track, now: Instant) -> Option<LayerOffer> {
         self.choice(track, now)
             .filter(|_| self.delivers(track, now))
     }

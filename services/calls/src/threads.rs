@@ -65,7 +65,7 @@ impl Worker<'_> {
             let wake = self.do_what_is_due();
             let work = inbox.take(wake);
             for (call, command) in work.commands {
-                self.obey(call, command, Instant::now());
+                self.run_command(call, command, Instant::now());
             }
             for arrival in work.packets {
                 self.receive(&arrival, Instant::now());
@@ -121,14 +121,14 @@ impl Worker<'_> {
         match self
             .farewells
             .iter_mut()
-            .find(|farewell| farewell.connection.is_behind(&arrival.endpoint))
+            .find(|farewell| farewell.connection.has_endpoint(&arrival.endpoint))
         {
             Some(farewell) => _ = farewell.connection.receive(arrival, now, &mut Vec::new()),
             None => self.shared.count_drop(),
         }
     }
 
-    fn obey(&mut self, id: CallId, command: Command, now: Instant) {
+    fn run_command(&mut self, id: CallId, command: Command, now: Instant) {
         let has_room = self.load(now) < Load::Full && self.shared.all_seats() < NODE_SEATS;
         // Commands come only for calls that the forwarder has given to this thread.
         let call = self
@@ -143,7 +143,7 @@ impl Worker<'_> {
                 self.count_seats();
                 // If the request was cancelled, no client knows of the new seat, so remove it.
                 if let (Err(Ok(number)), true) = (answer.send(result), is_new) {
-                    self.obey(id, Command::Remove(number), now);
+                    self.run_command(id, Command::Remove(number), now);
                 }
             }
             Command::Leave(user, number) => {

@@ -13,22 +13,22 @@ pub struct Users(Arc<Mutex<HashMap<UserId, usize>>>);
 
 /// A guard that counts one seat of a user until it is dropped, even in a panic.
 #[derive(Debug)]
-pub struct Ticket(Users, UserId);
+pub struct SeatGuard(Users, UserId);
 
 impl Users {
     /// Counts a new seat of `user`. Returns `None` if the user is at the limit, unless the seat
     /// replaces another.
-    pub fn ticket(&self, user: UserId, is_replacement: bool) -> Option<Ticket> {
+    pub fn ticket(&self, user: UserId, is_replacement: bool) -> Option<SeatGuard> {
         let mut users = self.0.lock();
         let seats = users.entry(user).or_default();
         (is_replacement || *seats < NODE_SEATS_OF_USER).then(|| {
             *seats += 1;
-            Ticket(self.clone(), user)
+            SeatGuard(self.clone(), user)
         })
     }
 }
 
-impl Drop for Ticket {
+impl Drop for SeatGuard {
     fn drop(&mut self) {
         let mut users = self.0.0.lock();
         match users.get_mut(&self.1) {

@@ -24,11 +24,11 @@ use tokio::sync::OnceCell;
 use tokio::time::{Duration, Instant, sleep};
 
 use crate::state::Core;
-use rights::Holder;
+use rights::SeatHolder;
 
 /// How long this node caches the list of people in a call. In a large group, many clients can
 /// request it.
-const DESCRIBED_FOR: Duration = Duration::from_secs(1);
+const ROSTER_CACHE_TIME: Duration = Duration::from_secs(1);
 
 /// What this node knows about a call that it forwards.
 #[derive(Default)]
@@ -37,7 +37,7 @@ struct Forwarded {
     group: GroupValue,
     /// The caller, if the call began here.
     caller: Option<UserId>,
-    seats: BTreeMap<u64, Holder>,
+    seats: BTreeMap<u64, SeatHolder>,
     /// The users who have had a seat here, or have left the call without taking one. They decide
     /// when the call ends. In a group call, only the first such user is recorded.
     arrived: BTreeSet<UserId>,
@@ -50,7 +50,7 @@ struct Forwarded {
 
 impl Forwarded {
     /// Replaces the row of the group, unless `group` is older.
-    fn learn(&mut self, group: GroupValue) {
+    fn update_group(&mut self, group: GroupValue) {
         if (group.seq, group.quiet) >= (self.group.seq, self.group.quiet) {
             self.group = group;
         }
@@ -117,8 +117,8 @@ impl Calls {
     pub(crate) async fn people(&self, call: CallId, forwarder: NodeId) -> CallReply {
         let description = {
             let mut described = self.described.lock();
-            if (described.get(&call)).is_none_or(|(at, _)| at.elapsed() >= DESCRIBED_FOR) {
-                described.retain(|_, (at, _)| at.elapsed() < DESCRIBED_FOR);
+            if (described.get(&call)).is_none_or(|(at, _)| at.elapsed() >= ROSTER_CACHE_TIME) {
+                described.retain(|_, (at, _)| at.elapsed() < ROSTER_CACHE_TIME);
             }
             let new = || (Instant::now(), Description::default());
             Arc::clone(&described.entry(call).or_insert_with(new).1)
@@ -184,12 +184,12 @@ impl Calls {
             tokio::spawn(Arc::clone(self).supervise(call));
             Forwarded::default()
         });
-        forwarded.learn(group);
+        forwarded.update_group(group);
         change(forwarded);
     }
 
     async fn take_seat(self: Arc<Self>, call: CallId, wanted: TakeSeat) -> Result<CallSeat, Fault> {
-        let holder = Holder::of(&wanted)?;
+        let holder = SeatHolder::of(&wanted)?;
         let group = self.own_call(call).await?;
         holder.check_credential(&self.core).await?;
         if wanted.offer.is_empty() {
@@ -230,7 +230,7 @@ impl Calls {
 
     /// Gives a seat the credential of a newer session of its user. The seat's media connection is
     /// not affected.
-    fn renew(&self, call: CallId, seat: u64, holder: Holder) -> Result<CallSeat, Fault> {
+    fn renew(&self, call: CallId, seat: u64, holder: SeatHolder) -> Result<CallSeat, Fault> {
         let mut all = self.forwarded.lock();
         let held = all
             .get_mut(&call)

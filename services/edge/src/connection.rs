@@ -183,7 +183,7 @@ async fn run(
     );
     let writer = tokio::spawn(writer);
     core.add(&session.recipient, &greeting.hello);
-    let time_ends = Box::pin(time_ends(&core, &session, greeting.identity.key));
+    let wait_for_expiry = Box::pin(wait_for_expiry(&core, &session, greeting.identity.key));
     let end = tokio::select! {
         biased;
         code = outbound.failed() => match code {
@@ -197,7 +197,7 @@ async fn run(
             End::Close(core.retry_within(move_spread(&core), Code::Draining))
         }
         () = core.sent_away() => End::Close(core.retry_within(MOVE_SPREAD, Code::ClockDrift)),
-        code = time_ends => End::Close(code.into()),
+        code = wait_for_expiry => End::Close(code.into()),
         end = session.read(greeting, &mut rx) => end,
     };
     Box::pin(session.finish(&connection, end, writer)).await;
@@ -236,7 +236,7 @@ pub(crate) async fn follow_providers(core: &Core) {
 /// Waits until the session's token or the user's time-limited access expires, and returns the
 /// reason. A token also ends when its creator leaves, its key is replaced, or its key or provider
 /// is paused. `token_key` is the fingerprint of the key that has verified the token.
-async fn time_ends(core: &Core, session: &Session, token_key: u64) -> Code {
+async fn wait_for_expiry(core: &Core, session: &Session, token_key: u64) -> Code {
     let mut key_ends = std::pin::pin!(async {
         let mut auth = core.auth.subscribe();
         let _ = auth.wait_for(|auth| !auth.has_key(token_key)).await;

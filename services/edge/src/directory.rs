@@ -15,12 +15,12 @@ use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 /// A list is cached this long for each user or group that its scan has read, within the bounds
-/// `KEPT`. A small team thus sees a newcomer at once.
-const KEPT_PER_ITEM: Duration = Duration::from_millis(6);
+/// `CACHE_TIME`. A small team thus sees a newcomer at once.
+const TIME_PER_ITEM: Duration = Duration::from_millis(6);
 /// The shortest and the longest time for which a list is cached.
-const KEPT: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(60));
+const CACHE_TIME: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(60));
 /// Maximum number of users or groups that a scan reads, including those that it leaves out.
-const WALKED_MAX: usize = 20 * DIRECTORY;
+const SCANNED_MAX: usize = 20 * DIRECTORY;
 
 /// A colleague or an open group.
 pub(crate) struct Item {
@@ -58,11 +58,11 @@ impl Directory {
         {
             return list.clone();
         }
-        let mut walked = 0;
-        let list = walk(cluster_port, of_groups, &mut walked).await;
+        let mut scanned = 0;
+        let list = scan(cluster_port, of_groups, &mut scanned).await;
         let time = match &list {
-            Err(fault) if fault.code.temporary() => KEPT.0,
-            _ => (KEPT_PER_ITEM * walked as u32).clamp(KEPT.0, KEPT.1),
+            Err(fault) if fault.code.temporary() => CACHE_TIME.0,
+            _ => (TIME_PER_ITEM * scanned as u32).clamp(CACHE_TIME.0, CACHE_TIME.1),
         };
         *kept = Some((Instant::now() + time, list.clone()));
         list
@@ -70,19 +70,19 @@ impl Directory {
 }
 
 /// Scans all shards for the open groups if `of_groups`, or else for the colleagues. Adds the number
-/// of items read to `walked`, even if it fails.
-async fn walk(cluster_port: &dyn ClusterPort, of_groups: bool, walked: &mut usize) -> List {
+/// of items read to `scanned`, even if it fails.
+async fn scan(cluster_port: &dyn ClusterPort, of_groups: bool, scanned: &mut usize) -> List {
     let (placement, now_ms) = (cluster_port.placement(), cluster_port.wall_ms());
     let mut wanted = GroupsWanted::first_page(!of_groups);
     let mut items = Vec::new();
     loop {
         let page = cluster_port.scan_groups(&wanted).await?;
-        *walked += page.groups.len().max(1);
+        *scanned += page.groups.len().max(1);
         items.extend(page.groups.into_iter().filter_map(|found| match of_groups {
             true => open_group(found),
             false => colleague(placement.state(), found, now_ms),
         }));
-        if items.len() > DIRECTORY || *walked > WALKED_MAX {
+        if items.len() > DIRECTORY || *scanned > SCANNED_MAX {
             let what = if of_groups { "open groups" } else { "people" };
             let detail =
                 format!("the team is too large for a directory, which has {DIRECTORY} {what}");

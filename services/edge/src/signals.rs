@@ -254,7 +254,7 @@ struct Ticks {
     /// The port's `routes_version` at the last round. A change means that hubs may have moved.
     routes_version: u64,
     /// The groups in which sessions wait for the next round to learn the number of viewers.
-    untold: BTreeSet<GroupId>,
+    lacking_viewers: BTreeSet<GroupId>,
 }
 
 impl Ticks {
@@ -268,7 +268,8 @@ impl Ticks {
         let viewers = core.fanout.take_changed_viewers();
         // A group that has just begun to show its viewers may get no new total from the hub, so
         // tell its sessions in the next round anyway.
-        self.untold.extend(viewers.iter().map(|(group, ..)| *group));
+        self.lacking_viewers
+            .extend(viewers.iter().map(|(group, ..)| *group));
         let find_hub = |group: &GroupId| hub_of(core, group);
         let mut due = change(core, |exchange, now| {
             if must_reroute {
@@ -281,15 +282,15 @@ impl Ticks {
         });
         let mut arrived = std::mem::take(&mut due.arrived);
         if is_round {
-            for group in std::mem::take(&mut self.untold) {
+            for group in std::mem::take(&mut self.lacking_viewers) {
                 arrived.entry(group).or_default();
             }
         }
         let (now, counters) = (Instant::now(), &core.counters);
         for (group, signals) in arrived {
             let pushed = core.fanout.push_signals(group, &signals, is_round, now);
-            if pushed.has_untold {
-                self.untold.insert(group);
+            if pushed.lacks_viewers {
+                self.lacking_viewers.insert(group);
             }
             let (sent, dropped) = (&counters.signal_frames, &counters.dropped_signal_frames);
             sent.fetch_add(pushed.sent, Ordering::Relaxed);

@@ -352,7 +352,7 @@ impl Core {
         stats.refused_greetings = (greetings.refused() + lookups.refused()) as u64;
         stats.handshakes_waiting = self.handshakes.waiting() as u64;
         stats.refused_handshakes = self.handshakes.refused() as u64;
-        (stats.active_groups, stats.delivered) = self.fanout.figures();
+        (stats.active_groups, stats.delivered) = self.fanout.totals();
         (stats.commit_times, stats.delivery_times) = self.timings.read();
         stats
     }

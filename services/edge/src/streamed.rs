@@ -95,7 +95,7 @@ pub(crate) async fn append(
         0
     };
     if !piece.text.is_empty() && piece.offset <= length {
-        take(core, writer, piece, &mut stream)?;
+        accept_piece(core, writer, piece, &mut stream)?;
         length = stream.text.len();
     }
     if let Some(new) = stream.piece_from(stream.published) {
@@ -253,7 +253,12 @@ async fn refresh(core: &Arc<Core>, writer: Writer, shared: &SharedStream) -> Res
 
 /// Checks a piece against the word lists, charges the quota, and replaces the text from the piece's
 /// offset on. A refused piece changes nothing.
-fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> Result<(), Fault> {
+fn accept_piece(
+    core: &Core,
+    writer: Writer,
+    piece: Piece<'_>,
+    stream: &mut Stream,
+) -> Result<(), Fault> {
     let Some((before, after)) = stream.text.split_at_checked(piece.offset) else {
         return Err(Fault::new(Code::Invalid, "offset: is inside a character"));
     };
@@ -300,12 +305,12 @@ fn keep_open(core: &Core, piece: Piece<'_>, stream: &mut Stream) -> Result<(), F
 /// Charges the writer's quota for `new_bytes` and for the earlier saves.
 fn charge(piece: Piece<'_>, new_bytes: usize, stream: &mut Stream) -> Result<(), Fault> {
     if let Some(quota) = piece.quota
-        && let Err(wait) = quota.may_store(new_bytes + stream.owed, Instant::now())
+        && let Err(wait) = quota.may_store(new_bytes + stream.uncharged_bytes, Instant::now())
     {
         let fault = Fault::new(Code::TooManyRequests, "the daily amount of messages");
         return Err(fault.retry_after(wait.as_millis() as u64 + 1));
     }
-    stream.owed = 0;
+    stream.uncharged_bytes = 0;
     Ok(())
 }
 

@@ -95,8 +95,8 @@ impl Cdn {
             let detail = format!("this address {why}: ask a node for the file");
             Fault::new(Code::Forbidden, detail)
         };
-        let proven = self.proven(path, now_ms);
-        let (group, file, until) = proven.ok_or_else(|| refused("is not valid"))?;
+        let verify_path = self.verify_path(path, now_ms);
+        let (group, file, until) = verify_path.ok_or_else(|| refused("is not valid"))?;
         match until.saturating_sub(now_ms / 1_000) {
             0 => Err(refused("has expired")),
             seconds => Ok((group, file, seconds)),
@@ -105,7 +105,7 @@ impl Cdn {
 
     /// Verifies the signature of a path. Returns its group, its file and its expiry in seconds
     /// since 1970, without checking that expiry.
-    fn proven(&self, path: &str, now_ms: u64) -> Option<(GroupId, ObjectId, u64)> {
+    fn verify_path(&self, path: &str, now_ms: u64) -> Option<(GroupId, ObjectId, u64)> {
         let (signed, proof) = path.rsplit_once('/')?;
         let proof = URL_SAFE_NO_PAD.decode(proof).ok()?;
         let fits =

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 /// Each file counts as at least this many bytes, because small files take up space too.
-const LEAST: u64 = 64 * 1024;
+const FILE_BYTES_MIN: u64 = 64 * 1024;
 
 /// Tracks the bytes that each user has uploaded. The count drains steadily, at the rate of one
 /// daily limit per day.
@@ -29,7 +29,7 @@ impl DailyQuota {
 
     /// Charges a new file to the user's quota, or fails if the quota is used up.
     pub(crate) fn take(&self, user: UserId, size: u64, now: Instant) -> Result<(), Fault> {
-        let taken = self.used.lock().take(user, size.max(LEAST), now);
+        let taken = self.used.lock().take(user, size.max(FILE_BYTES_MIN), now);
         taken.map_err(|wait| {
             let limit = self.limit / 1_000_000;
             let detail = format!("you can upload {limit} MB in a day");
@@ -40,6 +40,6 @@ impl DailyQuota {
     /// Undoes [`DailyQuota::take`] for a file that was refused, so that retries during an outage do
     /// not use up the quota.
     pub(crate) fn give_back(&self, user: UserId, size: u64) {
-        self.used.lock().give_back(&user, size.max(LEAST));
+        self.used.lock().give_back(&user, size.max(FILE_BYTES_MIN));
     }
 }

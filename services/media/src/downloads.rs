@@ -121,7 +121,7 @@ fn headers_of(file: ObjectId, about: &Attachment) -> HeaderMap {
 
 /// The query parameters of a download.
 #[derive(Deserialize)]
-pub(crate) struct Pass {
+pub(crate) struct DownloadQuery {
     /// The secret of an invitation link, as text. It lets users see the group's picture before they
     /// join.
     #[serde(default)]
@@ -129,13 +129,13 @@ pub(crate) struct Pass {
 }
 
 /// Where the part of the log begins whose files a reader may have.
-enum Start {
+enum HistoryStart {
     At(u64),
     /// See [`crate::arrivals`].
     AtArrival,
 }
 
-impl Start {
+impl HistoryStart {
     fn of_watcher(found: &Watching) -> Self {
         match found.group.history_from_join {
             true => Self::AtArrival,
@@ -148,7 +148,7 @@ pub(crate) async fn download(
     State(media): State<Arc<Media>>,
     Extension(holder): Extension<TokenHolder>,
     Path((group, file)): Path<(String, String)>,
-    Query(pass): Query<Pass>,
+    Query(pass): Query<DownloadQuery>,
     method: Method,
     request: HeaderMap,
 ) -> Result<Response, Refusal> {
@@ -157,7 +157,7 @@ pub(crate) async fn download(
     let is_of_other_user =
         (group.self_user()).is_some_and(|owner| holder != TokenHolder::User(owner));
     let is_user_picture = is_of_other_user && media.is_user_picture(group, file).await;
-    let (mut may_use_cdn, mut start) = (true, Start::At(1));
+    let (mut may_use_cdn, mut start) = (true, HistoryStart::At(1));
     match &holder {
         _ if is_user_picture => {}
         TokenHolder::User(user) => match media.check_viewer(group, *user).await {
@@ -176,11 +176,13 @@ pub(crate) async fn download(
     }
     let record = media.record_in(group, &file).await?;
     let is_readable = match start {
-        Start::At(from) => {
+        HistoryStart::At(from) => {
             let reader = (holder.user(), from);
             media.is_in_history(group, file, &record, reader).await?
         }
-        Start::AtArrival => Box::pin(media.is_after_arrival(group, file, &record, &holder)).await?,
+        HistoryStart::AtArrival => {
+            Box::pin(media.is_after_arrival(group, file, &record, &holder)).await?
+        }
     };
     if !is_readable {
         return Err(missing().into());
@@ -315,29 +317,33 @@ impl Media {
 
     /// Checks that the user is a member of the group, or may watch it. Asks the group's home only
     /// if the nearest replica shows the user as neither, or as still waiting to be let in.
-    async fn check_viewer(&self, group: GroupId, user: UserId) -> Result<Start, Fault> {
+    async fn check_viewer(&self, group: GroupId, user: UserId) -> Result<HistoryStart, Fault> {
         let cluster_port = &*self.cluster_port;
         let own = cluster_port.row(group, RowKey::Member(user)).await?;
         if let Ok(member) = member_of(own) {
             if visible_from(&member) != WAITING {
-                return Ok(Start::At(visible_from(&member)));
+                return Ok(HistoryStart::At(visible_from(&member)));
             }
             // The home may have let them in a moment ago.
             let newest = member_at_home(cluster_port, group, user).await;
-            return Ok(Start::At(visible_from(&newest.unwrap_or(member))));
+            return Ok(HistoryStart::At(visible_from(&newest.unwrap_or(member))));
         }
         if let Ok(found) = watching(cluster_port, group, Some(user)).await {
-            return Ok(Start::of_watcher(&found));
+            return Ok(HistoryStart::of_watcher(&found));
         }
         let member = member_at_home(cluster_port, group, user).await?;
-        Ok(Start::At(visible_from(&member)))
+        Ok(HistoryStart::At(visible_from(&member)))
     }
 
-    async fn check_visitor(&self, group: GroupId, visitor: &Visitor) -> Result<Start, Fault> {
+    async fn check_visitor(
+        &self,
+        group: GroupId,
+        visitor: &Visitor,
+    ) -> Result<HistoryStart, Fault> {
         let cluster_port = &*self.cluster_port;
         let find = |key: String| async move { cluster_port.group_by_key(&key).await };
         visitor.require(group, find).await?;
-        Ok(Start::of_watcher(
+        Ok(HistoryStart::of_watcher(
             &watching(cluster_port, group, None).await?,
         ))
     }

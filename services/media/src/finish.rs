@@ -16,7 +16,7 @@ use crate::content::kind;
 use crate::content::metadata::{self, Cleaned};
 use crate::content::picture::{self, Picture, Preview};
 use crate::objects::{disk, failed};
-use crate::uploads::{self, Open, has_room};
+use crate::uploads::{self, LockedUpload, has_room};
 
 /// Maximum length of a suffix that counts as a file name's extension, in bytes.
 const EXTENSION_MAX: usize = 32;
@@ -117,7 +117,7 @@ impl Media {
     }
 
     /// Stores the file and its preview, and waits for their second replicas.
-    async fn finish(&self, file: ObjectId, open: Open) -> Result<StoredObject, Fault> {
+    async fn finish(&self, file: ObjectId, open: LockedUpload) -> Result<StoredObject, Fault> {
         let group = GroupId::from_slice(&open.record.group).map_err(|_| Code::Internal)?;
         let Ok(_permit) = self.confirmed_permit(group).await else {
             // The upload is older than the jurisdiction. The next one gets an owner there.
@@ -139,7 +139,11 @@ impl Media {
 
     /// Removes the metadata of a complete upload, and stores its content, its preview and its
     /// record. Returns the existing record if the file is stored already.
-    async fn store_upload(&self, file: ObjectId, open: &Open) -> Result<StoredObject, Fault> {
+    async fn store_upload(
+        &self,
+        file: ObjectId,
+        open: &LockedUpload,
+    ) -> Result<StoredObject, Fault> {
         // After a crash, an upload can still exist although it was finished. A message may name the
         // file by now.
         match self.records.read(&file).await {
@@ -249,7 +253,7 @@ pub(crate) fn is_encrypted(upload: &StoredUpload) -> bool {
 
 /// Detects the type of an upload and removes its metadata. Returns the type, and the path of the
 /// file that others may receive.
-pub(crate) async fn prepare(open: &Open) -> Result<(String, PathBuf), Fault> {
+pub(crate) async fn prepare(open: &LockedUpload) -> Result<(String, PathBuf), Fault> {
     // Encrypted bytes can begin like a picture by chance, and any change would destroy them.
     if is_encrypted(&open.record) {
         return Ok((kind::UNKNOWN.to_owned(), open.path.clone()));
@@ -269,7 +273,7 @@ async fn type_of(path: &Path, claimed: &str) -> Result<String, Fault> {
 
 /// Removes the metadata of an upload. Returns the file that others may receive. The upload stays,
 /// so that the user can try again if the store fails.
-async fn without_metadata(open: &Open, kind: &str) -> Result<PathBuf, Fault> {
+async fn without_metadata(open: &LockedUpload, kind: &str) -> Result<PathBuf, Fault> {
     let (upload, copy) = (open.path.clone(), open.path.with_extension("clean"));
     if kind.starts_with("image/") && !has_room(&upload, open.record.size).map_err(disk)? {
         return Err(disk(io::ErrorKind::StorageFull.into()));

@@ -217,11 +217,11 @@ impl Inventory {
         });
     }
 
-    /// Makes the next repair compare the files that match `is_doubted` with the other nodes. Also
+    /// Makes the next repair compare the files that match `is_outdated` with the other nodes. Also
     /// clears the retry delay of all files.
-    pub(crate) fn doubt(&self, is_doubted: impl Fn(&Entry) -> bool) {
+    pub(crate) fn mark_uncompared(&self, is_outdated: impl Fn(&Entry) -> bool) {
         for entry in self.entries.lock().values_mut() {
-            entry.is_compared = entry.is_compared && !is_doubted(entry);
+            entry.is_compared = entry.is_compared && !is_outdated(entry);
             entry.retry_at = None;
         }
     }

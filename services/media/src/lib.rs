@@ -86,7 +86,7 @@ use user_pictures::UserPictures;
 /// The time between two searches for files that nobody needs any longer.
 const SEARCH_INTERVAL: Duration = Duration::from_secs(3600);
 /// Maximum number of concurrent notifications that update the records of a message's files.
-const NEWS_MAX: usize = 1_000;
+const NOTIFICATIONS_MAX: usize = 1_000;
 /// Maximum number of concurrent searches of logs for files. Further searches wait.
 const LOG_SEARCHES_MAX: usize = 4;
 /// Maximum number of concurrent requests that ask other nodes to store a file. Further ones wait,
@@ -156,7 +156,7 @@ pub struct Media {
     pictures: Semaphore,
     /// Limits the pending notifications about files, which may wait for a slow store or a distant
     /// node.
-    telling: Arc<Semaphore>,
+    notifying: Arc<Semaphore>,
     log_searches: Semaphore,
     /// Caches whether files are readable, so that not every download searches the log.
     log_answers: LogAnswers,
@@ -246,7 +246,7 @@ impl Media {
             histories: Histories::new(),
             arrivals: Arrivals::new(),
             unanswered_at: std::sync::Mutex::default(),
-            telling: Arc::new(Semaphore::new(NEWS_MAX)),
+            notifying: Arc::new(Semaphore::new(NOTIFICATIONS_MAX)),
             log_searches: Semaphore::new(LOG_SEARCHES_MAX),
         }))
     }

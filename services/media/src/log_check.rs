@@ -33,9 +33,9 @@ const HEAD_WAIT: Duration = Duration::from_secs(2);
 type Answer = Result<bool, Fault>;
 pub(crate) type LogAnswers = Cache<ObjectId, Answer>;
 
-struct Lifetimes;
+struct AnswerExpiry;
 
-impl Expiry<ObjectId, Answer> for Lifetimes {
+impl Expiry<ObjectId, Answer> for AnswerExpiry {
     fn expire_after_create(&self, _: &ObjectId, answer: &Answer, _: Instant) -> Option<Duration> {
         Some(if answer.is_ok() { FRESH } else { AFTER_FAILURE })
     }
@@ -43,7 +43,7 @@ impl Expiry<ObjectId, Answer> for Lifetimes {
 
 pub(crate) fn log_answers() -> LogAnswers {
     let answers = Cache::builder().max_capacity(RECORDS);
-    answers.expire_after(Lifetimes).build()
+    answers.expire_after(AnswerExpiry).build()
 }
 
 fn generation_of(head: &Head) -> u32 {

@@ -18,9 +18,9 @@ type Part = (ObjectId, u64);
 
 /// A part on disk, and its group. Its file is deleted when the cache drops the part and nobody reads
 /// it.
-struct Kept(PathBuf, GroupId);
+struct CachedPart(PathBuf, GroupId);
 
-impl Drop for Kept {
+impl Drop for CachedPart {
     fn drop(&mut self) {
         let _ = std::fs::remove_file(&self.0);
     }
@@ -28,14 +28,14 @@ impl Drop for Kept {
 
 pub(crate) struct Parts {
     folder: PathBuf,
-    kept: Cache<Part, (Arc<Kept>, u32)>,
+    kept: Cache<Part, (Arc<CachedPart>, u32)>,
     /// The number that names the next cache file. Each file gets a new one.
     next: AtomicU64,
 }
 
 /// Why a part is not in the cache.
 #[derive(Clone)]
-enum NotKept {
+enum NotCached {
     Fetch(Fault),
     /// The part was fetched, but the disk is full, has failed or is abroad. Holds the part's bytes.
     Disk(Bytes),
@@ -49,7 +49,7 @@ impl Parts {
             std::fs::remove_dir_all(&folder)?;
         }
         std::fs::create_dir_all(&folder)?;
-        let weight = |_: &Part, (_, size): &(Arc<Kept>, u32)| (*size).max(4096);
+        let weight = |_: &Part, (_, size): &(Arc<CachedPart>, u32)| (*size).max(4096);
         let kept = Cache::builder().max_capacity(size).weigher(weight).build();
         Ok(Self {
             folder,
@@ -88,19 +88,19 @@ impl Parts {
         F: Future<Output = Result<(Bytes, Option<Permit>), Fault>> + Send,
     {
         let keep = async {
-            let (bytes, permit) = fetch().await.map_err(NotKept::Fetch)?;
+            let (bytes, permit) = fetch().await.map_err(NotCached::Fetch)?;
             let Some(permit) = permit else {
-                return Err(NotKept::Disk(bytes));
+                return Err(NotCached::Disk(bytes));
             };
             let number = self.next.fetch_add(1, Ordering::Relaxed);
             let path = self.folder.join(number.to_string());
-            let kept = Arc::new(Kept(path, *permit));
+            let kept = Arc::new(CachedPart(path, *permit));
             let written = match has_room(&self.folder, bytes.len() as u64) {
                 Ok(true) => tokio::fs::write(&kept.0, &bytes).await.is_ok(),
                 _ => false,
             };
             if !written {
-                return Err(NotKept::Disk(bytes));
+                return Err(NotCached::Disk(bytes));
             }
             Ok((kept, bytes.len() as u32))
         };
@@ -110,8 +110,8 @@ impl Parts {
                 Err(_) => fetch().await.map(|(bytes, _)| bytes),
             },
             Err(reason) => match &*reason {
-                NotKept::Fetch(fault) => Err(fault.clone()),
-                NotKept::Disk(bytes) => Ok(bytes.clone()),
+                NotCached::Fetch(fault) => Err(fault.clone()),
+                NotCached::Disk(bytes) => Ok(bytes.clone()),
             },
         }
     }

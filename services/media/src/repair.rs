@@ -152,7 +152,7 @@ impl Media {
         if let Err(error) = self.inventory.add_all(files) {
             tracing::warn!(%error, "cannot write the list of this node's files");
         }
-        self.inventory.doubt(|_| true);
+        self.inventory.mark_uncompared(|_| true);
         let _ = self.scanned.set(());
         Ok(())
     }
@@ -419,7 +419,7 @@ impl Media {
             let done = match entry.group {
                 _ if entry.is_broken() => self.recover(file, &entry).await,
                 _ if self.before_bucket.is_some() => self.move_into_bucket(file).await,
-                Some(group) => self.spread(file, group, &entry, round).await,
+                Some(group) => self.rebalance(file, group, &entry, round).await,
                 None => Ok(()),
             };
             if let Err(fault) = done {
@@ -430,7 +430,7 @@ impl Media {
     }
 
     /// Copies a file to the nodes that lack it, or deletes this node's surplus replica.
-    async fn spread(
+    async fn rebalance(
         &self,
         file: ObjectId,
         group: GroupId,

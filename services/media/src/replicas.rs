@@ -54,7 +54,7 @@ impl Media {
         });
         // Send the file to the remaining voters in the background. Without a permit, the next
         // repair does it.
-        let turn = Arc::clone(&self.telling).try_acquire_owned();
+        let turn = Arc::clone(&self.notifying).try_acquire_owned();
         if let (Some(media), Ok(turn)) = (self.me.upgrade(), turn) {
             tokio::spawn(async move {
                 let _turn = turn;
@@ -80,7 +80,7 @@ impl Media {
     }
 
     /// Runs one transfer of a file at a time. Callers that arrive meanwhile share its result.
-    async fn once(
+    async fn transfer_once(
         &self,
         file: ObjectId,
         transfer: impl Future<Output = Result<(), Fault>> + Send,
@@ -97,7 +97,7 @@ impl Media {
         file: ObjectId,
         source: NodeId,
     ) -> Result<(), Fault> {
-        self.once(file, async {
+        self.transfer_once(file, async {
             self.records.check_writable()?;
             self.check_bucket_not_paused()?;
             if !matches!(self.records.replica(&file).await?, Replica::Missing) {
@@ -264,7 +264,7 @@ impl Media {
         let (Some(folder), Some(_)) = (&self.before_bucket, self.inventory.get(&file)) else {
             return Ok(());
         };
-        self.once(file, async {
+        self.transfer_once(file, async {
             if matches!(self.records.replica(&file).await?, Replica::Missing) {
                 self.check_bucket_not_paused()?;
                 let record = folder.verify(&file).await?;

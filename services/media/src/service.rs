@@ -27,7 +27,7 @@ use crate::search::REMOVED_PICTURE;
 const MESSAGES_MAX: usize = 1_000;
 /// Number of files of a comparison that are checked concurrently. With a bucket, checking them one
 /// by one would miss the deadline.
-const LOOKS_AT_ONCE: usize = 16;
+const CHECKS_AT_ONCE: usize = 16;
 
 fn invalid(detail: impl Into<String>) -> Fault {
     Fault::new(Code::Invalid, detail)
@@ -106,13 +106,13 @@ impl MediaService for Media {
     }
 
     fn named(&self, seq: u64, files: Vec<ObjectId>) {
-        self.tell(files, move || {
+        self.notify(files, move || {
             media_request::What::Name(NameObject { seqs: vec![seq] })
         });
     }
 
     fn recalled(&self, seqs: Vec<u64>, files: Vec<ObjectId>) {
-        self.tell(files, move || {
+        self.notify(files, move || {
             media_request::What::Unname(UnnameObject { seqs: seqs.clone() })
         });
     }
@@ -129,7 +129,7 @@ impl MediaService for Media {
             let what = media_request::What::Unname(UnnameObject {
                 seqs: vec![REMOVED_PICTURE],
             });
-            match media.tell_replicas(file, what).await {
+            match media.notify_replicas(file, what).await {
                 Err(fault) if fault.code != Code::NotFound => return Err(fault),
                 _ => self.records.forget(&file).await,
             }
@@ -146,7 +146,7 @@ impl MediaService for Media {
             }
             media_request::What::Compare(wanted) => {
                 let (mut answer, verify) = (ReplicaStates::default(), wanted.verify);
-                for objects in wanted.objects.chunks(LOOKS_AT_ONCE) {
+                for objects in wanted.objects.chunks(CHECKS_AT_ONCE) {
                     let mut looks = Vec::new();
                     for object in objects {
                         let file = id(object)?;
@@ -160,8 +160,9 @@ impl MediaService for Media {
             }
             media_request::What::Started(MediaStarted { node }) => {
                 tracing::debug!(node, "a node has started: comparing its replicas");
-                self.inventory
-                    .doubt(|entry| entry.is_lost() || entry.holders.contains(&NodeId(node)));
+                self.inventory.mark_uncompared(|entry| {
+                    entry.is_lost() || entry.holders.contains(&NodeId(node))
+                });
                 Ok(media_reply::What::Done(Done {}))
             }
             media_request::What::Arrival(wanted) => self.arrivals.answer(&wanted),
@@ -376,17 +377,21 @@ impl Media {
 
     /// Notifies the replicas of `files` in the background. If a node cannot be reached, or too many
     /// notifications are pending, that node's search for unused files catches up later.
-    fn tell(&self, files: Vec<ObjectId>, what: impl Fn() -> media_request::What + Send + 'static) {
+    fn notify(
+        &self,
+        files: Vec<ObjectId>,
+        what: impl Fn() -> media_request::What + Send + 'static,
+    ) {
         let Some(media) = self.me.upgrade() else {
             return;
         };
-        let Ok(turn) = Arc::clone(&self.telling).try_acquire_owned() else {
+        let Ok(turn) = Arc::clone(&self.notifying).try_acquire_owned() else {
             return;
         };
         tokio::spawn(async move {
             let _turn = turn;
             for file in files {
-                if let Err(fault) = media.tell_replicas(file, what()).await {
+                if let Err(fault) = media.notify_replicas(file, what()).await {
                     tracing::debug!(%file, %fault, "no replica of a file has learnt of a message");
                 }
             }
@@ -395,9 +400,9 @@ impl Media {
 
     /// Sends a notification to all known replicas of a file. Succeeds if at least one has accepted
     /// it.
-    async fn tell_replicas(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
+    async fn notify_replicas(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
         if self.records.objects.is_shared() {
-            match Box::pin(self.tell_owner(file, what.clone())).await {
+            match Box::pin(self.notify_owner(file, what.clone())).await {
                 // The file is not in the bucket, but may still be in the folders of some nodes.
                 Err(fault) if fault.code == Code::NotFound => {}
                 reply => return reply,
@@ -427,7 +432,7 @@ impl Media {
 
     /// Notifies the owner of a file in S3. If the owner has left or is unreachable, this node
     /// updates the record itself.
-    async fn tell_owner(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
+    async fn notify_owner(self: &Arc<Self>, file: ObjectId, what: media_request::What) -> Reply {
         let has_left = self.cluster_port.placement().has_left(self.owner(&file));
         if !(self.is_owner(&file) || has_left) {
             // While another cluster may share the bucket, only the owner may handle a recall:

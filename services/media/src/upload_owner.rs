@@ -15,7 +15,7 @@ use tokio::time::timeout;
 
 use crate::Media;
 use crate::lookup::{Reply, unexpected};
-use crate::uploads::{self, SILENCE};
+use crate::uploads::{self, IDLE_TIMEOUT};
 
 fn state_of(reply: media_reply::What) -> Result<UploadState, Fault> {
     match reply {
@@ -84,7 +84,7 @@ impl Media {
         let (mut waiting, mut has_ended) = (BytesMut::new(), false);
         loop {
             while waiting.len() < limits::MEDIA_PART && !has_ended {
-                match timeout(SILENCE, data.next()).await {
+                match timeout(IDLE_TIMEOUT, data.next()).await {
                     Ok(Some(Ok(bytes))) => waiting.extend_from_slice(&bytes),
                     _ => has_ended = true,
                 }

@@ -23,7 +23,7 @@ use tokio_util::sync::CancellationToken;
 use crate::objects::failed;
 
 /// Timeout for a client that sends nothing in the middle of a request.
-pub(crate) const SILENCE: Duration = Duration::from_secs(60);
+pub(crate) const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Bytes that are written to disk at once.
 const BUFFER: usize = 256 * 1024;
 /// When `turns` exceeds this size, the uploads without an active request are removed from it.
@@ -34,21 +34,21 @@ const RECORD: &str = "about";
 pub(crate) struct Uploads {
     folder: PathBuf,
     opened: SystemTime,
-    turns: Mutex<HashMap<ObjectId, Turn>>,
+    turns: Mutex<HashMap<ObjectId, UploadLock>>,
     /// Bytes of disk space that uploads must leave free for the node's database.
     pub(crate) reserve: AtomicU64,
 }
 
 /// Lets one request at a time work on an upload.
 #[derive(Clone, Default)]
-struct Turn {
+struct UploadLock {
     lock: Arc<AsyncMutex<()>>,
     /// Cancels the request that holds the lock.
     stop: CancellationToken,
 }
 
 /// An upload that is locked for one request.
-pub(crate) struct Open {
+pub(crate) struct LockedUpload {
     pub(crate) record: StoredUpload,
     pub(crate) path: PathBuf,
     reserve: u64,
@@ -145,7 +145,7 @@ impl Uploads {
 
     /// Locks an upload of this user. If another request holds the lock and only waits for data,
     /// cancels it: the client has a new connection, and the old one may never end by itself.
-    pub(crate) async fn take(&self, file: &ObjectId, user: UserId) -> Result<Open, Fault> {
+    pub(crate) async fn take(&self, file: &ObjectId, user: UserId) -> Result<LockedUpload, Fault> {
         // Check the owner first, so that no other user can cancel a request.
         let path = self.path(file);
         let record = tokio::fs::read(path.with_extension(RECORD)).await;
@@ -169,7 +169,7 @@ impl Uploads {
         if !exists.map_err(io_fault)? {
             return Err(missing());
         }
-        Ok(Open {
+        Ok(LockedUpload {
             record,
             path,
             reserve: self.reserve.load(Ordering::Relaxed),
@@ -221,7 +221,7 @@ impl Uploads {
     }
 }
 
-impl Open {
+impl LockedUpload {
     /// Returns how many bytes of the upload have arrived, and when it expires.
     pub(crate) async fn state(&self) -> Result<UploadState, Fault> {
         let file = tokio::fs::metadata(&self.path).await.map_err(io_fault)?;
@@ -274,7 +274,9 @@ impl Open {
         file.seek(SeekFrom::Start(offset)).await?;
         let (mut left, mut fits) = (self.record.size - offset, true);
         while fits {
-            let next = self.stop.run_until_cancelled(timeout(SILENCE, data.next()));
+            let next = self
+                .stop
+                .run_until_cancelled(timeout(IDLE_TIMEOUT, data.next()));
             let Some(Ok(Some(Ok(bytes)))) = next.await else {
                 break;
             };

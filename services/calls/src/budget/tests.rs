@@ -1,7 +1,7 @@
 use super::*;
 
-fn camera(present: Option<usize>) -> Wish {
-    Wish {
+fn camera(present: Option<usize>) -> VideoDemand {
+    VideoDemand {
         bits: [Some(80), Some(400), Some(1_600)],
         top: 2,
         present,
@@ -43,7 +43,7 @@ fn without_growth_pictures_keep_what_they_have() {
 
 #[test]
 fn a_missing_layer_is_skipped() {
-    let wish = Wish {
+    let wish = VideoDemand {
         bits: [None, Some(400), None],
         top: 1,
         present: None,

@@ -39,7 +39,7 @@ impl Call {
         let are_moving = why == SeatEnd::Moved && self.seats() > 0;
         self.free(|_| true, Some(why), now);
         if !are_moving {
-            self.tell_nodes(Load::Light, now);
+            self.send_states(Load::Light, now);
         }
         for (node, link) in &mut self.links {
             let batches = link.take_batches(now).map(|batch| (*node, batch));
@@ -143,7 +143,7 @@ impl Call {
 
     /// Queues this node's state for each linked node: the seats here, and the video layers that
     /// they want from that node.
-    pub(super) fn tell_nodes(&mut self, load: Load, now: Instant) {
+    pub(super) fn send_states(&mut self, load: Load, now: Instant) {
         if self.links.is_empty() {
             return;
         }

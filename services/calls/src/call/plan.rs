@@ -6,8 +6,8 @@ use folkmoot_wire::limits::calls::{SENDERS, VOICES_TO_NODES};
 use folkmoot_wire::proto::WantedPicture;
 
 use super::Call;
-use crate::budget::{self, Growth, Wish};
-use crate::layers::Choice;
+use crate::budget::{self, Growth, VideoDemand};
+use crate::layers::LayerOffer;
 use crate::load::Load;
 use crate::media::{LAYERS, Source, Track};
 use crate::places;
@@ -36,7 +36,7 @@ impl Call {
         };
         let voices = self.speakers.rank(delivers, now);
 
-        let mut pictures: Vec<(Source, Choice)> = Vec::new();
+        let mut pictures: Vec<(Source, LayerOffer)> = Vec::new();
         for seat in senders() {
             for track in [Track::Screen, Track::Camera] {
                 let source = Source {
@@ -76,7 +76,7 @@ impl Call {
                 wanted_pictures(offered, seat.wanted.as_deref(), connection.pictures.len());
             let measured = connection.transport.egress.voice_rate(now);
             let voice_bits = measured.max(heard.len() as u64 * VOICE_BITS);
-            show(connection, &wanted, voice_bits, load, now);
+            assign_pictures(connection, &wanted, voice_bits, load, now);
             let unfed = connection
                 .pictures
                 .iter()
@@ -136,10 +136,10 @@ impl Call {
 /// in pixels, the most important first. If the seat has not said what it wants (`wanted` is
 /// `None`), it gets the first of the `offered` ones.
 fn wanted_pictures<'a>(
-    offered: impl Iterator<Item = &'a (Source, Choice)> + Clone,
+    offered: impl Iterator<Item = &'a (Source, LayerOffer)> + Clone,
     wanted: Option<&[WantedPicture]>,
     places: usize,
-) -> Vec<(Source, Choice, u32)> {
+) -> Vec<(Source, LayerOffer, u32)> {
     let Some(wanted) = wanted else {
         let small = if offered.clone().count() <= 4 {
             360
@@ -153,7 +153,7 @@ fn wanted_pictures<'a>(
             .take(places)
             .collect();
     };
-    let mut found: Vec<(Source, Choice, u32)> = Vec::new();
+    let mut found: Vec<(Source, LayerOffer, u32)> = Vec::new();
     for picture in wanted {
         let source = Source {
             seat: picture.seat,
@@ -177,14 +177,14 @@ fn wanted_pictures<'a>(
 
 /// Assigns pictures to the places (outgoing streams) of `connection`, within the bandwidth that the
 /// voices leave.
-fn show(
+fn assign_pictures(
     connection: &mut SeatConnection,
-    wanted: &[(Source, Choice, u32)],
+    wanted: &[(Source, LayerOffer, u32)],
     voice_bits: u64,
     load: Load,
     now: Instant,
 ) {
-    let wish = |(source, choice, height): &(Source, Choice, u32)| Wish {
+    let wish = |(source, choice, height): &(Source, LayerOffer, u32)| VideoDemand {
         bits: choice.bits,
         top: choice.layer_for(*height),
         present: connection
@@ -193,7 +193,7 @@ fn show(
             .find(|place| place.source == Some(*source))
             .map(|place| place.layer),
     };
-    let wishes: Vec<Wish> = wanted.iter().map(wish).collect();
+    let wishes: Vec<VideoDemand> = wanted.iter().map(wish).collect();
     let is_recovering = connection
         .last_downgrade
         .is_some_and(|downgraded| now - downgraded < RECOVERY);
@@ -219,7 +219,7 @@ fn show(
     let shares = budget::divide(bits, &wishes, growth);
 
     // A layer that stopped, or is no longer wanted, is no sign of too little bandwidth.
-    let has_shrunk = |(wish, layer): (&Wish, &Option<usize>)| {
+    let has_shrunk = |(wish, layer): (&VideoDemand, &Option<usize>)| {
         wish.present
             .map(|present| present.min(wish.top))
             .is_some_and(|due| wish.bits[due].is_some() && *layer < Some(due))
@@ -247,7 +247,7 @@ fn show(
     let has_screen = wanted
         .iter()
         .any(|(source, ..)| source.track == Track::Screen);
-    let smallest = |wish: &Wish| wish.bits.into_iter().flatten().next();
+    let smallest = |wish: &VideoDemand| wish.bits.into_iter().flatten().next();
     let pictures = match load {
         Load::Light if has_screen => shares.desired.max(SCREEN_BITS),
         Load::Light => shares.desired,

@@ -3,7 +3,7 @@ use folkmoot_wire::proto::OwnSignals;
 use folkmoot_wire::{RegionId, Slot};
 
 use super::*;
-use crate::seat::ToldView;
+use crate::seat::SentView;
 
 /// A seat without a connection, of which 500 would take seconds.
 fn add(call: &mut Call, user: usize, now: Instant) -> Result<u64, Code> {
@@ -51,8 +51,8 @@ fn a_large_call_shows_the_own_seat_and_raised_hands_in_their_order() {
         hand: true,
         ..OwnSignals::default()
     });
-    call.tell_seats(now);
-    let state = ToldView {
+    call.send_views(now);
+    let state = SentView {
         version: 0,
         own: [false; 5],
         may_send: true,

@@ -8,7 +8,7 @@ use folkmoot_wire::proto::{CallPerson, CallPlace, CallPlaces, CallView, from_for
 
 use super::Call;
 use crate::media::Track;
-use crate::seat::ToldView;
+use crate::seat::SentView;
 
 /// The minimum interval between two changes of the list is this times the number of seats. Each
 /// change costs a message to every seat, and in a large call somebody comes or goes all the time.
@@ -68,7 +68,7 @@ impl Call {
     }
 
     /// Sends each connected seat its view of the call and its places, if they have changed.
-    pub(super) fn tell_seats(&mut self, now: Instant) {
+    pub(super) fn send_views(&mut self, now: Instant) {
         self.update_list(now);
         let has_free_turn = self.senders() < SENDERS;
         let voices = self
@@ -87,7 +87,7 @@ impl Call {
                 continue;
             }
             let seat = &self.seats[index];
-            let state = ToldView {
+            let state = SentView {
                 version: self.list.version,
                 own: seat.state(now),
                 may_send: seat.rights.may_send && (seat.is_sender || has_free_turn),
@@ -97,20 +97,20 @@ impl Call {
             let is_news = seat
                 .connection
                 .as_ref()
-                .is_some_and(|connection| connection.told_view != Some(state));
+                .is_some_and(|connection| connection.sent_view != Some(state));
             let view = is_news.then(|| self.view_of(index, state, now));
             let Some(connection) = &mut self.seats[index].connection else {
                 continue;
             };
             if view.is_some_and(|view| connection.transport.tell(What::View(view))) {
-                connection.told_view = Some(state);
+                connection.sent_view = Some(state);
             }
             if connection.probed_after != connection.heard
                 && connection
                     .heard
                     .is_some_and(|heard| now - heard >= SILENCE_BEFORE_PROBE)
             {
-                (connection.probed_after, connection.told_places) = (connection.heard, None);
+                (connection.probed_after, connection.sent_places) = (connection.heard, None);
             }
             let filled = connection
                 .voices
@@ -129,17 +129,17 @@ impl Call {
                 speaking: speaking.clone(),
                 lacks_bandwidth: connection.lacks_bandwidth,
             };
-            if connection.told_places.as_ref() != Some(&places)
+            if connection.sent_places.as_ref() != Some(&places)
                 && connection.transport.tell(What::Places(places.clone()))
             {
-                connection.told_places = Some(places);
+                connection.sent_places = Some(places);
             }
         }
     }
 
     /// Returns the view for the seat at `index`: the shared list, with that seat's own current
     /// state.
-    pub(super) fn view_of(&self, index: usize, state: ToldView, now: Instant) -> CallView {
+    pub(super) fn view_of(&self, index: usize, state: SentView, now: Instant) -> CallView {
         let own = self.seats[index].person(now);
         let mut people = self.list.people.clone();
         match people.iter_mut().find(|person| person.seat == own.seat) {

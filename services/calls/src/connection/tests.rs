@@ -86,7 +86,7 @@ impl Node {
     fn passes(&self, ends: &mut Ends, from: SocketAddr, packet: &[u8]) -> bool {
         let endpoint = self.shared.demux.find(from, packet);
         endpoint
-            .filter(|endpoint| ends.connection.is_behind(endpoint))
+            .filter(|endpoint| ends.connection.has_endpoint(endpoint))
             .and_then(|endpoint| {
                 Arrival::new(endpoint, from, self.address, ReplyPath::Udp(None), packet)
             })
@@ -166,7 +166,7 @@ fn an_address_belongs_to_the_connection_that_proved_it_last() {
     for ends in [&mut former, &mut node.accept()] {
         assert!(!node.passes(ends, address, &ends.check()));
         let endpoint = node.shared.demux.find(address, &[22; 20]).unwrap();
-        assert!(present.connection.is_behind(&endpoint));
+        assert!(present.connection.has_endpoint(&endpoint));
     }
 }
 

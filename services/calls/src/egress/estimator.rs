@@ -38,7 +38,7 @@ const UNREPORTED_PACKETS: usize = 8_192;
 /// because a report costs the node as much as several packets.
 const SAMPLE_EVERY: Duration = Duration::from_millis(200);
 /// For this long after a loss, a delay or a late report, all packets ask for a report.
-const VIGILANCE: Duration = Duration::from_secs(3);
+const ALERT_DURATION: Duration = Duration::from_secs(3);
 /// A report is late if it is still missing this many microseconds after its packet was sent.
 const LATE_REPORT: i64 = 500_000;
 /// `usual_loss` is a moving average over about this many packets.
@@ -46,7 +46,7 @@ const LOSS_PACKETS: f64 = 200.0;
 
 /// What became of a packet.
 #[derive(Debug, Clone, Copy)]
-enum Fate {
+enum Delivery {
     /// The packet arrived. Both fields are in microseconds. `at` is by the client's clock, so
     /// `delay` includes the offset between the two clocks, and only its changes have a meaning.
     Arrived {
@@ -76,14 +76,14 @@ pub struct Estimator {
     /// one.
     unnumbered_bits: u64,
     last_sample: Option<Instant>,
-    vigilant_until: Instant,
+    alert_until: Instant,
     started: Instant,
     detector: Detector,
     /// The share of the packets that are lost between probes.
     usual_loss: f64,
     probe: Option<Probe>,
     /// The step that the next probe uses, as an index into [`PROBES`].
-    boldness: usize,
+    probe_step: usize,
     next_probe: Instant,
     pause: Duration,
 }
@@ -97,12 +97,12 @@ impl Estimator {
             next_seq: 1,
             unnumbered_bits: 0,
             last_sample: None,
-            vigilant_until: now,
+            alert_until: now,
             started: now,
             detector: Detector::default(),
             usual_loss: 0.0,
             probe: None,
-            boldness: PROBES.len() - 1,
+            probe_step: PROBES.len() - 1,
             next_probe: now,
             pause: SHORTEST_PAUSE,
         }
@@ -132,7 +132,7 @@ impl Estimator {
 
     /// Asks for reports about all packets for a while.
     pub fn alert(&mut self, now: Instant) {
-        self.vigilant_until = now + VIGILANCE;
+        self.alert_until = now + ALERT_DURATION;
     }
 
     /// Whether a packet that leaves now gets a transport-wide sequence number (seq), which makes
@@ -145,7 +145,7 @@ impl Estimator {
         {
             self.last_sample = Some(now);
         }
-        self.last_sample == Some(now) || now < self.vigilant_until || self.probe.is_some()
+        self.last_sample == Some(now) || now < self.alert_until || self.probe.is_some()
     }
 
     /// Notes a packet that leaves, and returns its transport seq if it is to have one.
@@ -180,13 +180,13 @@ impl Estimator {
             self.back_off(self.estimate / 2, now);
         }
         if let Some(probe) = self.probe.take_if(|probe| probe.until + OVERDUE < now) {
-            self.judge(&probe, now);
+            self.finish_probe(&probe, now);
         }
         // Voices are sent regardless of the estimate. With an estimate below their rate, a probe
         // would have no room for its padding.
         self.estimate = self.estimate.max(voice_rate);
         if self.probe.is_none() && self.estimate < desired && self.next_probe <= now {
-            let (percent, millis) = PROBES[self.boldness];
+            let (percent, millis) = PROBES[self.probe_step];
             // Probe for somewhat more than is desired, or each small rise would need another probe.
             let rate = (self.estimate * percent / 100).min(desired * 110 / USABLE);
             let until = now + Duration::from_millis(millis);
@@ -210,18 +210,18 @@ impl Estimator {
                 return;
             };
             let fate = match arrival {
-                _ if seq < reported => Fate::Unknown,
-                Some(at) => Fate::Arrived {
+                _ if seq < reported => Delivery::Unknown,
+                Some(at) => Delivery::Arrived {
                     at,
                     delay: at - sent,
                 },
-                None => Fate::Lost,
+                None => Delivery::Lost,
             };
             if !self.detector.is_calm(fate) {
                 self.alert(now);
             }
             if let Some(probe) = self.probe.take_if(|probe| probe.observe(seq, bits, fate)) {
-                self.judge(&probe, now);
+                self.finish_probe(&probe, now);
             }
             if let Some(Congestion {
                 delivered,
@@ -237,13 +237,13 @@ impl Estimator {
     }
 
     /// Updates the estimate and the next probing step with the result of a finished probe.
-    fn judge(&mut self, probe: &Probe, now: Instant) {
+    fn finish_probe(&mut self, probe: &Probe, now: Instant) {
         let delivered = probe.delivered();
         let usable = delivered.map_or(self.estimate, |rate| rate * USABLE / 100);
         if delivered.is_some() && !probe.has_failed() {
             self.estimate = self.estimate.max(usable);
-            if self.boldness + 1 < PROBES.len() {
-                self.boldness += 1;
+            if self.probe_step + 1 < PROBES.len() {
+                self.probe_step += 1;
             } else {
                 (self.is_limited, self.pause) = (false, SHORTEST_PAUSE);
             }
@@ -265,6 +265,6 @@ impl Estimator {
 
     fn back_off(&mut self, estimate: u64, now: Instant) {
         (self.estimate, self.is_limited) = (estimate.max(LEAST_ESTIMATE), true);
-        (self.probe, self.boldness, self.next_probe) = (None, 0, now + self.pause);
+        (self.probe, self.probe_step, self.next_probe) = (None, 0, now + self.pause);
     }
 }

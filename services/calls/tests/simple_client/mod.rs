@@ -178,7 +178,7 @@ impl Client {
 
     /// Sends a message as soon as the data channel is open.
     pub fn say(&self, what: to_forwarder::What) {
-        self.session.lock().unsaid.push_back(what);
+        self.session.lock().unsent.push_back(what);
     }
 
     /// Sets the level of its voice, from -127 (silence) to 0 dB. It begins at -30.

@@ -99,7 +99,7 @@ pub(super) struct Session {
     places: HashMap<u32, Last>,
     started: Instant,
     next_tick: u32,
-    pub unsaid: VecDeque<to_forwarder::What>,
+    pub unsent: VecDeque<to_forwarder::What>,
     pub level: i8,
     pub layers: usize,
     pub discards_media: bool,
@@ -186,7 +186,7 @@ impl Session {
             places: HashMap::new(),
             started,
             next_tick: 0,
-            unsaid: VecDeque::new(),
+            unsent: VecDeque::new(),
             level: -30,
             layers: LAYERS,
             discards_media: false,
@@ -232,7 +232,7 @@ impl Session {
             self.drain(wire, now)?;
         }
         while let (Some(what), Some(mut channel)) = (
-            self.unsaid.front(),
+            self.unsent.front(),
             self.channel.and_then(|id| self.rtc.channel(id)),
         ) {
             let message = ToForwarder {
@@ -242,7 +242,7 @@ impl Session {
             if !channel.write(true, &message).map_err(io::Error::other)? {
                 break;
             }
-            self.unsaid.pop_front();
+            self.unsent.pop_front();
         }
         let tick = ((now - self.started).as_millis() / TICK.as_millis()) as u32;
         if tick >= self.next_tick && self.seen.is_connected {

@@ -19,7 +19,7 @@ use super::Calls;
 
 /// How long the choice of a node for a region is remembered before that node is heard from. Many
 /// people accept a ringing call at the same moment, and those of one region should get one node.
-const NAMED_FOR: Duration = Duration::from_secs(5);
+const CHOICE_KEPT: Duration = Duration::from_secs(5);
 /// Once a batch of traffic has waited this long for its response, later batches of the same stream
 /// are dropped until the response comes. They would arrive too late, and delay all that follows.
 const CONGESTED: Duration = Duration::from_secs(1);
@@ -43,7 +43,7 @@ impl Calls {
         let Some(forwarded) = all.get_mut(&call).filter(|call| !call.is_direct()) else {
             return me;
         };
-        forwarded.named.retain(|_, at| at.elapsed() < NAMED_FOR);
+        forwarded.named.retain(|_, at| at.elapsed() < CHOICE_KEPT);
         let placement = self.core.cluster_port.placement();
         let region = placement.region_of_node(edge);
         let near = (once(&me).chain(&roster.nodes).chain(forwarded.named.keys()))

@@ -27,7 +27,7 @@ const RENEWAL_MS: u64 = 60_000;
 
 /// The user of a seat, with the credential of the session that took it.
 #[derive(Debug, Clone)]
-pub(super) struct Holder {
+pub(super) struct SeatHolder {
     pub(super) user: UserId,
     session: Option<SessionClaim>,
     /// The creator claim of the token, as in [`crate::Identity::creator`].
@@ -40,7 +40,7 @@ pub(super) struct Holder {
     pub(super) confirmed: Instant,
 }
 
-impl Holder {
+impl SeatHolder {
     pub(super) fn of(wanted: &TakeSeat) -> Result<Self, Fault> {
         Ok(Self {
             user: user_of(&wanted.user)?,

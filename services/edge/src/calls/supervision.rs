@@ -20,7 +20,7 @@ use folkmoot_wire::{NodeId, UserId, without};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::rights::Holder;
+use super::rights::SeatHolder;
 use super::{Calls, Forwarded};
 
 /// Interval between two checks of who is in the call.
@@ -99,7 +99,7 @@ impl Calls {
             if let Ok(Ok(row)) = read.await
                 && let Some(forwarded) = self.forwarded.lock().get_mut(&call)
             {
-                forwarded.learn(group_of(row));
+                forwarded.update_group(group_of(row));
             }
             let group = self.newest_group(call);
             match running_call(&group, call.seq) {
@@ -115,22 +115,22 @@ impl Calls {
     /// Keeps a link to the forwarder that the group's row names, through which this node finds the
     /// others. Takes the call over if that node is silent.
     async fn keep_forwarder_linked(&self, call: CallId) -> Ending {
-        let (me, mut heard) = (self.core.cluster_port.node(), Instant::now());
+        let (me, mut last_contact) = (self.core.cluster_port.node(), Instant::now());
         loop {
             let named = self.named_forwarder(call);
             let roster = self.forwarder.roster(call).await.unwrap_or_default();
             if named == me || roster.nodes.contains(&named) {
-                heard = Instant::now();
+                last_contact = Instant::now();
             } else {
                 self.forwarder.link(call, named);
             }
-            if heard.elapsed() >= TAKE_OVER_AFTER {
+            if last_contact.elapsed() >= TAKE_OVER_AFTER {
                 let (from, to) = (named.0, me.0);
                 let take_over = call.change(Change::MoveTo(MoveCall { from, to }));
                 let proposed = self.core.cluster_port.propose(call.group, take_over);
                 // The result is ignored: unless the row changes, another attempt follows.
                 _ = timeout(ROWS_WAIT, proposed).await;
-                heard = Instant::now();
+                last_contact = Instant::now();
             }
             sleep(RIGHTS_EVERY).await;
         }
@@ -237,11 +237,13 @@ impl Calls {
             if now_ms < started_ms + RING_MS {
                 continue;
             }
-            let ends_ms = match self.line(call).await {
-                Some(line) if line.answered_ms == 0 => 0,
+            let ends_ms = match self.call_state(call).await {
+                Some(call_state) if call_state.answered_ms == 0 => 0,
                 // After a move, the call was answered long ago, and the other person is
                 // reconnecting.
-                line => since_ms.max(line.unwrap_or_default().answered_ms) + ANSWERED_WAIT_MS,
+                call_state => {
+                    since_ms.max(call_state.unwrap_or_default().answered_ms) + ANSWERED_WAIT_MS
+                }
             };
             if now_ms >= ends_ms {
                 return;
@@ -251,7 +253,7 @@ impl Calls {
 
     /// Reads the state of the call's message in the chat (its "line") from the home. `None` if the
     /// message is recalled or has expired, or if the home does not answer.
-    async fn line(&self, call: CallId) -> Option<CallValue> {
+    async fn call_state(&self, call: CallId) -> Option<CallValue> {
         let key = RowKey::Reactions(call.seq);
         let read = self.core.cluster_port.row_at_home(call.group, key);
         match timeout(ROWS_WAIT, read).await.ok()?.ok()??.value? {
@@ -288,7 +290,7 @@ impl Calls {
     /// Checks a seat's credential and membership. Removes the seat if either has ended, and
     /// otherwise updates its rights. The checks run concurrently, because the group and the user
     /// can have different homes.
-    async fn check_seat(&self, call: CallId, group: &GroupValue, seat: u64, holder: &Holder) {
+    async fn check_seat(&self, call: CallId, group: &GroupValue, seat: u64, holder: &SeatHolder) {
         let credential = async {
             if holder.check_credential(&self.core).await.is_err() {
                 self.forwarder.remove(call, seat);
@@ -310,7 +312,7 @@ impl Calls {
     /// Confirms a seat's membership with the group's home, if that is due: a replica that is cut
     /// off still answers, but learns of no ban. Removes the seat if the home refuses, or has not
     /// confirmed it for [`UNCONFIRMED`].
-    async fn confirm_seat(&self, call: CallId, group: &GroupValue, seat: u64, holder: &Holder) {
+    async fn confirm_seat(&self, call: CallId, group: &GroupValue, seat: u64, holder: &SeatHolder) {
         if holder.confirmed.elapsed() < CONFIRM_EVERY {
             return;
         }

@@ -13,7 +13,7 @@ use super::Fanout;
 use crate::frames::push;
 
 /// Maximum number of contacts in one frame, which keeps it far below the size limit.
-const AT_ONCE: usize = 200;
+const FRAME_CONTACTS: usize = 200;
 
 impl Fanout {
     /// Pushes the changed contacts to the user's sessions, and stops showing them the presence of
@@ -36,7 +36,7 @@ impl Fanout {
             return;
         }
         let head = changes.head.clone().unwrap_or_default();
-        let frames = changed.chunks(AT_ONCE).map(|contacts| {
+        let frames = changed.chunks(FRAME_CONTACTS).map(|contacts| {
             push(server_frame::Body::ContactsChanged(Contacts {
                 contacts: contacts.to_vec(),
                 ..Contacts::default()

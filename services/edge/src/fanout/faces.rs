@@ -40,7 +40,7 @@ impl Fanout {
         let stripe = &mut *self.stripe(&group).lock();
         if let Some(state) = stripe.groups.get_mut(&group) {
             let effects = state.face_read(group, user, Instant::now(), &self.options);
-            self.carry_out(stripe, group, effects);
+            self.apply_effects(stripe, group, effects);
         }
     }
 
@@ -76,7 +76,7 @@ impl Fanout {
     /// session gets each changed face once, however many groups it shares with that user.
     pub(crate) fn push_changed_faces(&self) {
         let changed = std::mem::take(&mut *self.changed_faces.lock());
-        let mut told: HashMap<SessionId, SmallVec<&Users, 2>> = HashMap::default();
+        let mut sent: HashMap<SessionId, SmallVec<&Users, 2>> = HashMap::default();
         for (group, users) in &changed {
             let shared = self.frame_without(users, &[]);
             let stripe = self.stripe(group).lock();
@@ -94,7 +94,7 @@ impl Fanout {
             }
             recipients.retain(|one| one.faces && one.outbound.shows(group));
             for recipient in recipients {
-                let earlier = told.entry(recipient.id).or_default();
+                let earlier = sent.entry(recipient.id).or_default();
                 let frame = match earlier.iter().all(|others| others.is_disjoint(users)) {
                     true => shared.clone(),
                     false => self.frame_without(users, earlier.as_slice()),

@@ -15,7 +15,7 @@ use super::delayed::{CountPace, Delayed, quiet_member};
 use super::head_subscription::HeadSubscription;
 use super::revocations::Revocations;
 use super::senders::Senders;
-use super::subscriber::{GroupInfo, Shared, Subscriber};
+use super::subscriber::{FrameCache, GroupInfo, Subscriber};
 use super::window::Window;
 use crate::frames::keys_changed;
 use crate::options::WindowOptions;
@@ -427,7 +427,7 @@ impl GroupState {
         if faces.is_some() && !self.active.values().any(|one| one.recipient.faces) {
             self.senders = None;
         }
-        let mut shared = Shared::new(faces);
+        let mut shared = FrameCache::new(faces);
         let has_new_keys =
             group.is_encrypted() && gathered.rows.contains_key(&RowKey::GroupKeys.to_bytes());
         let new_keys = has_new_keys.then(|| keys_changed(&group));

@@ -20,7 +20,7 @@ pub(crate) struct PushedSignals {
     /// Frames that slow sessions did not get.
     pub(crate) dropped: u64,
     /// Whether a session still lacks the number of viewers.
-    pub(crate) has_untold: bool,
+    pub(crate) lacks_viewers: bool,
 }
 
 impl Fanout {
@@ -65,7 +65,7 @@ impl Fanout {
             return pushed;
         };
         if let Some(sum) = signals.viewers
-            && state.viewers.is_none_or(|shown| is_news(shown, sum))
+            && state.viewers.is_none_or(|shown| is_significant(shown, sum))
         {
             state.viewers = Some(sum);
         }
@@ -80,23 +80,23 @@ impl Fanout {
             if !subscriber.recipient.signals {
                 continue;
             }
-            let mut is_untold = viewers.is_some() && subscriber.told_viewers != viewers;
+            let mut lacks_count = viewers.is_some() && subscriber.sent_viewers != viewers;
             if safeguard!(
                 SignalNeedsAccess,
                 !subscriber.is_live() || subscriber.waits_for_keys()
             ) {
-                pushed.has_untold |= is_untold;
+                pushed.lacks_viewers |= lacks_count;
                 continue;
             }
-            let tells = is_untold && (is_round || subscriber.told_viewers.is_none());
+            let sends_count = lacks_count && (is_round || subscriber.sent_viewers.is_none());
             // Send only pieces of messages that the session has got. A piece of streamed text can
             // overtake its message, and with it an entry that ends the user's access.
             let seqs = subscriber.delivered_seqs();
             let to = pieces_before(seqs.end);
             let from = pieces_before(seqs.start).min(to);
-            let frame = frames.entry((from, to, tells)).or_insert_with(|| {
+            let frame = frames.entry((from, to, sends_count)).or_insert_with(|| {
                 let pieces = &signals.pieces[from..to];
-                encode(group, signals, pieces, viewers.filter(|_| tells))
+                encode(group, signals, pieces, viewers.filter(|_| sends_count))
             });
             if let Some(frame) = frame {
                 let outbound = &subscriber.recipient.outbound;
@@ -104,14 +104,14 @@ impl Fanout {
                 let is_queued = outbound.push_signals(&group, frame.clone(), tick);
                 pushed.sent += u64::from(is_queued);
                 pushed.dropped += u64::from(!is_queued);
-                if is_queued && tells {
-                    if subscriber.told_viewers.is_some() {
+                if is_queued && sends_count {
+                    if subscriber.sent_viewers.is_some() {
                         state.viewers_pace.note_push(tick);
                     }
-                    (subscriber.told_viewers, is_untold) = (viewers, false);
+                    (subscriber.sent_viewers, lacks_count) = (viewers, false);
                 }
             }
-            pushed.has_untold |= is_untold;
+            pushed.lacks_viewers |= lacks_count;
         }
         self.turns.send(turns);
         pushed
@@ -119,7 +119,7 @@ impl Fanout {
 }
 
 /// Whether the viewer count `sum` differs enough from the one `shown` so far to be worth sending.
-fn is_news(shown: u64, sum: u64) -> bool {
+fn is_significant(shown: u64, sum: u64) -> bool {
     shown.abs_diff(sum) > shown.saturating_mul(VIEWERS_CHANGE_PERCENT) / 100
 }
 

@@ -75,7 +75,7 @@ impl GroupInfo {
 pub(super) struct Subscriber {
     pub(super) recipient: Arc<Recipient>,
     /// The number of viewers that the client knows.
-    pub(super) told_viewers: Option<u64>,
+    pub(super) sent_viewers: Option<u64>,
     /// Whether the viewer count leaves this session out, because it would reveal a hidden presence.
     pub(super) is_hidden: bool,
     /// Keeps the node following the group.
@@ -155,7 +155,7 @@ type EncodedRows = (Vec<Row>, Vec<Bytes>);
 
 /// Caches the frames of one flush, so that each is encoded once for all sessions that get it.
 #[derive(Default)]
-pub(super) struct Shared {
+pub(super) struct FrameCache {
     faces: Option<SenderFaces>,
     deliveries: Option<Vec<Bytes>>,
     /// The changed rows, indexed first by whether they are for a watcher, and then by whether they
@@ -170,7 +170,7 @@ pub(super) struct Shared {
     notes: Option<Option<Bytes>>,
 }
 
-impl Shared {
+impl FrameCache {
     pub(super) fn new(faces: Option<SenderFaces>) -> Self {
         Self {
             faces,
@@ -194,7 +194,7 @@ impl Subscriber {
     ) -> Self {
         Self {
             recipient,
-            told_viewers: None,
+            sent_viewers: None,
             is_hidden: true,
             subscription,
             visible_from: 0,
@@ -371,7 +371,7 @@ impl Subscriber {
         group: &GroupId,
         gathered: &Gathered,
         revocations: &Revocations,
-        shared: &mut Shared,
+        shared: &mut FrameCache,
     ) -> u64 {
         // A late push of the user's join must not make the user wait for keys again.
         if let Some(&(from, version)) = revocations.visible_from.get(&self.recipient.user)
@@ -457,7 +457,7 @@ impl Subscriber {
         group: &GroupId,
         gathered: &Gathered,
         small: bool,
-        shared: &mut Shared,
+        shared: &mut FrameCache,
     ) {
         let is_watcher = self.is_watcher();
         let State::Live { next } = &mut self.state else {
@@ -511,7 +511,7 @@ impl Subscriber {
         &mut self,
         group: &GroupId,
         gathered: &Gathered,
-        shared: &mut Shared,
+        shared: &mut FrameCache,
     ) {
         let frame = shared
             .profile
@@ -523,7 +523,12 @@ impl Subscriber {
 
     /// Queues the changed notes. A session whose queue is full gets them when the client next
     /// requests them.
-    pub(super) fn push_notes(&mut self, group: &GroupId, gathered: &Gathered, shared: &mut Shared) {
+    pub(super) fn push_notes(
+        &mut self,
+        group: &GroupId,
+        gathered: &Gathered,
+        shared: &mut FrameCache,
+    ) {
         let frame = (shared.notes).get_or_insert_with(|| notes_changed(group, gathered));
         if let Some(frame) = frame
             && self.is_live()
@@ -539,7 +544,7 @@ impl Subscriber {
         &mut self,
         group: &GroupId,
         gathered: &Gathered,
-        shared: &mut Shared,
+        shared: &mut FrameCache,
     ) {
         if !self.is_live() || gathered.rows.is_empty() {
             return;

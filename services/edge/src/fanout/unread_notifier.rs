@@ -21,7 +21,7 @@ use folkmoot_ports::ReadState;
 
 /// How long sessions wait for the entries of a new head before the edge checks their access
 /// and tells them to fetch.
-const BEHIND: Duration = Duration::from_secs(2);
+const ENTRIES_WAIT: Duration = Duration::from_secs(2);
 
 impl Fanout {
     /// Makes a group of the user passive in this session. Pass the group's `head` and
@@ -212,10 +212,10 @@ impl Fanout {
                     if state.has_delayed() {
                         stripe.delayed.insert(group);
                     }
-                    self.carry_out(stripe, group, effects);
+                    self.apply_effects(stripe, group, effects);
                 }
             }
-            let late = |since: &Instant| now >= *since + BEHIND;
+            let late = |since: &Instant| now >= *since + ENTRIES_WAIT;
             while let Some((group, _)) = stripe.behind.iter().find(|(_, since)| late(since)) {
                 let group = *group;
                 stripe.behind.remove(&group);

@@ -18,11 +18,11 @@ use crate::options::WindowOptions;
 /// How long a full window stays open, so that a very busy group gets larger frames instead of
 /// more frames. This limit needs no timer: it is checked at the next entry, which follows
 /// soon in such a group.
-const FULL: Duration = Duration::from_millis(5);
+const FULL_DELAY: Duration = Duration::from_millis(5);
 /// A window closes at once when it holds this many times its limit.
 const OVERFULL: usize = 16;
 /// How many entries in a row a quiet group can send without delay.
-const AT_ONCE: u32 = 4;
+const UNDELAYED: u32 = 4;
 
 /// The new entries and rows of one group that wait to be sent.
 #[derive(Debug, Default)]
@@ -163,10 +163,10 @@ impl Window {
         };
         let is_quiet = self
             .ended
-            .is_none_or(|ended| now + options.time * (AT_ONCE - 1) >= ended);
+            .is_none_or(|ended| now + options.time * (UNDELAYED - 1) >= ended);
         (is_quiet && !self.is_held)
             || now >= opened + options.time
-            || (self.is_full(1, options) && now >= opened + FULL)
+            || (self.is_full(1, options) && now >= opened + FULL_DELAY)
             || self.is_full(OVERFULL, options)
     }
 
@@ -208,7 +208,7 @@ impl Window {
         let ended = self.ended.map_or(now, |ended| ended.max(now)) + length;
         // A busy group closes full windows early. The cap lets it count as quiet again after one
         // idle window, like any other group.
-        self.ended = Some(ended.min(now + options.time * AT_ONCE));
+        self.ended = Some(ended.min(now + options.time * UNDELAYED));
         std::mem::take(&mut self.gathered)
     }
 }

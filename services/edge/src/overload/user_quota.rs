@@ -33,11 +33,11 @@ const WORK_SAVED: f64 = 5.0;
 /// For how many seconds a user can save up their allowance for look-ups of other users.
 const LOOKUPS_SAVED: f64 = 60.0;
 /// The cost of one attempt to meet people: a minute, divided by the attempts allowed in it.
-const MEETING: Duration = Duration::from_millis(60_000 / limits::MEETINGS_PER_MINUTE as u64);
+const MEETING_COST: Duration = Duration::from_millis(60_000 / limits::MEETINGS_PER_MINUTE as u64);
 /// The cost of one link preview: a minute, divided by the previews allowed in it.
-const PREVIEW: Duration = Duration::from_millis(60_000 / limits::previews::PER_MINUTE as u64);
+const PREVIEW_COST: Duration = Duration::from_millis(60_000 / limits::previews::PER_MINUTE as u64);
 /// The cost of one private notice, and thus the average interval between two of them.
-const TELL_TAKES: Duration = Duration::from_secs(1);
+const NOTICE_COST: Duration = Duration::from_secs(1);
 
 /// The quota of one user.
 pub(crate) struct UserQuota {
@@ -61,7 +61,7 @@ pub(crate) struct UserQuota {
     /// Limits attempts to meet people to a number per minute.
     meetings: Mutex<WorkTime>,
     /// Limits private notices to members to one per second, on average.
-    tells: Mutex<WorkTime>,
+    notices: Mutex<WorkTime>,
     /// The stricter limits for a new user. Set only while the cluster limits new users.
     newcomer: Mutex<Option<Box<Newcomer>>>,
     /// Lets one request at a time wait until the user's overdrawn CPU time (the debt) is paid off.
@@ -87,7 +87,7 @@ impl UserQuota {
             daily_adds: daily(limits.daily.adds.into()),
             daily_lookups: daily(limits.daily.lookups.into()),
             daily_previews: daily(limits::previews::DAILY),
-            previews: per_minute(PREVIEW),
+            previews: per_minute(PREVIEW_COST),
             sends: per_second(limits.sends),
             searches: per_second(limits::search::USER_SEARCHES),
             signals: per_second((SIGNALS_PER_SECOND, SIGNALS_PER_SECOND)),
@@ -95,9 +95,9 @@ impl UserQuota {
             call_joins: Mutex::new(TokenBucket::per_minute(calls::JOINS_PER_MINUTE, now)),
             work: Mutex::new(WorkTime::new(limits.work, WORK_SAVED, now)),
             lookups: Mutex::new(WorkTime::new(Duration::from_secs(1), LOOKUPS_SAVED, now)),
-            meetings: per_minute(MEETING),
-            tells: Mutex::new(WorkTime::new(
-                TELL_TAKES,
+            meetings: per_minute(MEETING_COST),
+            notices: Mutex::new(WorkTime::new(
+                NOTICE_COST,
                 f64::from(limits::TELLS_SAVED - 1),
                 now,
             )),
@@ -191,18 +191,18 @@ impl UserQuota {
             return Err(wait);
         }
         self.daily_previews.lock().take(1, now)?;
-        previews.charge(PREVIEW);
+        previews.charge(PREVIEW_COST);
         Ok(())
     }
 
     /// Charges an attempt to meet people, or returns how long to wait.
     pub(crate) fn may_meet(&self, now: Instant) -> Result<(), Duration> {
-        self.meetings.lock().take(MEETING, now)
+        self.meetings.lock().take(MEETING_COST, now)
     }
 
     /// Charges a private notice, or returns how long to wait.
-    pub(crate) fn may_tell(&self, now: Instant) -> Result<(), Duration> {
-        self.tells.lock().take(TELL_TAKES, now)
+    pub(crate) fn may_send_notice(&self, now: Instant) -> Result<(), Duration> {
+        self.notices.lock().take(NOTICE_COST, now)
     }
 
     /// How long the next request has to wait, if earlier ones took too much CPU time.
@@ -268,7 +268,7 @@ impl UserQuota {
             && self.previews.lock().is_full(now)
             && self.searches.lock().is_full(now)
             && self.meetings.lock().is_full(now)
-            && self.tells.lock().is_full(now)
+            && self.notices.lock().is_full(now)
     }
 }
 

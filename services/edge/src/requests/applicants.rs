@@ -22,7 +22,7 @@ pub(super) async fn is_admin(session: &Session, group: GroupId) -> Result<bool, 
 
 /// Whether adding `user` accepts their request to join: they are an applicant, and the session's
 /// user is an admin. Returns false if a read fails, so that `user` gets no further rights.
-pub(super) async fn is_answer(session: &Session, group: GroupId, user: UserId) -> bool {
+pub(super) async fn accepts_applicant(session: &Session, group: GroupId, user: UserId) -> bool {
     let asked = session.port().row(group, RowKey::Applicant(user));
     asked.await.ok().flatten().and_then(applicant_of).is_some()
         && is_admin(session, group).await == Ok(true)

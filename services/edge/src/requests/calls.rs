@@ -44,7 +44,7 @@ const CROWD: u32 = 1_000;
 /// going.
 const END_WAIT: Duration = Duration::from_secs(2);
 /// Interval at which `LeaveCall` checks whether a direct call has ended.
-const END_LOOK: Duration = Duration::from_millis(150);
+const END_CHECK_INTERVAL: Duration = Duration::from_millis(150);
 
 fn calls_of(session: &Session) -> Result<Arc<Calls>, Fault> {
     let off = || Fault::new(Code::Forbidden, "the operator has turned calls off");
@@ -72,7 +72,7 @@ pub(super) async fn start(session: &Session, request: StartCall) -> Reply {
         cipher: cipher as i32,
         encrypted,
         holds: holds::CALL,
-        mentions: rung(session, group, &request.ring).await?,
+        mentions: users_to_ring(session, group, &request.ring).await?,
         call: Some(NewCall {
             forwarder: session.port().node().0,
             camera: request.camera,
@@ -96,7 +96,7 @@ fn message_of(
     group: GroupId,
     request: &StartCall,
 ) -> Result<(Bytes, Cipher, Option<Box<EncryptedParts>>), Fault> {
-    check_seals(group, !request.body.is_empty())?;
+    check_media_encryption(group, !request.body.is_empty())?;
     if group.is_encrypted() {
         check_count("bytes of the body", request.body.len(), MESSAGE_BYTES)?;
         let parts = EncryptedParts {
@@ -120,7 +120,7 @@ fn message_of(
 
 /// Refuses a call in an encrypted conversation unless the client says that it encrypts its media
 /// (`seals`). A node cannot tell encrypted frames from plain ones, so this only prevents mistakes.
-fn check_seals(group: GroupId, seals: bool) -> Result<(), Fault> {
+fn check_media_encryption(group: GroupId, seals: bool) -> Result<(), Fault> {
     if group.is_encrypted() && !seals {
         let detail = "the conversation is encrypted, and this client does not encrypt calls";
         return Err(Fault::new(Code::Forbidden, detail));
@@ -130,7 +130,11 @@ fn check_seals(group: GroupId, seals: bool) -> Result<(), Fault> {
 
 /// The users whom a new call rings: the `chosen` ones, or in a direct group the other member. Never
 /// the caller.
-async fn rung(session: &Session, group: GroupId, chosen: &[Bytes]) -> Result<Vec<Bytes>, Fault> {
+async fn users_to_ring(
+    session: &Session,
+    group: GroupId,
+    chosen: &[Bytes],
+) -> Result<Vec<Bytes>, Fault> {
     let mut users = (chosen.iter().map(|user| user_id(user))).collect::<Result<Vec<_>, _>>()?;
     let value = newest_group(session, group, |value| value.seq > 0).await?;
     if value.kind() == GroupKind::Direct {
@@ -187,7 +191,7 @@ pub(super) async fn answer(session: &Session, request: &AnswerRing) -> Reply {
     calls_of(session)?;
     let call = call_id(&request.group, request.seq)?;
     // Accepting ends the ring on the user's other devices, which might have been able to join.
-    check_seals(call.group, request.seals || !request.accept)?;
+    check_media_encryption(call.group, request.seals || !request.accept)?;
     let answer = AnswerCall {
         accept: request.accept,
         busy: request.busy,
@@ -209,7 +213,7 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Reply {
         ));
     }
     let call = call_id(&request.group, request.seq)?;
-    check_seals(call.group, request.seals)?;
+    check_media_encryption(call.group, request.seals)?;
     match find_seat(session, call, &request).await {
         // Clients take `TargetNotFound` as the end of the call. Confirm it with the home, because a
         // replica may just not have the call's start yet.
@@ -228,11 +232,11 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Reply {
 async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Reply {
     let cluster_port = session.port();
     let former = forwarder_of(session, call).await?;
-    let is_silent = |fault: &Fault| fault.code != Code::TargetNotFound;
+    let is_unreachable = |fault: &Fault| fault.code != Code::TargetNotFound;
     let mut described = locate(session, call, former, request.seat).await;
     // Try once more before moving the call to another node, because a move interrupts a direct
     // call.
-    if described.as_ref().is_err_and(is_silent) {
+    if described.as_ref().is_err_and(is_unreachable) {
         described = locate(session, call, former, request.seat).await;
     }
     if request.offer.is_empty() {
@@ -269,14 +273,14 @@ async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Reply
         ..AnswerCall::default()
     };
     propose(session, call, answer_of(session, answer)).await?;
-    if described.as_ref().is_err_and(is_silent) {
+    if described.as_ref().is_err_and(is_unreachable) {
         let (from, to) = (former.0, cluster_port.node().0);
         propose(session, call, Change::MoveTo(MoveCall { from, to })).await?;
     }
     let value = group_of(cluster_port.row_at_home(call.group, RowKey::Group).await?);
     let forwarder = NodeId(running_call(&value, call.seq)?.forwarder);
     let is_direct = value.kind() == GroupKind::Direct;
-    let is_unknown = described.is_err_and(|fault| !is_silent(&fault));
+    let is_unknown = described.is_err_and(|fault| !is_unreachable(&fault));
     if !is_direct && !is_unknown && located != forwarder {
         match take_seat(session, call, located, &request.offer, 0).await {
             // That node is full or is shutting down, so fall back to the call's forwarder.
@@ -378,7 +382,7 @@ async fn until_direct_call_ends(session: &Session, call: CallId) -> Result<(), F
     while value.kind() == GroupKind::Direct
         && (value.seq < call.seq || running_call(&value, call.seq).is_ok())
     {
-        sleep(END_LOOK).await;
+        sleep(END_CHECK_INTERVAL).await;
         value = group_of(cluster_port.row_at_home(call.group, RowKey::Group).await?);
     }
     Ok(())

@@ -187,7 +187,7 @@ pub(super) async fn list(session: &Session, request: &GetContacts) -> Result<Con
     let (is_first, mut after) = (request.page.is_empty(), Bytes::new());
     if is_first {
         // Otherwise the session could miss a change between this reply and the first push.
-        followed(session).await;
+        wait_until_followed(session).await;
     } else {
         after = RowKey::Contact(user_id(&request.page)?).to_bytes();
     }
@@ -235,7 +235,7 @@ pub(super) fn since_before(since: u64) -> u64 {
 /// Waits until this node follows the user's self group, so that its changes are pushed. Returns at
 /// once for a client without the feature `bumps`. Gives up after the checks of [`FOLLOWED`], and
 /// the caller then reads from the nearest replica.
-pub(super) async fn followed(session: &Session) {
+pub(super) async fn wait_until_followed(session: &Session) {
     for _ in 0..FOLLOWED.0 {
         if !session.recipient.bumps || session.own_list.get().is_some() {
             return;

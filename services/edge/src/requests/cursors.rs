@@ -166,9 +166,12 @@ pub(super) async fn get_cursors(session: &Session, request: &GetCursors) -> Repl
     let group = group_id(&request.group)?;
     session.member(group).await?;
     let (rows, mut delivered) = if request.users.is_empty() {
-        all(session, group).await?
+        all_cursors(session, group).await?
     } else {
-        (named(session, group, &request.users).await?, Vec::new())
+        (
+            cursors_of(session, group, &request.users).await?,
+            Vec::new(),
+        )
     };
     let has_receipts = session.recipient.has_receipts();
     if !has_receipts {
@@ -204,7 +207,7 @@ fn cursor_for(viewer: UserId, has_receipts: bool, row: Row) -> Option<UserCursor
 }
 
 /// Reads the cursor rows of these users. Users without one are left out.
-async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec<Row>, Fault> {
+async fn cursors_of(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec<Row>, Fault> {
     check_list("users", users, limits::PAGE_ROWS as usize)?;
     let mut asks = Vec::with_capacity(users.len());
     for user in users {
@@ -216,7 +219,7 @@ async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec
 }
 
 /// Returns the rows with the read cursors of all members, and those with their delivery receipts.
-async fn all(session: &Session, group: GroupId) -> Result<(Vec<Row>, Vec<Row>), Fault> {
+async fn all_cursors(session: &Session, group: GroupId) -> Result<(Vec<Row>, Vec<Row>), Fault> {
     let members = session.group_value(group).await?.member_count;
     if members > limits::SMALL_GROUP {
         let detail = format!(

@@ -128,7 +128,7 @@ async fn whole_list(session: &Session) -> Result<(Vec<(GroupId, ListedValue)>, b
 /// Adds to each group its head and the user's stored cursor, as far as they are available. With
 /// `with_threads`, also reads the state of the user's threads. Call [`correct_counts`] before a
 /// client gets the result.
-async fn with_standings(
+async fn with_read_states(
     session: &Session,
     groups: Vec<(GroupId, ListedValue)>,
     with_threads: bool,
@@ -160,7 +160,7 @@ async fn with_standings(
 /// users, and for entries that the user has deleted.
 async fn correct_counts(session: &Session, groups: &mut [ListedGroup]) {
     for one in groups.iter_mut().filter(|one| one.listed.listed) {
-        one.standing = newest(session, &one.group, std::mem::take(&mut one.standing));
+        one.standing = advance_cursor(session, &one.group, std::mem::take(&mut one.standing));
     }
     let states = groups
         .iter_mut()
@@ -186,7 +186,7 @@ async fn correct_counts(session: &Session, groups: &mut [ListedGroup]) {
 /// Advances the cursor in `state` to the newest position that this edge knows. Another device may
 /// have read the group, and the home stores cursors a moment later: without this, a client that
 /// asks because of the new count would get the old one.
-pub(super) fn newest<H: HeadCounters>(
+pub(super) fn advance_cursor<H: HeadCounters>(
     session: &Session,
     group: &GroupId,
     mut state: ReadState<H>,
@@ -281,7 +281,7 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         .extract_if(.., |(group, _)| !outbound.shows(group))
         .filter(|(_, value)| value.listed)
         .count() as u32;
-    let mut groups = with_standings(session, groups, false).await;
+    let mut groups = with_read_states(session, groups, false).await;
     let shards = read_versions(session, &mut groups).await;
     correct_counts(session, &mut groups).await;
     for one in groups.iter().filter(|one| one.listed.listed) {
@@ -459,7 +459,7 @@ impl Audience for Session {
     }
 
     fn with_newest_cursor(&self, group: &GroupId, state: ReadState<Counts>) -> ReadState<Counts> {
-        newest(self, group, state)
+        advance_cursor(self, group, state)
     }
 }
 
@@ -512,7 +512,7 @@ pub(super) async fn get_unread(session: &Session, request: &GetUnread) -> Reply 
     let mut with_unread = Vec::new();
     for (group, known) in listed.iter().zip(counts) {
         let known = known.filter(|known| known.head.is_some());
-        match known.map(|known| newest(session, group, known)) {
+        match known.map(|known| advance_cursor(session, group, known)) {
             None => unread.unknown.push(group.to_bytes()),
             Some(known) if known.unread() > 0 => with_unread.push((*group, known)),
             Some(_) => {}
@@ -606,7 +606,7 @@ async fn summaries(
 ) -> Vec<GroupSummary> {
     let ids: Vec<GroupId> = listed.iter().map(|(group, _)| *group).collect();
     let with_threads = request.threads || request.unread_mentions;
-    let mut groups = with_standings(session, listed, with_threads).await;
+    let mut groups = with_read_states(session, listed, with_threads).await;
     correct_counts(session, &mut groups).await;
     let summary = |one: ListedGroup| match request.unread_mentions {
         true => one.summary_with_mentions(),

@@ -21,7 +21,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::answer::Reply;
 use super::arguments::{check_count, group_id, invalid, user_id};
-use super::contacts::followed;
+use super::contacts::wait_until_followed;
 use super::send::{check_id, new_append};
 use crate::session::send_queue::reply_to;
 use crate::session::{Session, not_yet};
@@ -36,18 +36,18 @@ const HOME_WAIT: Duration = Duration::from_secs(4);
 /// milliseconds.
 const PAUSES_MS: [u64; 9] = [5, 10, 20, 40, 80, 160, 320, 640, 1_280];
 
-/// Repeats `look` until it returns true. Fails with a temporary error after the last pause.
-async fn wait_until<F>(look: impl Fn() -> F) -> Result<(), Fault>
+/// Repeats `is_done` until it returns true. Fails with a temporary error after the last pause.
+async fn wait_until<F>(is_done: impl Fn() -> F) -> Result<(), Fault>
 where
     F: Future<Output = Result<bool, Fault>>,
 {
     for pause_ms in PAUSES_MS {
-        if look().await? {
+        if is_done().await? {
             return Ok(());
         }
         sleep(Duration::from_millis(pause_ms)).await;
     }
-    look().await?.ok_or_else(not_yet)
+    is_done().await?.ok_or_else(not_yet)
 }
 
 /// Decodes a group id, and checks that the group is encrypted and that the client supports that.
@@ -192,7 +192,7 @@ async fn devices_of(session: &Session, user: UserId) -> Option<UserDevices> {
 
 pub(super) async fn get_own(session: &Session) -> Reply {
     // Otherwise the session could miss a change between this reply and the first push.
-    followed(session).await;
+    wait_until_followed(session).await;
     Ok(Body::OwnKeys(current_own_keys(session).await?))
 }
 

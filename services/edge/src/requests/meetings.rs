@@ -23,7 +23,7 @@ use super::invites;
 use crate::session::{Session, not_yet};
 
 /// Pauses between attempts to join. The invitation link is created a moment after the group.
-const LINK: [Duration; 4] = [
+const JOIN_PAUSES: [Duration; 4] = [
     Duration::from_millis(50),
     Duration::from_millis(200),
     Duration::from_millis(750),
@@ -64,7 +64,7 @@ pub(super) async fn enter(session: &Session, request: &EnterMeeting) -> Reply {
         Err(fault) if fault.code != Code::AlreadyExists => return Err(fault),
         _ => {}
     }
-    match open(session, &door).await {
+    match create_link(session, &door).await {
         // The group belongs to somebody else.
         Err(fault) if matches!(fault.code, Code::NotFound | Code::Forbidden) => {
             join(session, &door).await?;
@@ -93,7 +93,7 @@ fn group_name(session: &Session, meeting: &Meeting) -> String {
 
 /// Creates the invitation link with which the others join the meeting's group, unless it exists.
 /// Only the group's owner can do this.
-async fn open(session: &Session, door: &Door) -> Result<(), Fault> {
+async fn create_link(session: &Session, door: &Door) -> Result<(), Fault> {
     // The link outlasts the meeting, because somebody who enters at the last moment joins a little
     // later.
     let valid = limits::MEETING_OPEN + limits::MEETING_PRESENCE;
@@ -108,7 +108,7 @@ async fn open(session: &Session, door: &Door) -> Result<(), Fault> {
 
 /// Joins the meeting's group with its link, and retries while the link does not exist yet.
 async fn join(session: &Session, door: &Door) -> Result<(), Fault> {
-    for pause in LINK {
+    for pause in JOIN_PAUSES {
         let by = JoinBy {
             group: door.group.clone(),
             secret: door.secret.clone(),

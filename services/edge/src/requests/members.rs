@@ -43,7 +43,9 @@ pub(super) async fn page(
     let sorted = sorted(request)?;
     let read = async {
         match sorted {
-            None if !request.users.is_empty() => named(session, group, &request.users).await,
+            None if !request.users.is_empty() => {
+                members_among(session, group, &request.users).await
+            }
             None => by_user(session, group, request).await,
             Some(sorted) => by_index(session, group, request, sorted).await,
         }
@@ -98,7 +100,11 @@ fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
 }
 
 /// The members among these users.
-async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Members, Fault> {
+async fn members_among(
+    session: &Session,
+    group: GroupId,
+    users: &[Bytes],
+) -> Result<Members, Fault> {
     check_list("users", users, limits::MEMBERS_NAMED)?;
     let cluster_port = session.port();
     let mut reads = Vec::with_capacity(users.len());

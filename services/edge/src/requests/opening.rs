@@ -30,7 +30,7 @@ pub(crate) async fn add_openings(session: &Session, asked: &[Resume], replies: &
             && reply.error.is_none()
         {
             reads.push(async move {
-                reply.opening = soon(opening(session, &resume.group, wanted)).await;
+                reply.opening = if_in_time(opening(session, &resume.group, wanted)).await;
             });
         }
     }
@@ -38,7 +38,7 @@ pub(crate) async fn add_openings(session: &Session, asked: &[Resume], replies: &
 }
 
 /// Returns the result of `read`, or `None` if it fails or takes longer than [`OPENING_WAIT`].
-async fn soon<T>(read: impl Future<Output = Result<T, Fault>>) -> Option<Box<T>> {
+async fn if_in_time<T>(read: impl Future<Output = Result<T, Fault>>) -> Option<Box<T>> {
     timeout(OPENING_WAIT, read).await.ok()?.ok().map(Box::new)
 }
 
@@ -140,21 +140,21 @@ pub(crate) async fn own_data(session: &Session, hello: &Hello) -> OwnData {
         biased;
         async {
             let request = hello.own.as_ref()?;
-            let own = soon(after_following(session, private::states(session, request)));
+            let own = if_in_time(after_following(session, private::states(session, request)));
             own.await.filter(|own| own.encoded_len() <= WELCOME_OWN_BYTES)
         },
         async {
             let request = hello.contacts.as_ref()?;
-            let list = soon(after_following(session, contacts::list(session, request)));
+            let list = if_in_time(after_following(session, contacts::list(session, request)));
             list.await.filter(|list| list.encoded_len() <= WELCOME_OWN_BYTES)
         },
         async {
             hello.me.then_some(())?;
-            soon(people::own_details(session)).await
+            if_in_time(people::own_details(session)).await
         },
         async {
             hello.keys.then_some(())?;
-            let keys = soon(after_following(session, keys::current_own_keys(session)));
+            let keys = if_in_time(after_following(session, keys::current_own_keys(session)));
             keys.await.filter(|keys| keys.encoded_len() <= WELCOME_OWN_BYTES)
         },
     );

@@ -19,7 +19,7 @@ use tokio::time::Instant;
 
 use super::answer::Reply;
 use super::arguments::{group_id, invalid, too_many, user_id};
-use super::contacts::{followed, since_before};
+use super::contacts::{since_before, wait_until_followed};
 use super::history::history;
 use crate::fanout::own_state;
 use crate::session::Session;
@@ -156,7 +156,7 @@ async fn entry(session: &Session, group: GroupId, seq: u64) -> Result<HiddenRang
 }
 
 /// Splits a row of private data into its group and its value. `None` for any other row.
-fn numbered(row: Row) -> Option<(GroupId, OwnValue)> {
+fn own_row(row: Row) -> Option<(GroupId, OwnValue)> {
     match RowKey::from_slice(&row.key) {
         Ok(RowKey::Own(group)) => Some((group, row.content()?)),
         _ => None,
@@ -169,12 +169,12 @@ pub(super) async fn states(session: &Session, request: &GetOwn) -> Result<OwnSta
     let mut after = Bytes::new();
     if request.page.is_empty() {
         // Otherwise the session could miss a change between this reply and the first push.
-        followed(session).await;
+        wait_until_followed(session).await;
     } else {
         after = RowKey::Own(group_id(&request.page)?).to_bytes();
     }
     let (rows, more) = session.own_rows(RowKind::Own, after, PAGE.0).await?;
-    let rows: Vec<_> = rows.into_iter().filter_map(numbered).collect();
+    let rows: Vec<_> = rows.into_iter().filter_map(own_row).collect();
     let (since, now) = (since_before(request.since), session.port().wall_ms());
     let mut answer = OwnStates {
         since: request.since,
@@ -205,7 +205,7 @@ pub(super) async fn tell(session: &Session, request: TellMember) -> Reply {
         return Err(invalid("text: a notice needs one"));
     }
     check_length("text", text, limits::NOTICE_MAX)?;
-    if let Err(wait) = session.quota.may_tell(Instant::now()) {
+    if let Err(wait) = session.quota.may_send_notice(Instant::now()) {
         return Err(too_many("private notices", wait));
     }
     let tell = command::Op::Tell(Tell {

@@ -21,7 +21,7 @@ use crate::session::Session;
 pub(super) async fn report(session: &Session, request: SendReport) -> Reply {
     let group = check_form(&request)?;
     let quota = &session.core.report_quota;
-    let is_counted = !moderates(session);
+    let is_counted = !is_moderator(session);
     if is_counted && let Err(wait) = quota.take(session.user) {
         return Err(too_many(&format!("{REPORTS_PER_DAY} reports a day"), wait));
     }
@@ -34,7 +34,7 @@ pub(super) async fn report(session: &Session, request: SendReport) -> Reply {
 
 /// Whether the user is an owner or a moderator. Their reports have no daily limit, because each
 /// message that a moderator deletes in the app begins as a report.
-fn moderates(session: &Session) -> bool {
+fn is_moderator(session: &Session) -> bool {
     let (placement, user) = (session.port().placement(), session.user.to_bytes());
     let record = placement
         .state()

@@ -158,7 +158,7 @@ async fn check_rights(
             if !session.may(UserRight::Rename).await? {
                 join.nick.clear();
             }
-            if applicants::is_answer(session, group, other).await {
+            if applicants::accepts_applicant(session, group, other).await {
                 applicant = Some(other);
             }
         }

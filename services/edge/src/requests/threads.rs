@@ -9,7 +9,7 @@ use prost::Message;
 
 use super::answer::Reply;
 use super::arguments::{check_count, group_id, invalid};
-use super::groups::newest;
+use super::groups::advance_cursor;
 use crate::session::Session;
 
 /// Sets how far the user has read a thread, and whether they follow it.
@@ -45,7 +45,7 @@ pub(super) async fn inbox(session: &Session, request: &GetInbox) -> Result<Inbox
     let mut known = Vec::new();
     for (group, state) in groups.iter().zip(states.await) {
         match state {
-            Some(state) => known.push((group, newest(session, group, state))),
+            Some(state) => known.push((group, advance_cursor(session, group, state))),
             None => answer.unknown.push(group.to_bytes()),
         }
     }

@@ -41,7 +41,7 @@ pub(crate) struct Stream {
     /// Why the last save was refused. Kept until the writer has been told.
     pub(crate) refusal: Option<Fault>,
     /// Bytes of earlier saves that are charged to the quota with the writer's next piece.
-    pub(crate) owed: usize,
+    pub(crate) uncharged_bytes: usize,
     /// When the text is next saved to the log. `None`: no piece has arrived since the last save.
     pub(crate) save_at: Option<Instant>,
     /// Whether the log needs an entry that says that the message is being written, even without new
@@ -68,7 +68,7 @@ impl Stream {
             revision: 0,
             needs_check: false,
             refusal: None,
-            owed: 0,
+            uncharged_bytes: 0,
             save_at: None,
             needs_entry: false,
             check_at: now,

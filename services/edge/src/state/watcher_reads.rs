@@ -17,9 +17,9 @@ use crate::shared_reads::SharedReads;
 
 /// How long watchers wait for the rows of a new replica on this node. After that, the home serves
 /// their reads.
-const COPY_WAIT: Duration = Duration::from_secs(1);
+const REPLICA_WAIT: Duration = Duration::from_secs(1);
 /// Interval between checks whether a new replica has the group's rows.
-const COPY_CHECK: Duration = Duration::from_millis(20);
+const REPLICA_CHECK: Duration = Duration::from_millis(20);
 
 #[derive(Default)]
 pub(super) struct WatcherReads {
@@ -29,7 +29,7 @@ pub(super) struct WatcherReads {
     /// Reads of whether a group admits watchers, for [`Core::confirm_watchable`].
     admissions: SharedReads<GroupId, bool>,
     /// The waits for a replica on this node, for [`Core::follow_for_watchers`].
-    copies: SharedReads<GroupId, Arc<GroupSubscription>>,
+    replicas: SharedReads<GroupId, Arc<GroupSubscription>>,
     /// Reads of threads, keyed by the group and the range of seqs.
     threads: SharedReads<(GroupId, u64, u64), Threads>,
     /// Reads of messages, keyed by the encoded request, the first visible seq, and the last seq at
@@ -73,7 +73,7 @@ impl Core {
         self.watcher_reads.admissions.get(group, read).await
     }
 
-    /// Makes this node follow a watchable group, and waits up to [`COPY_WAIT`] until its own
+    /// Makes this node follow a watchable group, and waits up to [`REPLICA_WAIT`] until its own
     /// replica admits watchers. The node follows the group as long as the returned subscription
     /// exists.
     pub(crate) async fn follow_for_watchers(
@@ -82,18 +82,18 @@ impl Core {
     ) -> Result<Arc<GroupSubscription>, Fault> {
         let follow = async {
             let subscription = self.subscriptions.subscribe(group).await?;
-            let until = Instant::now() + COPY_WAIT;
+            let until = Instant::now() + REPLICA_WAIT;
             while Instant::now() < until {
                 if self.cluster_port.has_current_copy(&group)
                     && self.shared_value(group, false).await?.admits_watchers()
                 {
                     break;
                 }
-                sleep(COPY_CHECK).await;
+                sleep(REPLICA_CHECK).await;
             }
             Ok::<_, Fault>(Arc::new(subscription))
         };
-        self.watcher_reads.copies.get(group, follow).await
+        self.watcher_reads.replicas.get(group, follow).await
     }
 
     /// Counts the replies in threads, in a read that watchers share. A replica that lacks the start

@@ -146,7 +146,7 @@ fn note_save(
     match saved {
         Ok(seq) => {
             let stored = &mut stream.stored;
-            stream.owed += text.as_ref().map_or(0, String::len) / SAVE_DIVISOR;
+            stream.uncharged_bytes += text.as_ref().map_or(0, String::len) / SAVE_DIVISOR;
             stream.needs_entry = false;
             if seq > stored.latest {
                 (stored.latest, stored.state) = (seq, Streaming::Writing);

@@ -22,7 +22,7 @@ const SMALL: usize = 128 * 1024;
 /// Quality of a preview, from 1 to 100.
 const QUALITY: u8 = 78;
 /// The grey behind transparent parts, as in the app: both white and black lines show on it.
-const GROUND: [u32; 3] = [0x9b, 0xa1, 0xa0];
+const BACKGROUND: [u32; 3] = [0x9b, 0xa1, 0xa0];
 /// The longest side of the picture from which the placeholder is made.
 const PLACEHOLDER_SIDE: u32 = 100;
 /// Maximum size of a colour profile that is copied into a preview, in bytes.
@@ -132,7 +132,7 @@ fn decode(bytes: &[u8], format: ImageFormat, is_whole: bool) -> Option<Picture> 
     Some(picture)
 }
 
-/// Encodes a picture as a JPEG, with [`GROUND`] behind its transparent parts.
+/// Encodes a picture as a JPEG, with [`BACKGROUND`] behind its transparent parts.
 fn encode(picture: &DynamicImage, profile: Option<Vec<u8>>) -> Option<Bytes> {
     let picture = picture.to_rgba8();
     let on_ground = |x, y| {
@@ -141,7 +141,11 @@ fn encode(picture: &DynamicImage, profile: Option<Vec<u8>>) -> Option<Bytes> {
             let alpha = u32::from(alpha);
             ((u32::from(colour) * alpha + ground * (255 - alpha)) / 255) as u8
         };
-        Rgb([mix(r, GROUND[0]), mix(g, GROUND[1]), mix(b, GROUND[2])])
+        Rgb([
+            mix(r, BACKGROUND[0]),
+            mix(g, BACKGROUND[1]),
+            mix(b, BACKGROUND[2]),
+        ])
     };
     let flat = RgbImage::from_fn(picture.width(), picture.height(), on_ground);
     let mut bytes = Vec::new();

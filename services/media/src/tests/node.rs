@@ -18,7 +18,7 @@ use parking_lot::MutexGuard;
 use prost::Message;
 
 use super::cluster::{Cluster, State};
-use crate::{Media, MediaOptions, NEWS_MAX, Objects};
+use crate::{Media, MediaOptions, NOTIFICATIONS_MAX, Objects};
 
 pub(super) const DAY_MS: u64 = limits::MEDIA_UNUSED.as_millis() as u64;
 
@@ -229,7 +229,12 @@ impl Node {
 
     /// Waits until the owner has dealt with all that it was told.
     pub(super) async fn wait_for_news(&self) {
-        drop(self.media.telling.acquire_many(NEWS_MAX as u32).await);
+        drop(
+            self.media
+                .notifying
+                .acquire_many(NOTIFICATIONS_MAX as u32)
+                .await,
+        );
     }
 
     pub(super) async fn is_withdrawn(&self, file: ObjectId) -> bool {

@@ -4,7 +4,7 @@
 //! delay only some packets. A longer route delays all of them, but only once. Only a queue makes
 //! the delay grow repeatedly.
 
-use super::{Fate, rate};
+use super::{Delivery, rate};
 
 /// The minimum length of one measuring interval, in microseconds.
 const INTERVAL: i64 = 200_000;
@@ -63,14 +63,14 @@ pub struct Detector {
 impl Detector {
     /// Records a packet's fate, and returns the congestion if it detects any. Pass the packets in
     /// the order in which they were sent.
-    pub fn observe(&mut self, bits: u64, fate: Fate) -> Option<Congestion> {
-        let is_lost = matches!(fate, Fate::Lost);
+    pub fn observe(&mut self, bits: u64, fate: Delivery) -> Option<Congestion> {
+        let is_lost = matches!(fate, Delivery::Lost);
         self.count(is_lost);
         if let Some(interval) = &mut self.interval {
             interval.bits += if is_lost { 0 } else { bits };
             interval.has_loss |= is_lost;
         }
-        let Fate::Arrived { at, delay } = fate else {
+        let Delivery::Arrived { at, delay } = fate else {
             return None;
         };
         let next = Some(Interval {
@@ -111,9 +111,9 @@ impl Detector {
     }
 
     /// Whether the packet has arrived without being delayed by a queue.
-    pub fn is_calm(&self, fate: Fate) -> bool {
+    pub fn is_calm(&self, fate: Delivery) -> bool {
         let mut bases = self.base.into_iter().flatten();
-        matches!(fate, Fate::Arrived { delay, .. } if bases.all(|base| delay - base < QUEUE))
+        matches!(fate, Delivery::Arrived { delay, .. } if bases.all(|base| delay - base < QUEUE))
     }
 
     fn count(&mut self, is_lost: bool) {

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use super::{Fate, rate};
+use super::{Delivery, rate};
 
 /// A probe has failed if, for `QUEUE_LASTS`, all packets that arrive take this much longer than its
 /// fastest packet.
@@ -61,17 +61,17 @@ impl Probe {
     }
 
     /// Records a packet's fate. Returns true if the probe is over.
-    pub fn observe(&mut self, seq: u64, bits: u64, fate: Fate) -> bool {
+    pub fn observe(&mut self, seq: u64, bits: u64, fate: Delivery) -> bool {
         if seq < self.first_seq {
             return false;
         }
-        if self.span.is_some() && !matches!(fate, Fate::Lost) {
+        if self.span.is_some() && !matches!(fate, Delivery::Lost) {
             self.bits += bits;
         }
         match fate {
-            Fate::Unknown => return false,
-            Fate::Lost => self.lost += 1,
-            Fate::Arrived { at, delay } => {
+            Delivery::Unknown => return false,
+            Delivery::Lost => self.lost += 1,
+            Delivery::Arrived { at, delay } => {
                 self.arrived += 1;
                 self.span.get_or_insert((at, at)).1 = at;
                 self.least_delay = self.least_delay.min(delay);

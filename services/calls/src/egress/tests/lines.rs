@@ -4,7 +4,7 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
 use super::*;
-use crate::budget::{self, Growth, Wish};
+use crate::budget::{self, Growth, VideoDemand};
 
 const LAYER_KBIT: [u64; 3] = [100, 450, 1_400];
 /// Until the key frame of another layer comes.
@@ -123,7 +123,7 @@ impl Scene {
             self.egress.aim_at(2_000_000, now);
         }
         if self.ms.is_multiple_of(SWITCH_MS) {
-            let wish = Wish {
+            let wish = VideoDemand {
                 bits: LAYER_KBIT.map(Some),
                 top: 2,
                 present: self.layer,
