@@ -125,10 +125,10 @@ pub(crate) struct ErrorDetails {
     name: &'static str,
     /// What happened and what to do.
     message: String,
-    /// Whether the same request may succeed later. For `muted`, only if the mute ends within an
-    /// hour.
+    /// Whether the same request may succeed later. For `muted`, this is true only if the mute ends
+    /// within an hour.
     temporary: bool,
-    /// When to try again, in milliseconds. 0: the application decides.
+    /// How long to wait before a retry, in milliseconds. If it is 0, your application decides.
     retry_after_ms: u64,
 }
 

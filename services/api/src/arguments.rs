@@ -127,9 +127,9 @@ pub(crate) fn parse_page<T: FromStr>(page: Option<&str>) -> Result<Option<T>, Fa
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct PageQuery {
-    /// `next` of the previous answer.
+    /// The value of `next` in the previous answer.
     pub(crate) page: Option<String>,
-    /// Maximum number of items in the page. Missing: 100.
+    /// The maximum number of items in the page. The default is 100.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }

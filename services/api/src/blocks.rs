@@ -36,13 +36,13 @@ pub(crate) struct BlockedUser {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct BlockList {
     blocks: Vec<BlockedUser>,
-    /// `page` for the next request. `null`: these were the last blocked users.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
 /// List whom a user blocks
 ///
-/// A page can be short or empty although more follow.
+/// A page can be short or empty even if more pages follow.
 #[utoipa::path(
     get, path = "/v1/users/{user}/blocks",
     params(UserPath, PageQuery),
@@ -76,8 +76,9 @@ async fn list_blocks(
 
 /// Block somebody for a user
 ///
-/// This is the block that the user can also set in an SDK. A moment later, `other` can no longer
-/// write in their direct chat and their conversations of two. The block ends their friendship.
+/// The user can set the same block in an SDK. A moment later, `other` can no longer write in the
+/// direct chat of the two users, or in any group that has only these two members. The block ends
+/// their friendship.
 #[utoipa::path(
     put, path = "/v1/users/{user}/blocks/{other}",
     params(
@@ -96,7 +97,7 @@ async fn block_user(
 
 /// End a user's block of somebody
 ///
-/// A mute by a moderator stays.
+/// This does not end a mute that a moderator has set.
 #[utoipa::path(
     delete, path = "/v1/users/{user}/blocks/{other}",
     params(

@@ -65,7 +65,7 @@ pub(crate) struct NewBot {
     name: String,
     /// Where the commands go: an address that begins with `https://` or `http://`.
     url: String,
-    /// 1 to 50 commands.
+    /// The bot's commands, from 1 to 50.
     commands: Vec<SlashCommand>,
 }
 
@@ -78,8 +78,8 @@ pub(crate) struct RegisteredBot {
     /// to the first registration contains it.
     #[serde(skip_serializing_if = "Option::is_none")]
     secret: Option<String>,
-    /// Why the bot gets no commands: its creator could no longer register it. Registering it again
-    /// ends the pause. Missing while it works.
+    /// Why the bot is paused and gets no commands: its creator has lost the right to register it.
+    /// Register the bot again to end the pause. The field is missing while the bot works.
     #[serde(skip_serializing_if = "Option::is_none")]
     paused: Option<String>,
 }
@@ -105,7 +105,7 @@ pub(crate) struct Webhook {
     /// The id with which you revoke the webhook.
     id: String,
     name: String,
-    /// The user who created it. `null`: an application.
+    /// The user who created the webhook, or `null` if an application created it.
     by: Option<String>,
     /// The `sub` of `by`.
     by_sub: Option<String>,
@@ -209,7 +209,8 @@ async fn list_group_bots(
 
 /// Let a bot serve a group
 ///
-/// Its members can then use the commands. If two bots have the same command, the first one gets it.
+/// The group's members can then use the bot's commands. If two bots have the same command, the
+/// first one gets it.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/bots/{bot}",
     params(

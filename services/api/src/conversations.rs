@@ -40,9 +40,9 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct ConversationList {
     conversations: Vec<Conversation>,
-    /// `null`: no conversation is missing.
+    /// The conversations that could not be read, or `null` if the list is complete.
     missing: Option<MissingConversations>,
-    /// `page` for the next request. `null`: these were the last conversations.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
@@ -67,7 +67,7 @@ pub(crate) struct Conversation {
     id: String,
     /// Your own key for the group.
     key: Option<String>,
-    /// Empty for a direct chat, and for a group without a name.
+    /// The name of the group. It is empty for a direct chat, and for a group without a name.
     name: String,
     /// The id of the group's picture.
     picture: Option<String>,
@@ -82,17 +82,18 @@ pub(crate) struct Conversation {
     dissolved: bool,
     /// The number of members.
     member_count: u32,
-    /// The other members. Empty if the group has more members than the setting `named_members`,
-    /// which is 10 by default.
+    /// The other members. The list is empty if the group has more members than the setting
+    /// `named_members`, which is 10 by default.
     others: Vec<ConversationMember>,
-    /// When the newest message was sent or, without one, when the user joined. In milliseconds
-    /// since 1970.
+    /// When the newest message was sent, in milliseconds since 1970. If there is no message, this
+    /// is when the user joined.
     active_ms: u64,
     /// The newest message that the user can see.
     last_message: Option<Entry>,
     /// The number of unread messages, without recalled ones and those that the user has deleted.
     unread: u64,
-    /// The number of unread mentions of the user, and of answers to them, also in read messages.
+    /// The number of unread mentions of the user and replies to the user. A mention can be unread
+    /// although its message is read.
     mentions: u64,
     /// The number of unread mentions of all members.
     mentions_of_all: u64,
@@ -111,13 +112,13 @@ pub(crate) struct Conversation {
 pub(crate) struct ConversationMember {
     /// The id of the user.
     id: String,
-    /// `null` if the user has none, or if the user's home cannot be reached.
+    /// The user's id in your application, or `null` if it is unknown or their home is unreachable.
     sub: Option<String>,
     /// The user's current name or, if the user's home cannot be reached, their nick in the group.
-    /// `null` if it is empty.
+    /// It is `null` if the name is empty.
     name: Option<String>,
-    /// The id of the picture at `/v1/users/{user}/picture`, which changes with the picture. `null`
-    /// like `sub`.
+    /// The id of the picture at `/v1/users/{user}/picture`, which changes with the picture. It is
+    /// `null` if the user has no picture, or if their home is unreachable.
     picture: Option<String>,
 }
 
@@ -126,13 +127,13 @@ pub(crate) struct ConversationMember {
 pub(crate) struct UnreadTotal {
     /// The number of unread messages.
     unread: u64,
-    /// How many of them mention the user.
+    /// How many of the unread messages mention the user.
     mentions: u64,
-    /// How many of them mention all members.
+    /// How many of the unread messages mention all members.
     mentions_of_all: u64,
     /// The number of conversations with unread messages.
     conversations: u32,
-    /// `null`: the sums are complete.
+    /// The conversations that the sums leave out, or `null` if the sums are complete.
     missing: Option<MissingConversations>,
 }
 
@@ -154,9 +155,9 @@ pub(crate) struct ConversationsQuery {
     /// Only conversations that have this user as a member too: the id, or `sub:` and the `sub` of
     /// its tokens.
     member: Option<String>,
-    /// `next` of the previous answer to the same request.
+    /// The value of `next` in the previous answer to the same request.
     page: Option<String>,
-    /// Maximum number of items in the page. Missing: 100.
+    /// The maximum number of items in the page. The default is 100.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }
@@ -171,7 +172,7 @@ pub(crate) struct UnreadTotalQuery {
     hidden: Option<bool>,
     /// Only conversations that the user has, or has not, pinned.
     pinned: Option<bool>,
-    /// A JSON object, as for the list of conversations.
+    /// A JSON object that filters by `data`, as in the list of conversations.
     data: Option<String>,
     /// Only conversations that have this user as a member too: the id, or `sub:` and the `sub` of
     /// its tokens.
@@ -202,9 +203,9 @@ impl Audience for Selection<'_> {
 
 /// List the conversations of a user
 ///
-/// The one with the newest message comes first. Further pages keep the order of the first request,
-/// so new messages neither skip nor repeat a conversation. The key also needs the scope `as`, and
-/// sees direct chats only with `direct`.
+/// The conversation with the newest message comes first. Further pages keep the order of the first
+/// request, so new messages neither skip nor repeat a conversation. The key also needs the scope
+/// `as`, and sees direct chats only with `direct`.
 #[utoipa::path(
     get, path = "/v1/users/{user}/conversations",
     params(UserPath, ConversationsQuery),
@@ -351,7 +352,8 @@ impl Api {
         rows.into_iter().zip(has_message).map(describe).collect()
     }
 
-    /// The rows of those users whose homes answer in time.
+    /// Reads the `Person` rows of `users`. Leaves out those whose homes do not answer within
+    /// `wait`.
     async fn people_within(
         &self,
         users: BTreeSet<UserId>,

@@ -45,9 +45,9 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 pub(crate) struct Entry {
     /// The number of the entry in the group.
     seq: u64,
-    /// `message`, `action`, `notice`, `join`, `leave`, `ban` and others.
+    /// The kind of the entry, such as `message`, `action`, `notice`, `join`, `leave` or `ban`.
     kind: String,
-    /// The id of the user who caused the entry. `null`: an application.
+    /// The id of the user who caused the entry, or `null` if an application caused it.
     sender: Option<String>,
     /// The `sub` of `sender`.
     sub: Option<String>,
@@ -73,7 +73,7 @@ pub(crate) struct Entry {
     files: Vec<File>,
     /// When the entry was made, in milliseconds since 1970.
     time_ms: u64,
-    /// Nodes cannot read the message, so it has no text, data or files here.
+    /// The message is encrypted. Nodes cannot read it, so it has no text, data or files here.
     encrypted: bool,
     edited: bool,
     recalled: bool,
@@ -83,9 +83,9 @@ pub(crate) struct Entry {
     /// When the message disappears, in milliseconds since 1970. From then on, the list leaves it
     /// out.
     disappears_ms: Option<u64>,
-    /// The message to which this one replies.
+    /// The number of the message to which this message replies.
     reply_to: Option<u64>,
-    /// The message with which the thread begins.
+    /// The number of the message with which the thread begins.
     thread: Option<u64>,
     /// The reply also shows in the group itself.
     also_in_group: bool,
@@ -99,8 +99,8 @@ pub(crate) struct Entry {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct EntryList {
     entries: Vec<Entry>,
-    /// `page` for the next request, which has older entries, or with `after` newer ones. It also
-    /// works as `before` or `after`. `null`: there are no more entries.
+    /// Pass this as `page`, `before` or `after` to get the next page. That page has older entries,
+    /// or newer ones if the request has `after`. It is `null` on the last page.
     next: Option<u64>,
 }
 
@@ -108,19 +108,19 @@ pub(crate) struct EntryList {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct EntriesQuery {
-    /// Returns the latest entries before this number. Missing: the end of the log.
+    /// Returns the latest entries before this number. By default, the page has the newest entries.
     before: Option<u64>,
-    /// Returns the oldest entries after this number. Not together with `before`.
+    /// Returns the oldest entries after this number. You cannot combine this with `before`.
     after: Option<u64>,
-    /// `next` of the previous answer to the same request.
+    /// The value of `next` in the previous answer to the same request.
     page: Option<String>,
-    /// Number of entries, at most 100. Missing: 50 messages and up to 500 events among them; with
-    /// `after`, 50 entries. A page can have fewer although more follow.
+    /// The number of entries, at most 100. By default, a page has 50 messages and up to 500 events
+    /// between them, or 50 entries with `after`. A page can be short even if more pages follow.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
-    /// False: without the replies in threads, as the app shows the group. Missing: true.
+    /// If false, the list leaves out the replies in threads, as the app does. The default is true.
     replies: Option<bool>,
-    /// False: only messages, actions and notices, without events such as leaves. Missing: true.
+    /// If false, the list has only messages, actions and notices. The default is true.
     events: Option<bool>,
 }
 
@@ -128,11 +128,12 @@ pub(crate) struct EntriesQuery {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct RepliesQuery {
-    /// Only replies before this one. Missing: the latest ones.
+    /// Returns the latest replies before this number. By default, the page has the newest replies.
     before: Option<u64>,
-    /// `next` of the previous answer.
+    /// The value of `next` in the previous answer.
     page: Option<String>,
-    /// Number of replies, at most 100. Missing: 50. A page can have fewer although more follow.
+    /// The number of replies in the page, at most 100. The default is 50. A page can be short even
+    /// if more pages follow.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }
@@ -187,7 +188,7 @@ async fn list_entries(
 
 /// Show a message or an event
 ///
-/// A recalled message has no content. One that has expired does not exist.
+/// A recalled message has no content. An expired message is not found.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}",
     params(GroupPath, MessagePath),
@@ -364,7 +365,7 @@ pub(crate) fn users_of(entries: &[VisibleEntry]) -> BTreeSet<Bytes> {
     users.cloned().collect()
 }
 
-/// Describes entries whose `subs` are already read.
+/// Converts entries to the API's form, with the `sub`s of their users from `subs`.
 pub(crate) fn with_subs(entries: &[VisibleEntry], subs: &Subs) -> Vec<Entry> {
     let describe = |one: &VisibleEntry| entry(&one.header, &one.sealed, one.change.as_ref(), subs);
     entries.iter().map(describe).collect()

@@ -29,7 +29,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 pub(crate) struct Erasure {
     /// The id of the user. Use it in further requests: the `sub` soon names nobody, or a new user.
     user: String,
-    /// `running`, `waiting` or `done`.
+    /// The state of the erasure: `running`, `waiting` or `done`.
     state: String,
     /// All nodes have also removed the data from their files.
     certified: bool,
@@ -91,6 +91,7 @@ async fn anonymize_user(
     begin(&api, &application, &user, true).await
 }
 
+/// Starts the erasure of a user. With `keeps_messages`, their messages stay without a name.
 async fn begin(
     api: &Api,
     application: &Application,

@@ -25,7 +25,7 @@ pub trait PersonExports: Send + Sync + 'static {
     fn zip_of(&self, user: UserId) -> Result<FileBytes, Fault>;
 }
 
-/// The answer that makes a browser save a ZIP archive under this name.
+/// Builds the response that makes a browser save a ZIP archive as `name.zip`.
 #[must_use]
 pub fn zip_response(name: &str, bytes: FileBytes) -> Response {
     let disposition = format!("attachment; filename=\"{name}.zip\"");

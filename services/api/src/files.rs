@@ -50,7 +50,7 @@ pub(crate) struct File {
     #[serde(rename = "type")]
     media_type: String,
     name: String,
-    /// In bytes.
+    /// The size of the file, in bytes.
     size: u64,
     /// The width of a picture or video, in pixels.
     width: Option<u32>,
@@ -58,7 +58,7 @@ pub(crate) struct File {
     height: Option<u32>,
     /// The duration of a video or sound, in milliseconds.
     duration_ms: Option<u32>,
-    /// The id of a smaller picture.
+    /// The id of the file's preview, which is a smaller picture.
     thumbnail: Option<String>,
 }
 
@@ -152,8 +152,8 @@ async fn download_picture(
 
 /// Set the picture of a user
 ///
-/// The body is the picture, and the request needs `Content-Length`. Of a large picture, the node
-/// keeps a copy of at most 640 pixels. The user can change the picture too.
+/// The body is the picture, and the request needs `Content-Length`. The node scales a large picture
+/// down to at most 640 pixels. The user can change the picture too.
 #[utoipa::path(
     put, path = "/v1/users/{user}/picture",
     request_body(content = FileContent, content_type = "application/octet-stream"),

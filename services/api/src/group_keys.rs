@@ -32,9 +32,9 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 
 /// Create or find the group with your key
 ///
-/// All requests with one key get the same group, also at the same moment in different regions. The
-/// body changes nothing once a request has succeeded. A dissolved group keeps its key. After a
-/// group is deleted, this request creates a new, empty group.
+/// All requests with one key get the same group, even if they arrive in different regions at once.
+/// After one request has succeeded, the bodies of later requests are ignored. A dissolved group
+/// keeps its key. After a group is deleted, this request creates a new, empty group.
 #[utoipa::path(
     put, path = "/v1/group-keys/{key}", request_body = NewGroup,
     params(("key" = String, Path, description = "Your name for the group, such as the id of a stream: 1 to 256 bytes")),

@@ -44,9 +44,9 @@ async fn download_group_picture(
 
 /// Set the picture of a group
 ///
-/// The body is the picture, and the request needs `Content-Length`. Of a large picture, members get
-/// a copy of at most 640 pixels. The group's admins can change the picture too. An encrypted group
-/// refuses this request.
+/// The body is the picture, and the request needs `Content-Length`. Members get a large picture
+/// scaled down to at most 640 pixels. The group's admins can change the picture too. An encrypted
+/// group refuses this request.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/picture",
     request_body(content = FileContent, content_type = "application/octet-stream"),

@@ -83,21 +83,21 @@ pub(crate) enum Callers {
 pub(crate) struct Group {
     /// The id of the group.
     id: String,
-    /// Your key of the group. `null`: it has none, or an earlier release created the group and no
-    /// request to `/v1/group-keys/{key}` has named it since.
+    /// Your key for the group. It is `null` if the group has none, or if an earlier release created
+    /// the group and no request to `/v1/group-keys/{key}` has named it since.
     pub(crate) key: Option<String>,
-    /// The id of the group's picture, which changes with the picture. `null`: it has none.
+    /// The id of the group's picture, or `null` if it has none. A new picture gets a new id.
     picture: Option<String>,
     /// Only the devices of the members can read and write messages.
     encrypted: bool,
     /// The region that orders and stores the messages.
     region: String,
-    /// The jurisdiction of `region`. `null`: it has none.
+    /// The jurisdiction of `region`, or `null` if the region has none.
     jurisdiction: Option<String>,
     name: String,
     topic: String,
     announcement: String,
-    /// The user who owns the group. `null`: only applications have the rights of an owner.
+    /// The user who owns the group. If it is `null`, only applications have an owner's rights.
     owner: Option<String>,
     /// The `sub` of `owner`.
     owner_sub: Option<String>,
@@ -126,16 +126,16 @@ pub(crate) struct Group {
     threads_apart: bool,
     /// The features that members cannot use.
     off: Vec<Feature>,
-    /// How long members can edit their messages. 0: at any time.
+    /// How long members can edit their messages. 0 means that there is no limit.
     edit_within_seconds: u64,
-    /// How long members can recall their messages. 0: at any time.
+    /// How long members can recall their messages. 0 means that there is no limit.
     recall_within_seconds: u64,
-    /// The time that a member waits between two messages. 0: none.
+    /// The time that a member waits between two messages. 0 turns slow mode off.
     slow_mode_seconds: u64,
-    /// The age at which the group deletes messages, within the operator's limits. 0: the group sets
-    /// no age limit.
+    /// The age at which the group deletes messages, within the operator's limits. 0 means that the
+    /// group sets no age limit.
     keep_seconds: u64,
-    /// The group keeps only this many of its newest messages. 0: any number.
+    /// The group keeps only this many of its newest messages. 0 means that there is no limit.
     keep_messages: u64,
     /// The numbers of the pinned messages.
     pins: Vec<u64>,
@@ -149,7 +149,8 @@ pub(crate) struct Group {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewGroup {
-    /// At most 256 characters. Without one, a push notification has only the sender as its title.
+    /// The name of the group, with at most 256 characters. If a group has no name, the title of its
+    /// push notifications is the sender's name.
     #[serde(default)]
     #[schema(max_length = 256)]
     name: String,
@@ -174,10 +175,10 @@ pub(crate) struct NewGroup {
     /// follow threads then show no unread replies.
     #[serde(default)]
     threads_apart: bool,
-    /// The largest number of members, at most 1,000,000. Missing: 500. In groups for more than
-    /// 2,000, members do not see who joins.
+    /// The largest number of members, at most 1,000,000. The default is 500. In groups for more
+    /// than 2,000, members do not see who joins.
     member_cap: Option<u32>,
-    /// The region that orders the messages. Missing: that of the owner, or of the first member.
+    /// The region that orders the messages. The default is the owner's, or else the first member's.
     region: Option<String>,
     /// Your own data: at most 1 KiB as JSON. The group has it before `members` join.
     #[serde(default)]
@@ -195,7 +196,7 @@ pub(crate) struct NewDirectChat {
 
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct DirectChat {
-    /// Use it as the id of a group.
+    /// The id of the chat. Use it wherever a request needs the id of a group.
     id: String,
 }
 
@@ -203,13 +204,13 @@ pub(crate) struct DirectChat {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct GroupChange {
-    /// At most 256 characters.
+    /// The name of the group, with at most 256 characters.
     #[schema(min_length = 1, max_length = 256)]
     name: Option<String>,
-    /// At most 1,024 characters.
+    /// The topic of the group, with at most 1,024 characters.
     #[schema(max_length = 1024)]
     topic: Option<String>,
-    /// At most 16 KiB.
+    /// The announcement of the group, with at most 16 KiB.
     announcement: Option<String>,
     /// Every user can join.
     open: Option<bool>,
@@ -231,20 +232,20 @@ pub(crate) struct GroupChange {
     threads_apart: Option<bool>,
     /// Replaces the list of features that members cannot use. Applications can still use them.
     off: Option<Vec<Feature>>,
-    /// How long members can edit their messages. 0: at any time.
+    /// How long members can edit their messages. 0 means that there is no limit.
     #[schema(value_type = Option<u64>)]
     edit_within_seconds: Option<u32>,
-    /// How long members can recall their messages. 0: at any time.
+    /// How long members can recall their messages. 0 means that there is no limit.
     #[schema(value_type = Option<u64>)]
     recall_within_seconds: Option<u32>,
-    /// The time that a member waits between two messages. 0: none.
+    /// The time that a member waits between two messages. 0 turns slow mode off.
     #[schema(value_type = Option<u64>)]
     slow_mode_seconds: Option<u32>,
-    /// The age at which the group deletes messages, including existing ones. 0: the group sets no
-    /// age limit.
+    /// The age at which the group deletes messages, including existing ones. 0 means that the group
+    /// sets no age limit.
     #[schema(value_type = Option<u64>)]
     keep_seconds: Option<u32>,
-    /// Keeps only this many of the newest messages. 0: any number.
+    /// Keeps only this many of the newest messages. 0 means that there is no limit.
     #[schema(value_type = Option<u64>)]
     keep_messages: Option<u32>,
     /// The number of a message to pin.
@@ -262,7 +263,7 @@ pub(crate) struct GroupChange {
 #[derive(Clone)]
 pub(crate) struct GroupPlan {
     pub(crate) id: GroupId,
-    /// The first entry.
+    /// The entry that creates the group.
     pub(crate) create: Append,
     data: Option<String>,
     settings: SettingsChange,
@@ -384,8 +385,8 @@ async fn change_group(
 
 /// Dissolve a group
 ///
-/// Its members can still read it, but nobody can change it any longer. It keeps its messages and
-/// its key: `POST /v1/groups/{group}/delete` removes them.
+/// The members can still read the group, but nobody can change it any longer. The group keeps its
+/// messages and its key: `POST /v1/groups/{group}/delete` removes them.
 #[utoipa::path(
     delete, path = "/v1/groups/{group}",
     params(GroupPath),
@@ -405,7 +406,7 @@ async fn dissolve_group(
 ///
 /// This cannot be undone. The group vanishes for its members and for this API, and its key is free
 /// for a new group at once. The nodes then remove its messages and files, unless a legal hold keeps
-/// them. A dissolved group can be deleted too, but no direct chat.
+/// them. You can delete a dissolved group, but not a direct chat.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/delete",
     params(GroupPath),

@@ -32,7 +32,7 @@ use admission::Admission;
 /// How long a request waits for the home of the webhook's creator, or for the meta shard.
 const CREATOR_WAIT: Duration = Duration::from_secs(1);
 
-/// What the handler needs.
+/// The state that all requests to incoming webhooks share.
 struct Incoming {
     cluster_port: Arc<dyn ClusterPort>,
     moderation: Arc<dyn ModerationService>,

@@ -42,7 +42,7 @@ pub(crate) fn group_routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct UserList {
     users: Vec<User>,
-    /// `page` for the next request. `null`: these were the last users.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
@@ -55,7 +55,7 @@ pub(crate) struct ListedGroup {
     key: Option<String>,
     /// The id of the group's picture, if it has one.
     picture: Option<String>,
-    /// Empty for a direct chat.
+    /// The name of the group. It is empty for a direct chat.
     name: String,
     /// The group is a direct chat of two users.
     direct: bool,
@@ -84,7 +84,7 @@ pub(crate) struct ListedGroup {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct GroupList {
     groups: Vec<ListedGroup>,
-    /// `page` for the next request. `null`: these were the last groups.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
@@ -92,21 +92,21 @@ pub(crate) struct GroupList {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct SearchQuery {
-    /// Any part of the name, or of the `sub` of a user. Case does not matter.
+    /// A text to find anywhere in the name, or in the `sub` of a user. Case does not matter.
     #[param(max_length = 256)]
     search: Option<String>,
-    /// `next` of the previous answer.
+    /// The value of `next` in the previous answer.
     page: Option<String>,
-    /// Maximum number of items in the page. Missing: 100.
+    /// The maximum number of items in the page. The default is 100.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }
 
 /// List or search the users
 ///
-/// The list has no particular order. A page can be short or empty although more follow. A search
-/// uses no index: it scans all shards, at most 32,000 groups and users for each page, and fails
-/// with 503 at a shard that it cannot reach.
+/// The list has no particular order. A page can be short or empty even if more pages follow. A
+/// search uses no index: it scans all shards, at most 32,000 groups and users for each page, and
+/// fails with 503 at a shard that it cannot reach.
 #[utoipa::path(
     get, path = "/v1/users", params(SearchQuery),
     responses((status = 200, body = UserList, description = "A page of users")),
@@ -129,8 +129,8 @@ async fn list_users(
 
 /// List or search the groups
 ///
-/// The list has no particular order, and leaves out direct chats. A page can be short or empty
-/// although more follow. A group that changes its home region meanwhile can be missing or appear
+/// The list has no particular order, and leaves out direct chats. A page can be short or empty even
+/// if more pages follow. A group that changes its home region meanwhile can be missing or appear
 /// twice. A search works like the search for users.
 #[utoipa::path(
     get, path = "/v1/groups", params(SearchQuery),
@@ -152,7 +152,7 @@ async fn list_groups(
 /// List the groups of a user
 ///
 /// Direct chats are included only if the key has the scope `direct`. A page can be short or empty
-/// although more follow. The list changes a moment after the user joins or leaves a group.
+/// even if more pages follow. The list changes a moment after the user joins or leaves a group.
 #[utoipa::path(
     get, path = "/v1/users/{user}/groups",
     params(UserPath, PageQuery),
@@ -205,6 +205,7 @@ impl Api {
         Ok((groups.collect(), next))
     }
 
+    /// Reads a page of the users if `users` is true, and otherwise of the groups.
     async fn scan(&self, query: SearchQuery, users: bool) -> Result<ScannedGroups, Failure> {
         let search = query.search.unwrap_or_default();
         text::check_length("search", &search, limits::NAME_MAX)?;

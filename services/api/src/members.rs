@@ -40,7 +40,7 @@ pub(crate) enum MemberRole {
     ReadOnly = Role::ReadOnly as isize,
     Member = Role::Member as isize,
     Admin = Role::Admin as isize,
-    /// A group has one owner. The previous one becomes an admin.
+    /// A group has one owner. If you set a new owner, the previous owner becomes an admin.
     Owner = Role::Owner as isize,
 }
 
@@ -62,10 +62,10 @@ pub(crate) struct Member {
     id: String,
     /// The id of the user in your application.
     sub: Option<String>,
-    /// The name of the user in this group. May be empty.
+    /// The name of the user in this group. It may be empty.
     name: String,
     role: MemberRole,
-    /// Until when the member cannot post, in milliseconds since 1970. 0: the member is not muted.
+    /// Until when the member cannot post, in milliseconds since 1970. It is 0 without a mute.
     muted_until_ms: u64,
 }
 
@@ -73,7 +73,7 @@ pub(crate) struct Member {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct MemberList {
     members: Vec<Member>,
-    /// `page` for the next request. `null`: these were the last members.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
@@ -81,13 +81,14 @@ pub(crate) struct MemberList {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct MembersQuery {
-    /// The beginning of any word of a name. A page can be short or empty although more follow.
+    /// Finds the members whose name has a word that begins with this text. A page can be short or
+    /// empty even if more pages follow.
     search: Option<String>,
-    /// Only members with this role. Not together with `search`.
+    /// Only members with this role. You cannot combine this with `search`.
     role: Option<MemberRole>,
-    /// `next` of the previous answer.
+    /// The value of `next` in the previous answer.
     page: Option<String>,
-    /// Number of members, at most 500. Missing: 100.
+    /// The number of members in the page, at most 500. The default is 100.
     #[param(minimum = 1, maximum = 500)]
     limit: Option<u32>,
 }
@@ -95,7 +96,7 @@ pub(crate) struct MembersQuery {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewMembers {
-    /// Up to 100 users.
+    /// The users to add, at most 100.
     members: Option<Vec<String>>,
     /// Another name for `members`.
     users: Option<Vec<String>>,

@@ -50,8 +50,8 @@ pub(crate) struct Posted {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct Author {
-    /// The user who acts, with the rights of this user. Missing: the application itself, with the
-    /// rights of an owner. Needs the scope `as`. Write `+` as `%2B`.
+    /// The user in whose name and with whose rights you act. By default, the application acts, with
+    /// the rights of an owner. The key needs the scope `as`. Write `+` as `%2B`.
     #[serde(rename = "as")]
     pub(crate) user: Option<String>,
 }
@@ -60,7 +60,7 @@ pub(crate) struct Author {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct Reactor {
-    /// The user who reacts. Needs the scope `as`. Write `+` as `%2B`.
+    /// The user who reacts. The key needs the scope `as`. Write `+` as `%2B`.
     #[serde(rename = "as")]
     user: String,
 }
@@ -80,17 +80,18 @@ pub(crate) struct NewMessage {
     /// Your own data, at most 8 KiB as JSON.
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
-    /// The name of a bot that posts, at most 64 characters. Only without `as`. Missing: the name of
-    /// the key.
+    /// The name of a bot that posts, at most 64 characters. You cannot combine it with `as`. The
+    /// default is the name of the API key.
     bot: Option<String>,
     /// The number of the message to which this one replies.
     reply_to: Option<u64>,
     /// The number of the message with which the thread begins.
     thread: Option<u64>,
-    /// Up to 64 users.
+    /// The users whom the message mentions, at most 64.
     #[serde(default)]
     mentions: Vec<String>,
-    /// The message disappears this long after it was posted. Missing or 0: it has no timer.
+    /// The message disappears this long after it was posted. By default, or with 0, it has no
+    /// timer.
     #[schema(value_type = Option<u64>)]
     keep_seconds: Option<u32>,
     /// Notifies all members.
@@ -104,9 +105,9 @@ pub(crate) struct NewMessage {
 pub(crate) struct NewText {
     #[schema(min_length = 1)]
     text: String,
-    /// The new `kind`, as in a new message. Missing: the kind is removed.
+    /// The new `kind`, as in a new message. If you leave it out, the kind is removed.
     kind: Option<String>,
-    /// The new `data`, as in a new message. Missing: the data is removed.
+    /// The new `data`, as in a new message. If you leave it out, the data is removed.
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
 }
@@ -120,7 +121,7 @@ pub(crate) struct OnlyText {
 
 /// Post a message
 ///
-/// As a user, as a bot, or as the application itself.
+/// You can post as a user, as a bot, or as the application itself.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/messages", request_body = NewMessage,
     params(
@@ -173,7 +174,7 @@ async fn post_message(
 
 /// Edit a message
 ///
-/// Users edit their own messages. The application edits those that have no sender.
+/// Users edit their own messages. The application edits the messages that no user has sent.
 #[utoipa::path(
     patch, path = "/v1/groups/{group}/messages/{seq}", request_body = NewText,
     params(GroupPath, MessagePath, Author),
@@ -196,7 +197,7 @@ async fn edit_message(
 
 /// Change only the text of a message
 ///
-/// The message keeps its kind, data and files, also if another edit changes them at the same moment.
+/// The message keeps its kind, data and files, even if another edit changes them meanwhile.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/messages/{seq}/text", request_body = OnlyText,
     params(GroupPath, MessagePath, Author),

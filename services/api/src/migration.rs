@@ -43,11 +43,11 @@ pub(crate) struct MigrationBatch {
     // Each is parsed by itself, so that an error can name its position.
     #[schema(value_type = Vec<SourceMessage>)]
     messages: Vec<Value>,
-    /// Also takes messages that are older than those of earlier requests. They show after those.
+    /// Accepts messages that are older than those of earlier requests, and puts them after those.
     #[serde(default)]
     allow_older: bool,
-    /// Needed in a group with `history_from_join`. Confirms that all present members may read these
-    /// messages, whenever they have joined.
+    /// A group with `history_from_join` requires this. It confirms that all present members may
+    /// read these messages, whenever they have joined.
     #[serde(default)]
     show_to_all_members: bool,
 }
@@ -56,16 +56,17 @@ pub(crate) struct MigrationBatch {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SourceMessage {
-    /// Its id in the other system, unique in this group.
+    /// The message's id in the other system, unique in this group.
     #[schema(min_length = 1)]
     id: String,
-    /// When it was written, in milliseconds since 1970.
+    /// When the message was written, in milliseconds since 1970.
     time_ms: u64,
-    /// The user who wrote it, who need not be a member and may be disabled. Missing: the
-    /// application itself.
+    /// The user who wrote the message, who need not be a member and may be disabled. By default,
+    /// the application is the author.
     #[serde(rename = "as")]
     user: Option<String>,
-    /// The name of a bot that wrote it. Only without `as`. Missing: the name of the key.
+    /// The name of the bot that wrote the message. You cannot combine it with `as`. The default is
+    /// the name of the API key.
     bot: Option<String>,
     /// The text. It may be empty only if the message has files.
     #[serde(default)]
@@ -82,10 +83,10 @@ pub(crate) struct SourceMessage {
     reply_to: Option<String>,
     /// The `id` of the earlier message with which the thread begins.
     thread: Option<String>,
-    /// Up to 64 users. They are not notified.
+    /// The users whom the message mentions, at most 64. They are not notified.
     #[serde(default)]
     mentions: Vec<String>,
-    /// The message disappears this long after `time_ms`. Missing or 0: it has no timer.
+    /// The message disappears this long after `time_ms`. By default, or with 0, it has no timer.
     #[schema(value_type = Option<u64>)]
     keep_seconds: Option<u32>,
     /// Has no effect, because a migration notifies nobody.
@@ -101,12 +102,12 @@ pub(crate) struct MigratedMessages {
 
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct MigratedMessage {
-    /// Its id in the other system.
+    /// The message's id in the other system.
     id: String,
-    /// The number of the message in the group. `null`: it was left out, because it is older than
-    /// retention or its timer allows.
+    /// The number of the message in the group. It is `null` if the message was left out because it
+    /// is older than retention or its timer allows.
     seq: Option<u64>,
-    /// False: the group had the message already, or it was left out.
+    /// Whether this request has added the message. It is false for a known or left-out message.
     added: bool,
 }
 
@@ -212,7 +213,7 @@ fn parse(messages: Vec<Value>, most: usize, now_ms: u64) -> Result<Vec<SourceMes
     Ok(sources)
 }
 
-/// What the messages of one request have in common.
+/// The state that all messages of one request share.
 struct Migration<'a> {
     api: &'a Api,
     application: &'a Application,
@@ -255,7 +256,7 @@ impl<'a> Migration<'a> {
         found.unwrap_or_else(|| Err(Code::Internal.into()))
     }
 
-    /// Returns a message as the command has it, and its files.
+    /// Converts a message to its form in the command. Also returns the ids of its files.
     async fn prepare(
         &self,
         source: &SourceMessage,
@@ -280,7 +281,7 @@ impl<'a> Migration<'a> {
         Ok((message, files))
     }
 
-    /// Whether an earlier request has brought the message with this key.
+    /// Whether an earlier request has already migrated the message with this import key.
     async fn has(&self, key: u64) -> Result<bool, Failure> {
         let port = &self.api.cluster_port;
         let row = port.row_at_home(self.group, RowKey::SourceId(key)).await?;

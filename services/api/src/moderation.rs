@@ -29,7 +29,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Mute {
-    /// How long the member cannot post.
+    /// How many seconds the member cannot post.
     #[schema(value_type = u64, minimum = 1)]
     seconds: u32,
 }
@@ -81,7 +81,7 @@ fn mute_until(until_ms: u64) -> Append {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct BanList {
     bans: Vec<BannedUser>,
-    /// `page` for the next request. `null`: these were the last bans.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
@@ -91,15 +91,15 @@ pub(crate) struct BannedUser {
     id: String,
     /// The id of the user in your application.
     sub: Option<String>,
-    /// The last name of the user in this group. May be empty.
+    /// The name that the user last had in this group. It may be empty.
     name: String,
-    /// When the ban ends, in milliseconds since 1970. `null`: never.
+    /// When the ban ends, in milliseconds since 1970. It is `null` for a permanent ban.
     until_ms: Option<u64>,
 }
 
 /// List the banned users of a group
 ///
-/// A page can be empty although more follow.
+/// A page can be empty even if more pages follow.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/bans",
     params(GroupPath, PageQuery),

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 
 use crate::answer::Failure;
 
-/// An API key can send the requests of this time at once.
+/// An API key can send a burst of as many requests as its rate allows in this time.
 const KEY_BURST: Duration = Duration::from_secs(5);
 
 /// Counts the requests of each sender.

@@ -37,7 +37,7 @@ pub(crate) struct ReactionList {
     /// Further users may be missing, because the node stopped after examining 20,000 without
     /// filling a page. The totals are complete.
     incomplete: bool,
-    /// `page` for the next request. `null`: these were the last users.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
@@ -77,7 +77,7 @@ pub(crate) struct ReactingUser {
 
 /// List the reactions and votes of a message
 ///
-/// A recalled message has none. In an encrypted conversation, each emoji is empty.
+/// A recalled message has no reactions. In an encrypted conversation, each emoji is empty.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}/reactions",
     params(GroupPath, MessagePath, PageQuery),

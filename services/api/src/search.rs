@@ -25,19 +25,21 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct SearchQuery {
-    /// At most 1,000 characters: words and "phrases" that must all occur, and the filters `from:NAME`, `in:NAME`,
-    /// `has:media`, `has:file`, `has:link`, `has:poll`, `before:2026-01-31`, `after:2026-01-31` (in
-    /// UTC) and, with `as`, `from:me` and `mentions:me`.
+    /// The query, with at most 1,000 characters. It has words and "phrases" that must all occur,
+    /// and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
+    /// `before:2026-01-31`, `after:2026-01-31` (in UTC) and, with `as`, `from:me` and
+    /// `mentions:me`.
     q: String,
-    /// The id of the group in which to search. Missing: all groups of the user in `as`.
+    /// The id of the group in which to search. By default, all groups of the user in `as` are
+    /// searched.
     group: Option<String>,
-    /// Finds only what this user can read. Needs the scope `as`, and `direct` to include direct chats.
-    /// Write `+` as `%2B`.
+    /// Finds only what this user can read. The key needs the scope `as`, and `direct` to include
+    /// direct chats. Write `+` as `%2B`.
     #[serde(rename = "as")]
     user: Option<String>,
-    /// `next` of the previous answer to the same request.
+    /// The value of `next` in the previous answer to the same request.
     page: Option<String>,
-    /// Number of hits, at most 100. Missing: 50.
+    /// The number of hits in the page, at most 100. The default is 50.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }
@@ -48,18 +50,19 @@ pub(crate) struct Hit {
     /// The id of its group.
     group: String,
     message: Entry,
-    /// The message has a word that differs from the query by a letter or two. Such hits follow the
-    /// others, if there are fewer than 10 of those.
+    /// The message has a word that differs from the query by a letter or two. Such hits come last,
+    /// and only if there are fewer than 10 exact hits.
     similar: bool,
 }
 
-/// A page of hits. Those with the very words come first, together before apart, then other forms of
-/// the words, then parts of longer words. Each kind begins with the newest.
+/// A page of hits. Messages with the exact words come first, and among them those with the words
+/// side by side. Other forms of the words follow, and then parts of longer words. Within each
+/// class, the newest message comes first.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct HitList {
-    /// May be fewer than `limit` although more follow.
+    /// The hits. A page can have fewer than `limit` even if more pages follow.
     hits: Vec<Hit>,
-    /// `page` for the next request. `null`: there is no more.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
     /// Messages of groups with a home in these regions may be missing: no node with a complete index
     /// has answered.
@@ -70,7 +73,7 @@ pub(crate) struct HitList {
 
 /// Search messages
 ///
-/// In one group, or in all groups of a user. A new message is found after a few seconds.
+/// You can search one group, or all groups of a user. A new message is found after a few seconds.
 #[utoipa::path(
     get, path = "/v1/search",
     params(SearchQuery),

@@ -93,7 +93,7 @@ pub(crate) struct NewSignal {
     name: String,
     /// A number that is added to the other counts with this name. With `as`, at most 100.
     count: Option<u32>,
-    /// In place of `count`: replaces the sender's earlier value of this name. At most 1,024 bytes.
+    /// A value of at most 1,024 bytes, in place of `count`. It replaces the sender's earlier value.
     value: Option<String>,
 }
 
@@ -107,7 +107,8 @@ pub(crate) struct ViewerCount {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct Typist {
-    /// The member who types, such as the user of your bot. Needs the scope `as`. Write `+` as `%2B`.
+    /// The member who types, such as the user of your bot. The key needs the scope `as`. Write `+`
+    /// as `%2B`.
     #[serde(rename = "as")]
     user: String,
 }
@@ -116,7 +117,7 @@ pub(crate) struct Typist {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ReadUpTo {
-    /// The number of the last message that the member has read. Missing: the newest one.
+    /// The number of the last message that the member has read. The default is the newest message.
     #[param(minimum = 1)]
     seq: Option<u64>,
 }
@@ -148,8 +149,8 @@ async fn show_typing(
 
 /// Send a signal
 ///
-/// Those who have the group open get it within about a second, merged with others. It is not stored,
-/// and may be lost. A repeated request counts again.
+/// Clients that have the group open get the signal within about a second, merged with others. It is
+/// not stored, and may be lost. A repeated request counts again.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/signals", request_body = NewSignal,
     params(GroupPath, Author),
@@ -201,8 +202,8 @@ async fn count_viewers(
 
 /// Mark messages as read by a member
 ///
-/// The mark never moves back. It also ends the user's unread mentions up to it, which a message in
-/// the user's name does not. Others see a receipt, unless the user has turned receipts off.
+/// The mark never moves back. It also marks the user's mentions up to that message as read; posting
+/// in the user's name does not. Others see a receipt, unless the user has turned receipts off.
 /// Threads that are counted separately stay unread. The response comes once the mark is stored,
 /// after about a second. The key also needs the scope `as`.
 #[utoipa::path(

@@ -39,10 +39,11 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct NewStream {
-    /// The user who writes. Missing: the application itself. Needs the scope `as`. Write `+` as `%2B`.
+    /// The user who writes. By default, the application writes in its own name. The key needs the
+    /// scope `as`. Write `+` as `%2B`.
     #[serde(rename = "as")]
     user: Option<String>,
-    /// The name of a bot that writes, at most 64 characters. Only without `as`.
+    /// The name of a bot that writes, at most 64 characters. You cannot combine it with `as`.
     bot: Option<String>,
     /// The number of the message that this one answers. Its author can stop the answer.
     reply_to: Option<u64>,
@@ -53,11 +54,11 @@ pub(crate) struct NewStream {
 /// A streamed text that has ended.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Streamed {
-    /// The number of its first message in the group.
+    /// The number of the first message that holds the text.
     seq: u64,
-    /// The numbers of all its messages. A text of more than 60 KiB has several.
+    /// The numbers of all messages that hold the text. A text of more than 60 KiB needs several.
     seqs: Vec<u64>,
-    /// `finished`, or `stopped` if somebody has stopped or recalled it.
+    /// How the text has ended: `finished`, or `stopped` if somebody has stopped or recalled it.
     streaming: String,
 }
 
@@ -110,7 +111,7 @@ async fn stream_message(
     }
 }
 
-/// What the messages of one request have in common.
+/// The state that all messages of one request share.
 struct StreamedText<'a> {
     api: &'a Api,
     attempt: &'a Attempt,
@@ -230,8 +231,8 @@ async fn wait_for_refusal(api: &Api, application: &Application, author: &Author)
 
 /// Stop a streamed message
 ///
-/// It keeps the text so far, and its writer learns of it. As a user, only its writer, the member whom
-/// it answers and admins can do this.
+/// The message keeps its text so far, and its writer is told to stop. With `as`, the user must be
+/// the writer, the member whom the message answers, or an admin.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/messages/{seq}/stop",
     params(GroupPath, MessagePath, Author),

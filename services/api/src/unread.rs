@@ -27,7 +27,7 @@ pub(crate) struct UnreadList {
     groups: Vec<UnreadGroup>,
     /// The ids of groups that cannot be reached now. They may have unread messages too.
     unknown: Vec<String>,
-    /// `page` for the next request. `null`: these were the last groups.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
@@ -39,8 +39,8 @@ pub(crate) struct UnreadGroup {
     direct: bool,
     /// The number of unread messages, without recalled ones and those that the user has deleted.
     unread: u64,
-    /// The number of unread mentions of the user, and of answers to them. One can be in a read
-    /// message: if an edit has added it, or the user has written without having seen it.
+    /// The number of unread mentions of the user, and of replies to the user. Such a mention can be
+    /// in a read message, if an edit has added it or the user has posted without seeing it.
     mentions: u64,
     /// The number of unread mentions of all members.
     mentions_of_all: u64,
@@ -51,7 +51,7 @@ pub(crate) struct UnreadGroup {
 /// Count the unread messages of a user
 ///
 /// The key also needs the scope `as`, and sees direct chats only with `direct`. A request examines
-/// `limit` groups, so a page can be empty although more follow.
+/// `limit` groups, so a page can be empty even if more pages follow.
 #[utoipa::path(
     get, path = "/v1/users/{user}/unread",
     params(UserPath, PageQuery),

@@ -34,7 +34,7 @@ pub(crate) struct UserBatch {
 pub(crate) struct SyncedUsers {
     /// The users that are stored as you have sent them, in the order of the request.
     users: Vec<User>,
-    /// The other users. Empty: the whole batch is stored.
+    /// The users that could not be stored. The list is empty if the whole batch is stored.
     failed: Vec<FailedUser>,
 }
 

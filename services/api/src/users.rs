@@ -47,16 +47,16 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 pub(crate) struct User {
     /// The id of the user in Folkmoot.
     id: String,
-    /// The name that others see. Empty: the user has none yet.
+    /// The name that others see. It is empty if the user has no name yet.
     name: String,
     /// The user cannot connect.
     disabled: bool,
     /// The region that stores the user's profile and private data.
     region: String,
-    /// The jurisdiction of `region`. Missing: it has none.
+    /// The jurisdiction of `region`, if the region has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     jurisdiction: Option<String>,
-    /// The id of the user in your application. Missing for a user who was created by an older
+    /// The id of the user in your application. It is missing for a user who was created by an older
     /// version, until the user connects or you create them again.
     #[serde(skip_serializing_if = "Option::is_none")]
     sub: Option<String>,
@@ -65,20 +65,20 @@ pub(crate) struct User {
     /// user contains it.
     #[serde(skip_serializing_if = "Option::is_none")]
     folkmoot_user: Option<String>,
-    /// The id of the user's picture, which changes with the picture. Missing: the user has none.
+    /// The id of the user's picture, if they have one. A new picture gets a new id.
     #[serde(skip_serializing_if = "Option::is_none")]
     picture: Option<String>,
-    /// A line that others see. Missing: the user has none.
+    /// The status line that others see, if the user has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     status: Option<String>,
-    /// Your own data. Missing: the user has none.
+    /// Your own data about the user, if there is any.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
-    /// Decides what the user may do. Missing: the default kind.
+    /// The user's kind, which decides what they may do. It is missing for the default kind.
     #[serde(skip_serializing_if = "Option::is_none")]
     kind: Option<String>,
-    /// When the user loses all access, in milliseconds since 1970. Missing: never.
+    /// When the user loses all access, in milliseconds since 1970, if their access expires.
     #[serde(skip_serializing_if = "Option::is_none")]
     until_ms: Option<u64>,
 }
@@ -109,15 +109,15 @@ pub(crate) struct NewUser {
     /// The id of the user in your application: the `sub` of its tokens. 1 to 512 bytes.
     #[schema(min_length = 1)]
     sub: String,
-    /// The region that stores a new user. Missing: that of this node. Users never move, so the
-    /// request fails with `already_exists` if the user lives in another region.
+    /// The region that stores a new user. The default is this node's region. Users never move, so
+    /// the request fails with `already_exists` if the user lives in another region.
     region: Option<String>,
-    /// The name that others see. At most 64 characters. Empty: the name stays as it is.
+    /// The name that others see. At most 64 characters. An empty name changes nothing.
     #[schema(max_length = 64)]
     name: Option<String>,
-    /// True: the sessions of the user end, and all nodes refuse its tokens.
+    /// If true, the user's sessions end, and all nodes refuse the user's tokens.
     disabled: Option<bool>,
-    /// A line that others see. At most 140 characters. The user can change it too.
+    /// The status line that others see, with at most 140 characters. The user can change it too.
     #[schema(max_length = 140)]
     status: Option<String>,
     /// Replaces your own data: at most 1 KiB as JSON. `null` removes it. All users can read it, and
@@ -127,7 +127,7 @@ pub(crate) struct NewUser {
     data: DataChange,
     /// A kind from `folkmoot kind ls`. It replaces the user's current kind.
     kind: Option<String>,
-    /// When the user loses all access, in milliseconds since 1970. 0: never.
+    /// When the user loses all access, in milliseconds since 1970. 0 means never.
     until_ms: Option<u64>,
 }
 
@@ -139,9 +139,9 @@ pub(crate) struct UserChange {
     /// 64 characters.
     #[schema(max_length = 64)]
     name: Option<String>,
-    /// True: the sessions of the user end, and all nodes refuse its tokens.
+    /// If true, the user's sessions end, and all nodes refuse the user's tokens.
     disabled: Option<bool>,
-    /// A line that others see. At most 140 characters. The user can change it too.
+    /// The status line that others see, with at most 140 characters. The user can change it too.
     #[schema(max_length = 140)]
     status: Option<String>,
     /// Replaces your own data: at most 1 KiB as JSON. `null` removes it. All users can read it, and
@@ -149,9 +149,9 @@ pub(crate) struct UserChange {
     #[serde(default)]
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: DataChange,
-    /// One of `folkmoot kind ls`. Empty: the default kind.
+    /// A kind from `folkmoot kind ls`. An empty text selects the default kind.
     kind: Option<String>,
-    /// When the user loses all access, in milliseconds since 1970. 0: never.
+    /// When the user loses all access, in milliseconds since 1970. 0 means never.
     until_ms: Option<u64>,
 }
 

@@ -34,7 +34,7 @@ impl VideoDemand {
     }
 }
 
-/// The pictures that may get more bandwidth than they have.
+/// Which video streams may get more bandwidth than they have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Growth {
     Nothing,

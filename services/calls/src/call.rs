@@ -31,6 +31,7 @@ const PLAN_EVERY: Duration = Duration::from_millis(200);
 /// must not lose the first word.
 const PLAN_SOON: Duration = Duration::from_millis(40);
 
+/// One call at this node, with its seats and its links to other nodes.
 #[derive(Debug)]
 pub struct Call {
     /// All seats, including those at other nodes, in the order of their arrival.
@@ -54,7 +55,7 @@ pub struct Call {
     planned: Instant,
     /// Whether something has changed since the last plan, which makes the next one due sooner.
     has_changed: bool,
-    /// When [`Self::run`] has something to do.
+    /// When [`Self::run`] must be called next. `None` while the call is idle.
     pub wake: Option<Instant>,
     /// Connections of ended seats that still have to deliver the reason. The call's thread takes
     /// them, since they can outlast the call.
@@ -263,7 +264,7 @@ impl Call {
         true
     }
 
-    /// Does what is due, and sets `wake`.
+    /// Makes a new plan if one is due, runs all connections, and sets `wake` to the next run.
     pub fn run(&mut self, load: Load, now: Instant) {
         if self.next_plan() <= now {
             self.free(|seat| seat.has_expired(now), None, now);
@@ -342,6 +343,7 @@ impl Call {
         }
     }
 
+    /// Forwards a packet from the seat at `index` to its receivers, and to other nodes.
     fn forward(&mut self, index: usize, packet: &Packet, now: Instant) {
         let (seat, track) = (&mut self.seats[index], packet.track);
         let source = Source {

@@ -176,7 +176,7 @@ impl Connection {
         self.control.take(bytes, now)
     }
 
-    /// Does what is due.
+    /// Sends the packets that are due, runs the WebRTC library, and adds its events to `events`.
     pub fn run(&mut self, now: Instant, events: &mut Vec<Event>) {
         let is_due = |wake: Option<Instant>| wake.is_some_and(|wake| wake <= now);
         let mut batch: Option<Batch> = None;
@@ -249,7 +249,7 @@ pub struct Farewell {
 }
 
 impl Farewell {
-    /// `None` if the client has no data channel.
+    /// Stops the media, and begins to send `why`. Returns `None` if the client has no data channel.
     pub fn new(mut connection: Connection, why: SeatEnd, now: Instant) -> Option<Self> {
         connection.egress.stop();
         let longest = if connection.peer.is_connected() {

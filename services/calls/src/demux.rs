@@ -18,7 +18,7 @@ const WAITING_PACKETS: usize = 256;
 /// Maximum number of TURN connections to one [`ConnectionEndpoint`]. A browser opens one on each of
 /// its networks.
 const RELAYS: usize = 8;
-/// Larger packets are dropped.
+/// Maximum size of an incoming packet, in bytes. Larger packets are dropped.
 pub const PACKET_BYTES: usize = 1_500;
 
 /// The secrets of one connection.
@@ -167,6 +167,7 @@ pub struct Demux {
 }
 
 impl Demux {
+    /// Registers an endpoint, so that ICE checks with its username reach it.
     pub fn open(&self, endpoint: &Arc<ConnectionEndpoint>) {
         self.by_name
             .write()
@@ -200,6 +201,7 @@ impl Demux {
         self.named(message.text(stun::USERNAME)?.split_once(':')?.0)
     }
 
+    /// Routes the answer to our ICE check with this `transaction` id to `endpoint`.
     pub fn expect_answer(
         &self,
         transaction: stun::Transaction,
@@ -214,6 +216,7 @@ impl Demux {
         self.by_transaction.write().remove(&transaction);
     }
 
+    /// Whether packets from `address` are routed to `endpoint`.
     pub fn is_admitted(&self, address: SocketAddr, endpoint: &Arc<ConnectionEndpoint>) -> bool {
         self.by_address
             .read()

@@ -84,12 +84,12 @@ struct Queued {
     expires: Instant,
 }
 
-/// What all places of a connection share.
+/// The encryption, pacing and bandwidth estimate that all streams of a connection share.
 #[derive(Debug)]
 struct Transport {
-    /// `None` before the handshake, and after [`Egress::stop`].
+    /// The SRTP keys. `None` before the handshake, and after [`Egress::stop`].
     srtp: Option<Srtp>,
-    /// `None` if the client reports no arrivals.
+    /// The bandwidth estimator. `None` if the client does not report when packets arrive.
     estimator: Option<Estimator>,
     /// When all packets sent so far would have left if they had kept exactly to the pace.
     busy_until: Instant,
@@ -128,6 +128,7 @@ impl Transport {
     }
 }
 
+/// Paces, encrypts and retransmits the outgoing audio and video of one connection.
 #[derive(Debug)]
 pub struct Egress {
     /// The outlets for pictures, followed by those for voices from the index `first_voice`.

@@ -19,7 +19,7 @@ const COMMANDS: usize = 2_048;
 /// reports up to 20 times a second, and waking costs more than the report.
 const REPORTS_WAIT: Duration = Duration::from_millis(20);
 
-/// Something to do with a call.
+/// A command for the thread that runs a call.
 #[derive(Debug)]
 pub enum Command {
     Join(

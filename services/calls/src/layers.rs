@@ -29,7 +29,7 @@ struct Layer {
     asked: Option<Instant>,
 }
 
-/// The layers that arrive of one track.
+/// The state of the simulcast layers that arrive for one track.
 #[derive(Debug)]
 pub struct Layers {
     stopped_after: Duration,
@@ -131,6 +131,7 @@ impl Layers {
         }
     }
 
+    /// Returns a snapshot of the layers that arrive now.
     pub fn choice(&self, now: Instant) -> LayerOffer {
         LayerOffer {
             bits: std::array::from_fn(|n| {

@@ -16,10 +16,11 @@ const BATCH_EVERY: Duration = Duration::from_millis(5);
 /// The state is repeated after this time, as a sign of life and with the latest rates.
 const STATE_EVERY: Duration = Duration::from_secs(1);
 
+/// The exchange of one call with one other node.
 #[derive(Debug)]
 pub struct Link {
     since: Instant,
-    /// When the other node's last state arrived.
+    /// When the other node last sent its state, which is its sign of life.
     heard: Option<Instant>,
     has_seats: bool,
     wanted: HashSet<(Source, usize)>,

@@ -85,7 +85,7 @@ pub struct Packet {
     /// When the packet was recorded, by the sender's clock. `None` before the sender's first
     /// report.
     pub recorded: Option<SystemTime>,
-    /// Empty for padding.
+    /// The RTP payload. It is empty in a padding packet.
     pub payload: Arc<[u8]>,
 }
 

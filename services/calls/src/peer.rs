@@ -45,10 +45,10 @@ pub enum Event {
     NeedsKeyFrame(usize),
 }
 
-/// The tracks of one kind: audio or video.
+/// A connection's tracks of one kind: audio or video.
 #[derive(Debug, Default)]
 struct Tracks {
-    /// `None` if the client lacks our codec.
+    /// The RTP payload type of our codec. `None` if the client lacks that codec.
     payload_type: Option<Pt>,
     /// The tracks that the client sends: first the microphone or camera, then the shared screen.
     sources: Vec<Mid>,
@@ -411,7 +411,7 @@ impl Peer {
         self.buffered_bytes().is_some_and(|bytes| bytes > 0)
     }
 
-    /// `None` unless the data channel is open.
+    /// The bytes that wait in the data channel. `None` unless the channel is open.
     fn buffered_bytes(&mut self) -> Option<usize> {
         let id = self.channel?;
         self.with(|rtc| Ok(rtc.channel(id).map(|mut channel| channel.buffered_amount())))?

@@ -18,7 +18,7 @@ use crate::demux::{Arrival, ConnectionEndpoint, Demux, ReplyPath};
 use crate::load::{Allowance, LEAST_BYTES};
 use crate::stun::{self, Draft, Message};
 
-/// The time in which a client has to show its password.
+/// The time within which a TURN client has to authenticate.
 const LOGIN: Duration = Duration::from_secs(5);
 /// Maximum number of unauthenticated connections; `STRANGERS_OF_ADDRESS` is the maximum from one
 /// address. A further one replaces the oldest, so that idle connections cannot keep out a client,
@@ -29,7 +29,7 @@ const STRANGERS_OF_ADDRESS: usize = 64;
 const ATTEMPTS: usize = 8;
 /// Timeout for a write. A client that reads nothing for this long counts as gone.
 const STALLED: Duration = Duration::from_secs(10);
-/// A larger frame ends the connection.
+/// Maximum size of a TURN frame, in bytes. A larger frame ends the connection.
 const FRAME_BYTES: usize = 2_048;
 /// Maximum bits a second that are read from one connection: what its seat may send, plus reports
 /// and TURN headers. Further frames wait in TCP, where they cost us nothing.

@@ -114,6 +114,7 @@ impl SeatConnection {
     }
 }
 
+/// One device's place in a call, at this node or at another.
 #[derive(Debug)]
 pub struct Seat {
     pub number: u64,

@@ -23,6 +23,7 @@ const BATCHES: usize = 4_096;
 /// A batch of a call's traffic, with its destination node.
 pub type Traffic = (CallId, NodeId, CallTraffic);
 
+/// The socket, queues and counters that all threads of a forwarder share.
 #[derive(Debug)]
 pub struct Shared {
     pub demux: Demux,

@@ -75,7 +75,7 @@ pub fn channel_data(frame: &[u8]) -> Option<(u16, &[u8])> {
     Some((channel, frame.get(4..4 + usize::from(number(frame, 2)?))?))
 }
 
-/// The reverse of [`channel_data`].
+/// Builds a TURN ChannelData frame, which [`channel_data`] parses.
 pub fn channel_frame(channel: u16, data: &[u8]) -> Vec<u8> {
     let mut frame = [
         &channel.to_be_bytes(),

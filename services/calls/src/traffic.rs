@@ -14,7 +14,7 @@ pub fn layer_to_wire(source: Source, layer: usize) -> CallLayer {
     }
 }
 
-/// `None` for a track or a layer that this version does not know.
+/// Decodes a source and its layer. `None` if this version does not know the track or the layer.
 pub fn layer_from_wire(layer: CallLayer) -> Option<(Source, usize)> {
     let source = Source {
         seat: layer.seat,

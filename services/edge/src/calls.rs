@@ -72,6 +72,7 @@ impl Forwarded {
         self.is_direct() && self.has_begun_here() && !self.has_connected
     }
 
+    /// Records that `user` has taken a seat or has given up. See `arrived`.
     fn arrive(&mut self, user: UserId) {
         if self.is_direct() || self.arrived.is_empty() {
             self.arrived.insert(user);
@@ -93,7 +94,7 @@ pub(crate) struct Calls {
 }
 
 impl Calls {
-    /// `None` if this node has no forwarder.
+    /// Creates the node's call service. Returns `None` if the node has no forwarder.
     pub(crate) fn of(core: &Arc<Core>) -> Option<Arc<Self>> {
         Some(Arc::new(Self {
             forwarder: core.options.forwarder.clone()?,

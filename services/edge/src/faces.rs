@@ -32,7 +32,7 @@ struct Slot {
     /// The HLC of the row from which this face comes. It grows with each change.
     hlc: u64,
     fresh_until: Option<Instant>,
-    /// The result of the read that is under way.
+    /// The cell in which concurrent callers wait for the running read of this face.
     reading: Option<Arc<OnceCell<Option<Face>>>>,
 }
 

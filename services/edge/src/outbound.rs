@@ -128,7 +128,7 @@ impl Outbound {
         }
     }
 
-    /// Runs `write`, and wakes the writer.
+    /// Runs `write` on the locked queue, and then wakes the session's writer task.
     fn write<T>(&self, write: impl FnOnce(&mut OutboundQueue) -> T) -> T {
         let done = write(&mut self.queue.lock());
         self.wake();

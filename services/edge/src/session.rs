@@ -81,7 +81,7 @@ impl Greeting {
 /// The session of a client whose `Hello` was accepted.
 pub(crate) struct Session {
     pub(crate) core: Arc<Core>,
-    /// `None`: calls are off at this node.
+    /// The calls that this node forwards. `None` if calls are turned off at this node.
     pub(crate) calls: Option<Arc<Calls>>,
     pub(crate) recipient: Arc<Recipient>,
     pub(crate) connection: Arc<dyn Connection>,

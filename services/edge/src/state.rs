@@ -44,7 +44,7 @@ const LOOKUPS_AT_ONCE: usize = 32;
 /// The services, limits and state that all sessions of an edge share.
 pub(crate) struct Core {
     pub(crate) cluster_port: Arc<dyn ClusterPort>,
-    /// Holds the money for red packets.
+    /// The ledger that holds the money for red packets (gifts that members share).
     pub(crate) ledger: Arc<dyn Ledger>,
     pub(crate) auth: watch::Sender<Arc<Auth>>,
     /// The names of the paused identity providers, whose sign-ins and sessions do not work.
@@ -200,7 +200,7 @@ impl Core {
         self.find_users.load(Ordering::Relaxed)
     }
 
-    /// `None` while link previews are off.
+    /// The service that makes link previews, or `None` while they are turned off.
     pub(crate) fn previews(&self) -> Option<&Arc<dyn PreviewService>> {
         let is_on = self.link_previews.load(Ordering::Relaxed);
         self.options.previews.as_ref().filter(|_| is_on)

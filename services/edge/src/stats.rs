@@ -70,6 +70,7 @@ pub struct EdgeStats {
     pub delivery_times: Durations,
 }
 
+/// The running totals behind [`EdgeStats`], whose fields have the same names.
 #[derive(Default)]
 pub(crate) struct Counters {
     pub(crate) sessions_quic: AtomicU64,

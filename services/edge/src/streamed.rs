@@ -314,8 +314,8 @@ fn charge(piece: Piece<'_>, new_bytes: usize, stream: &mut Stream) -> Result<(),
     Ok(())
 }
 
-/// Forgets the text of a message that its writer finishes. Returns the number of bytes already
-/// charged to the writer's quota.
+/// Drops this edge's text of a message that its writer finishes. Returns the number of bytes
+/// already charged to the writer's quota.
 pub(crate) async fn finish(core: &Arc<Core>, writer: Writer) -> usize {
     let shared = core.streams.get(key_of(writer));
     // Ignore the result and let the home decide, because the edit may be a retry of one that the
@@ -338,7 +338,7 @@ pub(crate) fn leave(core: &Core, writer: Writer, has_ended: bool) {
     }
 }
 
-/// The newest text that viewers have got of a message, if it is still being written.
+/// Returns the newest text that viewers have received, if the message is still being written.
 pub(crate) async fn live_text(
     core: &Arc<Core>,
     group: GroupId,

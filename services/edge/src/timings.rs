@@ -104,7 +104,7 @@ impl Timings {
         }
     }
 
-    /// The times of commits, and of deliveries.
+    /// Returns the histograms of the commit times and of the delivery times, in this order.
     pub(crate) fn read(&self) -> (Durations, Durations) {
         (self.commits.read(), self.deliveries.read())
     }

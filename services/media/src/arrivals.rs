@@ -29,9 +29,9 @@ const ASK_EVERY: Duration = Duration::from_secs(5);
 /// distinguishes equal arrivals.
 type Key = (GroupId, WatcherId, u64, u64);
 
-/// The arrivals of watchers.
+/// Tracks at which seq each watcher began to watch a group, which decides the files they may read.
 pub(crate) struct Arrivals {
-    /// Those of this node's sessions.
+    /// The arrivals of the watchers who are connected to this node.
     here: Arc<Mutex<BTreeSet<Key>>>,
     next_number: AtomicU64,
     /// Caches the results of [`Media::arrival_elsewhere`].
@@ -70,7 +70,7 @@ impl Arrivals {
         self.here.lock().range(all).next().map(|key| key.2)
     }
 
-    /// Answers another node.
+    /// Answers another node that asks from which seq a watcher may read here.
     pub(crate) fn answer(&self, wanted: &FindArrival) -> Reply {
         let group = GroupId::from_slice(&wanted.group).map_err(|_| Code::Invalid)?;
         let watcher = wanted.watcher[..].try_into().map_err(|_| Code::Invalid)?;

@@ -131,7 +131,7 @@ pub(crate) struct DownloadQuery {
 /// Where the part of the log begins whose files a reader may have.
 enum HistoryStart {
     At(u64),
-    /// See [`crate::arrivals`].
+    /// The reader is a watcher, whose history begins when they began to watch.
     AtArrival,
 }
 

@@ -99,6 +99,7 @@ impl Entry {
     }
 }
 
+/// The files that this node should have, in memory and in a journal on disk.
 pub(crate) struct Inventory {
     journal: PathBuf,
     /// The state of each file. The hash order differs between nodes, so two of them seldom copy the

@@ -140,7 +140,7 @@ pub struct Media {
     left_groups: parking_lot::Mutex<BTreeMap<GroupId, tokio::time::Instant>>,
     /// Caches on which other node each file was found.
     locations: Locations,
-    /// The files that are arriving, or moving into the bucket.
+    /// The running transfers to this node or into the bucket, so that callers share one per file.
     transfers: Cache<ObjectId, ()>,
     sending: Semaphore,
     receiving: Semaphore,

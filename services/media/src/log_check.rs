@@ -29,7 +29,7 @@ const AFTER_FAILURE: Duration = Duration::from_secs(1);
 /// Timeout for reading the head of a group when the record of a new file is created.
 const HEAD_WAIT: Duration = Duration::from_secs(2);
 
-/// Whether members may read the file.
+/// The result of a check of the log: whether members may read the file.
 type Answer = Result<bool, Fault>;
 pub(crate) type LogAnswers = Cache<ObjectId, Answer>;
 

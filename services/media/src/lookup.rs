@@ -17,7 +17,7 @@ use crate::objects::{FRESH, RECORDS, STALE, missing};
 
 pub(crate) type Reply = Result<media_reply::What, Fault>;
 
-/// The answer of another node that has a file.
+/// Another node that has a file, with the record that it has reported.
 #[derive(Clone)]
 pub(crate) struct Location {
     pub(crate) node: NodeId,
@@ -33,6 +33,7 @@ pub(crate) fn locations() -> Locations {
     locations.time_to_live(STALE).build()
 }
 
+/// The error for a reply of the wrong kind from another node.
 pub(crate) fn unexpected<T>(_: media_reply::What) -> Result<T, Fault> {
     Err(Fault::new(Code::Internal, "unexpected answer about a file"))
 }
@@ -137,7 +138,8 @@ impl Media {
         }
     }
 
-    /// The record in the bucket or in this node's folder.
+    /// Reads a file's record from the bucket or from this node's folder, without asking other
+    /// nodes.
     pub(crate) async fn record_here(&self, file: &ObjectId) -> Result<Arc<StoredObject>, Fault> {
         match (self.records.read(file).await, &self.before_bucket) {
             (Err(fault), Some(folder)) => folder.read(file).await.or(Err(fault)),
@@ -209,7 +211,7 @@ impl Media {
         self.parts.get((file, number), fetch).await
     }
 
-    /// A part from the bucket or from this node's folder.
+    /// Reads a part of a file from the bucket or this node's folder, without asking other nodes.
     pub(crate) async fn part_here(&self, file: &ObjectId, number: u64) -> Result<Bytes, Fault> {
         match (self.records.part(file, number).await, &self.before_bucket) {
             (Err(fault), Some(folder)) => folder.part(file, number).await.or(Err(fault)),

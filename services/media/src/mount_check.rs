@@ -40,8 +40,8 @@ pub(crate) fn mark_at_first_start(folder: &Path, record: &Path, inventory: &Inve
 }
 
 impl Media {
-    /// Takes the current folder as this node's own, because it has the node's files, or because an
-    /// operator has given them up.
+    /// Marks the current folder as this node's own. Call it if the folder has the node's files, or
+    /// if an operator has accepted their loss.
     pub(crate) fn accept_folder(&self) {
         if let Err(error) = mark(&self.folder) {
             tracing::warn!(%error, "cannot mark the `media` folder");

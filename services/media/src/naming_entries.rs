@@ -22,7 +22,7 @@ const CATCH_UP_PAUSE: Duration = Duration::from_millis(250);
 /// Maximum number of retries while the replica of the log lags behind the home.
 const CATCH_UP_TRIES: usize = 20;
 
-/// The result of a search.
+/// The result of a search of the log for the entries that refer to certain files.
 #[derive(Debug, Default)]
 pub(crate) struct NamingEntries {
     /// For each wanted file that was found, the seqs of the entries that name it.

@@ -78,9 +78,9 @@ pub(crate) struct Records {
     withdrawals: Objects,
     /// Lists the files of a folder; `None` for a bucket.
     inventory: Option<Arc<Inventory>>,
-    /// Says which records `withdrawals` may have. `None`: all.
+    /// Tells which groups this node may store records of in `withdrawals`. `None` allows all.
     cluster_port: Option<Arc<dyn ClusterPort>>,
-    /// Held while a record changes.
+    /// The lock that serializes the changes of records.
     changing: Mutex<()>,
     /// The folders in which this node has written or deleted objects.
     changed_folders: parking_lot::Mutex<BTreeSet<String>>,

@@ -26,6 +26,7 @@ impl Drop for CachedPart {
     }
 }
 
+/// The disk cache for parts of files that this node does not store itself.
 pub(crate) struct Parts {
     folder: PathBuf,
     kept: Cache<Part, (Arc<CachedPart>, u32)>,
@@ -33,7 +34,7 @@ pub(crate) struct Parts {
     next: AtomicU64,
 }
 
-/// Why a part is not in the cache.
+/// The reason why a part could not be put into the cache.
 #[derive(Clone)]
 enum NotCached {
     Fetch(Fault),

@@ -516,7 +516,7 @@ impl Media {
         recovered
     }
 
-    /// The step of [`Self::recover`] for a file that another node has.
+    /// Fetches a broken replica again from the node in `found`. A node abroad deletes it instead.
     async fn replace_broken(&self, file: ObjectId, found: Location) -> Result<(), Fault> {
         let group = group_of(&found.record).ok_or_else(missing)?;
         if self.confirmed_permit(group).await.is_ok() {

@@ -16,7 +16,7 @@ use crate::search::unused_before;
 /// Number of groups whose homes are looked up concurrently.
 const LOOKUPS_AT_ONCE: usize = 32;
 
-/// Something that this node's disk has of a file, apart from the cache.
+/// An upload, a replica or a withdrawal record on this node's disk. Cached parts do not count.
 struct Stored {
     file: ObjectId,
     /// `None` if the file's record is unreadable.

@@ -31,6 +31,7 @@ const TURNS_MAX: usize = 1_024;
 /// Extension of the file that holds an upload's record.
 const RECORD: &str = "about";
 
+/// The unfinished uploads in this node's folder.
 pub(crate) struct Uploads {
     folder: PathBuf,
     opened: SystemTime,
@@ -39,7 +40,7 @@ pub(crate) struct Uploads {
     pub(crate) reserve: AtomicU64,
 }
 
-/// Lets one request at a time work on an upload.
+/// The lock that lets one request at a time work on an upload.
 #[derive(Clone, Default)]
 struct UploadLock {
     lock: Arc<AsyncMutex<()>>,

@@ -19,6 +19,7 @@ const KNOWN_MAX: usize = 100_000;
 /// Identifies the URL of a webhook: its group, and the hash of its secret.
 type Url = (GroupId, Bytes);
 
+/// The rate limits for requests to incoming webhooks.
 pub(super) struct Admission {
     /// The URLs that were webhooks when they were last called.
     known: Mutex<BTreeSet<Url>>,

@@ -54,6 +54,7 @@ pub enum Verdict {
     Dropped,
 }
 
+/// The address pairs on which a client has proven that it receives, and the pending checks.
 #[derive(Debug)]
 pub struct Routes {
     endpoint: Arc<ConnectionEndpoint>,
@@ -106,7 +107,7 @@ impl Routes {
         }
     }
 
-    /// Takes a client's check, or its answer to one of ours.
+    /// Handles a STUN message: an ICE check from the client, or its answer to a check of ours.
     pub fn receive(&mut self, arrival: &Arrival) -> Verdict {
         let Some(message) = Message::parse(&arrival.bytes) else {
             return Verdict::Dropped;

@@ -44,7 +44,7 @@ const LATE_REPORT: i64 = 500_000;
 /// `usual_loss` is a moving average over about this many packets.
 const LOSS_PACKETS: f64 = 200.0;
 
-/// What became of a packet.
+/// Whether a sent packet has arrived, according to the client's reports.
 #[derive(Debug, Clone, Copy)]
 enum Delivery {
     /// The packet arrived. Both fields are in microseconds. `at` is by the client's clock, so
@@ -130,7 +130,7 @@ impl Estimator {
         (now - self.started).as_micros() as i64
     }
 
-    /// Asks for reports about all packets for a while.
+    /// Makes every packet ask for an arrival report, for [`ALERT_DURATION`] from now.
     pub fn alert(&mut self, now: Instant) {
         self.alert_until = now + ALERT_DURATION;
     }

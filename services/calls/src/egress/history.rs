@@ -22,9 +22,10 @@ struct Entry {
     requested: Option<Instant>,
 }
 
+/// The recently sent packets of one stream, kept for retransmission.
 #[derive(Debug, Default)]
 pub struct History {
-    /// In the order of their seqs.
+    /// The sent packets, in the order of their sequence numbers.
     entries: VecDeque<Entry>,
     /// Seqs below this are refused, because they may have been used and forgotten.
     floor: u64,

@@ -65,7 +65,7 @@ pub struct Draft<'a> {
     pub stream: StreamId,
     pub seq: u64,
     pub time: u32,
-    /// `None` for a packet that has only padding.
+    /// The media that the packet carries. `None` for a packet that has only padding.
     pub content: Option<&'a Content>,
     pub padding: u8,
 }

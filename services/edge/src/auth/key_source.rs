@@ -12,7 +12,7 @@ use super::Key;
 /// How long a client waits for newer keys when no known key fits its token.
 const RENEWAL_WAIT: Duration = Duration::from_secs(5);
 
-/// The keys, and the requests for newer ones.
+/// The token keys that can change at runtime, and the channels that request newer keys.
 #[derive(Debug, Default)]
 pub(super) struct ChangingKeys {
     keys: RwLock<Arc<Vec<Key>>>,

@@ -81,7 +81,7 @@ fn rsa(algorithm: &str) -> Option<&'static RsaParameters> {
 }
 
 impl std::fmt::Debug for Verifier {
-    /// Hides the key.
+    /// Prints only the algorithm, so that no log contains the key.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
             Self::Hs256(_) => "HS256",

@@ -34,7 +34,7 @@ pub(super) struct SeatHolder {
     creator: String,
     /// When the user was last signed out of all sessions, as known at the start of this session.
     signed_out_ms: u64,
-    /// With `session`, when a guest's access ends. Without it, when the token expires.
+    /// When a guest's access ends if `session` is set, or else when the token expires.
     until_ms: u64,
     /// When the seat was taken, or when the group's home last confirmed that its user is a member.
     pub(super) confirmed: Instant,
@@ -55,8 +55,8 @@ impl SeatHolder {
         })
     }
 
-    /// Takes over the credential of a newer session. Keeps `confirmed`, because a credential says
-    /// nothing about the membership.
+    /// Replaces the seat's credential with that of a newer session. Keeps `confirmed`, because a
+    /// credential says nothing about the membership.
     pub(super) fn renew(&mut self, newer: Self) {
         *self = Self {
             confirmed: self.confirmed,

@@ -251,8 +251,8 @@ impl Calls {
         }
     }
 
-    /// Reads the state of the call's message in the chat (its "line") from the home. `None` if the
-    /// message is recalled or has expired, or if the home does not answer.
+    /// Reads the state of the call's message from the group's home. `None` if the message is
+    /// recalled or has expired, or if the home does not answer.
     async fn call_state(&self, call: CallId) -> Option<CallValue> {
         let key = RowKey::Reactions(call.seq);
         let read = self.core.cluster_port.row_at_home(call.group, key);

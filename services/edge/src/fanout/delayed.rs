@@ -66,7 +66,7 @@ impl Delayed {
         has_changed
     }
 
-    /// Lets the next version of the group's row pass at once.
+    /// Forgets the known settings, so that the next version of the group's row is sent at once.
     pub(super) fn forget_settings(&mut self) {
         self.settings = None;
     }

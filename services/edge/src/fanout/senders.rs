@@ -14,7 +14,7 @@ use tokio::sync::mpsc;
 
 use crate::faces::{Face, Faces, faces_frame, sender_of};
 
-/// The senders whose faces the sessions of a group are yet to get.
+/// The senders whose names and pictures (faces) a group's sessions have not been sent yet.
 pub(super) struct Senders {
     faces: Arc<Faces>,
     /// Asks another task to read a face, because the publisher may hold locks that a read needs.
@@ -86,7 +86,7 @@ impl Senders {
     }
 }
 
-/// The faces of one flush.
+/// The senders' names and pictures that go out when one batching window closes.
 pub(super) struct SenderFaces {
     /// The faces, each with the seq of an entry of its user.
     faces: Vec<(u64, Face)>,

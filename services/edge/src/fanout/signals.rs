@@ -17,9 +17,9 @@ use crate::outbound::turns::Turn;
 #[derive(Default)]
 pub(crate) struct PushedSignals {
     pub(crate) sent: u64,
-    /// Frames that slow sessions did not get.
+    /// The number of frames that were dropped because their sessions were slow.
     pub(crate) dropped: u64,
-    /// Whether a session still lacks the number of viewers.
+    /// Whether any session has not been sent the current number of viewers yet.
     pub(crate) lacks_viewers: bool,
 }
 

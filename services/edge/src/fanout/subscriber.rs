@@ -43,7 +43,7 @@ pub(crate) struct GroupInfo {
     pub(crate) value: GroupValue,
     /// Whether somebody else has added the member, and the member has not written anything yet.
     pub(crate) only_added: bool,
-    /// Only for a watcher: the version of the group's row.
+    /// The version of the group's row. Set only for a watcher.
     pub(crate) group_version: MemberVersion,
 }
 
@@ -78,10 +78,10 @@ pub(super) struct Subscriber {
     pub(super) sent_viewers: Option<u64>,
     /// Whether the viewer count leaves this session out, because it would reveal a hidden presence.
     pub(super) is_hidden: bool,
-    /// Keeps the node following the group.
+    /// The subscription that makes this node receive the group's entries.
     pub(super) subscription: GroupSubscription,
     pub(super) visible_from: u64,
-    /// Only for a watcher from whom earlier messages are hidden: opens the files of later ones.
+    /// Lets a watcher who cannot see earlier messages download the files of later messages.
     pub(super) arrival: Option<Arrival>,
     /// The version of the last pushed row that has set `visible_from`.
     pushed_version: MemberVersion,
@@ -150,7 +150,7 @@ impl Skipped {
     }
 }
 
-/// Rows, and their frames.
+/// Changed rows, together with the frames that encode them.
 type EncodedRows = (Vec<Row>, Vec<Bytes>);
 
 /// Caches the frames of one flush, so that each is encoded once for all sessions that get it.

@@ -80,7 +80,7 @@ pub(crate) struct TurnSender {
     websocket: mpsc::UnboundedSender<Turn>,
 }
 
-/// The turns that wait.
+/// The receiving ends of the two queues of turns, one for each transport.
 pub(crate) struct TurnReceiver {
     quic: mpsc::UnboundedReceiver<Turn>,
     websocket: mpsc::UnboundedReceiver<Turn>,
@@ -182,8 +182,8 @@ impl SentTurn {
         }
     }
 
-    /// The outcome of most samples, once it is known. Single clients may be gone, or may have sent
-    /// something else.
+    /// Returns the outcome of the majority of the samples, or `None` while it is open. A single
+    /// sample can mislead, because its client may be gone or may have sent other data.
     fn outcome(&mut self) -> Option<Outcome> {
         self.samples.iter_mut().for_each(Sample::update);
         let is_usual = |outcome| {

@@ -179,6 +179,7 @@ async fn propose(session: &Session, call: CallId, change: Change) -> Reply {
     session.change(call.group, call.change(change)).await
 }
 
+/// Builds the change that records this device's answer to a ringing call.
 fn answer_of(session: &Session, answer: AnswerCall) -> Change {
     Change::Answer(AnswerCall {
         user: session.user.to_bytes(),

@@ -7,7 +7,7 @@ use prost::Message;
 /// The cost of a request.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Cost {
-    /// The work for the voters, as the equivalent number of small messages.
+    /// The request's load on the Raft voters, as the equivalent number of small messages.
     pub(crate) sends: u32,
     /// The bytes that stay on the voters' disks.
     pub(crate) bytes: usize,
@@ -54,7 +54,7 @@ fn message_sends(send: &Send) -> u32 {
     u32::try_from(cost).unwrap_or(u32::MAX).max(least)
 }
 
-/// A draft costs as much as a message of its length.
+/// The cost of an `UpdateOwn` in `sends`: that of a message as long as its draft.
 pub(super) fn draft_sends(update: &UpdateOwn) -> u32 {
     let bytes = update.draft.as_ref().map_or(0, String::len);
     1 + (bytes / limits::SEND_BYTES) as u32

@@ -44,7 +44,7 @@ const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs
 struct ListedGroup {
     group: GroupId,
     listed: ListedValue,
-    /// The head and the cursor. Empty if unknown, or if the group was removed from the list.
+    /// The group's head and the user's read cursor. Empty if unknown, or if the user has left.
     standing: ReadState,
     /// Number of unread entries that the user has deleted for themselves only.
     deleted: u64,
@@ -463,6 +463,7 @@ impl Audience for Session {
     }
 }
 
+/// The user's conversations that match `filter`, or all of them without one.
 fn matching<'a>(session: &'a Session, filter: Option<&GroupFilter>) -> Conversations<'a> {
     Conversations {
         cluster_port: session.port(),
@@ -566,8 +567,8 @@ pub(super) async fn list_groups(session: &Session, request: &ListGroups) -> Repl
     }))
 }
 
-/// A page of the list that is sorted by the newest message. `None`: answer in the order of ids, as
-/// an older node does.
+/// Reads a page of the user's groups, sorted by their newest message. Returns `None` if the homes
+/// cannot sort during an upgrade, and the caller must answer in the order of ids.
 async fn newest_first(
     session: &Session,
     request: &ListGroups,
@@ -597,8 +598,8 @@ async fn newest_first(
     }))
 }
 
-/// The rows of as many of the `listed` groups as fit into a frame. Only a page of many groups with
-/// long names and much data is too large. A request by id has fewer groups.
+/// Builds the summaries of as many `listed` groups as fit into a frame. Only a page of many groups
+/// with long names and much data is too large. A request by id has fewer groups.
 async fn summaries(
     session: &Session,
     request: &ListGroups,

@@ -85,7 +85,7 @@ pub(super) async fn add_last_messages(
     }
 }
 
-/// The names of those users whose homes answer in time.
+/// Reads the names of `users`. Leaves out those whose homes do not answer in time.
 async fn names_in_time(session: &Session, users: BTreeSet<UserId>) -> BTreeMap<UserId, String> {
     let mut reads = Vec::new();
     for user in users {

@@ -99,7 +99,7 @@ fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
     }
 }
 
-/// The members among these users.
+/// Reads the member rows of `users`, and leaves out those who are not members.
 async fn members_among(
     session: &Session,
     group: GroupId,

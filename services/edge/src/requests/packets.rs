@@ -19,7 +19,7 @@ use super::send::{check_id, new_append};
 use crate::session::send_queue::reply_to;
 use crate::session::{Session, refuse_rejected};
 
-/// Reserves the money, and then sends the message.
+/// Sends a red packet: reserves its money in the ledger, and then posts its message.
 pub(super) async fn send(session: &Session, request: SendPacket) -> Reply {
     let group = group_id(&request.group)?;
     check_id(&request.client_msg_id)?;

@@ -47,7 +47,7 @@ pub(super) async fn person(
     }
 }
 
-/// The names of users, as far as their homes can be reached.
+/// Reads the names of `users`. Leaves out those whose homes cannot be reached.
 pub(super) async fn names(session: &Session, users: Vec<UserId>) -> BTreeMap<UserId, String> {
     let read = |user: UserId| async move { Some((user, session.core.faces.name(user).await?)) };
     let reads = stream::iter(users.into_iter().map(read));

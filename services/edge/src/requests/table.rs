@@ -27,12 +27,12 @@ use super::{bans, calls, directory, keys, mentions, notes, reports, scheduled, s
 use crate::session::activation_queue::ActivationRequest::{Activate, Deactivate};
 use crate::session::{PendingRequest, Session};
 
-/// Users of all kinds may send the request.
+/// Marks a request that users of all kinds may send.
 const ALL: Option<UserRight> = None;
 /// The handler checks the rights itself, because the required right, or whether the user may reach
 /// another user, depends on the request's content.
 const BY_CONTENT: Option<UserRight> = None;
-/// The user's kind must have this right. The same holds for `INVITE` and `DIRECTORY`.
+/// Marks a request that needs the right to create groups. `INVITE` and `DIRECTORY` work alike.
 const CREATE: Option<UserRight> = Some(UserRight::Create);
 const INVITE: Option<UserRight> = Some(UserRight::Invite);
 const DIRECTORY: Option<UserRight> = Some(UserRight::Directory);

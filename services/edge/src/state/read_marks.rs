@@ -32,7 +32,7 @@ pub(crate) struct Mark {
 /// The rate-limiting state of one user in one group.
 struct Reader {
     session: SessionId,
-    /// The furthest mark.
+    /// The user's highest read mark in the group.
     mark: Mark,
     /// Whether `mark` is held back: the cluster has not accepted it yet.
     is_held: bool,
@@ -47,7 +47,7 @@ impl Reader {
     }
 }
 
-/// The readers whose marks are paced.
+/// The users whose read marks this edge rate-limits.
 #[derive(Default)]
 pub(super) struct ReadMarks {
     readers: BTreeMap<(UserId, GroupId), Reader>,

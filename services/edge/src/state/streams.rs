@@ -99,6 +99,7 @@ impl Stream {
 
 pub(crate) type SharedStream = Arc<Mutex<Stream>>;
 
+/// The messages that are being streamed through this edge.
 #[derive(Default)]
 pub(crate) struct Streams {
     all: Mutex<BTreeMap<StreamKey, SharedStream>>,

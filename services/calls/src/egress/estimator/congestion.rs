@@ -42,6 +42,7 @@ struct Interval {
     has_loss: bool,
 }
 
+/// Detects congestion from the delays and the losses of packets.
 #[derive(Debug, Default)]
 pub struct Detector {
     interval: Option<Interval>,

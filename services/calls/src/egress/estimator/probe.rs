@@ -13,9 +13,10 @@ const EXTRA_LOSSES: f64 = 3.0;
 /// Minimum number of arrived packets from which a rate is calculated.
 const LEAST_PACKETS: u32 = 5;
 
+/// A short test that sends faster than the estimate, to find out whether the path carries it.
 #[derive(Debug)]
 pub struct Probe {
-    /// Bits a second.
+    /// The rate at which the probe sends, in bits a second.
     pub rate: u64,
     pub until: Instant,
     first_seq: u64,
