@@ -347,8 +347,9 @@ impl Api {
         let has_kind = held.kind_hlc > 0
             && change.kind.as_ref().is_none_or(|kind| *kind == held.kind)
             && change.until_ms.is_none_or(|ms| ms == held.until_ms);
-        let set_kind = self.kind_change(user, change.kind, change.until_ms)?;
-        let set_kind = set_kind.filter(|_| !has_kind);
+        let names_kind = change.kind.is_some() || change.until_ms.is_some();
+        let set_kind = || kinds::change(&*self.cluster_port, user, change.kind, change.until_ms);
+        let set_kind = names_kind.then(set_kind).transpose()?.filter(|_| !has_kind);
         let details = SetDetails {
             status: change.status.filter(|status| *status != held.status),
             data: change.data.filter(|data| *data != held.data),
@@ -378,19 +379,6 @@ impl Api {
     async fn describe(&self, user: UserId) -> Result<Json<User>, Failure> {
         let person = self.person(user).await?;
         Ok(Json(User::new(user, person, self.home_in(user.region()))))
-    }
-
-    /// Builds the command that changes the user's kind or the time at which their access ends.
-    /// Returns `None` if the request changes neither.
-    fn kind_change(
-        &self,
-        user: UserId,
-        kind: Option<String>,
-        until_ms: Option<u64>,
-    ) -> Result<Option<command::Op>, Fault> {
-        let changes = kind.is_some() || until_ms.is_some();
-        let change = || kinds::change(&*self.cluster_port, user, kind, until_ms);
-        changes.then(change).transpose()
     }
 
     /// Changes picture, status or data of a user.

@@ -102,8 +102,8 @@ impl Edge {
     pub fn new(cluster_port: Arc<dyn ClusterPort>, auth: Auth, options: EdgeOptions) -> Arc<Self> {
         let (core, work) = Core::new(cluster_port, auth, options);
         let edge = Arc::new(Self {
-            core: Arc::clone(&core),
             calls: Calls::of(&core),
+            core,
             sessions: TaskTracker::new(),
             background: TaskTracker::new(),
         });
@@ -113,36 +113,29 @@ impl Edge {
             face_reads,
             turns,
         } = work;
-        edge.run(turns.run());
+        edge.run(|_| turns.run());
         if let Some(calls) = edge.calls.clone() {
-            edge.run(calls.send_traffic());
+            edge.run(|_| calls.send_traffic());
         }
-        let windows = Arc::clone(&core);
-        edge.run(async move { windows.fanout.close_windows(deadlines).await });
-        let reader = Arc::clone(&core);
-        edge.run(async move { reader.fanout.read_faces(face_reads).await });
-        let notifier = Arc::clone(&core);
-        edge.run(async move {
+        edge.run(|core| async move { core.fanout.close_windows(deadlines).await });
+        edge.run(|core| async move { core.fanout.read_faces(face_reads).await });
+        edge.run(|core| async move {
             loop {
-                tokio::time::sleep_until(notifier.cluster_port.next_beat(NOTIFY_INTERVAL)).await;
+                tokio::time::sleep_until(core.cluster_port.next_beat(NOTIFY_INTERVAL)).await;
                 while let Ok(subscription) = ended.try_recv() {
                     drop(subscription);
                 }
-                notifier.end_disabled();
-                notifier.send_due_marks(Instant::now());
-                notifier.notify_unread(Instant::now());
-                notifier.fanout.push_changed_faces();
+                core.end_disabled();
+                core.send_due_marks(Instant::now());
+                core.notify_unread(Instant::now());
+                core.fanout.push_changed_faces();
             }
         });
-        let exchange = Arc::clone(&core);
-        edge.run(async move { signals::run(&exchange).await });
-        let lookups = Arc::clone(&core);
-        edge.run(async move { lookups.run_lookups().await });
-        let providers = Arc::clone(&core);
-        edge.run(async move { connection::follow_providers(&providers).await });
-        let presence = Arc::clone(&core);
-        edge.run(async move { presence.sync_presence().await });
-        edge.run(async move {
+        edge.run(|core| async move { signals::run(&core).await });
+        edge.run(|core| async move { core.run_lookups().await });
+        edge.run(|core| async move { connection::follow_providers(&core).await });
+        edge.run(|core| async move { core.sync_presence().await });
+        edge.run(|core| async move {
             loop {
                 let beat = core.cluster_port.next_beat(NOTIFY_INTERVAL);
                 let _ = tokio::time::timeout_at(beat, core.fanout.check_requested()).await;
@@ -152,9 +145,9 @@ impl Edge {
         edge
     }
 
-    /// Runs a background task until the edge stops.
-    fn run(&self, work: impl Future<Output = ()> + Send + 'static) {
-        let stopped = self.core.stopped.clone();
+    /// Runs a background task until the edge stops. `task` gets the shared state.
+    fn run<F: Future<Output = ()> + Send + 'static>(&self, task: impl FnOnce(Arc<Core>) -> F) {
+        let (stopped, work) = (self.core.stopped.clone(), task(Arc::clone(&self.core)));
         self.background.spawn(async move {
             tokio::select! {
                 biased;
@@ -447,9 +440,9 @@ impl EdgePort for Edge {
 
     fn reauthorize(&self, is_of: &dyn Fn(&GroupId) -> bool) {
         self.core.fanout.suspend_live(is_of);
-        let (core, users) = (Arc::clone(&self.core), self.core.fanout.users_of(is_of));
+        let users = self.core.fanout.users_of(is_of);
         if !users.is_empty() {
-            self.run(async move { core.end_unconfirmed(users).await });
+            self.run(|core| async move { core.end_unconfirmed(users).await });
         }
     }
 

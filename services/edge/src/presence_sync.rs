@@ -5,12 +5,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_ports::presence::{Answer, PresenceUpdate, States};
-use folkmoot_wire::proto::UserPresence;
 use folkmoot_wire::{Fault, GroupId, NodeId, ShardId, UserId, limits};
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use tokio::time::{sleep, timeout_at};
 
-use crate::outbound::recipient::{Recipient, SessionId};
+use crate::outbound::recipient::Recipient;
 use crate::presence::{Changes, changed};
 use crate::state::Core;
 
@@ -91,22 +90,18 @@ impl Core {
 
     fn push_presence(&self, changes: Changes) {
         for ((session, group), users) in changes {
-            self.push_presence_to(session, group, users);
-        }
-    }
-
-    fn push_presence_to(&self, session: SessionId, group: GroupId, users: Vec<UserPresence>) {
-        let Some(recipient) = self.recipient(session) else {
-            return;
-        };
-        let is_own = group == recipient.user.self_group();
-        if !is_own && !recipient.groups.lock().active.contains(&group) {
-            self.presence.unwatch(session, group);
-        } else if !recipient
-            .outbound
-            .push_optional(&group, changed(&group, users))
-        {
-            self.presence.missed(session, group);
+            let Some(recipient) = self.recipient(session) else {
+                continue;
+            };
+            let is_own = group == recipient.user.self_group();
+            if !is_own && !recipient.groups.lock().active.contains(&group) {
+                self.presence.unwatch(session, group);
+            } else if !recipient
+                .outbound
+                .push_optional(&group, changed(&group, users))
+            {
+                self.presence.missed(session, group);
+            }
         }
     }
 }

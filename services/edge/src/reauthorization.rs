@@ -305,7 +305,8 @@ impl Core {
         let Ok(Some(head)) = self.cluster_port.head(group).await else {
             return self.fanout.check_later(group);
         };
-        let Ok(value) = self.group_row(group).await else {
+        let row = self.cluster_port.row(group, RowKey::Group).await;
+        let Ok(Some(value)) = row.map(group_of) else {
             return self.fanout.check_later(group);
         };
         let check = |recipient: Arc<Recipient>| self.check(group, recipient, &head, &value);
@@ -318,11 +319,6 @@ impl Core {
         if !all_done {
             self.fanout.check_later(group);
         }
-    }
-
-    async fn group_row(&self, group: GroupId) -> Result<GroupValue, Fault> {
-        let row = self.cluster_port.row(group, RowKey::Group).await?;
-        Ok(group_of(row).ok_or(Code::NotFound)?)
     }
 
     /// Checks the access of one suspended session, and resumes or revokes it. Returns false if the

@@ -234,7 +234,7 @@ impl Media {
             .collect();
         let name = object_name(&id);
         let stored = self.records.objects.put(&name, bytes).await;
-        stored.map_err(|error| failed(&error))?;
+        stored.map_err(failed)?;
         let record = StoredObject {
             original: original.to_bytes(),
             checksums,

@@ -37,7 +37,7 @@ pub(crate) fn missing() -> Fault {
 }
 
 /// Converts an error of the object store to the one that a user sees. The details are only logged.
-pub(crate) fn failed(error: &ObjectError) -> Fault {
+pub(crate) fn failed(error: ObjectError) -> Fault {
     match error {
         ObjectError::NotFound => missing(),
         ObjectError::Full => Fault::new(Code::Unavailable, "the disk for files is full"),
@@ -51,7 +51,7 @@ pub(crate) fn failed(error: &ObjectError) -> Fault {
 
 /// Converts an error of this node's disk to the one that a user sees.
 pub(crate) fn disk(error: std::io::Error) -> Fault {
-    failed(&error.into())
+    failed(error.into())
 }
 
 /// Whether a file is deleted, or only waits for that: it is withdrawn, and no report needs it.
@@ -115,14 +115,12 @@ impl Records {
 
     /// Fails if the fence of `objects` forbids writes. Call this before work that leads to a write.
     pub(crate) fn check_writable(&self) -> Result<(), Fault> {
-        let checked = self.objects.fence().check_write();
-        checked.map_err(|error| failed(&error))
+        self.objects.fence().check_write().map_err(failed)
     }
 
     /// Fails if the fence of `objects` forbids deletions. Call this before work that leads to one.
     pub(crate) fn check_deletable(&self) -> Result<(), Fault> {
-        let checked = self.objects.fence().check_delete();
-        checked.map_err(|error| failed(&error))
+        self.objects.fence().check_delete().map_err(failed)
     }
 
     /// Whether all files must be kept, because a copy of the cluster may need them. Recalled files
@@ -195,7 +193,7 @@ impl Records {
         if stored == Err(ObjectError::NotFound) {
             self.forget(file).await;
         }
-        let stored = stored.map_err(|error| failed(&error))?;
+        let stored = stored.map_err(failed)?;
         let (bytes, is_undated) = match self.withdrawal(file).await? {
             Some(bytes) if bytes.is_empty() => (stored, true),
             bytes => (bytes.unwrap_or(stored), false),
@@ -218,26 +216,26 @@ impl Records {
     async fn withdrawal(&self, file: &ObjectId) -> Result<Option<Bytes>, Fault> {
         match self.withdrawals.get(&file.to_string()).await {
             Err(ObjectError::NotFound) => Ok(None),
-            found => found.map(Some).map_err(|error| failed(&error)),
+            found => found.map(Some).map_err(failed),
         }
     }
 
     async fn drop_withdrawal(&self, file: &ObjectId) -> Result<(), Fault> {
         let deleted = self.withdrawals.delete(&file.to_string()).await;
-        deleted.map_err(|error| failed(&error))
+        deleted.map_err(failed)
     }
 
     /// Stores the local file at `path` as the content of `file`.
     pub(crate) async fn put_content(&self, file: &ObjectId, path: &Path) -> Result<(), Fault> {
         let stored = self.objects.put_file(&object_name(file), path).await;
-        stored.map_err(|error| failed(&error))
+        stored.map_err(failed)
     }
 
     /// Writes the record of a file. The file exists from then on.
     pub(crate) async fn write(&self, file: &ObjectId, record: StoredObject) -> Result<(), Fault> {
         let name = Self::record_name(file);
         let stored = self.objects.put(&name, record.encode_to_vec()).await;
-        stored.map_err(|error| failed(&error))?;
+        stored.map_err(failed)?;
         self.note_change(file);
         if let Some(inventory) = &self.inventory {
             inventory.add(*file, origin_of(&record));
@@ -294,7 +292,7 @@ impl Records {
                 Ok(Replica::Stored(record))
             }
             Ok(_) | Err(ObjectError::NotFound) => Ok(Replica::Missing),
-            Err(error) => Err(failed(&error)),
+            Err(error) => Err(failed(error)),
         }
     }
 
@@ -314,8 +312,8 @@ impl Records {
                 inventory.mark_broken(file);
                 Err(missing())
             }
-            (Ok(_), None) => Err(failed(&ObjectError::Failed(format!("{name} is damaged")))),
-            (Err(error), None) => Err(failed(&error)),
+            (Ok(_), None) => Err(failed(ObjectError::Failed(format!("{name} is damaged")))),
+            (Err(error), None) => Err(failed(error)),
         }
     }
 
@@ -323,7 +321,7 @@ impl Records {
     pub(crate) async fn verify(&self, file: &ObjectId) -> Result<StoredObject, Fault> {
         let mut record = StoredObject::clone(&*self.read_from_store(file).await?);
         let size = self.objects.size(&object_name(file)).await;
-        if size.map_err(|error| failed(&error))? != checksums::size_of(&record) {
+        if size.map_err(failed)? != checksums::size_of(&record) {
             if let Some(inventory) = &self.inventory {
                 inventory.mark_broken(file);
             }
@@ -398,14 +396,14 @@ impl Records {
             // Both stores may be on the same full disk. An empty file needs no data block.
             kept = self.withdrawals.put(&name, "").await;
         }
-        kept.map_err(|error| failed(&error))
+        kept.map_err(failed)
     }
 
     /// Lists the files that have a record in `withdrawals`.
     async fn withdrawn_files(&self) -> Result<Vec<ObjectId>, Fault> {
         let (mut withdrawals, mut files) = (self.withdrawals.list(""), Vec::new());
         while let Some(listed) = withdrawals.next().await {
-            files.extend(Self::file_of(&listed.map_err(|error| failed(&error))?.name));
+            files.extend(Self::file_of(&listed.map_err(failed)?.name));
         }
         Ok(files)
     }
@@ -431,7 +429,7 @@ impl Records {
             return Ok(());
         }
         let blanked = self.withdrawals.put(&file.to_string(), "").await;
-        blanked.map_err(|error| failed(&error))
+        blanked.map_err(failed)
     }
 
     /// Moves the records in `withdrawals` into `objects`, for files that no entry names. For the
@@ -440,7 +438,7 @@ impl Records {
         for file in self.withdrawn_files().await? {
             let stored = match self.objects.get(&Self::record_name(&file)).await {
                 Err(ObjectError::NotFound) => continue,
-                stored => stored.map_err(|error| failed(&error))?,
+                stored => stored.map_err(failed)?,
             };
             if StoredObject::decode(stored).is_ok_and(|record| record.seqs.is_empty()) {
                 self.change(&file, |_| true).await?;
@@ -455,7 +453,7 @@ impl Records {
         for file in self.withdrawn_files().await? {
             match self.objects.get(&Self::record_name(&file)).await {
                 Err(ObjectError::NotFound) => self.drop_withdrawal(&file).await?,
-                found => drop(found.map_err(|error| failed(&error))?),
+                found => drop(found.map_err(failed)?),
             }
         }
         Ok(())
@@ -469,8 +467,7 @@ impl Records {
         self.delete(file).await?;
         // If the store was full, the deletion has made room for the note.
         if noted.is_err() {
-            let noted = self.objects.put(&note, "").await;
-            noted.map_err(|error| failed(&error))?;
+            self.objects.put(&note, "").await.map_err(failed)?;
         }
         Ok(())
     }
@@ -480,8 +477,7 @@ impl Records {
     pub(crate) async fn delete(&self, file: &ObjectId) -> Result<(), Fault> {
         self.forget(file).await;
         for name in [Self::record_name(file), object_name(file)] {
-            let deleted = self.objects.delete(&name).await;
-            deleted.map_err(|error| failed(&error))?;
+            self.objects.delete(&name).await.map_err(failed)?;
         }
         self.forget(file).await;
         self.note_change(file);

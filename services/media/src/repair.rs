@@ -145,7 +145,7 @@ impl Media {
         for uploader in self.all_uploaders() {
             let mut objects = self.folder_records().objects.list(&uploader.to_string());
             while let Some(listed) = objects.next().await {
-                let name = listed.map_err(|error| failed(&error))?.name;
+                let name = listed.map_err(failed)?.name;
                 files.extend(file_of_object(&name).filter(|_| name.ends_with(RECORD)));
             }
         }

@@ -359,7 +359,7 @@ impl Media {
             {
                 Ok(()) => return Ok(original.checksums.clone()),
                 Err(ObjectError::NotFound) => {}
-                Err(error) => return Err(failed(&error)),
+                Err(error) => return Err(failed(error)),
             }
         }
         self.check_bucket_not_paused()?;

@@ -90,7 +90,7 @@ fn origin_at(path: &Path) -> io::Result<Option<(GroupId, UserId)>> {
 fn io_fault(error: io::Error) -> Fault {
     match error.kind() {
         io::ErrorKind::NotFound => missing(),
-        _ => failed(&ObjectError::from(error)),
+        _ => failed(ObjectError::from(error)),
     }
 }
 
@@ -127,7 +127,7 @@ impl Uploads {
     pub(crate) fn check_room(&self, bytes: u64) -> Result<(), Fault> {
         let needed = bytes.saturating_add(self.reserve.load(Ordering::Relaxed));
         let fits = has_room(&self.folder, needed).map_err(io_fault)?;
-        fits.ok_or_else(|| failed(&ObjectError::Full))
+        fits.ok_or_else(|| failed(ObjectError::Full))
     }
 
     /// Begins an upload.

@@ -142,13 +142,8 @@ impl Calls {
         let mut stored = BTreeSet::new();
         loop {
             sleep(RIGHTS_EVERY / 2).await;
-            for user in self
-                .forwarder
-                .roster(call)
-                .await
-                .unwrap_or_default()
-                .removed
-            {
+            let roster = self.forwarder.roster(call).await.unwrap_or_default();
+            for user in roster.removed {
                 if stored.contains(&user) {
                     continue;
                 }

@@ -133,21 +133,18 @@ async fn identify(core: &Core, token: &str) -> Result<(Identity, UserId), Fault>
         // id.
         return Ok((identity, UserId::new(RegionId(0), Slot(0), unique)));
     }
-    let user = match core
-        .cluster_port
-        .known_user(&identity.realm, &identity.subject)
-    {
-        Some(user) => user,
-        None => resolve_user(core, &identity).await?,
-    };
+    let user = resolve_user(core, &identity).await?;
     Ok((identity, user))
 }
 
-/// Finds a user whom this node does not know. Without a valid `folkmoot_user` claim it asks the
-/// directory, which may be slow, and costs a commit for a new user. Such lookups therefore have
-/// their own limit, and do not delay other clients.
+/// Finds the user of a token: in this node's cache, by a valid `folkmoot_user` claim, or else in
+/// the directory. The directory may be slow, and a new user costs a commit. Its lookups therefore
+/// have their own limit, and do not delay other clients.
 async fn resolve_user(core: &Core, identity: &Identity) -> Result<UserId, Fault> {
     let (realm, subject) = (&identity.realm, &identity.subject);
+    if let Some(user) = core.cluster_port.known_user(realm, subject) {
+        return Ok(user);
+    }
     if let Some(claim) = &identity.user_claim
         && let Some(user) = core.cluster_port.claimed_user(realm, subject, claim).await
     {

@@ -14,8 +14,8 @@ use folkmoot_actions::conversations::{
 use folkmoot_ports::{Counts, HeadCounters, ReadState};
 use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    GetUnread, GroupFilter, GroupInfo, GroupSummary, Groups, HiddenRange, ListGroups, ListedValue,
-    ThreadState, Unread, row,
+    GetUnread, GroupFilter, GroupInfo, GroupSummary, Groups, ListGroups, ListedValue, ThreadState,
+    Unread, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, limits, version};
@@ -176,8 +176,8 @@ async fn correct_counts(session: &Session, groups: &mut [ListedGroup]) {
     let unread: Vec<GroupId> = unread.map(|one| one.group).collect();
     let hidden = hidden_in_groups(session.port(), session.user, &unread).await;
     for one in groups {
-        one.deleted = deleted(&hidden, &one.group, &one.standing);
         if let Some(hidden) = hidden.get(&one.group) {
+            one.deleted = one.standing.unread_among(hidden);
             one.standing.drop_mentions_in(hidden);
         }
     }
@@ -431,16 +431,6 @@ async fn add_listed(session: &Session) -> Result<(), Fault> {
         }
     }
     Ok(())
-}
-
-/// How many of the unread entries of a group the user has deleted.
-fn deleted<H: HeadCounters>(
-    hidden: &BTreeMap<GroupId, Vec<HiddenRange>>,
-    group: &GroupId,
-    standing: &ReadState<H>,
-) -> u64 {
-    let hidden = hidden.get(group);
-    hidden.map_or(0, |hidden| standing.unread_among(hidden))
 }
 
 /// Converts a page token into the row key after which the page begins.

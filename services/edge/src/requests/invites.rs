@@ -77,12 +77,7 @@ pub(super) async fn join(session: &Session, request: JoinBy) -> Reply {
         });
         session.change(group, ask).await?;
     } else if !found.member {
-        let pass = request.secret;
-        seq = add(session, group, nick, link, |append| Append {
-            pass,
-            ..append
-        })
-        .await?;
+        seq = add(session, group, nick, link, request.secret).await?;
     }
     Ok(Body::Joined(Joined {
         group: group.to_bytes(),
@@ -99,9 +94,10 @@ async fn add(
     group: GroupId,
     nick: String,
     link: Option<Invite>,
-    fill: impl FnOnce(Append) -> Append,
+    pass: Bytes,
 ) -> Result<u64, Fault> {
-    let join = join_of(session, nick, fill)?;
+    let join = join_of(session, nick)?;
+    let join = command::Op::Append(Append { pass, ..join });
     let answer = match link.is_some() || is_invited(session, group).await? {
         true => accept(session, group, session.user, join, link).await?,
         false => reply_to(session.port().propose(group, join).await?)?,
@@ -112,20 +108,16 @@ async fn add(
     })
 }
 
-/// Builds the command for a join entry. `fill` adds the invitation's secret or the user to add.
-fn join_of(
-    session: &Session,
-    nick: String,
-    fill: impl FnOnce(Append) -> Append,
-) -> Result<command::Op, Fault> {
+/// Builds a join entry. The caller adds the invitation's secret or the user to add.
+fn join_of(session: &Session, nick: String) -> Result<Append, Fault> {
     let cluster_port = session.port();
     let body = JoinBody { nick, role: 0 };
-    Ok(command::Op::Append(fill(Append {
+    Ok(Append {
         client_msg_id: ClientMsgId::new(cluster_port.stamp()?, session.core.random()).to_bytes(),
         kind: Kind::Join as i32,
         body: body.encode_to_vec().into(),
         ..new_append(session)?
-    })))
+    })
 }
 
 /// Adds an invitation, or withdraws one.
@@ -326,10 +318,8 @@ pub(super) async fn answer(session: &Arc<Session>, request: AnswerApplicant) -> 
     if let Some(applicant) = asked.and_then(applicant_of) {
         let subject = request.user;
         // The user has asked to join, so their settings about invitations do not apply.
-        let join = join_of(session, applicant.name, |append| Append {
-            subject,
-            ..append
-        })?;
+        let join = join_of(session, applicant.name)?;
+        let join = command::Op::Append(Append { subject, ..join });
         accept(session, group, user, join, None).await?;
     }
     Ok(Body::Ok(Done {}))

@@ -47,18 +47,12 @@ pub(super) async fn person(
     }
 }
 
-/// Reads the names of `users`. Leaves out those whose homes cannot be reached.
-pub(super) async fn names(session: &Session, users: Vec<UserId>) -> BTreeMap<UserId, String> {
-    let read = |user: UserId| async move { Some((user, session.core.faces.name(user).await?)) };
-    let reads = stream::iter(users.into_iter().map(read));
-    let names: Vec<_> = reads.buffered(AT_ONCE).collect().await;
-    names.into_iter().flatten().collect()
-}
-
+/// Returns the names of users. Leaves out those whose homes cannot be reached.
 pub(super) async fn get_people(session: &Session, request: &GetPeople) -> Reply {
-    Ok(people_found(
-        names(session, user_ids(&request.users)?).await,
-    ))
+    let read = |user: UserId| async move { Some((user, session.core.faces.name(user).await?)) };
+    let reads = stream::iter(user_ids(&request.users)?.into_iter().map(read));
+    let names: Vec<_> = reads.buffered(AT_ONCE).collect().await;
+    Ok(people_found(names.into_iter().flatten().collect()))
 }
 
 pub(super) async fn get_details(session: &Session, request: &GetDetails) -> Reply {
