@@ -399,20 +399,12 @@ impl Records {
         kept.map_err(failed)
     }
 
-    /// Lists the files that have a record in `withdrawals`.
-    async fn withdrawn_files(&self) -> Result<Vec<ObjectId>, Fault> {
-        let (mut withdrawals, mut files) = (self.withdrawals.list(""), Vec::new());
-        while let Some(listed) = withdrawals.next().await {
-            files.extend(Self::file_of(&listed.map_err(failed)?.name));
-        }
-        Ok(files)
-    }
-
     /// Lists the files that have a record in `withdrawals`, each with its group.
     pub(crate) async fn list_withdrawals(&self) -> Result<Vec<(ObjectId, GroupId)>, Fault> {
-        let mut found = Vec::new();
-        for file in self.withdrawn_files().await? {
-            if let Some(bytes) = self.withdrawal(&file).await?
+        let (mut withdrawals, mut found) = (self.withdrawals.list(""), Vec::new());
+        while let Some(listed) = withdrawals.next().await {
+            if let Some(file) = Self::file_of(&listed.map_err(failed)?.name)
+                && let Some(bytes) = self.withdrawal(&file).await?
                 && let Ok(record) = StoredObject::decode(bytes)
                 && let Ok(group) = GroupId::from_slice(&record.group)
             {
@@ -435,7 +427,11 @@ impl Records {
     /// Moves the records in `withdrawals` into `objects`, for files that no entry names. For the
     /// other files the log decides, because a newer message may have put one back into use.
     pub(crate) async fn store_withdrawals(&self) -> Result<(), Fault> {
-        for file in self.withdrawn_files().await? {
+        let mut withdrawals = self.withdrawals.list("");
+        while let Some(listed) = withdrawals.next().await {
+            let Some(file) = Self::file_of(&listed.map_err(failed)?.name) else {
+                continue;
+            };
             let stored = match self.objects.get(&Self::record_name(&file)).await {
                 Err(ObjectError::NotFound) => continue,
                 stored => stored.map_err(failed)?,
@@ -450,7 +446,11 @@ impl Records {
     /// Deletes the records in `withdrawals` whose files another node has deleted. They must not
     /// stay, because they contain the id of the uploader.
     pub(crate) async fn drop_orphaned_withdrawals(&self) -> Result<(), Fault> {
-        for file in self.withdrawn_files().await? {
+        let mut withdrawals = self.withdrawals.list("");
+        while let Some(listed) = withdrawals.next().await {
+            let Some(file) = Self::file_of(&listed.map_err(failed)?.name) else {
+                continue;
+            };
             match self.objects.get(&Self::record_name(&file)).await {
                 Err(ObjectError::NotFound) => self.drop_withdrawal(&file).await?,
                 found => drop(found.map_err(failed)?),
