@@ -324,7 +324,7 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
     match kind {
         Kind::Message | Kind::Action | Kind::Notice | Kind::Edit => {
             if cipher == Cipher::None {
-                check_text(&decode::<RawText>(body)?.text, "text")?;
+                check_text(&decode_raw::<RawText>(body).text, "text")?;
                 // The text field may occur twice. `RawText` holds only the last value, whereas
                 // decoding `Content` checks both.
                 let content = decode::<Content>(body)?;
@@ -347,11 +347,11 @@ fn check_body(kind: Kind, cipher: Cipher, body: &Bytes) -> Result<Content, Fault
             }
         }
         Kind::Join => {
-            check_text(&decode::<RawText>(body)?.text, "nick")?;
+            check_text(&decode_raw::<RawText>(body).text, "nick")?;
             decode::<JoinBody>(body)?;
         }
         Kind::Rename => {
-            let rename: RawRename = decode(body)?;
+            let rename: RawRename = decode_raw(body);
             check_text(&rename.from, "from")?;
             check_text(&rename.to, "to")?;
             decode::<RenameBody>(body)?;
@@ -395,6 +395,12 @@ fn is_blank(content: &Content, body: &Bytes) -> bool {
 
 fn decode<M: Message + Default>(body: &Bytes) -> Result<M, Fault> {
     M::decode(body.clone()).map_err(|error| invalid(format!("body: {error}")))
+}
+
+/// Decodes the unchecked texts of a body. A malformed body has none: the caller must then
+/// [`decode`] it as the protocol's type, whose name the client knows and the error shows.
+fn decode_raw<M: Message + Default>(body: &Bytes) -> M {
+    M::decode(body.clone()).unwrap_or_default()
 }
 
 fn check_text(text: &[u8], field: &str) -> Result<(), Fault> {

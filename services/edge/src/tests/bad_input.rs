@@ -219,6 +219,17 @@ async fn invalid_utf8_and_large_content_are_refused() {
     let not_content = ann.entry(group, Kind::Message, Bytes::from_static(b"\xff"));
     let (code, _) = error(ann.call(Request::Send(not_content)).await);
     assert_eq!(code, Code::Invalid);
+    // The first field is a number. The error names the protocol's type.
+    for (kind, field) in [
+        (Kind::Message, "Content.text"),
+        (Kind::Join, "JoinBody.nick"),
+        (Kind::Rename, "RenameBody.from"),
+    ] {
+        let send = ann.entry(group, kind, Bytes::from_static(b"\x08\x01"));
+        let (code, refusal) = error(ann.call(Request::Send(send)).await);
+        assert_eq!(code, Code::Invalid);
+        assert!(refusal.message.contains(field), "{}", refusal.message);
+    }
     // Two text fields: some decoders use the first, and others the last.
     let twice = Bytes::from_static(b"\x0a\x02\xc3\x28\x0a\x02hi");
     let twice = ann.entry(group, Kind::Message, twice);
