@@ -250,14 +250,14 @@ async fn send_notice(
     text: String,
 ) -> Result<(), Fault> {
     let propose = |text| {
-        let send_notice = command::Op::Tell(Tell {
+        let notice = command::Op::Tell(Tell {
             user: call.user.to_bytes(),
             id: ids.notice(),
             text,
             bot: bot(call).to_owned(),
             ..Tell::default()
         });
-        cluster_port.propose(call.group, send_notice)
+        cluster_port.propose(call.group, notice)
     };
     let outcome = match propose(text.clone()).await {
         // Truncate the text, because the bot cannot be asked for a shorter one.

@@ -93,7 +93,8 @@ pub(crate) struct NewSignal {
     name: String,
     /// A number that is added to the other counts with this name. With `as`, at most 100.
     count: Option<u32>,
-    /// A value of at most 1,024 bytes, in place of `count`. It replaces the sender's earlier value.
+    /// A value of at most 1,024 bytes, in place of `count`. It replaces the sender's earlier value
+    /// with this name.
     value: Option<String>,
 }
 

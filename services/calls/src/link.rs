@@ -20,7 +20,7 @@ const STATE_EVERY: Duration = Duration::from_secs(1);
 #[derive(Debug)]
 pub struct Link {
     since: Instant,
-    /// When the other node last sent its state, which is its sign of life.
+    /// When the other node's last state arrived, which is its sign of life.
     heard: Option<Instant>,
     has_seats: bool,
     wanted: HashSet<(Source, usize)>,

@@ -95,8 +95,8 @@ impl Cdn {
             let detail = format!("this address {why}: ask a node for the file");
             Fault::new(Code::Forbidden, detail)
         };
-        let verify_path = self.verify_path(path, now_ms);
-        let (group, file, until) = verify_path.ok_or_else(|| refused("is not valid"))?;
+        let verified = self.verify_path(path, now_ms);
+        let (group, file, until) = verified.ok_or_else(|| refused("is not valid"))?;
         match until.saturating_sub(now_ms / 1_000) {
             0 => Err(refused("has expired")),
             seconds => Ok((group, file, seconds)),
