@@ -50,10 +50,8 @@ impl<S: Send + Sync, T: DeserializeOwned> FromRequest<S> for Body<T> {
 
 /// Rejects integers above `i64::MAX`, which many programming languages cannot represent.
 pub(crate) fn check_number(name: &str, number: Option<u64>) -> Result<(), Failure> {
-    match number > Some(i64::MAX as u64) {
-        true => Err(Failure::invalid(format!("{name}: is too large"))),
-        false => Ok(()),
-    }
+    let fits = number <= Some(i64::MAX as u64);
+    fits.ok_or_else(|| Failure::invalid(format!("{name}: is too large")))
 }
 
 /// A change of the data of a group or of a user.
@@ -88,7 +86,7 @@ pub(crate) struct Params<T>(pub(crate) T);
 /// Extracts the path parameters of a request.
 #[derive(FromRequestParts)]
 #[from_request(via(axum::extract::Path), rejection(Failure))]
-pub(crate) struct Place<T>(pub(crate) T);
+pub(crate) struct PathParams<T>(pub(crate) T);
 
 /// Checks the number of items that a request wants in a page.
 pub(crate) fn page_limit(limit: u32, max: u32) -> Result<u32, Failure> {
@@ -129,9 +127,9 @@ pub(crate) fn parse_page<T: FromStr>(page: Option<&str>) -> Result<Option<T>, Fa
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct PageQuery {
-    /// `next` of the previous answer.
+    /// The value of `next` in the previous answer.
     pub(crate) page: Option<String>,
-    /// Maximum number of items in the page. Missing: 100.
+    /// The maximum number of items in the page. The default is 100.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }

@@ -13,7 +13,8 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{PageQuery, Params, Place, next_page, rows_after};
+use crate::arguments::{PageQuery, Params, PathParams, next_page, rows_after};
+use crate::path_params::UserPath;
 use crate::{Api, Application, Failure};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -35,25 +36,22 @@ pub(crate) struct BlockedUser {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct BlockList {
     blocks: Vec<BlockedUser>,
-    /// `page` for the next request. `null`: these were the last blocked users.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
 /// List whom a user blocks
 ///
-/// A page can be short or empty although more follow.
+/// A page can be short or empty even if more pages follow.
 #[utoipa::path(
     get, path = "/v1/users/{user}/blocks",
-    params(
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-        PageQuery,
-    ),
+    params(UserPath, PageQuery),
     responses((status = 200, body = BlockList, description = "A page of blocked users")),
 )]
 async fn list_blocks(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     Params(query): Params<PageQuery>,
 ) -> Result<Json<BlockList>, Failure> {
     let limit = query.limit()?;
@@ -78,8 +76,9 @@ async fn list_blocks(
 
 /// Block somebody for a user
 ///
-/// This is the block that the user can also set in an SDK. A moment later, `other` can no longer
-/// write in their direct chat and their conversations of two. The block ends their friendship.
+/// The user can set the same block in an SDK. A moment later, `other` can no longer write in the
+/// direct chat of the two users, or in any group that has only these two members. The block ends
+/// their friendship.
 #[utoipa::path(
     put, path = "/v1/users/{user}/blocks/{other}",
     params(
@@ -91,14 +90,14 @@ async fn list_blocks(
 async fn block_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((user, other)): Place<(String, String)>,
+    PathParams((user, other)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     api.set_block(&application, &user, &other, true).await
 }
 
 /// End a user's block of somebody
 ///
-/// A mute by a moderator stays.
+/// This does not end a mute that a moderator has set.
 #[utoipa::path(
     delete, path = "/v1/users/{user}/blocks/{other}",
     params(
@@ -110,7 +109,7 @@ async fn block_user(
 async fn unblock_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((user, other)): Place<(String, String)>,
+    PathParams((user, other)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     api.set_block(&application, &user, &other, false).await
 }

@@ -24,14 +24,15 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Body, Place};
+use crate::arguments::{Body, PathParams};
+use crate::fields::user_text;
 use crate::groups::group_id;
-use crate::subs::user_text;
+use crate::path_params::GroupPath;
 use crate::{Api, Application, Failure};
 
 /// How long to wait until this node learns of a bot that was registered at another node, and the
 /// interval between checks.
-const NEW_BOT: (Duration, Duration) = (Duration::from_secs(2), Duration::from_millis(50));
+const NEW_BOT_WAIT: (Duration, Duration) = (Duration::from_secs(2), Duration::from_millis(50));
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
@@ -64,7 +65,7 @@ pub(crate) struct NewBot {
     name: String,
     /// Where the commands go: an address that begins with `https://` or `http://`.
     url: String,
-    /// 1 to 50 commands.
+    /// The bot's commands, from 1 to 50.
     commands: Vec<SlashCommand>,
 }
 
@@ -77,8 +78,8 @@ pub(crate) struct RegisteredBot {
     /// to the first registration contains it.
     #[serde(skip_serializing_if = "Option::is_none")]
     secret: Option<String>,
-    /// Why the bot gets no commands: its creator could no longer register it. Registering it again
-    /// ends the pause. Missing while it works.
+    /// Why the bot is paused and gets no commands: its creator has lost the right to register it.
+    /// Register the bot again to end the pause. The field is missing while the bot works.
     #[serde(skip_serializing_if = "Option::is_none")]
     paused: Option<String>,
 }
@@ -104,7 +105,7 @@ pub(crate) struct Webhook {
     /// The id with which you revoke the webhook.
     id: String,
     name: String,
-    /// The user who created it. `null`: an application.
+    /// The user who created the webhook, or `null` if an application created it.
     by: Option<String>,
     /// The `sub` of `by`.
     by_sub: Option<String>,
@@ -126,7 +127,7 @@ pub(crate) struct WebhookList {
 async fn list_bots(State(api): State<Arc<Api>>) -> Json<BotList> {
     let placement = api.cluster_port.placement();
     let bots = placement.state().bots.iter();
-    let bots = bots.map(|record| api.described(record)).collect();
+    let bots = bots.map(|record| api.describe_bot(record)).collect();
     Json(BotList { bots })
 }
 
@@ -182,7 +183,7 @@ async fn register_bot(
 )]
 async fn delete_bot(
     State(api): State<Arc<Api>>,
-    Place(bot): Place<String>,
+    PathParams(bot): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
     let remove = meta_command::Op::RemoveBot(bot);
     api.cluster_port.change_cluster(remove).await?;
@@ -192,43 +193,44 @@ async fn delete_bot(
 /// List the bots that serve a group
 #[utoipa::path(
     get, path = "/v1/groups/{group}/bots",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = BotList, description = "The bots")),
 )]
 async fn list_group_bots(
     State(api): State<Arc<Api>>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<Json<BotList>, Failure> {
     let value = api.bots(group_id(&group)?).await?;
     let placement = api.cluster_port.placement();
     let bots = serving(&value, placement.state());
-    let bots = bots.map(|record| api.described(record)).collect();
+    let bots = bots.map(|record| api.describe_bot(record)).collect();
     Ok(Json(BotList { bots }))
 }
 
 /// Let a bot serve a group
 ///
-/// Its members can then use the commands. If two bots have the same command, the first one gets it.
+/// The group's members can then use the bot's commands. If two bots have the same command, the
+/// first one gets it.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/bots/{bot}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("bot" = String, Path, description = "The name of the bot"),
     ),
     responses((status = 204, description = "The bot serves the group")),
 )]
 async fn add_bot(
     State(api): State<Arc<Api>>,
-    Place((group, bot)): Place<(String, String)>,
+    PathParams((group, bot)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     let group = group_id(&group)?;
-    let end = Instant::now() + NEW_BOT.0;
+    let end = Instant::now() + NEW_BOT_WAIT.0;
     while bot_named(api.cluster_port.placement().state(), &bot).is_none() {
         if Instant::now() > end {
             let message = format!("there is no bot with the name {bot}");
             return Err(Failure::new(Code::TargetNotFound, message));
         }
-        sleep(NEW_BOT.1).await;
+        sleep(NEW_BOT_WAIT.1).await;
     }
     api.change_bots(group, Change::AddBot(bot)).await
 }
@@ -237,14 +239,14 @@ async fn add_bot(
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/bots/{bot}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("bot" = String, Path, description = "The name of the bot"),
     ),
     responses((status = 204, description = "The bot does not serve the group")),
 )]
 async fn remove_bot(
     State(api): State<Arc<Api>>,
-    Place((group, bot)): Place<(String, String)>,
+    PathParams((group, bot)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     let group = group_id(&group)?;
     api.change_bots(group, Change::RemoveBot(bot)).await
@@ -253,12 +255,12 @@ async fn remove_bot(
 /// List the webhooks that post into a group
 #[utoipa::path(
     get, path = "/v1/groups/{group}/webhooks",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = WebhookList, description = "The webhooks")),
 )]
 async fn list_webhooks(
     State(api): State<Arc<Api>>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<Json<WebhookList>, Failure> {
     let value = api.bots(group_id(&group)?).await?;
     let creators = value
@@ -283,12 +285,12 @@ async fn list_webhooks(
 /// the webhook.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/webhooks", request_body = NewWebhook,
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 201, body = Webhook, description = "The webhook")),
 )]
 async fn create_webhook(
     State(api): State<Arc<Api>>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Extension(application): Extension<Application>,
     Body(new): Body<NewWebhook>,
 ) -> Result<(StatusCode, Json<Webhook>), Failure> {
@@ -316,14 +318,14 @@ async fn create_webhook(
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/webhooks/{webhook}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("webhook" = String, Path, description = "The id of the webhook"),
     ),
     responses((status = 204, description = "Nobody can post with its URL any longer")),
 )]
 async fn revoke_webhook(
     State(api): State<Arc<Api>>,
-    Place((group, webhook)): Place<(String, String)>,
+    PathParams((group, webhook)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
     let group = group_id(&group)?;
     let hash = id_text::decode::<{ blake3::OUT_LEN }>(&webhook);
@@ -358,7 +360,7 @@ impl Api {
         }
     }
 
-    fn described(&self, record: &BotRecord) -> RegisteredBot {
+    fn describe_bot(&self, record: &BotRecord) -> RegisteredBot {
         let bot = record.bot.clone().unwrap_or_default();
         let commands = bot.commands.into_iter().map(|one| SlashCommand {
             name: one.name,

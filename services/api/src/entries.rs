@@ -22,10 +22,12 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Params, Place, check_number, page_limit, parse_page};
+use crate::arguments::{Params, PathParams, check_number, page_limit, parse_page};
+use crate::fields::{non_empty, user_text};
 use crate::files::File;
 use crate::messages::only_text;
-use crate::subs::{Subs, user_text};
+use crate::path_params::{GroupPath, MessagePath};
+use crate::subs::Subs;
 use crate::{Api, Application, Failure};
 
 /// Maximum number of entries in a page.
@@ -43,9 +45,9 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 pub(crate) struct Entry {
     /// The number of the entry in the group.
     seq: u64,
-    /// `message`, `action`, `notice`, `join`, `leave`, `ban` and others.
+    /// The kind of the entry, such as `message`, `action`, `notice`, `join`, `leave` or `ban`.
     kind: String,
-    /// The id of the user who caused the entry. `null`: an application.
+    /// The id of the user who caused the entry, or `null` if an application caused it.
     sender: Option<String>,
     /// The `sub` of `sender`.
     sub: Option<String>,
@@ -71,7 +73,7 @@ pub(crate) struct Entry {
     files: Vec<File>,
     /// When the entry was made, in milliseconds since 1970.
     time_ms: u64,
-    /// Nodes cannot read the message, so it has no text, data or files here.
+    /// The message is encrypted. Nodes cannot read it, so it has no text, data or files here.
     encrypted: bool,
     edited: bool,
     recalled: bool,
@@ -81,9 +83,9 @@ pub(crate) struct Entry {
     /// When the message disappears, in milliseconds since 1970. From then on, the list leaves it
     /// out.
     disappears_ms: Option<u64>,
-    /// The message to which this one replies.
+    /// The number of the message to which this message replies.
     reply_to: Option<u64>,
-    /// The message with which the thread begins.
+    /// The number of the message with which the thread begins.
     thread: Option<u64>,
     /// The reply also shows in the group itself.
     also_in_group: bool,
@@ -97,8 +99,8 @@ pub(crate) struct Entry {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct EntryList {
     entries: Vec<Entry>,
-    /// `page` for the next request, which has older entries, or with `after` newer ones. It also
-    /// works as `before` or `after`. `null`: there are no more entries.
+    /// Pass this as `page`, `before` or `after` to get the next page. That page has older entries,
+    /// or newer ones if the request has `after`. It is `null` on the last page.
     next: Option<u64>,
 }
 
@@ -106,19 +108,19 @@ pub(crate) struct EntryList {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct EntriesQuery {
-    /// Returns the latest entries before this number. Missing: the end of the log.
+    /// Returns the latest entries before this number. By default, the page has the newest entries.
     before: Option<u64>,
-    /// Returns the oldest entries after this number. Not together with `before`.
+    /// Returns the oldest entries after this number. You cannot combine this with `before`.
     after: Option<u64>,
-    /// `next` of the previous answer to the same request.
+    /// The value of `next` in the previous answer to the same request.
     page: Option<String>,
-    /// Number of entries, at most 100. Missing: 50 messages and up to 500 events among them; with
-    /// `after`, 50 entries. A page can have fewer although more follow.
+    /// The number of entries, at most 100. By default, a page has 50 messages and up to 500 events
+    /// between them, or 50 entries with `after`. A page can be short even if more pages follow.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
-    /// False: without the replies in threads, as the app shows the group. Missing: true.
+    /// If false, the list leaves out the replies in threads, as the app does. The default is true.
     replies: Option<bool>,
-    /// False: only messages, actions and notices, without events such as leaves. Missing: true.
+    /// If false, the list has only messages, actions and notices. The default is true.
     events: Option<bool>,
 }
 
@@ -126,24 +128,25 @@ pub(crate) struct EntriesQuery {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct RepliesQuery {
-    /// Only replies before this one. Missing: the latest ones.
+    /// Returns the latest replies before this number. By default, the page has the newest replies.
     before: Option<u64>,
-    /// `next` of the previous answer.
+    /// The value of `next` in the previous answer.
     page: Option<String>,
-    /// Number of replies, at most 100. Missing: 50. A page can have fewer although more follow.
+    /// The number of replies in the page, at most 100. The default is 50. A page can be short even
+    /// if more pages follow.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }
 
 /// An entry that applications may see.
-pub(crate) struct Visible {
+pub(crate) struct VisibleEntry {
     pub(crate) header: EntryHeader,
     pub(crate) sealed: SealedEntry,
     /// The entry's latest edit or its recall, if it has one.
     change: Option<SealedEntry>,
 }
 
-impl Visible {
+impl VisibleEntry {
     pub(crate) fn is_recalled(&self) -> bool {
         headers(self.change.as_slice()).any(|(change, _)| change.kind() == Kind::Recall)
     }
@@ -155,13 +158,13 @@ impl Visible {
 /// included, so follow `next`.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages",
-    params(("group" = String, Path, description = "The id of the group"), EntriesQuery),
+    params(GroupPath, EntriesQuery),
     responses((status = 200, body = EntryList, description = "A page of entries")),
 )]
 async fn list_entries(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(mut query): Params<EntriesQuery>,
 ) -> Result<Json<EntryList>, Failure> {
     if query.before.is_some() && query.after.is_some() {
@@ -185,19 +188,16 @@ async fn list_entries(
 
 /// Show a message or an event
 ///
-/// A recalled message has no content. One that has expired does not exist.
+/// A recalled message has no content. An expired message is not found.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
-    ),
+    params(GroupPath, MessagePath),
     responses((status = 200, body = Entry, description = "The message with its latest edit")),
 )]
 async fn get_entry(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
 ) -> Result<Json<Entry>, Failure> {
     let group = api.chat_to_read(&application, &group).await?;
     let found = api.visible_entry(group, seq).await?;
@@ -212,7 +212,7 @@ async fn get_entry(
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}/replies",
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("seq" = u64, Path, description = "The number of the message with which the thread begins"),
         RepliesQuery,
     ),
@@ -221,7 +221,7 @@ async fn get_entry(
 async fn list_replies(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
     Params(query): Params<RepliesQuery>,
 ) -> Result<Json<EntryList>, Failure> {
     check_number("seq", Some(seq))?;
@@ -273,10 +273,8 @@ fn by_target(changes: Vec<SealedEntry>) -> BTreeMap<u64, SealedEntry> {
 
 /// Pairs each entry with its decoded header, and skips entries whose header cannot be decoded.
 fn headers(entries: &[SealedEntry]) -> impl Iterator<Item = (EntryHeader, &SealedEntry)> {
-    let with_header = |entry: &SealedEntry| entry.decode_header().ok();
-    entries
-        .iter()
-        .filter_map(move |entry| Some((with_header(entry)?, entry)))
+    let entries = entries.iter();
+    entries.filter_map(|entry| Some((entry.decode_header().ok()?, entry)))
 }
 
 /// The content of an entry; empty if it has none, or if users have encrypted it.
@@ -312,7 +310,6 @@ pub(crate) fn entry(
     let edited = changed_by(Kind::Edit) && streaming.is_none();
     let recalled = changed_by(Kind::Recall);
     let some = |seq: u64| (seq > 0).then_some(seq);
-    let named = |name: &str| (!name.is_empty()).then(|| name.to_owned());
     let kind = header.kind().as_str_name().to_lowercase();
     let content = match &change {
         _ if recalled => Content::default(),
@@ -334,11 +331,11 @@ pub(crate) fn entry(
         subject_sub: subs.of(&header.subject),
         mention_subs: header.mentions.iter().map(|user| subs.of(user)).collect(),
         name: chosen_nick(header).to_owned(),
-        key: named(&header.key_name),
-        webhook: named(&header.webhook_name),
+        key: non_empty(&header.key_name),
+        webhook: non_empty(&header.webhook_name),
         subject: user_text(&header.subject),
         text: content.text,
-        content_kind: named(&content.kind),
+        content_kind: non_empty(&content.kind),
         data: app_data::parse(&content.data),
         files: content.attachments.into_iter().map(File::from).collect(),
         time_ms: header.time_ms(),
@@ -359,8 +356,8 @@ pub(crate) fn entry(
 }
 
 /// The users whose `sub` the descriptions of these entries need.
-pub(crate) fn users_of(entries: &[Visible]) -> BTreeSet<Bytes> {
-    let users = entries.iter().flat_map(|Visible { header, .. }| {
+pub(crate) fn users_of(entries: &[VisibleEntry]) -> BTreeSet<Bytes> {
+    let users = entries.iter().flat_map(|VisibleEntry { header, .. }| {
         [&header.sender, &header.subject]
             .into_iter()
             .chain(&header.mentions)
@@ -368,9 +365,9 @@ pub(crate) fn users_of(entries: &[Visible]) -> BTreeSet<Bytes> {
     users.cloned().collect()
 }
 
-/// Describes entries whose `subs` are already read.
-pub(crate) fn with_subs(entries: &[Visible], subs: &Subs) -> Vec<Entry> {
-    let describe = |one: &Visible| entry(&one.header, &one.sealed, one.change.as_ref(), subs);
+/// Converts entries to the API's form, with the `sub`s of their users from `subs`.
+pub(crate) fn with_subs(entries: &[VisibleEntry], subs: &Subs) -> Vec<Entry> {
+    let describe = |one: &VisibleEntry| entry(&one.header, &one.sealed, one.change.as_ref(), subs);
     entries.iter().map(describe).collect()
 }
 
@@ -397,7 +394,7 @@ impl Api {
         &self,
         entries: &[SealedEntry],
         mut changes: BTreeMap<u64, SealedEntry>,
-    ) -> Vec<Visible> {
+    ) -> Vec<VisibleEntry> {
         let now_ms = self.cluster_port.wall_ms();
         let visible = headers(entries).filter_map(|(header, sealed)| {
             let change = changes.remove(&header.seq);
@@ -406,7 +403,7 @@ impl Api {
             let has_expired =
                 has_timed_out(sealed, now_ms) || (sealed.is_erased() && change.is_none());
             let sealed = sealed.clone();
-            (!has_expired && !is_change(&header)).then_some(Visible {
+            (!has_expired && !is_change(&header)).then_some(VisibleEntry {
                 header,
                 sealed,
                 change,
@@ -415,13 +412,17 @@ impl Api {
         visible.collect()
     }
 
-    pub(crate) async fn describe_entries(&self, entries: &[Visible]) -> Vec<Entry> {
+    pub(crate) async fn describe_entries(&self, entries: &[VisibleEntry]) -> Vec<Entry> {
         let subs = self.subs(users_of(entries)).await;
         with_subs(entries, &subs)
     }
 
     /// Reads one entry, with the latest edit or recall that the group's home knows.
-    pub(crate) async fn visible_entry(&self, group: GroupId, seq: u64) -> Result<Visible, Failure> {
+    pub(crate) async fn visible_entry(
+        &self,
+        group: GroupId,
+        seq: u64,
+    ) -> Result<VisibleEntry, Failure> {
         let head = self.cluster_port.home_head(group).await?;
         self.entry_as_of(group, seq, head.unwrap_or_default().seq)
             .await
@@ -429,7 +430,12 @@ impl Api {
 
     /// Reads the entry `seq`. Also requests the entry `newest`, which makes a lagging replica catch
     /// up first.
-    async fn entry_as_of(&self, group: GroupId, seq: u64, newest: u64) -> Result<Visible, Failure> {
+    async fn entry_as_of(
+        &self,
+        group: GroupId,
+        seq: u64,
+        newest: u64,
+    ) -> Result<VisibleEntry, Failure> {
         check_number("seq", Some(seq))?;
         let found = all_messages(&*self.cluster_port, group, vec![seq, newest]).await?;
         let mut visible = self
@@ -497,13 +503,11 @@ impl Api {
             .filter(|_| bytes < limits::PAGE_BYTES && events < limits::live::PAGE_EVENTS)
         {
             let from = next.unwrap_or_default();
+            let (after, before) = if backward { (0, from) } else { (from, 0) };
             let range = LogRange {
-                after: if backward { 0 } else { from },
-                before: if backward { from } else { 0 },
                 limit: size,
-                max_bytes: limits::PAGE_BYTES,
                 backward,
-                reader: None,
+                ..LogRange::between(after, before)
             };
             let mut page = self.page(group, range).await?;
             if backward {

@@ -13,7 +13,8 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::Place;
+use crate::arguments::PathParams;
+use crate::path_params::UserPath;
 use crate::{Api, Application, Failure};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -28,7 +29,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 pub(crate) struct Erasure {
     /// The id of the user. Use it in further requests: the `sub` soon names nobody, or a new user.
     user: String,
-    /// `running`, `waiting` or `done`.
+    /// The state of the erasure: `running`, `waiting` or `done`.
     state: String,
     /// All nodes have also removed the data from their files.
     certified: bool,
@@ -55,13 +56,13 @@ impl Erasure {
 /// Stop issuing tokens first: a later token with the same `sub` creates a new user.
 #[utoipa::path(
     delete, path = "/v1/users/{user}",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = Erasure, description = "The erasure has begun")),
 )]
 async fn erase_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     RawQuery(query): RawQuery,
 ) -> Result<Json<Erasure>, Failure> {
     // Ignoring a parameter such as `keep_messages` would delete what the caller wants to keep.
@@ -79,17 +80,18 @@ async fn erase_user(
 /// without the user's name. A later `DELETE` with the user's id removes them.
 #[utoipa::path(
     post, path = "/v1/users/{user}/anonymize",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = Erasure, description = "The erasure has begun")),
 )]
 async fn anonymize_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<Json<Erasure>, Failure> {
     begin(&api, &application, &user, true).await
 }
 
+/// Starts the erasure of a user. With `keeps_messages`, their messages stay without a name.
 async fn begin(
     api: &Api,
     application: &Application,
@@ -117,7 +119,7 @@ async fn begin(
 async fn get_erasure(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<Json<Erasure>, Failure> {
     let user = api.user(&application, &user).await?;
     match erasure::progress(&*api.cluster_port, user).await? {

@@ -11,8 +11,9 @@ use folkmoot_wire::{Fault, UserId};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::Place;
+use crate::arguments::PathParams;
 use crate::files::FileContent;
+use crate::path_params::UserPath;
 use crate::{Api, Application, Failure, Scope};
 
 /// Exports the data of users. The route needs it as a request extension, in an `Arc`.
@@ -24,7 +25,7 @@ pub trait PersonExports: Send + Sync + 'static {
     fn zip_of(&self, user: UserId) -> Result<FileBytes, Fault>;
 }
 
-/// The answer that makes a browser save a ZIP archive under this name.
+/// Builds the response that makes a browser save a ZIP archive as `name.zip`.
 #[must_use]
 pub fn zip_response(name: &str, bytes: FileBytes) -> Response {
     let disposition = format!("attachment; filename=\"{name}.zip\"");
@@ -47,14 +48,14 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 /// scopes `read` and `direct`.
 #[utoipa::path(
     get, path = "/v1/users/{user}/export",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = FileContent, content_type = "application/zip", description = "The archive")),
 )]
 async fn export_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
     Extension(exports): Extension<Arc<dyn PersonExports>>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<Response, Failure> {
     application.require(Scope::Read)?;
     application.require(Scope::Direct)?;

@@ -18,7 +18,9 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Params, Place};
+use crate::arguments::{Params, PathParams};
+use crate::fields::file_text;
+use crate::path_params::{GroupPath, UserPath};
 use crate::{Api, Application, Failure};
 
 pub(crate) fn read_routes() -> OpenApiRouter<Arc<Api>> {
@@ -48,7 +50,7 @@ pub(crate) struct File {
     #[serde(rename = "type")]
     media_type: String,
     name: String,
-    /// In bytes.
+    /// The size of the file, in bytes.
     size: u64,
     /// The width of a picture or video, in pixels.
     width: Option<u32>,
@@ -56,23 +58,22 @@ pub(crate) struct File {
     height: Option<u32>,
     /// The duration of a video or sound, in milliseconds.
     duration_ms: Option<u32>,
-    /// The id of a smaller picture.
+    /// The id of the file's preview, which is a smaller picture.
     thumbnail: Option<String>,
 }
 
 impl From<Attachment> for File {
     fn from(file: Attachment) -> Self {
-        let id = |bytes: &[u8]| ObjectId::from_slice(bytes).ok().map(|id| id.to_string());
         let known = |number: u32| (number > 0).then_some(number);
         Self {
-            id: id(&file.object).unwrap_or_default(),
+            id: file_text(&file.object).unwrap_or_default(),
             media_type: file.r#type,
             name: file.name,
             size: file.size,
             width: known(file.width),
             height: known(file.height),
             duration_ms: known(file.duration_ms),
-            thumbnail: id(&file.thumbnail),
+            thumbnail: file_text(&file.thumbnail),
         }
     }
 }
@@ -93,21 +94,19 @@ pub(crate) struct FileName {
 #[utoipa::path(
     post, path = "/v1/groups/{group}/files",
     request_body(content = FileContent, content_type = "application/octet-stream"),
-    params(("group" = String, Path, description = "The id of the group"), FileName),
+    params(GroupPath, FileName),
     responses((status = 201, body = File, description = "The file")),
 )]
 async fn upload_file(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(query): Params<FileName>,
     request: Request,
 ) -> Result<(StatusCode, Json<File>), Failure> {
     let file = new_file(query.name, request)?;
     let group = api.chat_to_write(&application, &group).await?;
-    if api.group_value(group).await?.dissolved {
-        return Err(Code::Dissolved.into());
-    }
+    api.writable_group(group).await?;
     let stored = api.media()?.store(group, file).await?;
     Ok((StatusCode::CREATED, Json(stored.into())))
 }
@@ -116,7 +115,7 @@ async fn upload_file(
 #[utoipa::path(
     get, path = "/v1/groups/{group}/files/{file}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("file" = String, Path, description = "`id` or `thumbnail` of a file"),
     ),
     responses((status = 200, body = FileContent, content_type = "application/octet-stream", description = "The file")),
@@ -124,7 +123,7 @@ async fn upload_file(
 async fn download_file(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, file)): Place<(String, String)>,
+    PathParams((group, file)): PathParams<(String, String)>,
 ) -> Result<Response, Failure> {
     let group = api.chat(&application, &group).await?;
     // A deleted group can still store its picture and its stickers.
@@ -137,13 +136,13 @@ async fn download_file(
 /// Download the picture of a user
 #[utoipa::path(
     get, path = "/v1/users/{user}/picture",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = FileContent, content_type = "application/octet-stream", description = "The picture")),
 )]
 async fn download_picture(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<Response, Failure> {
     let user = api.user(&application, &user).await?;
     let picture = ObjectId::from_slice(&api.person(user).await?.picture);
@@ -153,18 +152,18 @@ async fn download_picture(
 
 /// Set the picture of a user
 ///
-/// The body is the picture, and the request needs `Content-Length`. Of a large picture, the node
-/// keeps a copy of at most 640 pixels. The user can change the picture too.
+/// The body is the picture, and the request needs `Content-Length`. The node scales a large picture
+/// down to at most 640 pixels. The user can change the picture too.
 #[utoipa::path(
     put, path = "/v1/users/{user}/picture",
     request_body(content = FileContent, content_type = "application/octet-stream"),
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 204, description = "The user has the picture")),
 )]
 async fn set_picture(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     request: Request,
 ) -> Result<StatusCode, Failure> {
     let file = new_file("picture".into(), request)?;
@@ -181,13 +180,13 @@ async fn set_picture(
 /// Remove the picture of a user
 #[utoipa::path(
     delete, path = "/v1/users/{user}/picture",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 204, description = "The user has no picture")),
 )]
 async fn remove_picture(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
     let user = api.user(&application, &user).await?;
     let held = api.person(user).await?;

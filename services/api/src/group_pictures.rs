@@ -11,9 +11,10 @@ use folkmoot_wire::{Code, GroupId, ObjectId};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::Place;
+use crate::arguments::PathParams;
 use crate::attempt::Attempt;
 use crate::files::{FileContent, new_file};
+use crate::path_params::GroupPath;
 use crate::{Api, Application, Failure};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -27,13 +28,13 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 /// Download the picture of a group
 #[utoipa::path(
     get, path = "/v1/groups/{group}/picture",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = FileContent, content_type = "application/octet-stream", description = "The picture")),
 )]
 async fn download_group_picture(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<Response, Failure> {
     let group = api.chat(&application, &group).await?;
     let picture = ObjectId::from_slice(&api.group_value(group).await?.picture);
@@ -43,26 +44,24 @@ async fn download_group_picture(
 
 /// Set the picture of a group
 ///
-/// The body is the picture, and the request needs `Content-Length`. Of a large picture, members get
-/// a copy of at most 640 pixels. The group's admins can change the picture too. An encrypted group
-/// refuses this request.
+/// The body is the picture, and the request needs `Content-Length`. Members get a large picture
+/// scaled down to at most 640 pixels. The group's admins can change the picture too. An encrypted
+/// group refuses this request.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/picture",
     request_body(content = FileContent, content_type = "application/octet-stream"),
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 204, description = "The group has the picture")),
 )]
 async fn set_group_picture(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     request: Request,
 ) -> Result<StatusCode, Failure> {
     let file = new_file("picture".into(), request)?;
     let group = api.chat_to_write(&attempt.application, &group).await?;
-    if api.group_value(group).await?.dissolved {
-        return Err(Code::Dissolved.into());
-    }
+    api.writable_group(group).await?;
     let stored = api.media()?.store(group, file).await?;
     let new = picture_id(&stored)?;
     // Read the group again, because an upload takes time.
@@ -77,13 +76,13 @@ async fn set_group_picture(
 /// Remove the picture of a group
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/picture",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 204, description = "The group has no picture")),
 )]
 async fn remove_group_picture(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&attempt.application, &group).await?;
     if api.group_value(group).await?.picture.is_empty() {

@@ -14,24 +14,25 @@ use folkmoot_wire::proto::{
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::clean_name;
-use folkmoot_wire::{Code, Fault, GroupId, ObjectId, RegionId, Slot, UserId};
+use folkmoot_wire::{Code, Fault, GroupId, RegionId, Slot, UserId};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Body, DataChange, Place};
+use crate::arguments::{Body, DataChange, PathParams};
 use crate::attempt::Attempt;
-use crate::subs::user_text;
+use crate::fields::{file_text, non_empty, user_text};
+use crate::path_params::GroupPath;
 use crate::{Api, Failure, Scope};
 
 /// Index of the command that sets a new group's data, among the commands of the attempt. The joins
 /// use the indexes from 1 on.
-const DATA_PLACE: u64 = u64::MAX;
+const DATA_INDEX: u64 = u64::MAX;
 /// Index of the command that sets a new group's further settings, among the commands of the
 /// attempt.
-const SETTINGS_PLACE: u64 = u64::MAX - 1;
+const SETTINGS_INDEX: u64 = u64::MAX - 1;
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new()
@@ -82,21 +83,21 @@ pub(crate) enum Callers {
 pub(crate) struct Group {
     /// The id of the group.
     id: String,
-    /// Your key of the group. `null`: it has none, or an earlier release created the group and no
-    /// request to `/v1/group-keys/{key}` has named it since.
+    /// Your key for the group. It is `null` if the group has none, or if an earlier release created
+    /// the group and no request to `/v1/group-keys/{key}` has named it since.
     pub(crate) key: Option<String>,
-    /// The id of the group's picture, which changes with the picture. `null`: it has none.
+    /// The id of the group's picture, or `null` if it has none. A new picture gets a new id.
     picture: Option<String>,
     /// Only the devices of the members can read and write messages.
     encrypted: bool,
     /// The region that orders and stores the messages.
     region: String,
-    /// The jurisdiction of `region`. `null`: it has none.
+    /// The jurisdiction of `region`, or `null` if the region has none.
     jurisdiction: Option<String>,
     name: String,
     topic: String,
     announcement: String,
-    /// The user who owns the group. `null`: only applications have the rights of an owner.
+    /// The user who owns the group. If it is `null`, only applications have an owner's rights.
     owner: Option<String>,
     /// The `sub` of `owner`.
     owner_sub: Option<String>,
@@ -125,16 +126,16 @@ pub(crate) struct Group {
     threads_apart: bool,
     /// The features that members cannot use.
     off: Vec<Feature>,
-    /// How long members can edit their messages. 0: at any time.
+    /// How long members can edit their messages. 0 means that there is no limit.
     edit_within_seconds: u64,
-    /// How long members can recall their messages. 0: at any time.
+    /// How long members can recall their messages. 0 means that there is no limit.
     recall_within_seconds: u64,
-    /// The time that a member waits between two messages. 0: none.
+    /// The time that a member waits between two messages. 0 turns slow mode off.
     slow_mode_seconds: u64,
-    /// The age at which the group deletes messages, within the operator's limits. 0: the group sets
-    /// no age limit.
+    /// The age at which the group deletes messages, within the operator's limits. 0 means that the
+    /// group sets no age limit.
     keep_seconds: u64,
-    /// The group keeps only this many of its newest messages. 0: any number.
+    /// The group keeps only this many of its newest messages. 0 means that there is no limit.
     keep_messages: u64,
     /// The numbers of the pinned messages.
     pins: Vec<u64>,
@@ -148,7 +149,8 @@ pub(crate) struct Group {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewGroup {
-    /// At most 256 characters. Without one, a push notification has only the sender as its title.
+    /// The name of the group, with at most 256 characters. If a group has no name, the title of its
+    /// push notifications is the sender's name.
     #[serde(default)]
     #[schema(max_length = 256)]
     name: String,
@@ -173,10 +175,10 @@ pub(crate) struct NewGroup {
     /// follow threads then show no unread replies.
     #[serde(default)]
     threads_apart: bool,
-    /// The largest number of members, at most 1,000,000. Missing: 500. In groups for more than
-    /// 2,000, members do not see who joins.
+    /// The largest number of members, at most 1,000,000. The default is 500. In groups for more
+    /// than 2,000, members do not see who joins.
     member_cap: Option<u32>,
-    /// The region that orders the messages. Missing: that of the owner, or of the first member.
+    /// The region that orders the messages. The default is the owner's, or else the first member's.
     region: Option<String>,
     /// Your own data: at most 1 KiB as JSON. The group has it before `members` join.
     #[serde(default)]
@@ -194,7 +196,7 @@ pub(crate) struct NewDirectChat {
 
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct DirectChat {
-    /// Use it as the id of a group.
+    /// The id of the chat. Use it wherever a request needs the id of a group.
     id: String,
 }
 
@@ -202,13 +204,13 @@ pub(crate) struct DirectChat {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct GroupChange {
-    /// At most 256 characters.
+    /// The name of the group, with at most 256 characters.
     #[schema(min_length = 1, max_length = 256)]
     name: Option<String>,
-    /// At most 1,024 characters.
+    /// The topic of the group, with at most 1,024 characters.
     #[schema(max_length = 1024)]
     topic: Option<String>,
-    /// At most 16 KiB.
+    /// The announcement of the group, with at most 16 KiB.
     announcement: Option<String>,
     /// Every user can join.
     open: Option<bool>,
@@ -230,20 +232,20 @@ pub(crate) struct GroupChange {
     threads_apart: Option<bool>,
     /// Replaces the list of features that members cannot use. Applications can still use them.
     off: Option<Vec<Feature>>,
-    /// How long members can edit their messages. 0: at any time.
+    /// How long members can edit their messages. 0 means that there is no limit.
     #[schema(value_type = Option<u64>)]
     edit_within_seconds: Option<u32>,
-    /// How long members can recall their messages. 0: at any time.
+    /// How long members can recall their messages. 0 means that there is no limit.
     #[schema(value_type = Option<u64>)]
     recall_within_seconds: Option<u32>,
-    /// The time that a member waits between two messages. 0: none.
+    /// The time that a member waits between two messages. 0 turns slow mode off.
     #[schema(value_type = Option<u64>)]
     slow_mode_seconds: Option<u32>,
-    /// The age at which the group deletes messages, including existing ones. 0: the group sets no
-    /// age limit.
+    /// The age at which the group deletes messages, including existing ones. 0 means that the group
+    /// sets no age limit.
     #[schema(value_type = Option<u64>)]
     keep_seconds: Option<u32>,
-    /// Keeps only this many of the newest messages. 0: any number.
+    /// Keeps only this many of the newest messages. 0 means that there is no limit.
     #[schema(value_type = Option<u64>)]
     keep_messages: Option<u32>,
     /// The number of a message to pin.
@@ -261,7 +263,7 @@ pub(crate) struct GroupChange {
 #[derive(Clone)]
 pub(crate) struct GroupPlan {
     pub(crate) id: GroupId,
-    /// The first entry.
+    /// The entry that creates the group.
     pub(crate) create: Append,
     data: Option<String>,
     settings: SettingsChange,
@@ -281,8 +283,8 @@ async fn create_group(
 ) -> Result<(StatusCode, Json<Group>), Failure> {
     let plan = api.plan_group(&attempt, new).await?;
     let group = plan.id;
-    api.act(&attempt, group, plan.create.clone()).await?;
-    api.fill_group(&attempt, group, plan).await?;
+    api.commit(&attempt, group, plan.create.clone()).await?;
+    api.complete_group(&attempt, group, plan).await?;
     Ok((StatusCode::CREATED, api.describe_group(group).await?))
 }
 
@@ -316,7 +318,7 @@ async fn open_direct_chat(
         ..commands::create_direct(peer, is_in_team)
     };
     let group = GroupId::direct(&opener, &peer);
-    match api.act(&attempt, group, create).await {
+    match api.commit(&attempt, group, create).await {
         Err(fault) if fault.code != Code::AlreadyExists => Err(fault.into()),
         _ => Ok(Json(DirectChat {
             id: group.to_string(),
@@ -327,12 +329,12 @@ async fn open_direct_chat(
 /// Show a group
 #[utoipa::path(
     get, path = "/v1/groups/{group}",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = Group, description = "The group")),
 )]
 async fn get_group(
     State(api): State<Arc<Api>>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<Json<Group>, Failure> {
     api.describe_group(group_id(&group)?).await
 }
@@ -340,13 +342,13 @@ async fn get_group(
 /// Change the settings of a group
 #[utoipa::path(
     patch, path = "/v1/groups/{group}", request_body = GroupChange,
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = Group, description = "The changed group")),
 )]
 async fn change_group(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Body(change): Body<GroupChange>,
 ) -> Result<Json<Group>, Failure> {
     let group = group_id(&group)?;
@@ -376,27 +378,26 @@ async fn change_group(
         let change = Append::with_body(Kind::Slow as i32, &body);
         // Use another index than the settings command: with an Idempotency-Key, both would
         // otherwise get the same id.
-        api.propose(group, api.command(&attempt, 1, change)?)
-            .await?;
+        api.commit_at(&attempt, 1, group, change).await?;
     }
     api.describe_group(group).await
 }
 
 /// Dissolve a group
 ///
-/// Its members can still read it, but nobody can change it any longer. It keeps its messages and
-/// its key: `POST /v1/groups/{group}/delete` removes them.
+/// The members can still read the group, but nobody can change it any longer. The group keeps its
+/// messages and its key: `POST /v1/groups/{group}/delete` removes them.
 #[utoipa::path(
     delete, path = "/v1/groups/{group}",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 204, description = "The group is dissolved")),
 )]
 async fn dissolve_group(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
-    api.act(&attempt, group_id(&group)?, commands::dissolve())
+    api.commit(&attempt, group_id(&group)?, commands::dissolve())
         .await?;
     Ok(StatusCode::NO_CONTENT)
 }
@@ -405,16 +406,16 @@ async fn dissolve_group(
 ///
 /// This cannot be undone. The group vanishes for its members and for this API, and its key is free
 /// for a new group at once. The nodes then remove its messages and files, unless a legal hold keeps
-/// them. A dissolved group can be deleted too, but no direct chat.
+/// them. You can delete a dissolved group, but not a direct chat.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/delete",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 204, description = "The group is deleted, or was deleted before")),
 )]
 async fn delete_group(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
     let key_name = attempt.application.name;
     let delete = command::Op::DeleteGroup(DeleteGroup { key_name });
@@ -435,17 +436,6 @@ pub(crate) fn group_id(text: &str) -> Result<GroupId, Failure> {
 
 fn no_group() -> Failure {
     Failure::new(Code::NotFound, "there is no such group")
-}
-
-/// The key of a group, for an answer.
-pub(crate) fn key_text(value: &GroupValue) -> Option<String> {
-    Some(value.key.clone()).filter(|key| !key.is_empty())
-}
-
-/// The id of a group's picture, for an answer.
-pub(crate) fn picture_text(value: &GroupValue) -> Option<String> {
-    let picture = ObjectId::from_slice(&value.picture);
-    picture.ok().map(|id| id.to_string())
 }
 
 pub(crate) fn new_id(home: RegionId, bytes: [u8; 32]) -> GroupId {
@@ -527,14 +517,14 @@ impl Api {
 
     /// Applies the parts of the plan that the group's first entry does not cover: data, further
     /// settings and members. A retry changes nothing.
-    pub(crate) async fn fill_group(
+    pub(crate) async fn complete_group(
         &self,
         attempt: &Attempt,
         group: GroupId,
         plan: GroupPlan,
     ) -> Result<(), Failure> {
-        self.set_data(attempt, DATA_PLACE, group, plan.data).await?;
-        self.set_settings(attempt, SETTINGS_PLACE, group, plan.settings)
+        self.set_data(attempt, DATA_INDEX, group, plan.data).await?;
+        self.set_settings(attempt, SETTINGS_INDEX, group, plan.settings)
             .await?;
         let mut everybody = plan.members.clone();
         everybody.extend(UserId::from_slice(&plan.create.subject));
@@ -545,31 +535,30 @@ impl Api {
     pub(crate) async fn set_settings(
         &self,
         attempt: &Attempt,
-        place: u64,
+        index: u64,
         group: GroupId,
         settings: SettingsChange,
     ) -> Result<(), Fault> {
-        if settings == SettingsChange::default() {
-            return Ok(());
+        if settings != SettingsChange::default() {
+            let change = Append::of_settings(settings);
+            self.commit_at(attempt, index, group, change).await?;
         }
-        let change = self.command(attempt, place, Append::of_settings(settings))?;
-        self.propose(group, change).await.map(drop)
+        Ok(())
     }
 
     /// Replaces the data of a group. `None` changes nothing.
     async fn set_data(
         &self,
         attempt: &Attempt,
-        place: u64,
+        index: u64,
         group: GroupId,
         data: Option<String>,
     ) -> Result<(), Fault> {
-        if data.is_none() {
-            return Ok(());
+        if data.is_some() {
+            let change = Append::with_body(APPEND_GROUP_DATA, &GroupDataBody { data });
+            self.commit_at(attempt, index, group, change).await?;
         }
-        let change = Append::with_body(APPEND_GROUP_DATA, &GroupDataBody { data });
-        let change = self.command(attempt, place, change)?;
-        self.propose(group, change).await.map(drop)
+        Ok(())
     }
 
     /// Chooses the home of a new group: the region `name`, else the region of `user`, else the
@@ -600,6 +589,13 @@ impl Api {
         (!value.deleted).then_some(value).ok_or_else(no_group)
     }
 
+    /// Like [`Api::group_value`], for a request that writes: also refuses a dissolved group.
+    pub(crate) async fn writable_group(&self, group: GroupId) -> Result<GroupValue, Failure> {
+        let value = self.group_value(group).await?;
+        (!value.dissolved).ok_or(Code::Dissolved)?;
+        Ok(value)
+    }
+
     /// Reads the row of a group, also of a deleted one.
     pub(crate) async fn stored_value(&self, group: GroupId) -> Result<GroupValue, Failure> {
         match self.cluster_port.row_at_home(group, RowKey::Group).await {
@@ -627,8 +623,8 @@ impl Api {
         let home = self.home_in(self.region_of(&group));
         Ok(Json(Group {
             id: group.to_string(),
-            key: key_text(&value),
-            picture: picture_text(&value),
+            key: non_empty(&value.key),
+            picture: file_text(&value.picture),
             encrypted: group.is_encrypted(),
             region: home.region,
             jurisdiction: home.jurisdiction,

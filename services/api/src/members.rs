@@ -11,15 +11,15 @@ use folkmoot_wire::proto::{Append, JoinBody, Kind, MemberValue, Role, RoleBody, 
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
-use prost::Message;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Body, Params, Place, next_page, page_limit, page_start};
+use crate::arguments::{Body, Params, PathParams, next_page, page_limit, page_start};
 use crate::attempt::Attempt;
 use crate::groups::group_id;
+use crate::path_params::{GroupPath, UserPath};
 use crate::{Api, Application, Failure};
 
 /// Maximum number of users in one request.
@@ -37,22 +37,11 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum MemberRole {
-    ReadOnly,
-    Member,
-    Admin,
-    /// A group has one owner. The previous one becomes an admin.
-    Owner,
-}
-
-impl From<MemberRole> for Role {
-    fn from(role: MemberRole) -> Self {
-        match role {
-            MemberRole::ReadOnly => Self::ReadOnly,
-            MemberRole::Member => Self::Member,
-            MemberRole::Admin => Self::Admin,
-            MemberRole::Owner => Self::Owner,
-        }
-    }
+    ReadOnly = Role::ReadOnly as isize,
+    Member = Role::Member as isize,
+    Admin = Role::Admin as isize,
+    /// A group has one owner. If you set a new owner, the previous owner becomes an admin.
+    Owner = Role::Owner as isize,
 }
 
 impl From<Role> for MemberRole {
@@ -73,10 +62,10 @@ pub(crate) struct Member {
     id: String,
     /// The id of the user in your application.
     sub: Option<String>,
-    /// The name of the user in this group. May be empty.
+    /// The name of the user in this group. It may be empty.
     name: String,
     role: MemberRole,
-    /// Until when the member cannot post, in milliseconds since 1970. 0: the member is not muted.
+    /// Until when the member cannot post, in milliseconds since 1970. It is 0 without a mute.
     muted_until_ms: u64,
 }
 
@@ -84,7 +73,7 @@ pub(crate) struct Member {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct MemberList {
     members: Vec<Member>,
-    /// `page` for the next request. `null`: these were the last members.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
@@ -92,13 +81,14 @@ pub(crate) struct MemberList {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct MembersQuery {
-    /// The beginning of any word of a name. A page can be short or empty although more follow.
+    /// Finds the members whose name has a word that begins with this text. A page can be short or
+    /// empty even if more pages follow.
     search: Option<String>,
-    /// Only members with this role. Not together with `search`.
+    /// Only members with this role. You cannot combine this with `search`.
     role: Option<MemberRole>,
-    /// `next` of the previous answer.
+    /// The value of `next` in the previous answer.
     page: Option<String>,
-    /// Number of members, at most 500. Missing: 100.
+    /// The number of members in the page, at most 500. The default is 100.
     #[param(minimum = 1, maximum = 500)]
     limit: Option<u32>,
 }
@@ -106,7 +96,7 @@ pub(crate) struct MembersQuery {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewMembers {
-    /// Up to 100 users.
+    /// The users to add, at most 100.
     members: Option<Vec<String>>,
     /// Another name for `members`.
     users: Option<Vec<String>>,
@@ -121,12 +111,12 @@ pub(crate) struct MemberChange {
 /// List the members of a group by name
 #[utoipa::path(
     get, path = "/v1/groups/{group}/members",
-    params(("group" = String, Path, description = "The id of the group"), MembersQuery),
+    params(GroupPath, MembersQuery),
     responses((status = 200, body = MemberList, description = "A page of members")),
 )]
 async fn list_members(
     State(api): State<Arc<Api>>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(query): Params<MembersQuery>,
 ) -> Result<Json<MemberList>, Failure> {
     let group = group_id(&group)?;
@@ -134,7 +124,7 @@ async fn list_members(
         (Some(_), Some(_)) => {
             return Err(Failure::invalid("use either `search` or `role`"));
         }
-        (Some(role), None) => Sorted::Role(Role::from(role) as u8),
+        (Some(role), None) => Sorted::Role(role as u8),
         (None, search) => Sorted::Nick(search.unwrap_or_default()),
     };
     let limit = page_limit(query.limit.unwrap_or(100), limits::PAGE_ROWS)?;
@@ -163,7 +153,7 @@ async fn list_members(
 #[utoipa::path(
     post, path = "/v1/groups/{group}/members", request_body = NewMembers,
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         ("Idempotency-Key" = Option<String>, Header, description = "A repeated request with the same key adds nobody again who has left since"),
     ),
     responses((status = 204, description = "All users are members")),
@@ -171,7 +161,7 @@ async fn list_members(
 async fn add_members(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Body(new): Body<NewMembers>,
 ) -> Result<StatusCode, Failure> {
     let group = group_id(&group)?;
@@ -186,16 +176,13 @@ async fn add_members(
 /// Show a member
 #[utoipa::path(
     get, path = "/v1/groups/{group}/members/{user}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 200, body = Member, description = "The member")),
 )]
 async fn get_member(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
 ) -> Result<Json<Member>, Failure> {
     let group = group_id(&group)?;
     let user = api.user(&application, &user).await?;
@@ -205,24 +192,18 @@ async fn get_member(
 /// Change the role of a member
 #[utoipa::path(
     patch, path = "/v1/groups/{group}/members/{user}", request_body = MemberChange,
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 200, body = Member, description = "The changed member")),
 )]
 async fn change_member(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
     Body(change): Body<MemberChange>,
 ) -> Result<Json<Member>, Failure> {
-    let group = group_id(&group)?;
-    let user = api.user(&attempt.application, &user).await?;
-    let body = RoleBody {
-        role: Role::from(change.role) as u32,
-    };
-    api.decide(&attempt, group, Kind::Role, user, &body).await?;
+    let role = change.role as u32;
+    let append = Append::with_body(Kind::Role as i32, &RoleBody { role });
+    let (group, user) = api.append_about(&attempt, &group, &user, append).await?;
     api.describe_member(group, user).await
 }
 
@@ -231,20 +212,16 @@ async fn change_member(
 /// Nobody can remove the owner: make another member the owner first.
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/members/{user}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 204, description = "The user is no member")),
 )]
 async fn remove_member(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
-    let group = group_id(&group)?;
-    let user = api.user(&attempt.application, &user).await?;
-    api.decide(&attempt, group, Kind::Leave, user, &()).await?;
+    let append = Append::with_body(Kind::Leave as i32, &());
+    api.append_about(&attempt, &group, &user, append).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -295,7 +272,7 @@ impl Api {
         let people: Vec<_> = stream::iter(names).buffered(AT_ONCE).try_collect().await?;
         let mut joins = Vec::with_capacity(users.len());
         let mut accepted = Vec::new();
-        for ((place, user), person) in (1..).zip(users).zip(people) {
+        for ((index, user), person) in (1..).zip(users).zip(people) {
             let port = &*self.cluster_port;
             let request = match person.kind == kinds::APPLICANT {
                 true => port.row_at_home(group, RowKey::Applicant(*user)).await?,
@@ -313,7 +290,7 @@ impl Api {
                 subject: user.to_bytes(),
                 ..Append::with_body(Kind::Join as i32, &body)
             };
-            joins.push(self.command(attempt, place, join)?);
+            joins.push(self.command(attempt, index, join)?);
         }
         let answers = self.cluster_port.propose_many(group, joins, false).await;
         for (answer, applicant) in answers.iter().zip(accepted) {
@@ -327,22 +304,20 @@ impl Api {
         Ok(())
     }
 
-    /// Appends an entry of this `kind` whose subject is `user`, such as a role change, a removal or
-    /// a ban.
-    pub(crate) async fn decide(
+    /// Appends an entry whose subject is `user`, such as a role change, a removal or a ban. `group`
+    /// and `user` are the texts in the request's path. Returns the ids that they name.
+    pub(crate) async fn append_about(
         &self,
         attempt: &Attempt,
-        group: GroupId,
-        kind: Kind,
-        user: UserId,
-        body: &impl Message,
-    ) -> Result<(), Failure> {
-        let append = Append {
-            subject: user.to_bytes(),
-            ..Append::with_body(kind as i32, body)
-        };
-        self.act(attempt, group, append).await?;
-        Ok(())
+        group: &str,
+        user: &str,
+        mut append: Append,
+    ) -> Result<(GroupId, UserId), Failure> {
+        let group = group_id(group)?;
+        let user = self.user(&attempt.application, user).await?;
+        append.subject = user.to_bytes();
+        self.commit(attempt, group, append).await?;
+        Ok((group, user))
     }
 
     async fn describe_member(&self, group: GroupId, user: UserId) -> Result<Json<Member>, Failure> {

@@ -23,9 +23,10 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Body, Params, Place};
+use crate::arguments::{Body, Params, PathParams};
 use crate::attempt::Attempt;
 use crate::groups::group_id;
+use crate::path_params::{GroupPath, MessagePath};
 use crate::{Api, Application, Failure, Scope};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -49,8 +50,8 @@ pub(crate) struct Posted {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct Author {
-    /// The user who acts, with the rights of this user. Missing: the application itself, with the
-    /// rights of an owner. Needs the scope `as`. Write `+` as `%2B`.
+    /// The user in whose name and with whose rights you act. By default, the application acts, with
+    /// the rights of an owner. The key needs the scope `as`. Write `+` as `%2B`.
     #[serde(rename = "as")]
     pub(crate) user: Option<String>,
 }
@@ -59,7 +60,7 @@ pub(crate) struct Author {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct Reactor {
-    /// The user who reacts. Needs the scope `as`. Write `+` as `%2B`.
+    /// The user who reacts. The key needs the scope `as`. Write `+` as `%2B`.
     #[serde(rename = "as")]
     user: String,
 }
@@ -79,17 +80,18 @@ pub(crate) struct NewMessage {
     /// Your own data, at most 8 KiB as JSON.
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
-    /// The name of a bot that posts, at most 64 characters. Only without `as`. Missing: the name of
-    /// the key.
+    /// The name of a bot that posts, at most 64 characters. You cannot combine it with `as`. The
+    /// default is the name of the API key.
     bot: Option<String>,
     /// The number of the message to which this one replies.
     reply_to: Option<u64>,
     /// The number of the message with which the thread begins.
     thread: Option<u64>,
-    /// Up to 64 users.
+    /// The users whom the message mentions, at most 64.
     #[serde(default)]
     mentions: Vec<String>,
-    /// The message disappears this long after it was posted. Missing or 0: it has no timer.
+    /// The message disappears this long after it was posted. By default, or with 0, it has no
+    /// timer.
     #[schema(value_type = Option<u64>)]
     keep_seconds: Option<u32>,
     /// Notifies all members.
@@ -103,9 +105,9 @@ pub(crate) struct NewMessage {
 pub(crate) struct NewText {
     #[schema(min_length = 1)]
     text: String,
-    /// The new `kind`, as in a new message. Missing: the kind is removed.
+    /// The new `kind`, as in a new message. If you leave it out, the kind is removed.
     kind: Option<String>,
-    /// The new `data`, as in a new message. Missing: the data is removed.
+    /// The new `data`, as in a new message. If you leave it out, the data is removed.
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
 }
@@ -119,11 +121,11 @@ pub(crate) struct OnlyText {
 
 /// Post a message
 ///
-/// As a user, as a bot, or as the application itself.
+/// You can post as a user, as a bot, or as the application itself.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/messages", request_body = NewMessage,
     params(
-        ("group" = String, Path, description = "The id of the group"),
+        GroupPath,
         Author,
         ("Idempotency-Key" = Option<String>, Header, description = "A repeated request with the same key posts nothing and gets the same answer"),
     ),
@@ -132,7 +134,7 @@ pub(crate) struct OnlyText {
 async fn post_message(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(author): Params<Author>,
     Body(new): Body<NewMessage>,
 ) -> Result<(StatusCode, Json<Posted>), Failure> {
@@ -154,7 +156,7 @@ async fn post_message(
         ..with_content(append, &content)
     };
     let sender = UserId::from_slice(&append.sender);
-    let committed = api.act(&attempt, group, append).await?;
+    let committed = api.commit(&attempt, group, append).await?;
     let committed = committed.ok_or(Code::Internal)?;
     if let Ok(sender) = sender {
         api.signals.stop_typing(group, sender);
@@ -172,47 +174,39 @@ async fn post_message(
 
 /// Edit a message
 ///
-/// Users edit their own messages. The application edits those that have no sender.
+/// Users edit their own messages. The application edits the messages that no user has sent.
 #[utoipa::path(
     patch, path = "/v1/groups/{group}/messages/{seq}", request_body = NewText,
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
-        Author,
-    ),
+    params(GroupPath, MessagePath, Author),
     responses((status = 204, description = "The message has the new text")),
 )]
 async fn edit_message(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
     Params(author): Params<Author>,
     Body(new): Body<NewText>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat_to_write(&attempt.application, &group).await?;
     let content = checked_content(new.text, new.kind, new.data)?;
     let author = api.author(&attempt.application, &author).await?;
-    api.act(&attempt, group, edit(author, seq, &content))
+    api.commit(&attempt, group, edit(author, seq, &content))
         .await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 /// Change only the text of a message
 ///
-/// The message keeps its kind, data and files, also if another edit changes them at the same moment.
+/// The message keeps its kind, data and files, even if another edit changes them meanwhile.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/messages/{seq}/text", request_body = OnlyText,
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
-        Author,
-    ),
+    params(GroupPath, MessagePath, Author),
     responses((status = 204, description = "The message has the new text")),
 )]
 async fn edit_text(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
     Params(author): Params<Author>,
     Body(new): Body<OnlyText>,
 ) -> Result<StatusCode, Failure> {
@@ -232,7 +226,7 @@ async fn edit_text(
             based_on,
             ..edit(author.clone(), seq, &content)
         };
-        match (api.act(&attempt, group, append).await, pauses_ms.next()) {
+        match (api.commit(&attempt, group, append).await, pauses_ms.next()) {
             (Ok(_), _) => return Ok(StatusCode::NO_CONTENT),
             (Err(fault), Some(ms)) if fault.code == Code::Conflict => {
                 tokio::time::sleep(Duration::from_millis(ms)).await;
@@ -273,17 +267,13 @@ pub(crate) fn edit(author: Append, seq: u64, content: &Content) -> Append {
 /// The nodes erase its text and its files.
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/messages/{seq}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
-        Author,
-    ),
+    params(GroupPath, MessagePath, Author),
     responses((status = 204, description = "The message is recalled")),
 )]
 async fn recall_message(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
     Params(author): Params<Author>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&attempt.application, &group).await?;
@@ -295,7 +285,7 @@ async fn recall_message(
     // Read the message's files before the recall makes it unreadable. If the read fails, the hourly
     // search finds them.
     let named = files_of_message(&*api.cluster_port, group, seq).await;
-    api.act(&attempt, group, recall).await?;
+    api.commit(&attempt, group, recall).await?;
     if let (Some(media), Some((seqs, files))) = (&api.media, named) {
         media.recalled(seqs, files);
     }
@@ -306,8 +296,8 @@ async fn recall_message(
 #[utoipa::path(
     put, path = "/v1/groups/{group}/messages/{seq}/reactions/{emoji}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
+        GroupPath,
+        MessagePath,
         ("emoji" = String, Path, description = "The reaction"),
         Reactor,
     ),
@@ -316,7 +306,7 @@ async fn recall_message(
 async fn add_reaction(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(place): Place<(String, u64, String)>,
+    PathParams(place): PathParams<(String, u64, String)>,
     Params(reactor): Params<Reactor>,
 ) -> Result<StatusCode, Failure> {
     react(&api, &attempt, place, reactor, false).await
@@ -326,8 +316,8 @@ async fn add_reaction(
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/messages/{seq}/reactions/{emoji}",
     params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
+        GroupPath,
+        MessagePath,
         ("emoji" = String, Path, description = "The reaction"),
         Reactor,
     ),
@@ -336,7 +326,7 @@ async fn add_reaction(
 async fn remove_reaction(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place(place): Place<(String, u64, String)>,
+    PathParams(place): PathParams<(String, u64, String)>,
     Params(reactor): Params<Reactor>,
 ) -> Result<StatusCode, Failure> {
     react(&api, &attempt, place, reactor, true).await

@@ -6,7 +6,7 @@ use axum::Json;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use folkmoot_ports::{MembersWanted, Sorted, member_in};
-use folkmoot_wire::proto::{Kind, MemberStatus, MemberValue, MuteBody, Row};
+use folkmoot_wire::proto::{Append, Kind, MemberStatus, MemberValue, MuteBody, Row};
 use folkmoot_wire::row::RowKind;
 use folkmoot_wire::{UserId, bans};
 use serde::{Deserialize, Serialize};
@@ -14,9 +14,9 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Body, PageQuery, Params, Place, next_page, rows_after};
+use crate::arguments::{Body, PageQuery, Params, PathParams, next_page, rows_after};
 use crate::attempt::Attempt;
-use crate::groups::group_id;
+use crate::path_params::{GroupPath, UserPath};
 use crate::{Api, Application, Failure};
 
 pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
@@ -29,7 +29,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Mute {
-    /// How long the member cannot post.
+    /// How many seconds the member cannot post.
     #[schema(value_type = u64, minimum = 1)]
     seconds: u32,
 }
@@ -37,64 +37,51 @@ pub(crate) struct Mute {
 /// Mute a member
 #[utoipa::path(
     put, path = "/v1/groups/{group}/members/{user}/mute", request_body = Mute,
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 204, description = "The member is muted")),
 )]
 async fn mute_member(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
     Body(mute): Body<Mute>,
 ) -> Result<StatusCode, Failure> {
     if mute.seconds == 0 {
         return Err(Failure::invalid("seconds: must be at least 1"));
     }
     let until_ms = api.cluster_port.wall_ms() + u64::from(mute.seconds) * 1_000;
-    mute_until(&api, &attempt, &group, &user, until_ms).await
+    let append = mute_until(until_ms);
+    api.append_about(&attempt, &group, &user, append).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Let a muted member post again
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/members/{user}/mute",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 204, description = "The member is not muted")),
 )]
 async fn unmute_member(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
-    mute_until(&api, &attempt, &group, &user, 0).await
+    let append = mute_until(0);
+    api.append_about(&attempt, &group, &user, append).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
-async fn mute_until(
-    api: &Api,
-    attempt: &Attempt,
-    group: &str,
-    user: &str,
-    until_ms: u64,
-) -> Result<StatusCode, Failure> {
-    let group = group_id(group)?;
-    let user = api.user(&attempt.application, user).await?;
-    let body = MuteBody {
-        until_ms,
-        reason: String::new(),
-    };
-    api.decide(attempt, group, Kind::Mute, user, &body).await?;
-    Ok(StatusCode::NO_CONTENT)
+/// Builds the entry that mutes a member until this time. 0 ends the mute.
+fn mute_until(until_ms: u64) -> Append {
+    let reason = String::new();
+    Append::with_body(Kind::Mute as i32, &MuteBody { until_ms, reason })
 }
 
 /// A page of banned users.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct BanList {
     bans: Vec<BannedUser>,
-    /// `page` for the next request. `null`: these were the last bans.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
@@ -104,24 +91,24 @@ pub(crate) struct BannedUser {
     id: String,
     /// The id of the user in your application.
     sub: Option<String>,
-    /// The last name of the user in this group. May be empty.
+    /// The name that the user last had in this group. It may be empty.
     name: String,
-    /// When the ban ends, in milliseconds since 1970. `null`: never.
+    /// When the ban ends, in milliseconds since 1970. It is `null` for a permanent ban.
     until_ms: Option<u64>,
 }
 
 /// List the banned users of a group
 ///
-/// A page can be empty although more follow.
+/// A page can be empty even if more pages follow.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/bans",
-    params(("group" = String, Path, description = "The id of the group"), PageQuery),
+    params(GroupPath, PageQuery),
     responses((status = 200, body = BanList, description = "A page of bans")),
 )]
 async fn list_bans(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(query): Params<PageQuery>,
 ) -> Result<Json<BanList>, Failure> {
     let after = rows_after(query.page.as_deref(), RowKind::Member)?;
@@ -163,39 +150,31 @@ fn banned(row: Row, now_ms: u64) -> Option<(UserId, MemberValue)> {
 /// The user is removed and cannot return.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/bans/{user}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 204, description = "The user is banned")),
 )]
 async fn ban_user(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
-    let group = group_id(&group)?;
-    let user = api.user(&attempt.application, &user).await?;
-    api.decide(&attempt, group, Kind::Ban, user, &()).await?;
+    let append = Append::with_body(Kind::Ban as i32, &());
+    api.append_about(&attempt, &group, &user, append).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
 /// Let a banned user return to a group
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/bans/{user}",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-    ),
+    params(GroupPath, UserPath),
     responses((status = 204, description = "The user is not banned")),
 )]
 async fn unban_user(
     State(api): State<Arc<Api>>,
     attempt: Attempt,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
 ) -> Result<StatusCode, Failure> {
-    let group = group_id(&group)?;
-    let user = api.user(&attempt.application, &user).await?;
-    api.decide(&attempt, group, Kind::Unban, user, &()).await?;
+    let append = Append::with_body(Kind::Unban as i32, &());
+    api.append_about(&attempt, &group, &user, append).await?;
     Ok(StatusCode::NO_CONTENT)
 }

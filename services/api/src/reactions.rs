@@ -13,8 +13,9 @@ use utoipa::ToSchema;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{PageQuery, Params, Place, parse_page};
+use crate::arguments::{PageQuery, Params, PathParams, parse_page};
 use crate::entries::content_of;
+use crate::path_params::{GroupPath, MessagePath};
 use crate::{Api, Application, Failure};
 
 /// Maximum number of pages of rows that one request scans. The rows of anonymous voters, which are
@@ -36,7 +37,7 @@ pub(crate) struct ReactionList {
     /// Further users may be missing, because the node stopped after examining 20,000 without
     /// filling a page. The totals are complete.
     incomplete: bool,
-    /// `page` for the next request. `null`: these were the last users.
+    /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
 }
 
@@ -76,20 +77,16 @@ pub(crate) struct ReactingUser {
 
 /// List the reactions and votes of a message
 ///
-/// A recalled message has none. In an encrypted conversation, each emoji is empty.
+/// A recalled message has no reactions. In an encrypted conversation, each emoji is empty.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}/reactions",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("seq" = u64, Path, description = "The number of the message"),
-        PageQuery,
-    ),
+    params(GroupPath, MessagePath, PageQuery),
     responses((status = 200, body = ReactionList, description = "The totals, and a page of users")),
 )]
 async fn list_reactions(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, seq)): Place<(String, u64)>,
+    PathParams((group, seq)): PathParams<(String, u64)>,
     Params(query): Params<PageQuery>,
 ) -> Result<Json<ReactionList>, Failure> {
     let after = parse_page::<UserId>(query.page.as_deref())?;

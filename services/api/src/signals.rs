@@ -18,8 +18,9 @@ use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-use crate::arguments::{Body, Params, Place};
+use crate::arguments::{Body, Params, PathParams};
 use crate::messages::Author;
+use crate::path_params::{GroupPath, UserPath};
 use crate::{Api, Application, Failure};
 
 /// How long a request waits for the home to store a read cursor. `CURSOR_CHECK` is the interval
@@ -92,7 +93,8 @@ pub(crate) struct NewSignal {
     name: String,
     /// A number that is added to the other counts with this name. With `as`, at most 100.
     count: Option<u32>,
-    /// In place of `count`: replaces the sender's earlier value of this name. At most 1,024 bytes.
+    /// A value of at most 1,024 bytes, in place of `count`. It replaces the sender's earlier value
+    /// with this name.
     value: Option<String>,
 }
 
@@ -106,7 +108,8 @@ pub(crate) struct ViewerCount {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct Typist {
-    /// The member who types, such as the user of your bot. Needs the scope `as`. Write `+` as `%2B`.
+    /// The member who types, such as the user of your bot. The key needs the scope `as`. Write `+`
+    /// as `%2B`.
     #[serde(rename = "as")]
     user: String,
 }
@@ -115,7 +118,7 @@ pub(crate) struct Typist {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ReadUpTo {
-    /// The number of the last message that the member has read. Missing: the newest one.
+    /// The number of the last message that the member has read. The default is the newest message.
     #[param(minimum = 1)]
     seq: Option<u64>,
 }
@@ -127,21 +130,18 @@ pub(crate) struct ReadUpTo {
 /// Only members can type, in groups of up to 200.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/typing",
-    params(("group" = String, Path, description = "The id of the group"), Typist),
+    params(GroupPath, Typist),
     responses((status = 204, description = "The member is typing")),
 )]
 async fn show_typing(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(typist): Params<Typist>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&application, &group).await?;
     let (user, _) = api.enabled_user(&application, &typist.user).await?;
-    let value = api.group_value(group).await?;
-    if value.dissolved {
-        return Err(Code::Dissolved.into());
-    }
+    let value = api.writable_group(group).await?;
     api.signals
         .start_typing(group, user, value.member_count)
         .await?;
@@ -150,17 +150,17 @@ async fn show_typing(
 
 /// Send a signal
 ///
-/// Those who have the group open get it within about a second, merged with others. It is not stored,
-/// and may be lost. A repeated request counts again.
+/// Clients that have the group open get the signal within about a second, merged with others. It is
+/// not stored, and may be lost. A repeated request counts again.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/signals", request_body = NewSignal,
-    params(("group" = String, Path, description = "The id of the group"), Author),
+    params(GroupPath, Author),
     responses((status = 204, description = "The node has taken the signal")),
 )]
 async fn send_signal(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
     Params(author): Params<Author>,
     Body(new): Body<NewSignal>,
 ) -> Result<StatusCode, Failure> {
@@ -170,9 +170,7 @@ async fn send_signal(
         _ => return Err(Failure::invalid("a signal has either `count` or `value`")),
     };
     let group = api.chat_to_write(&application, &group).await?;
-    if api.group_value(group).await?.dissolved {
-        return Err(Code::Dissolved.into());
-    }
+    api.writable_group(group).await?;
     let sender = match &author.user {
         Some(user) => Some(api.enabled_user(&application, user).await?.0),
         None => None,
@@ -189,13 +187,13 @@ async fn send_signal(
 /// only after their first message. The viewers at a node that has failed count for some more seconds.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/viewers",
-    params(("group" = String, Path, description = "The id of the group")),
+    params(GroupPath),
     responses((status = 200, body = ViewerCount, description = "The number of viewers")),
 )]
 async fn count_viewers(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(group): Place<String>,
+    PathParams(group): PathParams<String>,
 ) -> Result<Json<ViewerCount>, Failure> {
     let group = api.chat(&application, &group).await?;
     api.group_value(group).await?;
@@ -205,23 +203,19 @@ async fn count_viewers(
 
 /// Mark messages as read by a member
 ///
-/// The mark never moves back. It also ends the user's unread mentions up to it, which a message in
-/// the user's name does not. Others see a receipt, unless the user has turned receipts off.
+/// The mark never moves back. It also marks the user's mentions up to that message as read; posting
+/// in the user's name does not. Others see a receipt, unless the user has turned receipts off.
 /// Threads that are counted separately stay unread. The response comes once the mark is stored,
 /// after about a second. The key also needs the scope `as`.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/members/{user}/read",
-    params(
-        ("group" = String, Path, description = "The id of the group"),
-        ("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens"),
-        ReadUpTo,
-    ),
+    params(GroupPath, UserPath, ReadUpTo),
     responses((status = 204, description = "The mark is stored")),
 )]
 async fn mark_read(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place((group, user)): Place<(String, String)>,
+    PathParams((group, user)): PathParams<(String, String)>,
     Params(read): Params<ReadUpTo>,
 ) -> Result<StatusCode, Failure> {
     let group = api.chat(&application, &group).await?;

@@ -11,7 +11,7 @@ use folkmoot_actions::{commands, kinds};
 use folkmoot_ports::UserCreation;
 use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson, command};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, ObjectId, UserId, limits, text};
+use folkmoot_wire::{Code, Fault, UserId, limits, text};
 use serde::{Deserialize, Serialize};
 use tokio::time::sleep;
 use utoipa::ToSchema;
@@ -19,8 +19,10 @@ use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
 use crate::app_data::{self, AppData};
-use crate::arguments::{Body, DataChange, Place, check_number};
+use crate::arguments::{Body, DataChange, PathParams, check_number};
+use crate::fields::file_text;
 use crate::homes::Home;
+use crate::path_params::UserPath;
 use crate::{Api, Application, Failure};
 
 /// The pauses between checks whether a new user's self group exists.
@@ -45,16 +47,16 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 pub(crate) struct User {
     /// The id of the user in Folkmoot.
     id: String,
-    /// The name that others see. Empty: the user has none yet.
+    /// The name that others see. It is empty if the user has no name yet.
     name: String,
     /// The user cannot connect.
     disabled: bool,
     /// The region that stores the user's profile and private data.
     region: String,
-    /// The jurisdiction of `region`. Missing: it has none.
+    /// The jurisdiction of `region`, if the region has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     jurisdiction: Option<String>,
-    /// The id of the user in your application. Missing for a user who was created by an older
+    /// The id of the user in your application. It is missing for a user who was created by an older
     /// version, until the user connects or you create them again.
     #[serde(skip_serializing_if = "Option::is_none")]
     sub: Option<String>,
@@ -63,27 +65,26 @@ pub(crate) struct User {
     /// user contains it.
     #[serde(skip_serializing_if = "Option::is_none")]
     folkmoot_user: Option<String>,
-    /// The id of the user's picture, which changes with the picture. Missing: the user has none.
+    /// The id of the user's picture, if they have one. A new picture gets a new id.
     #[serde(skip_serializing_if = "Option::is_none")]
     picture: Option<String>,
-    /// A line that others see. Missing: the user has none.
+    /// The status line that others see, if the user has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     status: Option<String>,
-    /// Your own data. Missing: the user has none.
+    /// Your own data about the user, if there is any.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
-    /// Decides what the user may do. Missing: the default kind.
+    /// The user's kind, which decides what they may do. It is missing for the default kind.
     #[serde(skip_serializing_if = "Option::is_none")]
     kind: Option<String>,
-    /// When the user loses all access, in milliseconds since 1970. Missing: never.
+    /// When the user loses all access, in milliseconds since 1970, if their access expires.
     #[serde(skip_serializing_if = "Option::is_none")]
     until_ms: Option<u64>,
 }
 
 impl User {
     pub(crate) fn new(user: UserId, person: PersonValue, home: Home) -> Self {
-        let picture = ObjectId::from_slice(&person.picture).ok();
         Self {
             id: user.to_string(),
             name: person.name,
@@ -92,7 +93,7 @@ impl User {
             jurisdiction: home.jurisdiction,
             sub: (!person.sub.is_empty()).then_some(person.sub),
             folkmoot_user: None,
-            picture: picture.map(|picture| picture.to_string()),
+            picture: file_text(&person.picture),
             status: (!person.status.is_empty()).then_some(person.status),
             data: app_data::parse(&person.data),
             kind: (!person.kind.is_empty()).then_some(person.kind),
@@ -108,15 +109,15 @@ pub(crate) struct NewUser {
     /// The id of the user in your application: the `sub` of its tokens. 1 to 512 bytes.
     #[schema(min_length = 1)]
     sub: String,
-    /// The region that stores a new user. Missing: that of this node. Users never move, so the
-    /// request fails with `already_exists` if the user lives in another region.
+    /// The region that stores a new user. The default is this node's region. Users never move, so
+    /// the request fails with `already_exists` if the user lives in another region.
     region: Option<String>,
-    /// The name that others see. At most 64 characters. Empty: the name stays as it is.
+    /// The name that others see. At most 64 characters. An empty name changes nothing.
     #[schema(max_length = 64)]
     name: Option<String>,
-    /// True: the sessions of the user end, and all nodes refuse its tokens.
+    /// If true, the user's sessions end, and all nodes refuse the user's tokens.
     disabled: Option<bool>,
-    /// A line that others see. At most 140 characters. The user can change it too.
+    /// The status line that others see, with at most 140 characters. The user can change it too.
     #[schema(max_length = 140)]
     status: Option<String>,
     /// Replaces your own data: at most 1 KiB as JSON. `null` removes it. All users can read it, and
@@ -126,7 +127,7 @@ pub(crate) struct NewUser {
     data: DataChange,
     /// A kind from `folkmoot kind ls`. It replaces the user's current kind.
     kind: Option<String>,
-    /// When the user loses all access, in milliseconds since 1970. 0: never.
+    /// When the user loses all access, in milliseconds since 1970. 0 means never.
     until_ms: Option<u64>,
 }
 
@@ -138,9 +139,9 @@ pub(crate) struct UserChange {
     /// 64 characters.
     #[schema(max_length = 64)]
     name: Option<String>,
-    /// True: the sessions of the user end, and all nodes refuse its tokens.
+    /// If true, the user's sessions end, and all nodes refuse the user's tokens.
     disabled: Option<bool>,
-    /// A line that others see. At most 140 characters. The user can change it too.
+    /// The status line that others see, with at most 140 characters. The user can change it too.
     #[schema(max_length = 140)]
     status: Option<String>,
     /// Replaces your own data: at most 1 KiB as JSON. `null` removes it. All users can read it, and
@@ -148,9 +149,9 @@ pub(crate) struct UserChange {
     #[serde(default)]
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: DataChange,
-    /// One of `folkmoot kind ls`. Empty: the default kind.
+    /// A kind from `folkmoot kind ls`. An empty text selects the default kind.
     kind: Option<String>,
-    /// When the user loses all access, in milliseconds since 1970. 0: never.
+    /// When the user loses all access, in milliseconds since 1970. 0 means never.
     until_ms: Option<u64>,
 }
 
@@ -200,13 +201,13 @@ async fn create_user(
 /// Show a user
 #[utoipa::path(
     get, path = "/v1/users/{user}",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = User, description = "The user")),
 )]
 async fn get_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<Json<User>, Failure> {
     let user = api.user(&application, &user).await?;
     api.describe(user).await
@@ -215,13 +216,13 @@ async fn get_user(
 /// Change name, status, data or kind of a user, disable it, or enable it again
 #[utoipa::path(
     patch, path = "/v1/users/{user}", request_body = UserChange,
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 200, body = User, description = "The user")),
 )]
 async fn change_user(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
     Body(change): Body<UserChange>,
 ) -> Result<Json<User>, Failure> {
     let change = change.checked()?;
@@ -236,13 +237,13 @@ async fn change_user(
 /// All nodes refuse the tokens that were issued until now. The user can connect with a new one.
 #[utoipa::path(
     delete, path = "/v1/users/{user}/sessions",
-    params(("user" = String, Path, description = "The id of the user, or `sub:` and the `sub` of its tokens")),
+    params(UserPath),
     responses((status = 204, description = "The sessions end within seconds.")),
 )]
 async fn end_sessions(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,
-    Place(user): Place<String>,
+    PathParams(user): PathParams<String>,
 ) -> Result<StatusCode, Failure> {
     let user = api.user(&application, &user).await?;
     api.change_access(user, Change::SignOut).await?;
@@ -285,7 +286,7 @@ impl Api {
             kinds::check(port.placement().state(), kind)?;
         }
         let user = self.resolve_in(realm, &sub, new.region.as_deref()).await?;
-        self.wait_for(user).await?;
+        self.wait_for_self_group(user).await?;
         let mut person = self.person(user).await?;
         if person.erased_ms > 0 {
             let message = "this user is being erased: afterwards, the `sub` creates a new user";
@@ -346,8 +347,9 @@ impl Api {
         let has_kind = held.kind_hlc > 0
             && change.kind.as_ref().is_none_or(|kind| *kind == held.kind)
             && change.until_ms.is_none_or(|ms| ms == held.until_ms);
-        let set_kind = self.kind_change(user, change.kind, change.until_ms)?;
-        let set_kind = set_kind.filter(|_| !has_kind);
+        let names_kind = change.kind.is_some() || change.until_ms.is_some();
+        let set_kind = || kinds::change(&*self.cluster_port, user, change.kind, change.until_ms);
+        let set_kind = names_kind.then(set_kind).transpose()?.filter(|_| !has_kind);
         let details = SetDetails {
             status: change.status.filter(|status| *status != held.status),
             data: change.data.filter(|data| *data != held.data),
@@ -379,19 +381,6 @@ impl Api {
         Ok(Json(User::new(user, person, self.home_in(user.region()))))
     }
 
-    /// Builds the command that changes the user's kind or the time at which their access ends.
-    /// Returns `None` if the request changes neither.
-    fn kind_change(
-        &self,
-        user: UserId,
-        kind: Option<String>,
-        until_ms: Option<u64>,
-    ) -> Result<Option<command::Op>, Fault> {
-        let changes = kind.is_some() || until_ms.is_some();
-        let change = || kinds::change(&*self.cluster_port, user, kind, until_ms);
-        changes.then(change).transpose()
-    }
-
     /// Changes picture, status or data of a user.
     pub(crate) async fn set_details(&self, user: UserId, details: SetDetails) -> Result<(), Fault> {
         let set = command::Op::SetDetails(SetDetails {
@@ -402,13 +391,10 @@ impl Api {
     }
 
     /// Waits until the self group of a new user exists.
-    async fn wait_for(&self, user: UserId) -> Result<(), Fault> {
+    async fn wait_for_self_group(&self, user: UserId) -> Result<(), Fault> {
+        let own = user.self_group();
         for pause in USER_LOOKUP_PAUSES {
-            match self
-                .cluster_port
-                .row_at_home(user.self_group(), RowKey::Group)
-                .await
-            {
+            match self.cluster_port.row_at_home(own, RowKey::Group).await {
                 Ok(Some(_)) => return Ok(()),
                 Ok(None) => {}
                 Err(fault) if fault.code == Code::NotFound => {}

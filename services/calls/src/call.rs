@@ -31,6 +31,7 @@ const PLAN_EVERY: Duration = Duration::from_millis(200);
 /// must not lose the first word.
 const PLAN_SOON: Duration = Duration::from_millis(40);
 
+/// One call at this node, with its seats and its links to other nodes.
 #[derive(Debug)]
 pub struct Call {
     /// All seats, including those at other nodes, in the order of their arrival.
@@ -54,7 +55,7 @@ pub struct Call {
     planned: Instant,
     /// Whether something has changed since the last plan, which makes the next one due sooner.
     has_changed: bool,
-    /// When [`Self::run`] has something to do.
+    /// When [`Self::run`] must be called next. `None` while the call is idle.
     pub wake: Option<Instant>,
     /// Connections of ended seats that still have to deliver the reason. The call's thread takes
     /// them, since they can outlast the call.
@@ -243,7 +244,7 @@ impl Call {
         let is_its = |seat: &Seat| {
             seat.connection
                 .as_ref()
-                .is_some_and(|connection| connection.transport.is_behind(&arrival.endpoint))
+                .is_some_and(|connection| connection.transport.has_endpoint(&arrival.endpoint))
         };
         let Some(index) = self.seats.iter().position(is_its) else {
             return false;
@@ -263,14 +264,14 @@ impl Call {
         true
     }
 
-    /// Does what is due, and sets `wake`.
+    /// Makes a new plan if one is due, runs all connections, and sets `wake` to the next run.
     pub fn run(&mut self, load: Load, now: Instant) {
         if self.next_plan() <= now {
             self.free(|seat| seat.has_expired(now), None, now);
             self.forget_silent_nodes(now);
             self.plan(load, now);
-            self.tell_seats(now);
-            self.tell_nodes(load, now);
+            self.send_views(now);
+            self.send_states(load, now);
             (self.planned, self.has_changed) = (now, false);
         }
         let mut reports = Vec::new();
@@ -320,7 +321,7 @@ impl Call {
             };
             match (event, &mut self.seats[index].connection) {
                 (Event::Packet(packet), _) => self.forward(index, &packet, now),
-                (Event::Message(bytes), _) => self.hear(index, &bytes, now),
+                (Event::Message(bytes), _) => self.handle_message(index, &bytes, now),
                 (Event::NeedsKeyFrame(place), Some(connection)) => {
                     let place = &connection.pictures[place];
                     if let (Some(source), layer) = (place.source, place.layer) {
@@ -342,6 +343,7 @@ impl Call {
         }
     }
 
+    /// Forwards a packet from the seat at `index` to its receivers, and to other nodes.
     fn forward(&mut self, index: usize, packet: &Packet, now: Instant) {
         let (seat, track) = (&mut self.seats[index], packet.track);
         let source = Source {
@@ -397,7 +399,7 @@ impl Call {
 
     /// Handles a message from a seat's data channel. Ignores messages that this version does not
     /// know.
-    fn hear(&mut self, index: usize, bytes: &[u8], now: Instant) {
+    fn handle_message(&mut self, index: usize, bytes: &[u8], now: Instant) {
         let Ok(ToForwarder { what: Some(what) }) = ToForwarder::decode(bytes) else {
             return;
         };

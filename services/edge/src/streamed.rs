@@ -95,7 +95,7 @@ pub(crate) async fn append(
         0
     };
     if !piece.text.is_empty() && piece.offset <= length {
-        take(core, writer, piece, &mut stream)?;
+        accept_piece(core, writer, piece, &mut stream)?;
         length = stream.text.len();
     }
     if let Some(new) = stream.piece_from(stream.published) {
@@ -122,8 +122,7 @@ async fn check_writer(core: &Core, writer: Writer) -> Result<u64, Fault> {
     let Some(user) = writer.user else {
         return Ok(0);
     };
-    let member = core.member(writer.group, user).await?;
-    let authority = member.authority.unwrap_or_default();
+    let authority = core.authority(writer.group, user).await?;
     let found = core.cluster_port.row(writer.group, RowKey::Group).await?;
     let value = group_of(found).ok_or(Code::NotFound)?;
     let muted_ms = (authority.silenced_until_ms()).saturating_sub(core.cluster_port.wall_ms());
@@ -254,7 +253,12 @@ async fn refresh(core: &Arc<Core>, writer: Writer, shared: &SharedStream) -> Res
 
 /// Checks a piece against the word lists, charges the quota, and replaces the text from the piece's
 /// offset on. A refused piece changes nothing.
-fn take(core: &Core, writer: Writer, piece: Piece<'_>, stream: &mut Stream) -> Result<(), Fault> {
+fn accept_piece(
+    core: &Core,
+    writer: Writer,
+    piece: Piece<'_>,
+    stream: &mut Stream,
+) -> Result<(), Fault> {
     let Some((before, after)) = stream.text.split_at_checked(piece.offset) else {
         return Err(Fault::new(Code::Invalid, "offset: is inside a character"));
     };
@@ -301,17 +305,17 @@ fn keep_open(core: &Core, piece: Piece<'_>, stream: &mut Stream) -> Result<(), F
 /// Charges the writer's quota for `new_bytes` and for the earlier saves.
 fn charge(piece: Piece<'_>, new_bytes: usize, stream: &mut Stream) -> Result<(), Fault> {
     if let Some(quota) = piece.quota
-        && let Err(wait) = quota.may_store(new_bytes + stream.owed, Instant::now())
+        && let Err(wait) = quota.may_store(new_bytes + stream.uncharged_bytes, Instant::now())
     {
         let fault = Fault::new(Code::TooManyRequests, "the daily amount of messages");
         return Err(fault.retry_after(wait.as_millis() as u64 + 1));
     }
-    stream.owed = 0;
+    stream.uncharged_bytes = 0;
     Ok(())
 }
 
-/// Forgets the text of a message that its writer finishes. Returns the number of bytes already
-/// charged to the writer's quota.
+/// Drops this edge's text of a message that its writer finishes. Returns the number of bytes
+/// already charged to the writer's quota.
 pub(crate) async fn finish(core: &Arc<Core>, writer: Writer) -> usize {
     let shared = core.streams.get(key_of(writer));
     // Ignore the result and let the home decide, because the edit may be a retry of one that the
@@ -334,7 +338,7 @@ pub(crate) fn leave(core: &Core, writer: Writer, has_ended: bool) {
     }
 }
 
-/// The newest text that viewers have got of a message, if it is still being written.
+/// Returns the newest text that viewers have received, if the message is still being written.
 pub(crate) async fn live_text(
     core: &Arc<Core>,
     group: GroupId,
@@ -376,11 +380,10 @@ pub(crate) async fn stop(
     seq: u64,
     by: Option<UserId>,
 ) -> Result<(), Fault> {
-    let authority = match by {
-        Some(user) => core.member(group, user).await?.authority,
-        None => None,
+    let visible_from = match by {
+        Some(user) => core.authority(group, user).await?.visible_from,
+        None => 0,
     };
-    let visible_from = authority.map_or(0, |authority| authority.visible_from);
     // Try twice, because the first attempt can conflict with a save. Saves are seconds apart.
     for _ in 0..2 {
         let stored = StreamedMessage::read(&*core.cluster_port, group, seq, visible_from).await?;

@@ -86,7 +86,7 @@ use user_pictures::UserPictures;
 /// The time between two searches for files that nobody needs any longer.
 const SEARCH_INTERVAL: Duration = Duration::from_secs(3600);
 /// Maximum number of concurrent notifications that update the records of a message's files.
-const NEWS_MAX: usize = 1_000;
+const NOTIFICATIONS_MAX: usize = 1_000;
 /// Maximum number of concurrent searches of logs for files. Further searches wait.
 const LOG_SEARCHES_MAX: usize = 4;
 /// Maximum number of concurrent requests that ask other nodes to store a file. Further ones wait,
@@ -140,7 +140,7 @@ pub struct Media {
     left_groups: parking_lot::Mutex<BTreeMap<GroupId, tokio::time::Instant>>,
     /// Caches on which other node each file was found.
     locations: Locations,
-    /// The files that are arriving, or moving into the bucket.
+    /// The running transfers to this node or into the bucket, so that callers share one per file.
     transfers: Cache<ObjectId, ()>,
     sending: Semaphore,
     receiving: Semaphore,
@@ -156,7 +156,7 @@ pub struct Media {
     pictures: Semaphore,
     /// Limits the pending notifications about files, which may wait for a slow store or a distant
     /// node.
-    telling: Arc<Semaphore>,
+    notifying: Arc<Semaphore>,
     log_searches: Semaphore,
     /// Caches whether files are readable, so that not every download searches the log.
     log_answers: LogAnswers,
@@ -194,22 +194,16 @@ impl Media {
         cluster_port: Arc<dyn ClusterPort>,
         options: MediaOptions,
     ) -> std::io::Result<Arc<Self>> {
-        let (uploads, parts) = (
-            Uploads::open(&options.folder)?,
-            Parts::open(
-                options.cache_in.as_ref().unwrap_or(&options.folder),
-                options.cache,
-            )?,
-        );
+        let uploads = Uploads::open(&options.folder)?;
+        let cache_in = options.cache_in.as_ref().unwrap_or(&options.folder);
+        let parts = Parts::open(cache_in, options.cache)?;
         let record = options.inventory.with_extension("marked");
         let inventory = Arc::new(Inventory::open(options.inventory)?);
         mount_check::mark_at_first_start(&options.folder, &record, &inventory);
         // The reference to the cluster is weak to avoid a cycle: the cluster owns the archive,
         // which shares this fence.
-        let (fence, port) = (
-            Arc::clone(options.objects.fence()),
-            Arc::downgrade(&cluster_port),
-        );
+        let port = Arc::downgrade(&cluster_port);
+        let fence = Arc::clone(options.objects.fence());
         fence.follow(move || match port.upgrade() {
             Some(port) => cluster_state(port.placement().state(), port.wall_ms()),
             None => ClusterState::Restored { shares_store: true },
@@ -252,7 +246,7 @@ impl Media {
             histories: Histories::new(),
             arrivals: Arrivals::new(),
             unanswered_at: std::sync::Mutex::default(),
-            telling: Arc::new(Semaphore::new(NEWS_MAX)),
+            notifying: Arc::new(Semaphore::new(NOTIFICATIONS_MAX)),
             log_searches: Semaphore::new(LOG_SEARCHES_MAX),
         }))
     }

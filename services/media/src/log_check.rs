@@ -29,13 +29,13 @@ const AFTER_FAILURE: Duration = Duration::from_secs(1);
 /// Timeout for reading the head of a group when the record of a new file is created.
 const HEAD_WAIT: Duration = Duration::from_secs(2);
 
-/// Whether members may read the file.
+/// The result of a check of the log: whether members may read the file.
 type Answer = Result<bool, Fault>;
 pub(crate) type LogAnswers = Cache<ObjectId, Answer>;
 
-struct Lifetimes;
+struct AnswerExpiry;
 
-impl Expiry<ObjectId, Answer> for Lifetimes {
+impl Expiry<ObjectId, Answer> for AnswerExpiry {
     fn expire_after_create(&self, _: &ObjectId, answer: &Answer, _: Instant) -> Option<Duration> {
         Some(if answer.is_ok() { FRESH } else { AFTER_FAILURE })
     }
@@ -43,7 +43,7 @@ impl Expiry<ObjectId, Answer> for Lifetimes {
 
 pub(crate) fn log_answers() -> LogAnswers {
     let answers = Cache::builder().max_capacity(RECORDS);
-    answers.expire_after(Lifetimes).build()
+    answers.expire_after(AnswerExpiry).build()
 }
 
 fn generation_of(head: &Head) -> u32 {

@@ -145,14 +145,14 @@ impl Media {
         for uploader in self.all_uploaders() {
             let mut objects = self.folder_records().objects.list(&uploader.to_string());
             while let Some(listed) = objects.next().await {
-                let name = listed.map_err(|error| failed(&error))?.name;
+                let name = listed.map_err(failed)?.name;
                 files.extend(file_of_object(&name).filter(|_| name.ends_with(RECORD)));
             }
         }
         if let Err(error) = self.inventory.add_all(files) {
             tracing::warn!(%error, "cannot write the list of this node's files");
         }
-        self.inventory.doubt(|_| true);
+        self.inventory.mark_uncompared(|_| true);
         let _ = self.scanned.set(());
         Ok(())
     }
@@ -419,7 +419,7 @@ impl Media {
             let done = match entry.group {
                 _ if entry.is_broken() => self.recover(file, &entry).await,
                 _ if self.before_bucket.is_some() => self.move_into_bucket(file).await,
-                Some(group) => self.spread(file, group, &entry, round).await,
+                Some(group) => self.rebalance(file, group, &entry, round).await,
                 None => Ok(()),
             };
             if let Err(fault) = done {
@@ -430,7 +430,7 @@ impl Media {
     }
 
     /// Copies a file to the nodes that lack it, or deletes this node's surplus replica.
-    async fn spread(
+    async fn rebalance(
         &self,
         file: ObjectId,
         group: GroupId,
@@ -516,7 +516,7 @@ impl Media {
         recovered
     }
 
-    /// The step of [`Self::recover`] for a file that another node has.
+    /// Fetches a broken replica again from the node in `found`. A node abroad deletes it instead.
     async fn replace_broken(&self, file: ObjectId, found: Location) -> Result<(), Fault> {
         let group = group_of(&found.record).ok_or_else(missing)?;
         if self.confirmed_permit(group).await.is_ok() {

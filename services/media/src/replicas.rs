@@ -20,7 +20,7 @@ use crate::Media;
 use crate::checksums::{parts_of, size_of};
 use crate::inventory::Condition;
 use crate::lookup::{group_of, unexpected};
-use crate::objects::{Replica, disk, failed, is_unneeded, missing};
+use crate::objects::{Replica, disk, is_unneeded, missing};
 use crate::uploads::Scratch;
 
 /// Maximum number of files in one comparison with another node. A request with more is refused.
@@ -54,7 +54,7 @@ impl Media {
         });
         // Send the file to the remaining voters in the background. Without a permit, the next
         // repair does it.
-        let turn = Arc::clone(&self.telling).try_acquire_owned();
+        let turn = Arc::clone(&self.notifying).try_acquire_owned();
         if let (Some(media), Ok(turn)) = (self.me.upgrade(), turn) {
             tokio::spawn(async move {
                 let _turn = turn;
@@ -80,7 +80,7 @@ impl Media {
     }
 
     /// Runs one transfer of a file at a time. Callers that arrive meanwhile share its result.
-    async fn once(
+    async fn transfer_once(
         &self,
         file: ObjectId,
         transfer: impl Future<Output = Result<(), Fault>> + Send,
@@ -97,7 +97,7 @@ impl Media {
         file: ObjectId,
         source: NodeId,
     ) -> Result<(), Fault> {
-        self.once(file, async {
+        self.transfer_once(file, async {
             self.records.check_writable()?;
             self.check_bucket_not_paused()?;
             if !matches!(self.records.replica(&file).await?, Replica::Missing) {
@@ -111,12 +111,7 @@ impl Media {
             let _permit = self.confirmed_permit(group).await?;
             self.check_mounted(group)?;
             let (scratch, checksums) = self.fetch_file(&file, &record, Some(source), &file).await?;
-            let stored = self
-                .records
-                .objects
-                .put_file(&object_name(&file), &scratch.0)
-                .await;
-            stored.map_err(|error| failed(&error))?;
+            self.records.put_content(&file, &scratch.0).await?;
             // Read the record again: during the transfer, this node missed any notification of a
             // message or a recall.
             let newer = self
@@ -269,16 +264,12 @@ impl Media {
         let (Some(folder), Some(_)) = (&self.before_bucket, self.inventory.get(&file)) else {
             return Ok(());
         };
-        self.once(file, async {
+        self.transfer_once(file, async {
             if matches!(self.records.replica(&file).await?, Replica::Missing) {
                 self.check_bucket_not_paused()?;
-                let (record, name) = (folder.verify(&file).await?, object_name(&file));
-                let stored = self
-                    .records
-                    .objects
-                    .put_file(&name, &self.folder.join(&name))
-                    .await;
-                stored.map_err(|error| failed(&error))?;
+                let record = folder.verify(&file).await?;
+                let path = self.folder.join(object_name(&file));
+                self.records.put_content(&file, &path).await?;
                 self.records.adopt(&file, record).await?;
             }
             if self.records.is_keeping_all() {

@@ -64,21 +64,13 @@ pub(super) async fn check(core: &Core, frame: Bytes) -> Result<Greeting, (u64, F
     let mut features = version::common_features(&hello.features);
     features.retain(|feature| !hello.visit || feature != "bumps");
     Ok(Greeting {
-        token_issued_ms: identity.issued_ms,
         id,
         stamp: core.cluster_port.stamp().map_err(fault)?,
         user,
-        realm: identity.realm,
-        subject: identity.subject,
-        nick: identity.nick.unwrap_or_default(),
+        identity,
         version,
         features,
-        token_ends_ms: identity.ends_ms,
-        token_creator: identity.creator,
-        token_key: identity.key,
         access,
-        account_session: identity.session,
-        visitor: identity.visitor,
         quota: Arc::new(quota),
         _admitted: admitted,
         hello,
@@ -141,21 +133,18 @@ async fn identify(core: &Core, token: &str) -> Result<(Identity, UserId), Fault>
         // id.
         return Ok((identity, UserId::new(RegionId(0), Slot(0), unique)));
     }
-    let user = match core
-        .cluster_port
-        .known_user(&identity.realm, &identity.subject)
-    {
-        Some(user) => user,
-        None => resolve_user(core, &identity).await?,
-    };
+    let user = resolve_user(core, &identity).await?;
     Ok((identity, user))
 }
 
-/// Finds a user whom this node does not know. Without a valid `folkmoot_user` claim it asks the
-/// directory, which may be slow, and costs a commit for a new user. Such lookups therefore have
-/// their own limit, and do not delay other clients.
+/// Finds the user of a token: in this node's cache, by a valid `folkmoot_user` claim, or else in
+/// the directory. The directory may be slow, and a new user costs a commit. Its lookups therefore
+/// have their own limit, and do not delay other clients.
 async fn resolve_user(core: &Core, identity: &Identity) -> Result<UserId, Fault> {
     let (realm, subject) = (&identity.realm, &identity.subject);
+    if let Some(user) = core.cluster_port.known_user(realm, subject) {
+        return Ok(user);
+    }
     if let Some(claim) = &identity.user_claim
         && let Some(user) = core.cluster_port.claimed_user(realm, subject, claim).await
     {

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use folkmoot_actions::watching::Watching;
 use folkmoot_ports::media::Arrival;
 use folkmoot_wire::keys::WAITING;
-use folkmoot_wire::proto::{GroupValue, Head, Kind, Row, row};
+use folkmoot_wire::proto::{GroupValue, Head, Kind, MemberAuthority, Row, row};
 use folkmoot_wire::{Code, GroupId, without};
 
 use super::encode::{
@@ -43,11 +43,22 @@ pub(crate) struct GroupInfo {
     pub(crate) value: GroupValue,
     /// Whether somebody else has added the member, and the member has not written anything yet.
     pub(crate) only_added: bool,
-    /// Only for a watcher: the version of the group's row.
+    /// The version of the group's row. Set only for a watcher.
     pub(crate) group_version: MemberVersion,
 }
 
 impl GroupInfo {
+    pub(crate) fn of_member(head: Head, authority: &MemberAuthority, value: GroupValue) -> Self {
+        Self {
+            head,
+            visible_from: authority.visible_from.max(1),
+            member_version: MemberVersion::of(authority),
+            value,
+            only_added: authority.only_added,
+            group_version: MemberVersion::default(),
+        }
+    }
+
     pub(crate) fn of_watcher(head: Head, visible_from: u64, found: &Watching) -> Self {
         Self {
             head,
@@ -64,13 +75,13 @@ impl GroupInfo {
 pub(super) struct Subscriber {
     pub(super) recipient: Arc<Recipient>,
     /// The number of viewers that the client knows.
-    pub(super) told_viewers: Option<u64>,
+    pub(super) sent_viewers: Option<u64>,
     /// Whether the viewer count leaves this session out, because it would reveal a hidden presence.
     pub(super) is_hidden: bool,
-    /// Keeps the node following the group.
+    /// The subscription that makes this node receive the group's entries.
     pub(super) subscription: GroupSubscription,
     pub(super) visible_from: u64,
-    /// Only for a watcher from whom earlier messages are hidden: opens the files of later ones.
+    /// Lets a watcher who cannot see earlier messages download the files of later messages.
     pub(super) arrival: Option<Arrival>,
     /// The version of the last pushed row that has set `visible_from`.
     pushed_version: MemberVersion,
@@ -139,12 +150,12 @@ impl Skipped {
     }
 }
 
-/// Rows, and their frames.
+/// Changed rows, together with the frames that encode them.
 type EncodedRows = (Vec<Row>, Vec<Bytes>);
 
 /// Caches the frames of one flush, so that each is encoded once for all sessions that get it.
 #[derive(Default)]
-pub(super) struct Shared {
+pub(super) struct FrameCache {
     faces: Option<SenderFaces>,
     deliveries: Option<Vec<Bytes>>,
     /// The changed rows, indexed first by whether they are for a watcher, and then by whether they
@@ -159,7 +170,7 @@ pub(super) struct Shared {
     notes: Option<Option<Bytes>>,
 }
 
-impl Shared {
+impl FrameCache {
     pub(super) fn new(faces: Option<SenderFaces>) -> Self {
         Self {
             faces,
@@ -183,7 +194,7 @@ impl Subscriber {
     ) -> Self {
         Self {
             recipient,
-            told_viewers: None,
+            sent_viewers: None,
             is_hidden: true,
             subscription,
             visible_from: 0,
@@ -360,7 +371,7 @@ impl Subscriber {
         group: &GroupId,
         gathered: &Gathered,
         revocations: &Revocations,
-        shared: &mut Shared,
+        shared: &mut FrameCache,
     ) -> u64 {
         // A late push of the user's join must not make the user wait for keys again.
         if let Some(&(from, version)) = revocations.visible_from.get(&self.recipient.user)
@@ -446,7 +457,7 @@ impl Subscriber {
         group: &GroupId,
         gathered: &Gathered,
         small: bool,
-        shared: &mut Shared,
+        shared: &mut FrameCache,
     ) {
         let is_watcher = self.is_watcher();
         let State::Live { next } = &mut self.state else {
@@ -500,7 +511,7 @@ impl Subscriber {
         &mut self,
         group: &GroupId,
         gathered: &Gathered,
-        shared: &mut Shared,
+        shared: &mut FrameCache,
     ) {
         let frame = shared
             .profile
@@ -512,7 +523,12 @@ impl Subscriber {
 
     /// Queues the changed notes. A session whose queue is full gets them when the client next
     /// requests them.
-    pub(super) fn push_notes(&mut self, group: &GroupId, gathered: &Gathered, shared: &mut Shared) {
+    pub(super) fn push_notes(
+        &mut self,
+        group: &GroupId,
+        gathered: &Gathered,
+        shared: &mut FrameCache,
+    ) {
         let frame = (shared.notes).get_or_insert_with(|| notes_changed(group, gathered));
         if let Some(frame) = frame
             && self.is_live()
@@ -528,7 +544,7 @@ impl Subscriber {
         &mut self,
         group: &GroupId,
         gathered: &Gathered,
-        shared: &mut Shared,
+        shared: &mut FrameCache,
     ) {
         if !self.is_live() || gathered.rows.is_empty() {
             return;

@@ -8,8 +8,9 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_ports::LogRange;
 use folkmoot_wire::keys::WAITING;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    Activate, Activated, Deactivate, Head, MemberAuthority, Ok as Done, Resume, server_frame,
+    Activate, Activated, Deactivate, Head, MemberAuthority, Ok as Done, Resume,
 };
 use folkmoot_wire::{Code, Fault, GroupId, limits, without};
 use futures_util::stream::{self, StreamExt};
@@ -18,7 +19,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 use super::arguments::{group_id, invalid};
 use super::groups::{list_version, remove_unlisted};
 use super::opening::add_openings;
-use crate::fanout::{GroupInfo, MemberVersion};
+use crate::fanout::GroupInfo;
 use crate::frames::{self, push};
 use crate::group_subscriptions::GroupSubscription;
 use crate::session::activation_queue::ActivationRequest;
@@ -46,20 +47,8 @@ pub(crate) struct Prepared {
     joined: Option<(GroupId, GroupInfo)>,
 }
 
-pub(super) fn queue_activate(session: &Arc<Session>, pending: PendingRequest, request: Activate) {
-    queue(session, ActivationRequest::Activate(pending, request));
-}
-
-pub(super) fn queue_deactivate(
-    session: &Arc<Session>,
-    pending: PendingRequest,
-    request: Deactivate,
-) {
-    queue(session, ActivationRequest::Deactivate(pending, request));
-}
-
 /// Queues an activation or deactivation behind the earlier ones of this session.
-fn queue(session: &Arc<Session>, request: ActivationRequest) {
+pub(super) fn queue(session: &Arc<Session>, request: ActivationRequest) {
     if session.activations.push(request) {
         session.spawn(run_queue(Arc::clone(session)));
     }
@@ -98,9 +87,9 @@ async fn activate(session: &Arc<Session>, pending: PendingRequest, request: Acti
     Box::pin(add_openings(session, &request.groups, &mut replies)).await;
     let tentative = tentative(session, &replies);
     let last = replies.pop().unwrap_or_default();
-    let activated = |a| push(server_frame::Body::Activated(a));
+    let activated = |a| push(Body::Activated(a));
     let mut frames: Vec<_> = replies.into_iter().map(activated).collect();
-    frames.push(pending.frame(Ok(server_frame::Body::Activated(last))));
+    frames.push(pending.frame(Ok(Body::Activated(last))));
     frames.extend(tentative);
     outbound.uncork(frames);
 }
@@ -113,14 +102,11 @@ pub(crate) async fn prepare(session: &Arc<Session>, resumes: &[Resume]) -> Vec<P
     let prepare = |resume: &Resume| {
         let resume = resume.clone();
         async move {
-            let reply = Activated {
-                group: resume.group.clone(),
-                ..Activated::default()
-            };
+            let group = resume.group.clone();
             let may_watch = resume.watch || session.recipient.is_visitor;
             let joined = match join(session, resume, until).await {
                 Err(fault) if may_watch && fault.code == Code::NotFound => {
-                    Err(Box::pin(refuse_watcher(session, &reply.group, until)).await)
+                    Err(Box::pin(refuse_watcher(session, &group, until)).await)
                 }
                 joined => joined,
             };
@@ -130,10 +116,7 @@ pub(crate) async fn prepare(session: &Arc<Session>, resumes: &[Resume]) -> Vec<P
                     joined: Some((group, info)),
                 },
                 Err(fault) => Prepared {
-                    reply: Activated {
-                        error: Some(fault.into()),
-                        ..reply
-                    },
+                    reply: refused(group, fault),
                     joined: None,
                 },
             }
@@ -157,11 +140,7 @@ pub(crate) fn go_live(session: &Session, prepared: Vec<Prepared>) -> Vec<Activat
             Ok(live_from) => reply.live_from = live_from,
             Err(code) => {
                 fanout.leave(&session.recipient, &group);
-                reply = Activated {
-                    group: group.to_bytes(),
-                    error: Some(Fault::from(code).into()),
-                    ..Activated::default()
-                };
+                reply = refused(group.to_bytes(), code.into());
             }
         }
         reply
@@ -185,7 +164,7 @@ pub(crate) fn tentative(session: &Session, replies: &[Activated]) -> Vec<Bytes> 
         .collect();
     let share = TENTATIVE_BYTES / groups.len().max(1);
     let frames = groups.into_iter().flat_map(|group| {
-        let entries = session.core.cluster_port.tentative(&group);
+        let entries = session.port().tentative(&group);
         let mut room = share;
         let fits = move |frame: &Bytes| {
             let left = room.checked_sub(frame.len());
@@ -229,6 +208,15 @@ async fn refuse_watcher(session: &Session, group: &[u8], until: Instant) -> Faul
         Ok(Ok(true)) => Fault::new(Code::NotHere, "the copy of the group here is behind"),
         Ok(Err(fault)) => fault,
         Err(_) => timed_out(),
+    }
+}
+
+/// The reply for a group whose activation has failed.
+fn refused(group: Bytes, fault: Fault) -> Activated {
+    Activated {
+        group,
+        error: Some(fault.into()),
+        ..Activated::default()
     }
 }
 
@@ -276,7 +264,7 @@ async fn read_state(
 ) -> Result<(Activated, GroupInfo), Fault> {
     let deadline = Instant::now() + CATCH_UP;
     let head = catch_up(session, group, resume.seq, deadline).await?;
-    let (info, value, cursor) = if is_watcher {
+    let (info, cursor) = if is_watcher {
         let found = session.watching(group).await?;
         // The rows may have come from the home, which is ahead.
         let head = match head.seq < found.group.seq {
@@ -285,23 +273,12 @@ async fn read_state(
         };
         let visible_from = found.visible_from(head.seq);
         session.note_arrival(group, visible_from);
-        (
-            GroupInfo::of_watcher(head, visible_from, &found),
-            found.group,
-            None,
-        )
+        (GroupInfo::of_watcher(head, visible_from, &found), None)
     } else {
         let (head, member) = membership(session, group, head, deadline).await?;
         let value = session.group_value(group).await?;
-        let info = GroupInfo {
-            head,
-            visible_from: member.visible_from.max(1),
-            member_version: MemberVersion::of(&member),
-            value: value.clone(),
-            only_added: member.only_added,
-            ..GroupInfo::default()
-        };
-        (info, value, session.own_cursor(group).await?)
+        let info = GroupInfo::of_member(head, &member, value);
+        (info, session.own_cursor(group).await?)
     };
     let resumed = can_resume(session, group, resume, &info.head, info.visible_from).await?;
     let reply = Activated {
@@ -312,9 +289,9 @@ async fn read_state(
         cursor,
         visible_from: info.visible_from,
         error: None,
-        keep_ms: session.period(group, &value, &info.head).keep_ms(),
+        keep_ms: session.period(group, &info.value, &info.head).keep_ms(),
         // The newest entry never counts as expired, just as retention never deletes it.
-        expired_seq: (value.expired)
+        expired_seq: (info.value.expired)
             .map_or(0, |mark| mark.seq.min(info.head.seq.saturating_sub(1))),
         opening: None,
         watching: is_watcher,
@@ -365,12 +342,7 @@ async fn end_before(session: &Session, group: GroupId, seq: u64) -> Option<u64> 
         return None;
     }
     sleep(ASK_HOME_AFTER).await;
-    let head = session
-        .core
-        .cluster_port
-        .confirmed_head(group)
-        .await
-        .ok()??;
+    let head = session.port().confirmed_head(group).await.ok()??;
     (head.seq < seq).then_some(head.seq)
 }
 
@@ -422,7 +394,7 @@ async fn can_resume(
 /// Whether the log has an entry with the client's seq and chain hash. False if it was deleted.
 async fn has_entry(session: &Session, group: GroupId, resume: &Resume) -> Result<bool, Fault> {
     let range = LogRange::entry(resume.seq);
-    let page = session.core.cluster_port.stored_log(group, range).await?;
+    let page = session.port().stored_log(group, range).await?;
     if page.slice.gone {
         return Ok(false);
     }
@@ -468,5 +440,5 @@ async fn deactivate(session: &Arc<Session>, pending: PendingRequest, request: De
         }
     }
     let _ = remove_unlisted(session, list, groups.into_iter()).await;
-    pending.reply(Ok(server_frame::Body::Ok(Done {}))).await;
+    pending.reply(Ok(Body::Ok(Done {}))).await;
 }

@@ -27,6 +27,7 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId};
 use prost::Message;
 use tokio::time::{Instant, sleep, timeout};
 
+use super::answer::Reply;
 use super::arguments::{check_count, group_id, invalid, too_many, user_id};
 use super::send::{check_id, new_append};
 use crate::calls::Calls;
@@ -43,14 +44,18 @@ const CROWD: u32 = 1_000;
 /// going.
 const END_WAIT: Duration = Duration::from_secs(2);
 /// Interval at which `LeaveCall` checks whether a direct call has ended.
-const END_LOOK: Duration = Duration::from_millis(150);
+const END_CHECK_INTERVAL: Duration = Duration::from_millis(150);
 
 fn calls_of(session: &Session) -> Result<Arc<Calls>, Fault> {
     let off = || Fault::new(Code::Forbidden, "the operator has turned calls off");
     session.calls.clone().ok_or_else(off)
 }
 
-pub(super) async fn start(session: &Session, request: StartCall) -> Result<Body, Fault> {
+fn call_id(group: &[u8], seq: u64) -> Result<CallId, Fault> {
+    group_id(group).map(|group| CallId { group, seq })
+}
+
+pub(super) async fn start(session: &Session, request: StartCall) -> Reply {
     let (calls, group) = (calls_of(session)?, group_id(&request.group)?);
     check_id(&request.client_msg_id)?;
     check_count("ring", request.ring.len(), RUNG)?;
@@ -67,9 +72,9 @@ pub(super) async fn start(session: &Session, request: StartCall) -> Result<Body,
         cipher: cipher as i32,
         encrypted,
         holds: holds::CALL,
-        mentions: rung(session, group, &request.ring).await?,
+        mentions: users_to_ring(session, group, &request.ring).await?,
         call: Some(NewCall {
-            forwarder: session.core.cluster_port.node().0,
+            forwarder: session.port().node().0,
             camera: request.camera,
             running: request.running,
         }),
@@ -91,7 +96,7 @@ fn message_of(
     group: GroupId,
     request: &StartCall,
 ) -> Result<(Bytes, Cipher, Option<Box<EncryptedParts>>), Fault> {
-    check_seals(group, !request.body.is_empty())?;
+    check_media_encryption(group, !request.body.is_empty())?;
     if group.is_encrypted() {
         check_count("bytes of the body", request.body.len(), MESSAGE_BYTES)?;
         let parts = EncryptedParts {
@@ -115,7 +120,7 @@ fn message_of(
 
 /// Refuses a call in an encrypted conversation unless the client says that it encrypts its media
 /// (`seals`). A node cannot tell encrypted frames from plain ones, so this only prevents mistakes.
-fn check_seals(group: GroupId, seals: bool) -> Result<(), Fault> {
+fn check_media_encryption(group: GroupId, seals: bool) -> Result<(), Fault> {
     if group.is_encrypted() && !seals {
         let detail = "the conversation is encrypted, and this client does not encrypt calls";
         return Err(Fault::new(Code::Forbidden, detail));
@@ -125,14 +130,15 @@ fn check_seals(group: GroupId, seals: bool) -> Result<(), Fault> {
 
 /// The users whom a new call rings: the `chosen` ones, or in a direct group the other member. Never
 /// the caller.
-async fn rung(session: &Session, group: GroupId, chosen: &[Bytes]) -> Result<Vec<Bytes>, Fault> {
+async fn users_to_ring(
+    session: &Session,
+    group: GroupId,
+    chosen: &[Bytes],
+) -> Result<Vec<Bytes>, Fault> {
     let mut users = (chosen.iter().map(|user| user_id(user))).collect::<Result<Vec<_>, _>>()?;
-    if newest_group(session, group, |value| value.seq > 0)
-        .await?
-        .kind()
-        == GroupKind::Direct
-    {
-        let cluster_port = &session.core.cluster_port;
+    let value = newest_group(session, group, |value| value.seq > 0).await?;
+    if value.kind() == GroupKind::Direct {
+        let cluster_port = session.port();
         let members = cluster_port.rows(group, Some(RowKind::Member), Bytes::new(), 2);
         let (members, _) = members.await?;
         let members = members.into_iter().filter_map(member_in);
@@ -151,7 +157,7 @@ async fn newest_group(
     group: GroupId,
     is_expected: impl Fn(&GroupValue) -> bool,
 ) -> Result<GroupValue, Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let nearest = group_of(cluster_port.row(group, RowKey::Group).await?);
     if is_expected(&nearest) {
         return Ok(nearest);
@@ -169,10 +175,11 @@ async fn forwarder_of(session: &Session, call: CallId) -> Result<NodeId, Fault> 
     Ok(NodeId(running_call(&value, call.seq)?.forwarder))
 }
 
-async fn propose(session: &Session, call: CallId, change: Change) -> Result<Body, Fault> {
+async fn propose(session: &Session, call: CallId, change: Change) -> Reply {
     session.change(call.group, call.change(change)).await
 }
 
+/// Builds the change that records this device's answer to a ringing call.
 fn answer_of(session: &Session, answer: AnswerCall) -> Change {
     Change::Answer(AnswerCall {
         user: session.user.to_bytes(),
@@ -181,14 +188,11 @@ fn answer_of(session: &Session, answer: AnswerCall) -> Change {
     })
 }
 
-pub(super) async fn answer(session: &Session, request: &AnswerRing) -> Result<Body, Fault> {
+pub(super) async fn answer(session: &Session, request: &AnswerRing) -> Reply {
     calls_of(session)?;
-    let call = CallId {
-        group: group_id(&request.group)?,
-        seq: request.seq,
-    };
+    let call = call_id(&request.group, request.seq)?;
     // Accepting ends the ring on the user's other devices, which might have been able to join.
-    check_seals(call.group, request.seals || !request.accept)?;
+    check_media_encryption(call.group, request.seals || !request.accept)?;
     let answer = AnswerCall {
         accept: request.accept,
         busy: request.busy,
@@ -197,7 +201,7 @@ pub(super) async fn answer(session: &Session, request: &AnswerRing) -> Result<Bo
     propose(session, call, answer_of(session, answer)).await
 }
 
-pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, Fault> {
+pub(super) async fn join(session: &Session, request: JoinCall) -> Reply {
     let calls = calls_of(session)?;
     check_count("bytes of the offer", request.offer.len(), OFFER_BYTES)?;
     if let Err(wait) = session.quota.may_join_call(Instant::now()) {
@@ -209,16 +213,13 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, F
             calls.test(session.user, request.offer).await?,
         ));
     }
-    let call = CallId {
-        group: group_id(&request.group)?,
-        seq: request.seq,
-    };
-    check_seals(call.group, request.seals)?;
+    let call = call_id(&request.group, request.seq)?;
+    check_media_encryption(call.group, request.seals)?;
     match find_seat(session, call, &request).await {
         // Clients take `TargetNotFound` as the end of the call. Confirm it with the home, because a
         // replica may just not have the call's start yet.
         Err(fault) if fault.code == Code::TargetNotFound => {
-            let cluster_port = &session.core.cluster_port;
+            let cluster_port = session.port();
             let row = cluster_port.confirmed_row(call.group, RowKey::Group);
             running_call(&group_of(row.await?), call.seq)?;
             let detail = "a copy of the group does not know the call yet";
@@ -229,14 +230,14 @@ pub(super) async fn join(session: &Session, request: JoinCall) -> Result<Body, F
 }
 
 /// Gives a member a seat in a call, or renews the one that the request names.
-async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Result<Body, Fault> {
-    let cluster_port = &session.core.cluster_port;
+async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Reply {
+    let cluster_port = session.port();
     let former = forwarder_of(session, call).await?;
-    let is_silent = |fault: &Fault| fault.code != Code::TargetNotFound;
+    let is_unreachable = |fault: &Fault| fault.code != Code::TargetNotFound;
     let mut described = locate(session, call, former, request.seat).await;
     // Try once more before moving the call to another node, because a move interrupts a direct
     // call.
-    if described.as_ref().is_err_and(is_silent) {
+    if described.as_ref().is_err_and(is_unreachable) {
         described = locate(session, call, former, request.seat).await;
     }
     if request.offer.is_empty() {
@@ -273,14 +274,14 @@ async fn find_seat(session: &Session, call: CallId, request: &JoinCall) -> Resul
         ..AnswerCall::default()
     };
     propose(session, call, answer_of(session, answer)).await?;
-    if described.as_ref().is_err_and(is_silent) {
+    if described.as_ref().is_err_and(is_unreachable) {
         let (from, to) = (former.0, cluster_port.node().0);
         propose(session, call, Change::MoveTo(MoveCall { from, to })).await?;
     }
     let value = group_of(cluster_port.row_at_home(call.group, RowKey::Group).await?);
     let forwarder = NodeId(running_call(&value, call.seq)?.forwarder);
     let is_direct = value.kind() == GroupKind::Direct;
-    let is_unknown = described.is_err_and(|fault| !is_silent(&fault));
+    let is_unknown = described.is_err_and(|fault| !is_unreachable(&fault));
     if !is_direct && !is_unknown && located != forwarder {
         match take_seat(session, call, located, &request.offer, 0).await {
             // That node is full or is shutting down, so fall back to the call's forwarder.
@@ -298,7 +299,7 @@ async fn locate(
     forwarder: NodeId,
     seat: u64,
 ) -> Result<CallReply, Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let edge = cluster_port.node().0;
     let request = call.request(What::Describe(DescribeCall { edge, seat }));
     cluster_port.call(forwarder, request).await
@@ -310,7 +311,7 @@ fn node_of_seat(session: &Session, located: &Result<CallReply, Fault>) -> NodeId
     match located {
         Ok(reply) if reply.seat_node != 0 => NodeId(reply.seat_node),
         Ok(reply) => NodeId(reply.node),
-        Err(_) => session.core.cluster_port.node(),
+        Err(_) => session.port().node(),
     }
 }
 
@@ -323,7 +324,7 @@ async fn take_seat(
     forwarder: NodeId,
     offer: &str,
     seat: u64,
-) -> Result<Body, Fault> {
+) -> Reply {
     let recipient = &session.recipient;
     let name = recipient.name.lock().clone();
     let wanted = TakeSeat {
@@ -343,15 +344,12 @@ async fn take_seat(
         }),
     };
     let request = call.request(What::TakeSeat(wanted));
-    let reply = session.core.cluster_port.call(forwarder, request).await?;
+    let reply = session.port().call(forwarder, request).await?;
     Ok(Body::CallSeat(reply.seat.ok_or(Code::Internal)?))
 }
 
-pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Result<Body, Fault> {
-    let call = CallId {
-        group: group_id(&request.group)?,
-        seq: request.seq,
-    };
+pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Reply {
+    let call = call_id(&request.group, request.seq)?;
     let leave = What::LeaveSeat(LeaveSeat {
         user: session.user.to_bytes(),
         seat: request.seat,
@@ -361,7 +359,7 @@ pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Result<Body
         if request.seat != 0 {
             node = node_of_seat(session, &locate(session, call, node, request.seat).await);
         }
-        let cluster_port = &session.core.cluster_port;
+        let cluster_port = session.port();
         cluster_port.call(node, call.request(leave)).await
     };
     match left.await {
@@ -379,13 +377,13 @@ pub(super) async fn leave(session: &Session, request: &LeaveCall) -> Result<Body
 /// Waits until the end of a direct call is committed, so that the user's next `StartCall` does not
 /// find this call still running.
 async fn until_direct_call_ends(session: &Session, call: CallId) -> Result<(), Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let mut value = group_of(cluster_port.row(call.group, RowKey::Group).await?);
     // A replica that does not have the call's start yet cannot know whether the call has ended.
     while value.kind() == GroupKind::Direct
         && (value.seq < call.seq || running_call(&value, call.seq).is_ok())
     {
-        sleep(END_LOOK).await;
+        sleep(END_CHECK_INTERVAL).await;
         value = group_of(cluster_port.row_at_home(call.group, RowKey::Group).await?);
     }
     Ok(())
@@ -393,12 +391,12 @@ async fn until_direct_call_ends(session: &Session, call: CallId) -> Result<(), F
 
 /// Whether an unread message mentions the user. A call's message mentions the users whom it rings.
 async fn is_mentioned(session: &Session, group: GroupId) -> bool {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let states = cluster_port.read_states(session.user, &[group]).await;
     states.iter().flatten().any(|state| state.mentions > 0)
 }
 
-pub(super) async fn get(session: &Session, request: &GetCall) -> Result<Body, Fault> {
+pub(super) async fn get(session: &Session, request: &GetCall) -> Reply {
     let (calls, group) = (calls_of(session)?, group_id(&request.group)?);
     let member = session.member(group).await?;
     let is_enough = |value: &GroupValue| value.call.is_some() || value.member_count > CROWD;
@@ -411,7 +409,7 @@ pub(super) async fn get(session: &Session, request: &GetCall) -> Result<Body, Fa
     };
     let seq = running.seq;
     let people = calls.people(CallId { group, seq }, NodeId(running.forwarder));
-    let cluster_port = &*session.core.cluster_port;
+    let cluster_port = session.port();
     let ring = ring_of(
         cluster_port,
         (group, &value),

@@ -7,9 +7,10 @@ use bytes::Bytes;
 use folkmoot_actions::consent::is_friend;
 use folkmoot_actions::kinds;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     ContactState, ContactValue, Contacts, GetContacts, Row, SetCard, SetContact, UpdateContact,
-    command, server_frame,
+    command,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::{check_length, clean_name};
@@ -17,6 +18,7 @@ use folkmoot_wire::{Code, Fault, UserId, limits};
 use prost::Message;
 use tokio::time::{Instant, sleep};
 
+use super::answer::Reply;
 use super::arguments::{invalid, too_soon, user_id};
 use super::create::exists;
 use super::people::person;
@@ -36,10 +38,7 @@ const FOLLOWED: (u32, Duration) = (100, Duration::from_millis(30));
 const REPEATED_MS: u64 = 60_000;
 
 /// Changes the user's relation to another user: friendship, remark or block.
-pub(super) async fn update(
-    session: &Arc<Session>,
-    request: UpdateContact,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn update(session: &Arc<Session>, request: UpdateContact) -> Reply {
     let user = user_id(&request.user)?;
     if user == session.user {
         return Err(invalid("user: nobody is their own contact"));
@@ -49,15 +48,8 @@ pub(super) async fn update(
     let remark = remark
         .map(|remark| text_line("remark", remark))
         .transpose()?;
-    let cluster_port = &session.core.cluster_port;
-    // The outbox could never deliver an effect to an unknown region.
-    if cluster_port
-        .placement()
-        .region_name(user.region())
-        .is_none()
-    {
-        return Err(no_such_user());
-    }
+    let cluster_port = session.port();
+    session.require_known_region(user)?;
     if request.friend == Some(true) {
         may_ask(session, user).await?;
     }
@@ -86,7 +78,7 @@ pub(super) async fn update(
     let now = now
         .and_then(Row::content::<ContactValue>)
         .unwrap_or_default();
-    Ok(server_frame::Body::Contacts(Contacts {
+    Ok(Body::Contacts(Contacts {
         contacts: vec![contact(user, &now)],
         ..Contacts::default()
     }))
@@ -95,12 +87,7 @@ pub(super) async fn update(
 /// Whether the session's user blocks `user`. `None` if the home cannot confirm it now.
 async fn stored_block(session: &Session, user: UserId) -> Option<bool> {
     let (own, key) = (session.user.self_group(), RowKey::Contact(user));
-    let row = session
-        .core
-        .cluster_port
-        .confirmed_row(own, key)
-        .await
-        .ok()?;
+    let row = session.port().confirmed_row(own, key).await.ok()?;
     let stored = row.and_then(Row::content::<ContactValue>);
     Some(stored.is_some_and(|stored| stored.blocked))
 }
@@ -125,7 +112,7 @@ pub(super) fn text_line(field: &str, line: &str) -> Result<String, Fault> {
 
 /// Checks the limits of a user who sends or accepts a friend request.
 async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let own = session.user.self_group();
     let known = cluster_port.row(own, RowKey::Contact(user)).await;
     let known = match known {
@@ -145,8 +132,8 @@ async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
             .quota
             .may_look_up(Instant::now())
             .map_err(too_soon)?;
-        if !exists(&**cluster_port, user).await?
-            || kinds::person(&**cluster_port, user).await?.erased_ms > 0
+        if !exists(cluster_port, user).await?
+            || kinds::person(cluster_port, user).await?.erased_ms > 0
         {
             return Err(no_such_user());
         }
@@ -185,30 +172,13 @@ async fn page(
     session: &Session,
     after: Bytes,
 ) -> Result<(Vec<(UserId, ContactValue)>, bool), Fault> {
-    let own = session.user.self_group();
-    let kind = Some(RowKind::Contact);
-    let page = session
-        .core
-        .cluster_port
-        .rows(own, kind, after, PAGE_CONTACTS);
-    let (rows, next) = match page.await {
-        Err(fault) if fault.code == Code::NotFound => return Ok((Vec::new(), false)),
-        page => page?,
-    };
+    let page = session.own_rows(RowKind::Contact, after, PAGE_CONTACTS);
+    let (rows, has_more) = page.await?;
     let contact = |row: Row| match RowKey::from_slice(&row.key) {
         Ok(RowKey::Contact(user)) => Some((user, row.content()?)),
         _ => None,
     };
-    let contacts = rows.into_iter().filter_map(contact).collect();
-    Ok((contacts, !next.is_empty()))
-}
-
-pub(super) async fn get_contacts(
-    session: &Session,
-    request: &GetContacts,
-) -> Result<server_frame::Body, Fault> {
-    let contacts = list(session, request).await?;
-    Ok(server_frame::Body::Contacts(contacts))
+    Ok((rows.into_iter().filter_map(contact).collect(), has_more))
 }
 
 /// Returns a page of the contacts that have changed since `request.since`. The first page also has
@@ -217,7 +187,7 @@ pub(super) async fn list(session: &Session, request: &GetContacts) -> Result<Con
     let (is_first, mut after) = (request.page.is_empty(), Bytes::new());
     if is_first {
         // Otherwise the session could miss a change between this reply and the first push.
-        followed(session).await;
+        wait_until_followed(session).await;
     } else {
         after = RowKey::Contact(user_id(&request.page)?).to_bytes();
     }
@@ -236,7 +206,7 @@ pub(super) async fn list(session: &Session, request: &GetContacts) -> Result<Con
     let changed = contacts.iter().filter(|(_, value)| value.changed > since);
     let latest = contacts.iter().map(|(_, value)| value.changed).max();
     let card = match is_first {
-        true => person(&*session.core.cluster_port, session.user).await?,
+        true => person(session.port(), session.user).await?,
         false => None,
     };
     Ok(Contacts {
@@ -265,7 +235,7 @@ pub(super) fn since_before(since: u64) -> u64 {
 /// Waits until this node follows the user's self group, so that its changes are pushed. Returns at
 /// once for a client without the feature `bumps`. Gives up after the checks of [`FOLLOWED`], and
 /// the caller then reads from the nearest replica.
-pub(super) async fn followed(session: &Session) {
+pub(super) async fn wait_until_followed(session: &Session) {
     for _ in 0..FOLLOWED.0 {
         if !session.recipient.bumps || session.own_list.get().is_some() {
             return;

@@ -4,15 +4,17 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_crdt::hlc::Hlc;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     CursorValue, Cursors, GetCursors, Head, LastMessage, MarkRead, Marked, Ok as Done, Row,
-    UserCursor, row, server_frame,
+    UserCursor, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
-use super::arguments::{group_id, invalid, user_id};
+use super::answer::Reply;
+use super::arguments::{check_list, group_id, invalid, user_id};
 use super::mentions;
 use crate::outbound::recipient::Recipient;
 use crate::session::Session;
@@ -23,10 +25,7 @@ use folkmoot_ports::{LogRange, Progress};
 /// Number of cursors that are read at the same time.
 const AT_ONCE: usize = 16;
 
-pub(super) async fn mark_read(
-    session: &Session,
-    request: &MarkRead,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn mark_read(session: &Session, request: &MarkRead) -> Reply {
     let group = group_id(&request.group)?;
     let is_hidden = !session.recipient.has_receipts();
     let (core, reader) = (&session.core, Some(&*session.recipient));
@@ -34,8 +33,8 @@ pub(super) async fn mark_read(
     let pause = read_to(core, group, session.user, seqs, is_hidden, reader).await?;
     let pause_ms = pause.as_millis() as u32;
     Ok(match session.pauses_marks {
-        true => server_frame::Body::Marked(Marked { pause_ms }),
-        false => server_frame::Body::Ok(Done {}),
+        true => Body::Marked(Marked { pause_ms }),
+        false => Body::Ok(Done {}),
     })
 }
 
@@ -51,11 +50,7 @@ pub(crate) async fn read_to(
     is_hidden: bool,
     reader: Option<&Recipient>,
 ) -> Result<Duration, Fault> {
-    let member = core
-        .member(group, user)
-        .await?
-        .authority
-        .unwrap_or_default();
+    let member = core.authority(group, user).await?;
     if seq == 0 {
         return Err(invalid("seq: must be at least 1"));
     }
@@ -133,7 +128,7 @@ const DELIVERY_AGE_MS: u64 = 30 * 24 * 3_600_000;
 /// Marks a message as delivered because it is in a response to this session. A request shows that
 /// the device is online, whereas a push may wait in the queue of a dead connection.
 pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, last: &LastMessage) {
-    let now_ms = session.core.cluster_port.wall_ms();
+    let now_ms = session.port().wall_ms();
     let is_recent = now_ms.saturating_sub(Hlc::from_u64(last.hlc).millis()) < DELIVERY_AGE_MS;
     if is_recent && members <= limits::DELIVERY_GROUP && session.recipient.has_receipts() {
         let progress = Progress {
@@ -141,10 +136,7 @@ pub(super) fn note_delivery(session: &Session, group: GroupId, members: u32, las
             ..Progress::default()
         };
         // If the queue is full, the message shows as sent, not delivered, until the user reads it.
-        let _ = session
-            .core
-            .cluster_port
-            .move_cursor(group, session.user, progress);
+        let _ = session.port().move_cursor(group, session.user, progress);
     }
 }
 
@@ -170,23 +162,23 @@ async fn cursor_at(core: &Core, group: GroupId, head: &Head, seq: u64) -> Option
     Some(cursor(header.count, header.at_all))
 }
 
-pub(super) async fn get_cursors(
-    session: &Session,
-    request: &GetCursors,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_cursors(session: &Session, request: &GetCursors) -> Reply {
     let group = group_id(&request.group)?;
     session.member(group).await?;
     let (rows, mut delivered) = if request.users.is_empty() {
-        all(session, group).await?
+        all_cursors(session, group).await?
     } else {
-        (named(session, group, &request.users).await?, Vec::new())
+        (
+            cursors_of(session, group, &request.users).await?,
+            Vec::new(),
+        )
     };
     let has_receipts = session.recipient.has_receipts();
     if !has_receipts {
         delivered.clear();
     }
     let cursor = |row| cursor_for(session.user, has_receipts, row);
-    Ok(server_frame::Body::Cursors(Cursors {
+    Ok(Body::Cursors(Cursors {
         group: group.to_bytes(),
         cursors: rows.into_iter().filter_map(cursor).collect(),
         delivered,
@@ -215,19 +207,11 @@ fn cursor_for(viewer: UserId, has_receipts: bool, row: Row) -> Option<UserCursor
 }
 
 /// Reads the cursor rows of these users. Users without one are left out.
-async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec<Row>, Fault> {
-    if users.len() > limits::PAGE_ROWS as usize {
-        let detail = format!("users: at most {}", limits::PAGE_ROWS);
-        return Err(invalid(detail));
-    }
+async fn cursors_of(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec<Row>, Fault> {
+    check_list("users", users, limits::PAGE_ROWS as usize)?;
     let mut asks = Vec::with_capacity(users.len());
     for user in users {
-        asks.push(
-            session
-                .core
-                .cluster_port
-                .row(group, RowKey::Cursor(user_id(user)?)),
-        );
+        asks.push(session.port().row(group, RowKey::Cursor(user_id(user)?)));
     }
     let rows = stream::iter(asks).buffered(AT_ONCE);
     let rows: Vec<Option<Row>> = rows.try_collect().await?;
@@ -235,7 +219,7 @@ async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Vec
 }
 
 /// Returns the rows with the read cursors of all members, and those with their delivery receipts.
-async fn all(session: &Session, group: GroupId) -> Result<(Vec<Row>, Vec<Row>), Fault> {
+async fn all_cursors(session: &Session, group: GroupId) -> Result<(Vec<Row>, Vec<Row>), Fault> {
     let members = session.group_value(group).await?.member_count;
     if members > limits::SMALL_GROUP {
         let detail = format!(
@@ -245,7 +229,7 @@ async fn all(session: &Session, group: GroupId) -> Result<(Vec<Row>, Vec<Row>), 
         return Err(invalid(detail));
     }
     // One page is enough, although users who have left keep their cursors.
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let page = |kind| cluster_port.rows(group, Some(kind), Bytes::new(), limits::PAGE_ROWS);
     let delivered = async {
         match members <= limits::DELIVERY_GROUP {

@@ -9,18 +9,20 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_actions::blocks::hide_mentions;
 use folkmoot_actions::conversations::{
-    self, Audience, Conversations, hidden_in_groups, missing_groups, unread_counts,
+    Audience, Conversations, hidden_in_groups, list_page, missing_groups, unread_counts,
 };
 use folkmoot_ports::{Counts, HeadCounters, ReadState};
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
-    GetUnread, GroupFilter, GroupInfo, GroupSummary, Groups, HiddenRange, ListGroups, ListedValue,
-    ThreadState, Unread, row, server_frame,
+    GetUnread, GroupFilter, GroupInfo, GroupSummary, Groups, ListGroups, ListedValue, ThreadState,
+    Unread, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, limits, version};
 use tokio::time::{sleep, timeout};
 
-use super::arguments::{check_count, group_id, invalid};
+use super::answer::Reply;
+use super::arguments::{check_count, group_id, invalid, page_limit};
 use super::changed_since::Token;
 use super::last_messages::{add_last_messages, drop_entries_beyond_page};
 use crate::session::Session;
@@ -42,7 +44,7 @@ const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs
 struct ListedGroup {
     group: GroupId,
     listed: ListedValue,
-    /// The head and the cursor. Empty if unknown, or if the group was removed from the list.
+    /// The group's head and the user's read cursor. Empty if unknown, or if the user has left.
     standing: ReadState,
     /// Number of unread entries that the user has deleted for themselves only.
     deleted: u64,
@@ -89,16 +91,6 @@ impl ListedGroup {
     }
 }
 
-/// Reads a page of the user's list of groups. Also returns the key for the next page, which is
-/// empty at the end.
-async fn list_page(
-    session: &Session,
-    after: Bytes,
-    limit: u32,
-) -> Result<(Vec<(GroupId, ListedValue)>, Bytes), Fault> {
-    conversations::list_page(&*session.core.cluster_port, session.user, after, limit).await
-}
-
 /// Reads these groups' rows in the user's list of groups. Groups without a row are left out.
 async fn named_groups(
     session: &Session,
@@ -109,11 +101,7 @@ async fn named_groups(
     let mut listed = Vec::with_capacity(groups.len());
     for group in groups {
         let group = group_id(group)?;
-        let row = session
-            .core
-            .cluster_port
-            .row(own, RowKey::Listed(group))
-            .await?;
+        let row = session.port().row(own, RowKey::Listed(group)).await?;
         if let Some(row::Value::Listed(value)) = row.and_then(|row| row.value) {
             listed.push((group, value));
         }
@@ -126,7 +114,8 @@ async fn named_groups(
 async fn whole_list(session: &Session) -> Result<(Vec<(GroupId, ListedValue)>, bool), Fault> {
     let (mut all, mut after, mut listed) = (Vec::new(), Bytes::new(), 0);
     loop {
-        let (page, next) = list_page(session, after, limits::PAGE_ROWS).await?;
+        let (page, next) =
+            list_page(session.port(), session.user, after, limits::PAGE_ROWS).await?;
         listed += page.iter().filter(|(_, value)| value.listed).count();
         all.extend(page);
         if next.is_empty() || listed >= GROUPS_MAX || all.len() >= ROWS_MAX {
@@ -139,14 +128,14 @@ async fn whole_list(session: &Session) -> Result<(Vec<(GroupId, ListedValue)>, b
 /// Adds to each group its head and the user's stored cursor, as far as they are available. With
 /// `with_threads`, also reads the state of the user's threads. Call [`correct_counts`] before a
 /// client gets the result.
-async fn with_standings(
+async fn with_read_states(
     session: &Session,
     groups: Vec<(GroupId, ListedValue)>,
     with_threads: bool,
 ) -> Vec<ListedGroup> {
     let listed = groups.iter().filter(|(_, listed)| listed.listed);
     let wanted: Vec<GroupId> = listed.map(|(group, _)| *group).collect();
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let standings = match with_threads {
         true => cluster_port.inboxes(session.user, &wanted),
         false => cluster_port.read_states(session.user, &wanted),
@@ -171,18 +160,13 @@ async fn with_standings(
 /// users, and for entries that the user has deleted.
 async fn correct_counts(session: &Session, groups: &mut [ListedGroup]) {
     for one in groups.iter_mut().filter(|one| one.listed.listed) {
-        one.standing = newest(session, &one.group, std::mem::take(&mut one.standing));
+        one.standing = advance_cursor(session, &one.group, std::mem::take(&mut one.standing));
     }
     let states = groups
         .iter_mut()
         .map(|one| (one.group, &mut one.standing))
         .collect();
-    Box::pin(hide_mentions(
-        &*session.core.cluster_port,
-        session.user,
-        states,
-    ))
-    .await;
+    Box::pin(hide_mentions(session.port(), session.user, states)).await;
     let has_mentions = |state: &ReadState| {
         (state.inbox.iter()).any(|of| !(of.unread_edits.is_empty() && of.unread.is_empty()))
     };
@@ -190,10 +174,10 @@ async fn correct_counts(session: &Session, groups: &mut [ListedGroup]) {
         .iter()
         .filter(|one| one.standing.unread() > 0 || has_mentions(&one.standing));
     let unread: Vec<GroupId> = unread.map(|one| one.group).collect();
-    let hidden = hidden_in_groups(&*session.core.cluster_port, session.user, &unread).await;
+    let hidden = hidden_in_groups(session.port(), session.user, &unread).await;
     for one in groups {
-        one.deleted = deleted(&hidden, &one.group, &one.standing);
         if let Some(hidden) = hidden.get(&one.group) {
+            one.deleted = one.standing.unread_among(hidden);
             one.standing.drop_mentions_in(hidden);
         }
     }
@@ -202,7 +186,7 @@ async fn correct_counts(session: &Session, groups: &mut [ListedGroup]) {
 /// Advances the cursor in `state` to the newest position that this edge knows. Another device may
 /// have read the group, and the home stores cursors a moment later: without this, a client that
 /// asks because of the new count would get the old one.
-pub(super) fn newest<H: HeadCounters>(
+pub(super) fn advance_cursor<H: HeadCounters>(
     session: &Session,
     group: &GroupId,
     mut state: ReadState<H>,
@@ -220,11 +204,7 @@ pub(super) fn newest<H: HeadCounters>(
 }
 
 fn shard_of(session: &Session, group: &GroupId) -> Option<ShardId> {
-    session
-        .core
-        .cluster_port
-        .home_of(group)
-        .map(|shard| shard.id)
+    session.port().home_of(group).map(|shard| shard.id)
 }
 
 /// Returns the highest head version in each shard, and reads the heads with lower versions again.
@@ -249,11 +229,7 @@ async fn read_versions(session: &Session, groups: &mut [ListedGroup]) -> BTreeMa
     };
     let older: Vec<&mut ListedGroup> = groups.iter_mut().filter(is_older).collect();
     let wanted: Vec<GroupId> = older.iter().map(|one| one.group).collect();
-    let standings = session
-        .core
-        .cluster_port
-        .read_states(session.user, &wanted)
-        .await;
+    let standings = session.port().read_states(session.user, &wanted).await;
     for (one, standing) in older.into_iter().zip(standings) {
         one.standing = standing.unwrap_or_default();
     }
@@ -293,7 +269,7 @@ pub(crate) async fn changed_since(session: &Arc<Session>, since: &[u8]) -> Group
 async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fault> {
     let own = session.user.self_group();
     // Read the version before the list, so that the next token covers later changes of the list.
-    let (list, collected) = match session.core.cluster_port.head(own).await {
+    let (list, collected) = match session.port().head(own).await {
         Ok(head) => head.map_or((0, 0), |head| (head.version, head.tombstones)),
         Err(fault) if fault.code == Code::NotFound => (0, 0),
         Err(fault) => return Err(fault),
@@ -305,7 +281,7 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
         .extract_if(.., |(group, _)| !outbound.shows(group))
         .filter(|(_, value)| value.listed)
         .count() as u32;
-    let mut groups = with_standings(session, groups, false).await;
+    let mut groups = with_read_states(session, groups, false).await;
     let shards = read_versions(session, &mut groups).await;
     correct_counts(session, &mut groups).await;
     for one in groups.iter().filter(|one| one.listed.listed) {
@@ -369,21 +345,14 @@ async fn read_changed(session: &Arc<Session>, since: &[u8]) -> Result<Groups, Fa
 /// Whether the home confirms that the user's list of groups is older than `version`, which means
 /// that an operator has restored a backup.
 async fn is_undone(session: &Session, version: u64) -> bool {
-    let confirmed = session
-        .core
-        .cluster_port
-        .confirmed_head(session.user.self_group());
+    let confirmed = session.port().confirmed_head(session.user.self_group());
     let confirmed = timeout(limits::WELCOME_LIST / 2, confirmed).await;
     matches!(confirmed, Ok(Ok(Some(head))) if head.version < version)
 }
 
 /// The version of the user's list of groups.
 pub(super) async fn list_version(session: &Session) -> Result<u64, Fault> {
-    let head = session
-        .core
-        .cluster_port
-        .head(session.user.self_group())
-        .await?;
+    let head = session.port().head(session.user.self_group()).await?;
     Ok(head.map_or(0, |head| head.version))
 }
 
@@ -464,16 +433,6 @@ async fn add_listed(session: &Session) -> Result<(), Fault> {
     Ok(())
 }
 
-/// How many of the unread entries of a group the user has deleted.
-fn deleted<H: HeadCounters>(
-    hidden: &BTreeMap<GroupId, Vec<HiddenRange>>,
-    group: &GroupId,
-    standing: &ReadState<H>,
-) -> u64 {
-    let hidden = hidden.get(group);
-    hidden.map_or(0, |hidden| standing.unread_among(hidden))
-}
-
 /// Converts a page token into the row key after which the page begins.
 fn page_after(page: &[u8]) -> Result<Bytes, Fault> {
     if page.is_empty() {
@@ -490,13 +449,14 @@ impl Audience for Session {
     }
 
     fn with_newest_cursor(&self, group: &GroupId, state: ReadState<Counts>) -> ReadState<Counts> {
-        newest(self, group, state)
+        advance_cursor(self, group, state)
     }
 }
 
+/// The user's conversations that match `filter`, or all of them without one.
 fn matching<'a>(session: &'a Session, filter: Option<&GroupFilter>) -> Conversations<'a> {
     Conversations {
-        cluster_port: &*session.core.cluster_port,
+        cluster_port: session.port(),
         user: session.user,
         audience: session,
         most: session.core.most_listed(),
@@ -506,13 +466,10 @@ fn matching<'a>(session: &'a Session, filter: Option<&GroupFilter>) -> Conversat
 
 /// The unread counts of up to [`limits::UNREAD_GROUPS`] groups. The count of a group is the
 /// running count at its head minus the one at the user's cursor, without what is deleted.
-pub(super) async fn get_unread(
-    session: &Session,
-    request: &GetUnread,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_unread(session: &Session, request: &GetUnread) -> Reply {
     if request.total {
         let list = matching(session, request.filter.as_ref());
-        return Ok(server_frame::Body::Unread(Unread {
+        return Ok(Body::Unread(Unread {
             total: Some(list.unread_total().await?),
             ..Unread::default()
         }));
@@ -525,7 +482,7 @@ pub(super) async fn get_unread(
     while groups.len() < limits::UNREAD_GROUPS {
         let left = (limits::UNREAD_GROUPS - groups.len()) as u32;
         let limit = left.min(limits::PAGE_ROWS);
-        let (page, more) = list_page(session, after, limit).await?;
+        let (page, more) = list_page(session.port(), session.user, after, limit).await?;
         groups.extend(page);
         next = match groups.last() {
             Some((last, _)) if !more.is_empty() => last.to_bytes(),
@@ -538,11 +495,7 @@ pub(super) async fn get_unread(
     }
     let listed = groups.iter().filter(|(_, value)| value.listed);
     let listed: Vec<GroupId> = listed.map(|(group, _)| *group).collect();
-    let counts = session
-        .core
-        .cluster_port
-        .counts(session.user, &listed)
-        .await;
+    let counts = session.port().counts(session.user, &listed).await;
     let mut unread = Unread {
         next,
         ..Unread::default()
@@ -550,41 +503,36 @@ pub(super) async fn get_unread(
     let mut with_unread = Vec::new();
     for (group, known) in listed.iter().zip(counts) {
         let known = known.filter(|known| known.head.is_some());
-        match known.map(|known| newest(session, group, known)) {
+        match known.map(|known| advance_cursor(session, group, known)) {
             None => unread.unknown.push(group.to_bytes()),
             Some(known) if known.unread() > 0 => with_unread.push((*group, known)),
             Some(_) => {}
         }
     }
-    let cluster_port = &*session.core.cluster_port;
+    let cluster_port = session.port();
     unread.groups = unread_counts(cluster_port, session.user, &mut with_unread).await;
     unread.groups.retain(|count| count.unread > 0);
-    Ok(server_frame::Body::Unread(unread))
+    Ok(Body::Unread(unread))
 }
 
-pub(super) async fn list_groups(
-    session: &Session,
-    request: &ListGroups,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn list_groups(session: &Session, request: &ListGroups) -> Reply {
     if request.only_deleted {
         check_count("groups", request.groups.len(), NAMED_GROUPS)?;
         return Box::pin(super::deleted_groups::find(session, &request.groups)).await;
     }
-    let limit = match request.limit as usize {
-        0 => PAGE_GROUPS,
-        limit => limit.min(PAGE_GROUPS),
-    } as u32;
+    let limit = page_limit(request.limit, PAGE_GROUPS as u32);
     if request.newest_first
         && let Some(page) = Box::pin(newest_first(session, request, limit)).await?
     {
-        return Ok(server_frame::Body::Groups(page));
+        return Ok(Body::Groups(page));
     }
     if request.filter.is_some() {
         return Err(invalid("filter: requires `newest_first`"));
     }
     let (groups, mut next) = match request.groups.is_empty() {
         true => {
-            let (groups, more) = list_page(session, page_after(&request.page)?, limit).await?;
+            let after = page_after(&request.page)?;
+            let (groups, more) = list_page(session.port(), session.user, after, limit).await?;
             let next = match groups.last() {
                 Some((last, _)) if !more.is_empty() => last.to_bytes(),
                 _ => Bytes::new(),
@@ -602,15 +550,15 @@ pub(super) async fn list_groups(
     if let Some(last) = groups.last().filter(|_| groups.len() < count) {
         next = last.group.clone();
     }
-    Ok(server_frame::Body::Groups(Groups {
+    Ok(Body::Groups(Groups {
         groups,
         next,
         ..Groups::default()
     }))
 }
 
-/// A page of the list that is sorted by the newest message. `None`: answer in the order of ids, as
-/// an older node does.
+/// Reads a page of the user's groups, sorted by their newest message. Returns `None` if the homes
+/// cannot sort during an upgrade, and the caller must answer in the order of ids.
 async fn newest_first(
     session: &Session,
     request: &ListGroups,
@@ -640,8 +588,8 @@ async fn newest_first(
     }))
 }
 
-/// The rows of as many of the `listed` groups as fit into a frame. Only a page of many groups with
-/// long names and much data is too large. A request by id has fewer groups.
+/// Builds the summaries of as many `listed` groups as fit into a frame. Only a page of many groups
+/// with long names and much data is too large. A request by id has fewer groups.
 async fn summaries(
     session: &Session,
     request: &ListGroups,
@@ -649,7 +597,7 @@ async fn summaries(
 ) -> Vec<GroupSummary> {
     let ids: Vec<GroupId> = listed.iter().map(|(group, _)| *group).collect();
     let with_threads = request.threads || request.unread_mentions;
-    let mut groups = with_standings(session, listed, with_threads).await;
+    let mut groups = with_read_states(session, listed, with_threads).await;
     correct_counts(session, &mut groups).await;
     let summary = |one: ListedGroup| match request.unread_mentions {
         true => one.summary_with_mentions(),
@@ -672,20 +620,16 @@ async fn summaries(
     groups
 }
 
-pub(super) async fn get_group(
-    session: &Session,
-    group: &[u8],
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_group(session: &Session, group: &[u8]) -> Reply {
     let info = group_info(session, group_id(group)?).await?;
-    Ok(server_frame::Body::Group(info))
+    Ok(Body::Group(info))
 }
 
 pub(super) async fn group_info(session: &Session, group: GroupId) -> Result<GroupInfo, Fault> {
     let viewer = session.viewer(group).await?;
-    let placement = session.core.cluster_port.placement();
+    let placement = session.port().placement();
     let home = session
-        .core
-        .cluster_port
+        .port()
         .home_of(&group)
         .and_then(|shard| placement.region_name(shard.region))
         .unwrap_or_default()

@@ -10,7 +10,7 @@ use folkmoot_wire::proto::{Head, History, LogSlice, SealedEntry};
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 use tokio::time::Instant;
 
-use super::arguments::group_id;
+use super::arguments::{group_id, page_limit};
 use super::people::faces::{has_faces, newest_senders, push_faces};
 use crate::session::{PendingRequest, Session};
 use crate::stats::Counters;
@@ -18,12 +18,9 @@ use crate::stats::Counters;
 /// Maximum time that a watcher's request waits for this node to receive the entries of the page.
 const CATCH_UP: Duration = Duration::from_secs(1);
 
-/// Answers a `History` request in a task of its own, because the page may have to wait for memory.
-pub(super) fn start(session: &Arc<Session>, pending: PendingRequest, request: History) {
-    session.spawn(reply(Arc::clone(session), pending, request));
-}
-
-async fn reply(session: Arc<Session>, pending: PendingRequest, request: History) {
+/// Answers a `History` request. Run it in a task of its own, because the page may have to wait for
+/// memory.
+pub(super) async fn reply(session: Arc<Session>, pending: PendingRequest, request: History) {
     if let Err(fault) = session.wait_for_quota().await {
         return pending.reply(Err(fault)).await;
     }
@@ -41,7 +38,7 @@ async fn reply(session: Arc<Session>, pending: PendingRequest, request: History)
         }
         None => {
             Counters::add(&session.core.counters.refused_pages);
-            let fault = session.retry_within(limits::PAGES_RETRY, Code::Busy);
+            let fault = session.core.retry_within(limits::PAGES_RETRY, Code::Busy);
             pending.reply(Err(fault)).await;
         }
     }
@@ -60,7 +57,7 @@ pub(super) async fn history(session: &Session, request: &History) -> Result<LogP
                 reader: (!viewer.is_watcher()).then_some(session.user),
                 ..range
             };
-            let page = session.core.cluster_port.log(group, range).await;
+            let page = session.port().log(group, range).await;
             if let Err(fault) = &page
                 && matches!(fault.code, Code::NotFound | Code::Banned)
                 && session.core.fanout.is_active(&session.recipient, &group)
@@ -107,12 +104,7 @@ fn empty(head: Head) -> LogPage {
 /// Returns an empty page if the home confirms that `range` begins after its last entry. `None`: the
 /// entries may exist, and the client should retry.
 async fn past_the_end(session: &Session, group: GroupId, range: &LogRange) -> Option<LogPage> {
-    let head = session
-        .core
-        .cluster_port
-        .confirmed_head(group)
-        .await
-        .ok()??;
+    let head = session.port().confirmed_head(group).await.ok()??;
     (head.seq < range.after).then(|| empty(head.for_others()))
 }
 
@@ -128,12 +120,8 @@ fn range(request: &History, visible_from: u64) -> Option<LogRange> {
     {
         return None;
     }
-    let limit = match request.limit {
-        0 => limits::PAGE_ENTRIES,
-        limit => limit.min(limits::PAGE_ENTRIES),
-    };
     Some(LogRange {
-        limit,
+        limit: page_limit(request.limit, limits::PAGE_ENTRIES),
         backward,
         ..LogRange::between(after, request.before)
     })

@@ -19,8 +19,9 @@ use futures_util::stream::{self, StreamExt};
 use prost::Message;
 use tokio::time::{Instant, sleep, timeout};
 
+use super::answer::Reply;
 use super::arguments::{check_count, group_id, invalid, user_id};
-use super::contacts::followed;
+use super::contacts::wait_until_followed;
 use super::send::{check_id, new_append};
 use crate::session::send_queue::reply_to;
 use crate::session::{Session, not_yet};
@@ -35,18 +36,18 @@ const HOME_WAIT: Duration = Duration::from_secs(4);
 /// milliseconds.
 const PAUSES_MS: [u64; 9] = [5, 10, 20, 40, 80, 160, 320, 640, 1_280];
 
-/// Repeats `look` until it returns true. Fails with a temporary error after the last pause.
-async fn wait_until<F>(look: impl Fn() -> F) -> Result<(), Fault>
+/// Repeats `is_done` until it returns true. Fails with a temporary error after the last pause.
+async fn wait_until<F>(is_done: impl Fn() -> F) -> Result<(), Fault>
 where
     F: Future<Output = Result<bool, Fault>>,
 {
     for pause_ms in PAUSES_MS {
-        if look().await? {
+        if is_done().await? {
             return Ok(());
         }
         sleep(Duration::from_millis(pause_ms)).await;
     }
-    look().await?.ok_or_else(not_yet)
+    is_done().await?.ok_or_else(not_yet)
 }
 
 /// Decodes a group id, and checks that the group is encrypted and that the client supports that.
@@ -58,7 +59,7 @@ fn encrypted_group(session: &Session, group: &[u8]) -> Result<GroupId, Fault> {
     session.require_support(group).map(|()| group)
 }
 
-pub(super) async fn rekey(session: &Session, request: Rekey) -> Result<Body, Fault> {
+pub(super) async fn rekey(session: &Session, request: Rekey) -> Reply {
     let group = encrypted_group(session, &request.group)?;
     check_id(&request.client_msg_id)?;
     let body = request
@@ -82,7 +83,7 @@ pub(super) async fn rekey(session: &Session, request: Rekey) -> Result<Body, Fau
         })),
         ..new_append(session)?
     });
-    reply_to(session.core.cluster_port.propose(group, op).await?)
+    reply_to(session.port().propose(group, op).await?)
 }
 
 /// Waits until each user who gets a first leaf in this rekey has the group in their list of groups.
@@ -97,7 +98,7 @@ async fn wait_for_group_lists(
         return Ok(());
     }
     session.member(group).await?;
-    let port = &*session.core.cluster_port;
+    let port = session.port();
     let keys = keys::group_keys(port, group, false)
         .await?
         .value
@@ -123,10 +124,7 @@ async fn wait_for_group_lists(
 }
 
 /// Requests the removal of the user's leaves from a group, because the user has new own keys.
-pub(super) async fn give_up_leaves(
-    session: &Session,
-    request: &GiveUpLeaves,
-) -> Result<Body, Fault> {
+pub(super) async fn give_up_leaves(session: &Session, request: &GiveUpLeaves) -> Reply {
     let group = encrypted_group(session, &request.group)?;
     let op = command::Op::EndLeaves(EndLeaves {
         user: session.user.to_bytes(),
@@ -135,37 +133,29 @@ pub(super) async fn give_up_leaves(
     session.change(group, op).await
 }
 
-pub(super) async fn get_group_keys(
-    session: &Session,
-    request: &GetGroupKeys,
-) -> Result<Body, Fault> {
+pub(super) async fn get_group_keys(session: &Session, request: &GetGroupKeys) -> Reply {
     let group = encrypted_group(session, &request.group)?;
     session.member(group).await?;
-    let found = keys::group_keys(&*session.core.cluster_port, group, request.with_tree);
+    let found = keys::group_keys(session.port(), group, request.with_tree);
     Ok(Body::GroupKeys(found.await?))
 }
 
-pub(super) async fn get_copies(session: &Session, request: &GetKeyCopies) -> Result<Body, Fault> {
+pub(super) async fn get_copies(session: &Session, request: &GetKeyCopies) -> Reply {
     let group = encrypted_group(session, &request.group)?;
     session.member(group).await?;
-    let port = &*session.core.cluster_port;
+    let port = session.port();
     let found = keys::key_copies(port, group, session.user, request.from, request.to);
     Ok(Body::KeyCopies(found.await?))
 }
 
 /// Returns the devices and public keys of users. Like names, these are open to all who know the
 /// user's id: members of a group need them even if they cannot write to each other.
-pub(super) async fn get_devices(session: &Session, request: &GetDevices) -> Result<Body, Fault> {
+pub(super) async fn get_devices(session: &Session, request: &GetDevices) -> Reply {
     check_count("users", request.users.len(), limits::keys::DEVICES_USERS)?;
-    let users: Vec<UserId> = request
-        .users
-        .iter()
-        .map(|user| user_id(user))
-        .collect::<Result<_, _>>()?;
-    let reads: Vec<_> = users
-        .into_iter()
-        .map(|user| devices_of(session, user))
-        .collect();
+    let mut reads = Vec::with_capacity(request.users.len());
+    for user in &request.users {
+        reads.push(devices_of(session, user_id(user)?));
+    }
     let mut reads = stream::iter(reads).buffered(AT_ONCE);
     let (mut answer, mut bytes) = (Devices::default(), 0);
     let until = Instant::now() + HOME_WAIT;
@@ -192,7 +182,7 @@ pub(super) async fn get_devices(session: &Session, request: &GetDevices) -> Resu
 /// Reads the devices of a user. Returns `None` if the user's home does not answer, which is not the
 /// same as having no devices.
 async fn devices_of(session: &Session, user: UserId) -> Option<UserDevices> {
-    let read = keys::devices(&*session.core.cluster_port, user);
+    let read = keys::devices(session.port(), user);
     let value = timeout(HOME_WAIT, read).await.ok()?.ok()?;
     Some(UserDevices {
         user: user.to_bytes(),
@@ -200,16 +190,16 @@ async fn devices_of(session: &Session, user: UserId) -> Option<UserDevices> {
     })
 }
 
-pub(super) async fn get_own(session: &Session) -> Result<Body, Fault> {
+pub(super) async fn get_own(session: &Session) -> Reply {
     // Otherwise the session could miss a change between this reply and the first push.
-    followed(session).await;
+    wait_until_followed(session).await;
     Ok(Body::OwnKeys(current_own_keys(session).await?))
 }
 
 /// Reads the user's own keys, and waits until this node has that version of the devices. A device
 /// that learns of a removed device reads the list of groups next, and that list must not be older.
 pub(super) async fn current_own_keys(session: &Session) -> Result<OwnKeys, Fault> {
-    let (port, user) = (&*session.core.cluster_port, session.user);
+    let (port, user) = (session.port(), session.user);
     let own = keys::own_keys(port, user).await?;
     if let Some(change) = own.devices.as_ref().map(|devices| devices.change) {
         wait_until(move || keys::has_devices_here(port, user, change)).await?;
@@ -217,17 +207,14 @@ pub(super) async fn current_own_keys(session: &Session) -> Result<OwnKeys, Fault
     Ok(own)
 }
 
-pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Result<Body, Fault> {
+pub(super) async fn set_devices(session: &Session, request: SetDevices) -> Reply {
     let devices = request
         .devices
         .as_ref()
         .ok_or_else(|| invalid("devices: must not be missing"))?;
     check_count("devices", devices.devices.len(), limits::keys::DEVICES)?;
-    let (replaces, signed, own_keys) = (
-        request.replaces,
-        devices.signed.clone(),
-        request.own_keys.clone(),
-    );
+    let (replaces, own_keys) = (request.replaces, request.own_keys.clone());
+    let signed = devices.signed.clone();
     let op = command::Op::ChangeDevices(ChangeDevices {
         set: Some(request),
         device: session.device.0,

@@ -2,15 +2,16 @@
 
 use bytes::Bytes;
 use folkmoot_storage::Sorted;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     GetMembers, Member, MemberOrder, MemberStatus, MemberValue, Members, Role, RoleCount, Row,
-    server_frame,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, bans, limits, text};
 use futures_util::stream::{self, StreamExt, TryStreamExt};
 
-use super::arguments::{group_id, invalid, user_id};
+use super::answer::Reply;
+use super::arguments::{check_list, group_id, invalid, page_limit, user_id};
 use crate::fanout::seen_by_others;
 use crate::session::Session;
 use folkmoot_ports::{MembersWanted, is_member, member_in};
@@ -20,17 +21,14 @@ const AT_ONCE: usize = 16;
 
 /// Returns a page of members. The token for the next page is opaque to clients. In the order
 /// by user it is the last member's id; in other orders the cluster creates it.
-pub(super) async fn get_members(
-    session: &Session,
-    request: &GetMembers,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_members(session: &Session, request: &GetMembers) -> Reply {
     let group = group_id(&request.group)?;
     let me = session.member(group).await?;
     if request.banned && me.authority.unwrap_or_default().role < Role::Admin as i32 {
         return Err(Fault::new(Code::Forbidden, "only admins can list the bans"));
     }
     let page = page(session, group, request).await?;
-    Ok(server_frame::Body::Members(page))
+    Ok(Body::Members(page))
 }
 
 /// The page as the user of this session may see it. The caller has checked the user's rights.
@@ -45,7 +43,9 @@ pub(super) async fn page(
     let sorted = sorted(request)?;
     let read = async {
         match sorted {
-            None if !request.users.is_empty() => named(session, group, &request.users).await,
+            None if !request.users.is_empty() => {
+                members_among(session, group, &request.users).await
+            }
             None => by_user(session, group, request).await,
             Some(sorted) => by_index(session, group, request, sorted).await,
         }
@@ -68,13 +68,6 @@ pub(super) async fn page(
 
 fn invalid_page() -> Fault {
     invalid("page: use the token of the previous reply to the same request")
-}
-
-fn limit(request: &GetMembers) -> u32 {
-    match request.limit {
-        0 => limits::PAGE_ROWS,
-        limit => limit.min(limits::PAGE_ROWS),
-    }
 }
 
 /// The requested order, or `None` for the order by user, which needs no index.
@@ -106,12 +99,14 @@ fn sorted(request: &GetMembers) -> Result<Option<Sorted>, Fault> {
     }
 }
 
-/// The members among these users.
-async fn named(session: &Session, group: GroupId, users: &[Bytes]) -> Result<Members, Fault> {
-    if users.len() > limits::MEMBERS_NAMED {
-        return Err(invalid(format!("users: at most {}", limits::MEMBERS_NAMED)));
-    }
-    let cluster_port = &session.core.cluster_port;
+/// Reads the member rows of `users`, and leaves out those who are not members.
+async fn members_among(
+    session: &Session,
+    group: GroupId,
+    users: &[Bytes],
+) -> Result<Members, Fault> {
+    check_list("users", users, limits::MEMBERS_NAMED)?;
+    let cluster_port = session.port();
     let mut reads = Vec::with_capacity(users.len());
     for user in users {
         reads.push(cluster_port.row(group, RowKey::Member(user_id(user)?)));
@@ -137,8 +132,9 @@ async fn by_user(
             .map(|user| RowKey::Member(user).to_bytes())
             .map_err(|_| invalid_page())?,
     };
-    let cluster_port = &session.core.cluster_port;
-    let (kind, limit) = (Some(RowKind::Member), limit(request));
+    let cluster_port = session.port();
+    let kind = Some(RowKind::Member);
+    let limit = page_limit(request.limit, limits::PAGE_ROWS);
     if request.banned {
         let wanted = MembersWanted {
             sorted: Sorted::Banned,
@@ -149,9 +145,10 @@ async fn by_user(
         return Ok(Members {
             group: group.to_bytes(),
             members: banned_users(session, found.rows),
-            next: user_of(&found.next)
-                .map(|user| user.to_bytes())
-                .unwrap_or_default(),
+            next: match RowKey::from_slice(&found.next) {
+                Ok(RowKey::Member(user)) => user.to_bytes(),
+                _ => Bytes::new(),
+            },
             counts: Vec::new(),
         });
     }
@@ -190,9 +187,9 @@ async fn by_index(
     let wanted = MembersWanted {
         sorted,
         after: request.page.clone(),
-        limit: limit(request),
+        limit: page_limit(request.limit, limits::PAGE_ROWS),
     };
-    let found = session.core.cluster_port.members(group, &wanted).await?;
+    let found = session.port().members(group, &wanted).await?;
     let counts = match request.page.is_empty() {
         true => counts(&found.by_role),
         false => Vec::new(),
@@ -212,13 +209,6 @@ fn counts(by_role: &[u64]) -> Vec<RoleCount> {
         .collect()
 }
 
-fn user_of(key: &[u8]) -> Option<UserId> {
-    match RowKey::from_slice(key) {
-        Ok(RowKey::Member(user)) => Some(user),
-        _ => None,
-    }
-}
-
 /// The members among the rows, with the fields that the user of this session may see.
 pub(super) fn visible_members(session: &Session, rows: Vec<Row>) -> Vec<Member> {
     let mut members = users_among(rows, is_member);
@@ -227,7 +217,7 @@ pub(super) fn visible_members(session: &Session, rows: Vec<Row>) -> Vec<Member> 
 }
 
 fn banned_users(session: &Session, rows: Vec<Row>) -> Vec<Member> {
-    let now_ms = session.core.cluster_port.wall_ms();
+    let now_ms = session.port().wall_ms();
     users_among(rows, |value| {
         bans::status_at(&value.authority.unwrap_or_default(), now_ms) == MemberStatus::Banned
     })

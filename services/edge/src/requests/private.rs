@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_ports::Progress;
+use folkmoot_wire::proto::server_frame::Body;
 use folkmoot_wire::proto::{
     GetOwn, HiddenRange, History, OwnStates, OwnValue, Row, SetOwn, SetThread, Tell, TellMember,
-    UpdateOwn, command, server_frame,
+    UpdateOwn, command,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::text::check_length;
@@ -16,8 +17,9 @@ use futures_util::stream::{self, StreamExt, TryStreamExt};
 use prost::Message;
 use tokio::time::Instant;
 
+use super::answer::Reply;
 use super::arguments::{group_id, invalid, too_many, user_id};
-use super::contacts::{followed, since_before};
+use super::contacts::{since_before, wait_until_followed};
 use super::history::history;
 use crate::fanout::own_state;
 use crate::session::Session;
@@ -28,10 +30,7 @@ const PAGE: (u32, usize) = (100, limits::CLIENT_FRAME_MAX / 2);
 /// Number of rows or entries that are read at the same time.
 const AT_ONCE: usize = 16;
 
-pub(super) async fn update(
-    session: &Arc<Session>,
-    request: UpdateOwn,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn update(session: &Arc<Session>, request: UpdateOwn) -> Reply {
     let group = group_id(&request.group)?;
     let dismissal = UpdateOwn {
         group: request.group.clone(),
@@ -71,7 +70,7 @@ pub(super) async fn update(
             counted: cleared_count,
         });
     }
-    let cluster_port = &session.core.cluster_port;
+    let cluster_port = session.port();
     let (own, now_ms) = (session.user.self_group(), cluster_port.wall_ms());
     let set = command::Op::SetOwn(SetOwn {
         group: group.to_bytes(),
@@ -97,7 +96,7 @@ pub(super) async fn update(
     }
     let now = cluster_port.row_at_home(own, RowKey::Own(group)).await?;
     let now = now.and_then(Row::content::<OwnValue>).unwrap_or_default();
-    Ok(server_frame::Body::Own(OwnStates {
+    Ok(Body::Own(OwnStates {
         groups: vec![own_state(now_ms, group, &now)],
         ..OwnStates::default()
     }))
@@ -157,15 +156,11 @@ async fn entry(session: &Session, group: GroupId, seq: u64) -> Result<HiddenRang
 }
 
 /// Splits a row of private data into its group and its value. `None` for any other row.
-fn numbered(row: Row) -> Option<(GroupId, OwnValue)> {
+fn own_row(row: Row) -> Option<(GroupId, OwnValue)> {
     match RowKey::from_slice(&row.key) {
         Ok(RowKey::Own(group)) => Some((group, row.content()?)),
         _ => None,
     }
-}
-
-pub(super) async fn get(session: &Session, request: &GetOwn) -> Result<server_frame::Body, Fault> {
-    states(session, request).await.map(server_frame::Body::Own)
 }
 
 /// Returns a page of the user's private data, for the groups in which it has changed since
@@ -174,15 +169,13 @@ pub(super) async fn states(session: &Session, request: &GetOwn) -> Result<OwnSta
     let mut after = Bytes::new();
     if request.page.is_empty() {
         // Otherwise the session could miss a change between this reply and the first push.
-        followed(session).await;
+        wait_until_followed(session).await;
     } else {
         after = RowKey::Own(group_id(&request.page)?).to_bytes();
     }
-    let (rows, more) = own_page(session, after, PAGE.0).await?;
-    let (since, now) = (
-        since_before(request.since),
-        session.core.cluster_port.wall_ms(),
-    );
+    let (rows, more) = session.own_rows(RowKind::Own, after, PAGE.0).await?;
+    let rows: Vec<_> = rows.into_iter().filter_map(own_row).collect();
+    let (since, now) = (since_before(request.since), session.port().wall_ms());
     let mut answer = OwnStates {
         since: request.since,
         ..OwnStates::default()
@@ -203,10 +196,7 @@ pub(super) async fn states(session: &Session, request: &GetOwn) -> Result<OwnSta
 }
 
 /// Sends a private notice: a line of text that only one member of the group sees.
-pub(super) async fn tell(
-    session: &Session,
-    request: TellMember,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn tell(session: &Session, request: TellMember) -> Reply {
     let (group, user) = (group_id(&request.group)?, user_id(&request.user)?);
     let id = ClientMsgId::from_slice(&request.client_msg_id);
     let id = id.map_err(|error| invalid(error.to_string()))?;
@@ -215,7 +205,7 @@ pub(super) async fn tell(
         return Err(invalid("text: a notice needs one"));
     }
     check_length("text", text, limits::NOTICE_MAX)?;
-    if let Err(wait) = session.quota.may_tell(Instant::now()) {
+    if let Err(wait) = session.quota.may_send_notice(Instant::now()) {
         return Err(too_many("private notices", wait));
     }
     let tell = command::Op::Tell(Tell {
@@ -226,24 +216,4 @@ pub(super) async fn tell(
         ..Tell::default()
     });
     session.change(group, tell).await
-}
-
-/// Reads a page of the user's private data about groups. Also returns whether there is more.
-async fn own_page(
-    session: &Session,
-    after: Bytes,
-    limit: u32,
-) -> Result<(Vec<(GroupId, OwnValue)>, bool), Fault> {
-    let (own, kind) = (session.user.self_group(), Some(RowKind::Own));
-    let page = session.core.cluster_port.rows(own, kind, after, limit);
-    match page.await {
-        Err(fault) if fault.code == Code::NotFound => Ok((Vec::new(), false)),
-        page => {
-            let (rows, next) = page?;
-            Ok((
-                rows.into_iter().filter_map(numbered).collect(),
-                !next.is_empty(),
-            ))
-        }
-    }
 }

@@ -1,42 +1,32 @@
 //! Returns how many members have read an entry, and which.
 
 use folkmoot_storage::ReadersOf;
-use folkmoot_wire::proto::{GetReaders, GetReceipts, Readers, Receipts, server_frame};
+use folkmoot_wire::proto::server_frame::Body;
+use folkmoot_wire::proto::{GetReaders, GetReceipts, Readers, Receipts};
 use folkmoot_wire::{Code, Fault, limits};
 
-use super::arguments::{group_id, invalid};
+use super::answer::Reply;
+use super::arguments::{check_list, group_id, invalid, page_limit};
 use super::members::visible_members;
 use crate::session::Session;
 use folkmoot_ports::ReadersWanted;
 
 /// Refuses requests about entries that the user may not see.
 fn check_visible(from: u64, seq: u64) -> Result<(), Fault> {
-    match seq < from {
-        true => Err(invalid(format!(
-            "seq {seq}: you can see entries from {from} on"
-        ))),
-        false => Ok(()),
-    }
+    (seq >= from).ok_or_else(|| invalid(format!("seq {seq}: you can see entries from {from} on")))
 }
 
 fn check_has_receipts(session: &Session) -> Result<(), Fault> {
     let detail = "you have turned your receipts off, so you cannot see those of others";
-    match session.recipient.has_receipts() {
-        true => Ok(()),
-        false => Err(Fault::new(Code::Forbidden, detail)),
-    }
+    let has_receipts = session.recipient.has_receipts();
+    has_receipts.ok_or_else(|| Fault::new(Code::Forbidden, detail))
 }
 
-pub(super) async fn get_receipts(
-    session: &Session,
-    request: &GetReceipts,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_receipts(session: &Session, request: &GetReceipts) -> Reply {
     let group = group_id(&request.group)?;
     let from = session.visible_from(group).await?;
     check_has_receipts(session)?;
-    if request.seqs.len() > limits::RECEIPTS {
-        return Err(invalid(format!("seqs: at most {}", limits::RECEIPTS)));
-    }
+    check_list("seqs", &request.seqs, limits::RECEIPTS)?;
     let (first, last) = (request.seqs.iter().min(), request.seqs.iter().max());
     if let (Some(first), Some(last)) = (first, last)
         && last - first > limits::RECEIPTS_APART
@@ -48,22 +38,15 @@ pub(super) async fn get_receipts(
         .seqs
         .iter()
         .try_for_each(|seq| check_visible(from, *seq))?;
-    let found = session
-        .core
-        .cluster_port
-        .readers(group, &request.seqs)
-        .await?;
-    Ok(server_frame::Body::Receipts(Receipts {
+    let found = session.port().readers(group, &request.seqs).await?;
+    Ok(Body::Receipts(Receipts {
         group: group.to_bytes(),
         readers: found.by_seq,
         members: found.members,
     }))
 }
 
-pub(super) async fn get_readers(
-    session: &Session,
-    request: &GetReaders,
-) -> Result<server_frame::Body, Fault> {
+pub(super) async fn get_readers(session: &Session, request: &GetReaders) -> Reply {
     let group = group_id(&request.group)?;
     let from = session.visible_from(group).await?;
     check_has_receipts(session)?;
@@ -84,17 +67,10 @@ pub(super) async fn get_readers(
             as_shown: true,
         },
         after: request.page.clone(),
-        limit: match request.limit {
-            0 => limits::PAGE_ROWS,
-            limit => limit.min(limits::PAGE_ROWS),
-        },
+        limit: page_limit(request.limit, limits::PAGE_ROWS),
     };
-    let found = session
-        .core
-        .cluster_port
-        .find_readers(group, &wanted)
-        .await?;
-    Ok(server_frame::Body::Readers(Readers {
+    let found = session.port().find_readers(group, &wanted).await?;
+    Ok(Body::Readers(Readers {
         group: group.to_bytes(),
         members: visible_members(session, found.rows),
         next: found.next,

@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
+use bytes::Bytes;
 use folkmoot_wire::expiry::Period;
-use folkmoot_wire::proto::{CursorValue, GroupValue, Head, MemberValue, Row, row};
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::proto::{CursorValue, GroupValue, Head, MemberValue, Row};
+use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId};
 use tokio::time::{Instant, sleep};
 
@@ -37,7 +38,7 @@ impl Session {
 
     /// The head of a group. The caller has checked that the user may see it.
     pub(crate) async fn head(&self, group: GroupId) -> Result<Head, Fault> {
-        match self.core.cluster_port.head(group).await? {
+        match self.port().head(group).await? {
             Some(head) => Ok(head),
             None => Err(Box::pin(self.missing_group(group)).await),
         }
@@ -83,23 +84,38 @@ impl Session {
     /// home. `None` if the user has not read anything yet.
     pub(crate) async fn own_cursor(&self, group: GroupId) -> Result<Option<CursorValue>, Fault> {
         let key = RowKey::Cursor(self.user);
-        let row = self.core.cluster_port.row(group, key).await?;
+        let row = self.port().row(group, key).await?;
         let stored = row.and_then(Row::content::<CursorValue>);
         Ok(self.core.paced_cursor(self.user, group, stored).or(stored))
     }
 
+    /// Reads a page of the rows of this `kind` in the user's self group. Also returns whether more
+    /// rows follow. A self group that does not exist yet has no rows.
+    pub(crate) async fn own_rows(
+        &self,
+        kind: RowKind,
+        after: Bytes,
+        limit: u32,
+    ) -> Result<(Vec<Row>, bool), Fault> {
+        let own = self.user.self_group();
+        match self.port().rows(own, Some(kind), after, limit).await {
+            Err(fault) if fault.code == Code::NotFound => Ok((Vec::new(), false)),
+            page => page.map(|(rows, next)| (rows, !next.is_empty())),
+        }
+    }
+
     /// The row of the group itself.
     pub(crate) async fn group_value(&self, group: GroupId) -> Result<GroupValue, Fault> {
-        let row = self.core.cluster_port.row(group, RowKey::Group).await?;
-        match row.and_then(|r| r.value) {
-            Some(row::Value::Group(value)) => Ok(value),
-            _ => Err(Box::pin(self.missing_group(group)).await),
+        let row = self.port().row(group, RowKey::Group).await?;
+        match row.and_then(Row::content) {
+            Some(value) => Ok(value),
+            None => Err(Box::pin(self.missing_group(group)).await),
         }
     }
 
     /// How long a group keeps its entries.
     pub(crate) fn period(&self, group: GroupId, value: &GroupValue, head: &Head) -> Period {
-        let limits = self.core.cluster_port.placement().retention_limits();
+        let limits = self.port().placement().retention_limits();
         Period::of(&group, value, head, &limits)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use super::{Fate, rate};
+use super::{Delivery, rate};
 
 /// A probe has failed if, for `QUEUE_LASTS`, all packets that arrive take this much longer than its
 /// fastest packet.
@@ -13,9 +13,10 @@ const EXTRA_LOSSES: f64 = 3.0;
 /// Minimum number of arrived packets from which a rate is calculated.
 const LEAST_PACKETS: u32 = 5;
 
+/// A short test that sends faster than the estimate, to find out whether the path carries it.
 #[derive(Debug)]
 pub struct Probe {
-    /// Bits a second.
+    /// The rate at which the probe sends, in bits a second.
     pub rate: u64,
     pub until: Instant,
     first_seq: u64,
@@ -61,17 +62,17 @@ impl Probe {
     }
 
     /// Records a packet's fate. Returns true if the probe is over.
-    pub fn observe(&mut self, seq: u64, bits: u64, fate: Fate) -> bool {
+    pub fn observe(&mut self, seq: u64, bits: u64, fate: Delivery) -> bool {
         if seq < self.first_seq {
             return false;
         }
-        if self.span.is_some() && !matches!(fate, Fate::Lost) {
+        if self.span.is_some() && !matches!(fate, Delivery::Lost) {
             self.bits += bits;
         }
         match fate {
-            Fate::Unknown => return false,
-            Fate::Lost => self.lost += 1,
-            Fate::Arrived { at, delay } => {
+            Delivery::Unknown => return false,
+            Delivery::Lost => self.lost += 1,
+            Delivery::Arrived { at, delay } => {
                 self.arrived += 1;
                 self.span.get_or_insert((at, at)).1 = at;
                 self.least_delay = self.least_delay.min(delay);
