@@ -4,14 +4,15 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use bytes::Bytes;
 use folkmoot_ports::{HeadCounters, ReadPort, ReadState};
-use folkmoot_wire::limits::{MENTIONS_KEPT, PAGE_ROWS};
-use folkmoot_wire::proto::{GetMessages, GroupInbox, ThreadState, row};
+use folkmoot_wire::limits::MENTIONS_KEPT;
+use folkmoot_wire::proto::{GetMessages, GroupInbox, Row, ThreadState, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{GroupId, UserId};
 use futures_util::future::join_all;
 use tokio::time::timeout;
+
+use crate::rows::for_each_row;
 
 /// Timeout for each of the two steps: reading the blocked users, and reading their mentions.
 /// Together they must fit into the deadline for the list of groups in a `Welcome` response.
@@ -51,23 +52,15 @@ pub async fn hide_mentions<H: HeadCounters>(
 /// Reads the users whom the owner of the self group `own` has blocked. If a read fails, returns
 /// those found so far.
 async fn blocked_users(cluster_port: &dyn ReadPort, own: GroupId) -> BTreeSet<UserId> {
-    let (mut users, mut after) = (BTreeSet::new(), Bytes::new());
-    while let Ok((rows, next)) = cluster_port
-        .rows(own, Some(RowKind::Contact), after, PAGE_ROWS)
-        .await
-    {
-        for found in rows {
-            if let Ok(RowKey::Contact(user)) = RowKey::from_slice(&found.key)
-                && matches!(found.value, Some(row::Value::Contact(contact)) if contact.blocked)
-            {
-                users.insert(user);
-            }
+    let mut users = BTreeSet::new();
+    let add = |found: Row| {
+        if let Ok(RowKey::Contact(user)) = RowKey::from_slice(&found.key)
+            && matches!(found.value, Some(row::Value::Contact(contact)) if contact.blocked)
+        {
+            users.insert(user);
         }
-        if next.is_empty() {
-            break;
-        }
-        after = next;
-    }
+    };
+    let _ = for_each_row(cluster_port, own, RowKind::Contact, add).await;
     users
 }
 

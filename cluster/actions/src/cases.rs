@@ -24,6 +24,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::evidence::{self, is_message, one_message, original_files, seq_of};
 use crate::profile::content_of;
+use crate::rows::missing_as_none;
 
 pub use folkmoot_chat::OPEN_PLACES;
 
@@ -95,11 +96,9 @@ async fn row_of_record(
     record: GroupId,
     key: RowKey,
 ) -> Result<Option<row::Value>, Fault> {
-    match port.row_at_home(record, key).await {
-        // The record does not exist until its first report.
-        Err(fault) if fault.code == Code::NotFound => Ok(None),
-        row => Ok(row?.and_then(|row| row.value)),
-    }
+    // The record does not exist until its first report.
+    let row = missing_as_none(port.row_at_home(record, key).await)?;
+    Ok(row.and_then(|row| row.value))
 }
 
 /// The case about the message `seq` of a group in one record.

@@ -3,7 +3,9 @@
 use folkmoot_ports::ReadPort;
 use folkmoot_wire::proto::{ContactHalf, ContactValue, Row, row};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Code, Fault, GroupId, UserId};
+use folkmoot_wire::{Fault, GroupId, UserId};
+
+use crate::rows::missing_as_none;
 
 /// What a user allows another user.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,11 +34,9 @@ pub async fn contact_in(
     own: GroupId,
     user: UserId,
 ) -> Result<Option<ContactValue>, Fault> {
-    match cluster_port.row(own, RowKey::Contact(user)).await {
-        // The self group is created a moment after its user.
-        Err(fault) if fault.code == Code::NotFound => Ok(None),
-        row => Ok(row?.and_then(Row::content)),
-    }
+    // The self group is created a moment after its user.
+    let row = missing_as_none(cluster_port.row(own, RowKey::Contact(user)).await)?;
+    Ok(row.and_then(Row::content))
 }
 
 /// What `user` allows `from`.
@@ -54,10 +54,7 @@ pub async fn consent_of(
         cluster_port.row(own, RowKey::Person),
     );
     let contact = contact?.unwrap_or_default();
-    let person = match person {
-        Err(fault) if fault.code != Code::NotFound => return Err(fault),
-        person => person.ok().flatten().and_then(|row| row.value),
-    };
+    let person = missing_as_none(person)?.and_then(|row| row.value);
     let friends_only = matches!(person, Some(row::Value::Person(one)) if one.friends_only);
     Ok(match is_friend(&contact) {
         _ if contact.blocked => Consent::Refused,

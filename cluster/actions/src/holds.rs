@@ -6,11 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use folkmoot_ports::ReadPort;
 use folkmoot_replication::placement::Placement;
-use folkmoot_wire::proto::{EntryHeader, Evidence, Retention, RetentionHold, SealedEntry, row};
+use folkmoot_wire::proto::{
+    EntryHeader, Evidence, Retention, RetentionHold, Row, SealedEntry, row,
+};
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Fault, GroupId, UserId, limits};
+use folkmoot_wire::{Fault, GroupId, UserId};
 
 use crate::evidence::{self, evidence_of, unreadable};
+use crate::rows::for_each_row;
 
 /// The groups of a person, according to the list in their self group.
 #[derive(Debug, Default)]
@@ -34,25 +37,17 @@ pub async fn groups_of_person(
         return Ok(groups);
     }
     for kind in [RowKind::Listed, RowKind::Departure] {
-        let mut after = Some(Bytes::new());
-        while let Some(from) = after {
-            let (rows, next) = cluster_port
-                .rows(own, Some(kind), from, limits::PAGE_ROWS)
-                .await?;
-            for row in rows {
-                if let Ok(RowKey::Listed(group) | RowKey::Departure(group)) =
-                    RowKey::from_slice(&row.key)
-                {
-                    match row.value {
-                        Some(row::Value::Listed(value)) if value.listed => {
-                            groups.current.insert(group)
-                        }
-                        _ => groups.left.insert(group),
-                    };
-                }
+        let add = |row: Row| {
+            if let Ok(RowKey::Listed(group) | RowKey::Departure(group)) =
+                RowKey::from_slice(&row.key)
+            {
+                match row.value {
+                    Some(row::Value::Listed(value)) if value.listed => groups.current.insert(group),
+                    _ => groups.left.insert(group),
+                };
             }
-            after = Some(next).filter(|next| !next.is_empty());
-        }
+        };
+        for_each_row(cluster_port, own, kind, add).await?;
     }
     Ok(groups)
 }

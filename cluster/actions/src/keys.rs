@@ -15,6 +15,8 @@ use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use futures_util::future::{try_join, try_join_all};
 
+use crate::rows::missing_as_none;
+
 /// Maximum number of attempts to read matching versions of two rows that change together.
 const ATTEMPTS: usize = 3;
 
@@ -161,12 +163,9 @@ pub async fn own_keys(port: &dyn ReadPort, user: UserId) -> Result<OwnKeys, Faul
 /// # Errors
 /// When that home does not answer.
 pub async fn is_listed(port: &dyn ReadPort, user: UserId, group: GroupId) -> Result<bool, Fault> {
-    match at_home(port, user.self_group(), RowKey::Listed(group)).await {
-        Ok(value) => Ok(matches!(value, Some(Value::Listed(value)) if value.listed)),
-        // The self group is created a moment after its user.
-        Err(fault) if fault.code == Code::NotFound => Ok(false),
-        Err(fault) => Err(fault),
-    }
+    // The self group is created a moment after its user.
+    let value = missing_as_none(at_home(port, user.self_group(), RowKey::Listed(group)).await)?;
+    Ok(matches!(value, Some(Value::Listed(value)) if value.listed))
 }
 
 /// Whether the replica from which this node reads a user's list of groups has applied this change

@@ -10,6 +10,7 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, text};
 
 use crate::access::person_of;
+use crate::rows::missing_as_none;
 
 /// Whether kinds are in use in this cluster. If not, every user with access may do everything, and
 /// no row needs to be read to check a right.
@@ -92,18 +93,11 @@ pub fn reaches(state: &MetaState, person: &PersonValue, other: Option<&str>) -> 
 /// # Errors
 /// When no replica answers. The caller must not assume the default kind then.
 pub async fn person(cluster_port: &dyn ClusterPort, user: UserId) -> Result<PersonValue, Fault> {
-    let found = |answer| match answer {
-        Err(Fault {
-            code: Code::NotFound,
-            ..
-        }) => Ok(None),
-        answer => answer,
-    };
     let own = user.self_group();
-    let mut row = found(cluster_port.row(own, RowKey::Person).await)?;
+    let mut row = missing_as_none(cluster_port.row(own, RowKey::Person).await)?;
     if row.is_none() && are_in_use(cluster_port.placement().state()) {
         // This replica may be behind, and the user may be a new guest.
-        row = found(cluster_port.row_at_home(own, RowKey::Person).await)?;
+        row = missing_as_none(cluster_port.row_at_home(own, RowKey::Person).await)?;
     }
     Ok(person_of(row))
 }

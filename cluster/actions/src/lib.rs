@@ -24,6 +24,7 @@ pub mod profile;
 pub mod provider_people;
 pub mod rings;
 pub mod row_digests;
+pub mod rows;
 pub mod signals;
 pub mod streamed;
 pub mod team;

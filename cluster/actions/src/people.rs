@@ -12,6 +12,7 @@ use folkmoot_wire::{Code, Fault, UserId, limits, providers};
 
 use crate::commands::check_sub;
 use crate::provider_people;
+use crate::rows::missing_as_none;
 
 pub use folkmoot_wire::words::sign_in_name;
 
@@ -283,13 +284,6 @@ fn has_role(port: &dyn ClusterPort, user: UserId) -> bool {
     let placement = port.placement();
     let mut roles = placement.state().roles.iter();
     roles.any(|record| record.user[..] == user.as_bytes()[..])
-}
-
-fn missing_as_none<T>(read: Result<Option<T>, Fault>) -> Result<Option<T>, Fault> {
-    match read {
-        Err(fault) if fault.code == Code::NotFound => Ok(None),
-        read => read,
-    }
 }
 
 #[cfg(test)]

@@ -9,6 +9,8 @@ use folkmoot_wire::proto::{CredentialsValue, Row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, UserId, limits, providers};
 
+use crate::rows::missing_as_none;
+
 /// The result of looking up a provider's identity in the directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Holder {
@@ -79,12 +81,6 @@ async fn credentials(
     port: &dyn ClusterPort,
     user: UserId,
 ) -> Result<Option<CredentialsValue>, Fault> {
-    let row = match port
-        .row_at_home(user.self_group(), RowKey::Credentials)
-        .await
-    {
-        Err(fault) if fault.code == Code::NotFound => None,
-        read => read?,
-    };
-    Ok(row.and_then(Row::content))
+    let row = port.row_at_home(user.self_group(), RowKey::Credentials);
+    Ok(missing_as_none(row.await)?.and_then(Row::content))
 }

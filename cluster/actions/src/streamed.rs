@@ -7,10 +7,12 @@ use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::limits::streamed::ABANDONED_MS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
-    Append, Content, EntryHeader, ForApplication, GetMessages, Kind, StoredDue, Streaming,
+    Append, Content, EntryHeader, ForApplication, Kind, StoredDue, Streaming,
 };
 use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, UserId};
 use prost::Message;
+
+use crate::evidence::one_message;
 
 /// A streamed message, as the log has it.
 #[derive(Debug, Clone, Default)]
@@ -39,11 +41,7 @@ impl StreamedMessage {
         seq: u64,
         visible_from: u64,
     ) -> Result<Self, Fault> {
-        let wanted = GetMessages {
-            group: group.to_bytes(),
-            seqs: vec![seq],
-            ..GetMessages::default()
-        };
+        let wanted = one_message(group, seq);
         let found = cluster_port.messages(group, wanted, visible_from).await?;
         let message = found.entries.first().ok_or(Code::TargetNotFound)?;
         let header = message.decode_header().map_err(|_| Code::Internal)?;

@@ -18,6 +18,7 @@ use prost::Message;
 
 use crate::access::person_of;
 use crate::kinds::{self, UserRight};
+use crate::rows::missing_as_none;
 
 /// The name under which members see what an operator did in the console.
 pub const OPERATOR: &str = "Operator";
@@ -126,10 +127,7 @@ async fn join(
         cluster_port.row_at_home(group, RowKey::Member(user)),
         cluster_port.row_at_home(group, RowKey::Group),
     );
-    let person = match person {
-        Err(fault) if fault.code == Code::NotFound => PersonValue::default(),
-        row => person_of(row?),
-    };
+    let person = person_of(missing_as_none(person)?);
     let has_room = match value?.and_then(|row| row.value) {
         Some(row::Value::Group(value)) => !value.dissolved && value.member_count < value.member_cap,
         _ => false,
@@ -258,12 +256,8 @@ async fn joined_without_team(
     seq: u64,
 ) -> Result<bool, Fault> {
     let range = LogRange {
-        after: seq.saturating_sub(1),
-        before: seq + 1,
         limit: 1,
-        max_bytes: limits::PAGE_BYTES,
-        backward: false,
-        reader: None,
+        ..LogRange::between(seq.saturating_sub(1), seq + 1)
     };
     let page = cluster_port.stored_log(group, range).await?;
     if page.slice.head.as_ref().is_some_and(|head| head.seq < seq) {
@@ -319,12 +313,8 @@ pub async fn note_former_members(
             return Ok(false);
         }
         let range = LogRange {
-            after,
-            before: 0,
             limit: limits::PAGE_ROWS,
-            max_bytes: limits::PAGE_BYTES,
-            backward: false,
-            reader: None,
+            ..LogRange::between(after, 0)
         };
         let page = cluster_port.stored_log(group, range).await?;
         let headers: Vec<_> = page

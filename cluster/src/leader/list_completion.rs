@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
+use folkmoot_actions::rows::for_each_row;
 use folkmoot_ports::{ClusterPort, GroupsWanted, LogRange, PlacementPort, is_member, member_in};
 use folkmoot_replication::meta::{group_lists, supports};
 use folkmoot_wire::proto::command::Op;
@@ -188,16 +188,7 @@ async fn users_of_rows(
     kind: RowKind,
     pick: fn(Row) -> Option<UserId>,
 ) -> Result<BTreeSet<UserId>, Fault> {
-    let (mut users, mut after) = (BTreeSet::new(), Bytes::new());
-    loop {
-        let (rows, next) = port
-            .rows(group, Some(kind), after, limits::PAGE_ROWS)
-            .await?;
-        users.extend(rows.into_iter().filter_map(pick));
-        if next.is_empty() {
-            return Ok(users);
-        }
-        after = next;
-        tokio::task::yield_now().await;
-    }
+    let mut users = BTreeSet::new();
+    for_each_row(port, group, kind, |row| users.extend(pick(row))).await?;
+    Ok(users)
 }

@@ -19,6 +19,7 @@ use futures_util::stream::{self, StreamExt};
 use tokio::time::timeout;
 
 use super::{Credential, awaits_admission, is_lost, judge, person_of, with_mark};
+use crate::rows::missing_as_none;
 
 /// Maximum number of people whose homes are asked at the same time.
 const AT_ONCE: usize = 32;
@@ -90,13 +91,8 @@ pub async fn change(
             };
         }
         let is_undecided = is_lost(placement.state(), user) && {
-            let person = match cluster_port
-                .row_at_home(user.self_group(), RowKey::Person)
-                .await
-            {
-                Err(fault) if fault.code == Code::NotFound => PersonValue::default(),
-                row => person_of(row?),
-            };
+            let row = cluster_port.row_at_home(user.self_group(), RowKey::Person);
+            let person = person_of(missing_as_none(row.await)?);
             awaits_admission(placement.state(), user, &person)
         };
         if is_undecided || is_marked == Some(true) || is_disabling(placement.state(), &mark.user) {

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use bytes::Bytes;
 use folkmoot_ports::{ClusterPort, HeadCounters, ReadState};
 use folkmoot_wire::proto::{HiddenRange, OwnValue, Row, UnreadCount};
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{GroupId, UserId, limits};
+use folkmoot_wire::{GroupId, UserId};
 use futures_util::future::join_all;
 
 use crate::blocks::hide_mentions;
+use crate::rows::for_each_row;
 
 /// Up to this many groups, the user's rows about them are read one by one.
 const FEW: usize = 16;
@@ -55,15 +55,9 @@ pub async fn hidden_in_groups(
     if groups.len() <= FEW {
         return hidden_in_each(cluster_port, user, groups).await;
     }
-    let (own, kind) = (user.self_group(), Some(RowKind::Own));
-    let (mut all, mut after) = (BTreeMap::new(), Bytes::new());
-    while let Ok((rows, next)) = cluster_port.rows(own, kind, after, limits::PAGE_ROWS).await {
-        all.extend(rows.into_iter().filter_map(hidden_of));
-        if next.is_empty() {
-            break;
-        }
-        after = next;
-    }
+    let mut all = BTreeMap::new();
+    let add = |row: Row| all.extend(hidden_of(row));
+    let _ = for_each_row(cluster_port, user.self_group(), RowKind::Own, add).await;
     all
 }
 

@@ -10,8 +10,8 @@ use folkmoot_wire::expiry::Period;
 use folkmoot_wire::hiding::is_hidden;
 use folkmoot_wire::paging::{Pager, can_be_last_message};
 use folkmoot_wire::proto::{
-    Activity, ActivityQuery, Cipher, Content, EntryHeader, GetMessages, GroupValue, HiddenRange,
-    Kind, LastMessage, LogSlice, MemberAuthority, MemberSelf, MemberValue, SealedEntry,
+    Activity, ActivityQuery, Cipher, Content, EntryHeader, GroupValue, HiddenRange, Kind,
+    LastMessage, LogSlice, MemberAuthority, MemberSelf, MemberValue, SealedEntry,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, GroupId, UserId, limits};
@@ -21,6 +21,7 @@ use prost::Message;
 
 use super::counts::hidden_in_each;
 use super::shards;
+use crate::evidence::one_message;
 use crate::profile::profile_content;
 use crate::watching::group_of;
 
@@ -120,11 +121,7 @@ impl Reader<'_> {
             .map_or(is_before_read && expired.is_none(), follows)
         {
             // An import has put older messages behind the newest one, or many events follow it.
-            let wanted = GetMessages {
-                group: group.to_bytes(),
-                seqs: vec![activity.seq],
-                ..GetMessages::default()
-            };
+            let wanted = one_message(group, activity.seq);
             if let Ok(found) = cluster_port.messages(group, wanted, visible_from).await {
                 let live = found.changes.iter().chain(&found.entries);
                 last = last_message(live, self.hidden, &period, now_ms).or(last);
@@ -317,10 +314,8 @@ fn text(header: &EntryHeader, entry: &SealedEntry) -> String {
     if entry.is_erased() || header.cipher() != Cipher::None {
         return String::new();
     }
-    let mut text = match Content::decode(entry.body.clone()) {
-        Ok(content) => content.text,
-        Err(_) => String::new(),
-    };
+    let content = Content::decode(entry.body.clone());
+    let mut text = content.unwrap_or_default().text;
     text.truncate(text.floor_char_boundary(TEXT_MAX));
     text
 }

@@ -3,10 +3,12 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use folkmoot_actions::rows::for_each_row;
 use folkmoot_ports::ClusterPort;
+use folkmoot_wire::proto::Row;
 use folkmoot_wire::proto::row::Value;
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Fault, GroupId, UserId, limits, safeguard};
+use folkmoot_wire::{Fault, GroupId, UserId, safeguard};
 
 /// What remains to do in one group.
 #[derive(Default)]
@@ -50,38 +52,29 @@ pub(super) async fn known(
     let can_exist = |group: GroupId| !group.is_record() && placement.birth_shard(&group).is_some();
     let sweeps_departed = safeguard!(SweepsDeparted, true);
     for kind in kinds {
-        let mut after = Bytes::new();
-        loop {
-            let (rows, next) = port.rows(own, Some(kind), after, limits::PAGE_ROWS).await?;
-            for row in rows {
-                let is_listed = matches!(&row.value, Some(Value::Listed(value)) if value.listed);
-                let (group, notice_in) = match RowKey::from_slice(&row.key) {
-                    Ok(RowKey::Listed(group) | RowKey::Departure(group))
-                        if is_listed || sweeps_departed =>
-                    {
-                        (group, None)
-                    }
-                    Ok(RowKey::Own(group)) if can_exist(group) => (group, None),
-                    Ok(RowKey::Contact(other)) if can_exist(other.self_group()) => {
-                        (other.self_group(), None)
-                    }
-                    Ok(RowKey::Trace(group, holder)) if holder == user => (group, None),
-                    Ok(RowKey::Trace(group, holder))
-                        if erases && can_exist(holder.self_group()) =>
-                    {
-                        (holder.self_group(), Some(group.to_bytes()))
-                    }
-                    _ => continue,
-                };
-                let place = places.entry(group).or_default();
-                place.is_certain |= kind != RowKind::Own;
-                place.notices_in.extend(notice_in);
-            }
-            if next.is_empty() {
-                break;
-            }
-            after = next;
-        }
+        let add = |row: Row| {
+            let is_listed = matches!(&row.value, Some(Value::Listed(value)) if value.listed);
+            let (group, notice_in) = match RowKey::from_slice(&row.key) {
+                Ok(RowKey::Listed(group) | RowKey::Departure(group))
+                    if is_listed || sweeps_departed =>
+                {
+                    (group, None)
+                }
+                Ok(RowKey::Own(group)) if can_exist(group) => (group, None),
+                Ok(RowKey::Contact(other)) if can_exist(other.self_group()) => {
+                    (other.self_group(), None)
+                }
+                Ok(RowKey::Trace(group, holder)) if holder == user => (group, None),
+                Ok(RowKey::Trace(group, holder)) if erases && can_exist(holder.self_group()) => {
+                    (holder.self_group(), Some(group.to_bytes()))
+                }
+                _ => return,
+            };
+            let place = places.entry(group).or_default();
+            place.is_certain |= kind != RowKind::Own;
+            place.notices_in.extend(notice_in);
+        };
+        for_each_row(port, own, kind, add).await?;
     }
     Ok(places)
 }
