@@ -157,7 +157,7 @@ impl Cluster {
             clocks: Arc::clone(&self.clock_sync),
             edge_port: Weak::clone(&edge_port),
         };
-        self.tasks.spawn(watch.run(self.stop.clone()));
+        self.spawn_until_stop(watch.run());
         let first = self.first.lock().take().unwrap_or_default();
         if let Some(command) = first.found {
             self.reconciler.found(command).await?;
@@ -167,17 +167,10 @@ impl Cluster {
         let server = Arc::new(RpcServer {
             shared: Arc::clone(&self.shared),
             packets: self.packets.clone(),
-            joins: joining.handler(
-                &self.peers,
-                &self.shared.router,
-                &self.shared.meta,
-                &self.view,
-            ),
+            joins: joining.handler(&self.shared),
             status: Arc::clone(&self.status) as Arc<dyn StatusSource>,
-            store_and_forward: Arc::clone(&self.cluster_port.store_and_forward),
-            presences: Arc::clone(&self.cluster_port.presences),
+            port: Arc::clone(&self.cluster_port),
             signals: Arc::clone(&self.signals),
-            meetings: Arc::clone(&self.cluster_port.meetings),
             absent: Arc::clone(&self.absent),
             http_sessions: Arc::clone(&self.http_sessions),
             questions: Arc::clone(&self.questions),
@@ -188,12 +181,11 @@ impl Cluster {
             stop: self.stop.clone(),
         });
         let resubscriber = Arc::clone(&self.reconciler.resubscriber);
-        self.tasks
-            .spawn(resubscriber.run(Arc::clone(&self.shared.read_router), self.stop.clone()));
+        self.spawn_until_stop(resubscriber.run(Arc::clone(&self.shared.read_router)));
         self.run(&edge_port);
         self.spawn_until_stop(Arc::clone(&self.placement_driver).run());
         if let Some(announcer) = first.announcer {
-            self.tasks.spawn(announcer.run(ca, self.stop.clone()));
+            self.spawn_until_stop(announcer.run(ca));
         }
         if let Some(resolver) = first.resolver {
             self.spawn_until_stop(resolver.run());
@@ -209,57 +201,38 @@ impl Cluster {
 
     /// Spawns most of the background tasks, which run until the node stops.
     fn run(&self, edge_port: &Weak<dyn EdgePort>) {
+        let (shared, port) = (&self.shared, &self.cluster_port);
         let vote_eligibility = Arc::clone(&self.reconciler.vote_eligibility);
         let progress = Arc::clone(&vote_eligibility.progress);
-        self.tasks
-            .spawn(progress.run(Arc::clone(&self.view), self.stop.clone()));
-        self.tasks.spawn(vote_eligibility.run(self.stop.clone()));
+        self.spawn_until_stop(progress.run(Arc::clone(&self.view)));
+        self.spawn_until_stop(vote_eligibility.run());
         self.tasks.spawn(Arc::clone(&self.reconciler).run());
-        self.tasks.spawn(Arc::clone(&self.cluster_port.cursors).run(
-            Arc::clone(&self.shared.router),
-            Arc::clone(&self.shared.read_router),
-            self.stop.clone(),
-        ));
-        let store_and_forward = &self.cluster_port.store_and_forward;
-        self.tasks
-            .spawn(Arc::clone(store_and_forward).run(self.stop.clone()));
-        self.tasks
-            .spawn(Arc::clone(store_and_forward).show_effects(self.stop.clone()));
-        let presences = Arc::clone(&self.cluster_port.presences);
-        self.tasks
-            .spawn(presences.run(Weak::clone(edge_port), self.stop.clone()));
-        let meetings = Arc::clone(&self.cluster_port.meetings);
-        self.tasks.spawn(meetings.run(self.stop.clone()));
-        let faces = Arc::clone(&self.cluster_port.face_changes).run(
+        let (router, read_router) = (Arc::clone(&shared.router), Arc::clone(&shared.read_router));
+        self.spawn_until_stop(Arc::clone(&port.cursors).run(router, read_router));
+        self.spawn_until_stop(Arc::clone(&port.store_and_forward).run());
+        self.spawn_until_stop(Arc::clone(&port.store_and_forward).show_effects());
+        self.spawn_until_stop(Arc::clone(&port.presences).run(Weak::clone(edge_port)));
+        self.spawn_until_stop(Arc::clone(&port.meetings).run());
+        self.spawn_until_stop(Arc::clone(&port.face_changes).run(
             Arc::clone(&self.cluster_port) as Arc<dyn ClusterPort>,
             Arc::clone(&self.peers),
             Arc::clone(&self.view),
             Weak::clone(edge_port),
-        );
-        self.spawn_until_stop(faces);
-        let copies = held_copies::run(Arc::clone(&self.shared), Arc::clone(&self.cluster_port));
-        self.spawn_until_stop(copies);
-        let (shared, port) = (Arc::clone(&self.shared), Arc::clone(&self.cluster_port));
-        let files = reports::copy_awaited_files(shared, port);
+        ));
+        self.spawn_until_stop(held_copies::run(Arc::clone(shared), Arc::clone(port)));
+        let files = reports::copy_awaited_files(Arc::clone(shared), Arc::clone(port));
         self.spawn_until_stop(files);
-        let lists = list_completion::run(Arc::clone(&self.shared), Arc::clone(&self.cluster_port));
-        self.spawn_until_stop(lists);
+        self.spawn_until_stop(list_completion::run(Arc::clone(shared), Arc::clone(port)));
         let renewal = LeaseRenewal {
-            shared: Arc::clone(&self.shared),
+            shared: Arc::clone(shared),
             edge_port: Weak::clone(edge_port),
         };
-        self.tasks.spawn(renewal.run(self.stop.clone()));
+        self.spawn_until_stop(renewal.run());
         let scrubber = LogScrubber {
-            cluster: self.shared.cluster,
-            store: Arc::clone(&self.store),
-            damaged: Arc::clone(&self.reads.damaged),
-            peers: Arc::clone(&self.peers),
-            view: Arc::clone(&self.view),
+            shared: Arc::clone(shared),
         };
-        self.tasks.spawn(scrubber.run(self.stop.clone()));
-        let meta = Arc::clone(&self.shared.meta);
-        self.tasks
-            .spawn(meta.run(Arc::clone(&self.peers), self.stop.clone()));
+        self.spawn_until_stop(scrubber.run());
+        self.spawn_until_stop(Arc::clone(&shared.meta).run(Arc::clone(&self.peers)));
         if let Some(gossip) = &self.gossip {
             self.spawn_until_stop(outage_log::run(self.shared.me, Arc::clone(&self.view)));
             self.spawn_until_stop(watch_members(Arc::clone(&self.view), gossip.watch()));
@@ -268,8 +241,7 @@ impl Cluster {
 
     /// Runs a task until the node stops.
     fn spawn_until_stop(&self, task: impl Future<Output = ()> + Send + 'static) {
-        self.tasks
-            .spawn(self.stop.clone().run_until_cancelled_owned(task));
+        self.reconciler.spawn_until(&self.stop, task);
     }
 
     /// Lets `sessions` answer the requests that other nodes forward. Only the first call counts.

@@ -10,19 +10,15 @@ use folkmoot_wire::proto::{Visit, Visited, node_reply, node_request};
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, limits};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep_until};
-use tokio_util::sync::CancellationToken;
 
-use crate::peers::rpc_client::{Class, RpcClient};
+use crate::peers::rpc_client::Class;
 use crate::replica::leader_search::{ask_leader, leading_term};
-use crate::replica::local_replica::LocalReplicas;
 use crate::replica::proposal_batcher::NotDone;
-use crate::view::ClusterView;
+use crate::shared::Shared;
 
 /// The meetings that this node has in memory, and the client for all other ones.
 pub struct MeetingKeeper {
-    peers: Arc<RpcClient>,
-    local_replicas: Arc<LocalReplicas>,
-    view: Arc<ClusterView>,
+    shared: Arc<Shared>,
     /// The meetings of each shard that this node leads, and the term in which they began.
     kept: Mutex<BTreeMap<ShardId, (u64, Meetings)>>,
     since: Instant,
@@ -30,16 +26,9 @@ pub struct MeetingKeeper {
 
 impl MeetingKeeper {
     /// Starts without any meetings.
-    #[must_use]
-    pub fn new(
-        peers: Arc<RpcClient>,
-        local_replicas: Arc<LocalReplicas>,
-        view: Arc<ClusterView>,
-    ) -> Self {
+    pub(crate) fn new(shared: Arc<Shared>) -> Self {
         Self {
-            peers,
-            local_replicas,
-            view,
+            shared,
             kept: Mutex::default(),
             since: Instant::now(),
         }
@@ -51,7 +40,7 @@ impl MeetingKeeper {
     /// # Errors
     /// `unavailable` when no leader can be reached, or the leader's refusal.
     pub async fn visit(&self, visit: Visit) -> Result<Visited, Fault> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let shard = placement.directory_shard(&visit.issuer, &visit.digits);
         let shard = shard.ok_or(Code::Unavailable)?.id;
         let visit = &Visit {
@@ -59,18 +48,18 @@ impl MeetingKeeper {
             ..visit
         };
         let ask = |node| self.visit_at(node, visit);
-        let (_, visited) = ask_leader(&self.local_replicas, &self.view, shard, ask).await?;
+        let (_, visited) =
+            ask_leader(&self.shared.local_replicas, &self.shared.view, shard, ask).await?;
         Ok(visited)
     }
 
     async fn visit_at(&self, node: NodeId, visit: &Visit) -> Result<Visited, NotDone> {
-        if node == self.peers.me() {
+        if node == self.shared.me {
             return self.take(visit.clone());
         }
         let request = node_request::Request::Visit(visit.clone());
-        let call = self
-            .peers
-            .call_living(node, Class::Live, request, limits::RPC_DEADLINE);
+        let peers = &self.shared.peers;
+        let call = peers.call_living(node, Class::Live, request, limits::RPC_DEADLINE);
         match call.await.map_err(NotDone::Fault)? {
             node_reply::Reply::Visited(visited) => Ok(visited),
             node_reply::Reply::NotLeader(hint) => Err(NotDone::NotLeader(hint)),
@@ -93,7 +82,7 @@ impl MeetingKeeper {
     /// Handles a request with the meetings in this node's memory. Fails unless it leads the shard.
     fn take(&self, visit: Visit) -> Result<Visited, NotDone> {
         let shard = ShardId(visit.shard);
-        let term = leading_term(&self.local_replicas, shard)?;
+        let term = leading_term(&self.shared.local_replicas, shard)?;
         let mut kept = self.kept.lock();
         let meetings = kept.entry(shard).or_default();
         if meetings.0 != term {
@@ -105,16 +94,13 @@ impl MeetingKeeper {
 
     /// Forgets meetings that have ended, and those of shards that this node no longer leads,
     /// until the node stops.
-    pub async fn run(self: Arc<Self>, stop: CancellationToken) {
-        while stop
-            .run_until_cancelled(sleep_until(self.view.next_beat(limits::MEETING_PRESENCE)))
-            .await
-            .is_some()
-        {
+    pub async fn run(self: Arc<Self>) {
+        let (view, replicas) = (&self.shared.view, &self.shared.local_replicas);
+        loop {
+            sleep_until(view.next_beat(limits::MEETING_PRESENCE)).await;
             let now = self.since.elapsed();
             self.kept.lock().retain(|shard, (term, meetings)| {
-                let leads =
-                    leading_term(&self.local_replicas, *shard).is_ok_and(|led| led == *term);
+                let leads = leading_term(replicas, *shard).is_ok_and(|led| led == *term);
                 leads && meetings.tidy_all(now)
             });
         }

@@ -7,7 +7,6 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use folkmoot_actions::presence::{BOUNDS, Home, Push};
-use folkmoot_consensus::Sequencer;
 use folkmoot_ports::EdgePort;
 use folkmoot_ports::presence::{Answer, Nudge, Presence, PresenceUpdate, Stamp, States};
 use folkmoot_ports::push::Connected;
@@ -21,13 +20,11 @@ use parking_lot::Mutex;
 use prost::bytes::Bytes;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout_at};
-use tokio_util::sync::CancellationToken;
 
-use crate::peers::rpc_client::{Class, RpcClient};
+use crate::peers::rpc_client::Class;
 use crate::replica::leader_search::{ask_leader, leading_term};
-use crate::replica::local_replica::LocalReplicas;
 use crate::replica::proposal_batcher::NotDone;
-use crate::view::ClusterView;
+use crate::shared::Shared;
 
 /// Maximum number of concurrent pushes to one edge. Further pushes are dropped: the edge gets the
 /// state with its next renewal.
@@ -38,9 +35,7 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Tracks the presence of users whose shards this node leads, and sends updates about all other
 /// users to their shards' leaders.
 pub struct PresenceTracker {
-    peers: Arc<RpcClient>,
-    local_replicas: Arc<LocalReplicas>,
-    view: Arc<ClusterView>,
+    shared: Arc<Shared>,
     /// The presence state of each shard that this node leads.
     homes: Mutex<BTreeMap<ShardId, Home>>,
     news: Notify,
@@ -49,16 +44,9 @@ pub struct PresenceTracker {
 
 impl PresenceTracker {
     /// Starts without any users.
-    #[must_use]
-    pub fn new(
-        peers: Arc<RpcClient>,
-        local_replicas: Arc<LocalReplicas>,
-        view: Arc<ClusterView>,
-    ) -> Self {
+    pub(crate) fn new(shared: Arc<Shared>) -> Self {
         Self {
-            peers,
-            local_replicas,
-            view,
+            shared,
             homes: Mutex::default(),
             news: Notify::new(),
             since: Instant::now(),
@@ -75,12 +63,12 @@ impl PresenceTracker {
     /// this node leads the user's shard.
     #[must_use]
     pub fn connected(&self, user: &UserId) -> Connected {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let shard = placement.shard_of_slot(user.region(), user.slot());
         let Some(shard) = shard.map(|shard| shard.id) else {
             return Connected::Elsewhere;
         };
-        let Ok(term) = leading_term(&self.local_replicas, shard) else {
+        let Ok(term) = leading_term(&self.shared.local_replicas, shard) else {
             return Connected::Elsewhere;
         };
         let mut homes = self.homes.lock();
@@ -112,7 +100,7 @@ impl PresenceTracker {
         shard: ShardId,
         news: &PresenceUpdate,
     ) -> Result<Answer, NotDone> {
-        let term = leading_term(&self.local_replicas, shard)?;
+        let term = leading_term(&self.shared.local_replicas, shard)?;
         let answer = {
             let mut homes = self.homes.lock();
             let home = home_in(&mut homes, shard, term);
@@ -132,7 +120,7 @@ impl PresenceTracker {
         news: &PresenceUpdate,
     ) -> Result<(NodeId, Answer), Fault> {
         let ask = |node| self.send_update_to(node, shard, news);
-        ask_leader(&self.local_replicas, &self.view, shard, ask).await
+        ask_leader(&self.shared.local_replicas, &self.shared.view, shard, ask).await
     }
 
     async fn send_update_to(
@@ -141,20 +129,16 @@ impl PresenceTracker {
         shard: ShardId,
         news: &PresenceUpdate,
     ) -> Result<Answer, NotDone> {
-        if node == self.peers.me() {
+        if node == self.shared.me {
             return self.take_update(node, shard, news);
         }
         let request = node_request::Request::Presence(encode_update(shard, news));
-        let call = self
-            .peers
-            .call_living(node, Class::Live, request, limits::RPC_DEADLINE);
+        let peers = &self.shared.peers;
+        let call = peers.call_living(node, Class::Live, request, limits::RPC_DEADLINE);
         match call.await.map_err(NotDone::Fault)? {
             node_reply::Reply::Presence(answer) => decode_answer(&answer).map_err(NotDone::Fault),
             node_reply::Reply::NotLeader(hint) => Err(NotDone::NotLeader(hint)),
-            _ => Err(NotDone::Fault(Fault::new(
-                Code::Internal,
-                "unexpected kind of answer",
-            ))),
+            _ => Err(NotDone::Fault(Code::Internal.into())),
         }
     }
 
@@ -175,20 +159,19 @@ impl PresenceTracker {
     }
 
     /// Pushes changes to edges until the node stops.
-    pub async fn run(self: Arc<Self>, edge_port: Weak<dyn EdgePort>, stop: CancellationToken) {
+    pub async fn run(self: Arc<Self>, edge_port: Weak<dyn EdgePort>) {
         let mut under_way = FuturesUnordered::new();
         let mut counts: BTreeMap<NodeId, usize> = BTreeMap::new();
         loop {
             tokio::select! {
                 biased;
-                () = stop.cancelled() => return,
                 Some(to) = under_way.next() => {
                     if let Some(count) = counts.get_mut(&to) {
                         *count -= 1;
                     }
                 }
                 () = self.wait() => for push in self.due() {
-                    if push.to == self.peers.me() {
+                    if push.to == self.shared.me {
                         if let Some(edge_port) = edge_port.upgrade() {
                             edge_port.presence(&push.states);
                         }
@@ -211,7 +194,7 @@ impl PresenceTracker {
             let homes = self.homes.lock();
             homes.values().filter_map(|home| home.wake_at(now)).min()
         };
-        let check = self.view.next_beat(CHECK_INTERVAL);
+        let check = self.shared.view.next_beat(CHECK_INTERVAL);
         let until = wakes.map_or(check, |wake| check.min(self.since + wake));
         if timeout_at(until, self.news.notified()).await.is_ok() || until < check {
             sleep(limits::PRESENCE_FLUSH).await;
@@ -222,11 +205,7 @@ impl PresenceTracker {
         let now = self.since.elapsed();
         let mut homes = self.homes.lock();
         homes.retain(|shard, home| {
-            let status = self
-                .local_replicas
-                .get(*shard)
-                .map(|voter| voter.raft.status());
-            status.is_some_and(|status| status.is_leader && status.term == home.term())
+            leading_term(&self.shared.local_replicas, *shard).is_ok_and(|term| term == home.term())
         });
         homes.values_mut().flat_map(|home| home.due(now)).collect()
     }
@@ -235,9 +214,8 @@ impl PresenceTracker {
     async fn push(&self, push: Push) -> NodeId {
         let states = encode_states(&push.states);
         let request = node_request::Request::PresenceStates(states);
-        let call = self
-            .peers
-            .call_living(push.to, Class::Live, request, limits::RPC_DEADLINE);
+        let peers = &self.shared.peers;
+        let call = peers.call_living(push.to, Class::Live, request, limits::RPC_DEADLINE);
         if let Err(fault) = call.await {
             tracing::debug!(node = push.to.0, %fault, "could not push presence to an edge");
         }

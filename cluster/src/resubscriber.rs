@@ -12,7 +12,6 @@ use futures_util::future::join;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::timeout;
-use tokio_util::sync::CancellationToken;
 
 use crate::follow::followers::Followers;
 use crate::read::read_router::ReadRouter;
@@ -105,10 +104,9 @@ impl Resubscriber {
 
     /// Follows moved groups, and subscribes to the heads of groups at their homes, until the node
     /// stops.
-    pub async fn run(self: Arc<Self>, router: Arc<ReadRouter>, stop: CancellationToken) {
+    pub async fn run(self: Arc<Self>, router: Arc<ReadRouter>) {
         let names = self.followers.named.run(&self.view, &router.feeds);
-        let both = join(self.work(&router), names);
-        let _ = stop.run_until_cancelled(both).await;
+        join(self.work(&router), names).await;
     }
 
     async fn work(&self, router: &ReadRouter) {

@@ -23,7 +23,6 @@ use crate::replica::change_feed::{ChangeFeeds, Publisher};
 use crate::replica::local_replica::LocalReplicas;
 use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;
-use crate::write::apply_version::ApplyVersions;
 use crate::write::router::Router;
 
 /// What this node knows and stores, and how it reads from and writes to the other nodes.
@@ -176,12 +175,6 @@ impl Shared {
         match shard {
             ShardId::META => self.meta.raft(),
             shard => self.local_replicas.get(shard).map(|voter| voter.raft),
-        }
-    }
-
-    pub(crate) fn versions(&self) -> ApplyVersions {
-        ApplyVersions {
-            peers: Arc::clone(&self.peers),
         }
     }
 }

@@ -141,11 +141,17 @@ impl ClusterView {
         paused.contains(&key)
     }
 
-    /// Waits until this node has at least this version of the meta state.
-    pub async fn wait_for_version(&self, version: u64) {
+    /// Waits until `condition` is true. Checks it whenever [`ClusterView::watch`] notifies.
+    pub(crate) async fn wait_until(&self, condition: impl Fn() -> bool) {
         let mut changed = self.watch();
         // `changed` cannot fail: `self` holds the sender.
-        while self.placement().state().version < version && changed.changed().await.is_ok() {}
+        while !condition() && changed.changed().await.is_ok() {}
+    }
+
+    /// Waits until this node has at least this version of the meta state.
+    pub async fn wait_for_version(&self, version: u64) {
+        let has_version = || self.placement().state().version >= version;
+        self.wait_until(has_version).await;
     }
 
     /// Replaces the members with those that gossip reports. Returns true only once: for the first
@@ -160,7 +166,7 @@ impl ClusterView {
             }
             first
         };
-        self.changed.send_modify(|n| *n += 1);
+        self.notify();
         first
     }
 
@@ -330,12 +336,7 @@ impl ClusterView {
 
     /// Waits until a node was removed from the cluster.
     pub async fn wait_until_left(&self, node: NodeId) {
-        let mut changed = self.watch();
-        while !self.has_left(node) {
-            if changed.changed().await.is_err() {
-                std::future::pending::<()>().await;
-            }
-        }
+        self.wait_until(|| self.has_left(node)).await;
     }
 
     /// A number that rises whenever [`ClusterView::watch`] notifies, or a group has another home.

@@ -12,15 +12,15 @@ use tokio_util::task::TaskTracker;
 
 use super::status::StatusReporter;
 use super::{Cluster, FirstTasks, outside_ledger};
+use crate::cluster_port::NodePort;
 use crate::cluster_port::absent::AbsentUsers;
-use crate::cluster_port::{NodePort, NodePortParts};
 use crate::deps::{Parts, StartError, StatusSource};
 use crate::environment::{Clock, Stamps};
 use crate::follow::follow_stream::FollowStreams;
 use crate::health::clock_sync::ClockSync;
 use crate::health::log_scrubber::repair_heads;
 use crate::health::text_purge::TextPurge;
-use crate::health::vote_eligibility::{VoteEligibility, VoteEligibilityParts};
+use crate::health::vote_eligibility::VoteEligibility;
 use crate::join::address_announcer::AddressAnnouncer;
 use crate::leader::auto_rehome::AutoRehome;
 use crate::leader::cuts::CutProgress;
@@ -31,15 +31,12 @@ use crate::leader::sweep::Sweeper;
 use crate::opaque::Opaque;
 use crate::peers::gossip_link::{GossipLink, PACKETS, PortRng};
 use crate::peers::name_resolver::NameResolver;
-use crate::presence::PresenceTracker;
 use crate::reconciler::{PeerRaftLink, Reconciler};
 use crate::replica::change_feed::Publisher;
 use crate::resubscriber::Resubscriber;
 use crate::server::StatePackets;
 use crate::shared::Shared;
 use crate::signals::SignalRouter;
-use crate::write::cursor_batcher::CursorBatcher;
-use crate::write::store_and_forward::{StoreAndForward, StoreAndForwardParts};
 
 impl Cluster {
     /// Opens the store's state and starts gossip. The node serves nobody before
@@ -55,7 +52,7 @@ impl Cluster {
         let clock_sync = Arc::new(ClockSync::new(Arc::clone(&parts.clock), bound));
         let clock = Arc::clone(&clock_sync) as Arc<dyn Clock>;
         let shared = Shared::open(&parts, clock, Arc::clone(&publisher), stop.clone()).await?;
-        let cluster_port = open_port(&parts, &shared)?;
+        let cluster_port = Arc::new(NodePort::open(&parts, &shared)?);
         let absent = Arc::new(AbsentUsers {
             shared: Arc::clone(&shared),
             presences: Arc::clone(&cluster_port.presences),
@@ -127,29 +124,6 @@ impl Cluster {
     }
 }
 
-fn open_port(parts: &Parts, shared: &Arc<Shared>) -> Result<Arc<NodePort>, StartError> {
-    let store_and_forward = Arc::new(StoreAndForward::open(StoreAndForwardParts {
-        store: Arc::clone(&parts.store),
-        commit: Arc::clone(&parts.commit),
-        read_router: Arc::clone(&shared.read_router),
-        router: Arc::clone(&shared.router),
-    })?);
-    let presences = Arc::new(PresenceTracker::new(
-        Arc::clone(&shared.peers),
-        Arc::clone(&shared.local_replicas),
-        Arc::clone(&shared.view),
-    ));
-    Ok(Arc::new(NodePort::new(NodePortParts {
-        shared: Arc::clone(shared),
-        region: parts.region.clone(),
-        claim_key: blake3::derive_key("folkmoot v1 user claims", &parts.secret),
-        sessions: parts.sessions,
-        cursors: Arc::new(CursorBatcher::for_sessions(parts.sessions)),
-        presences,
-        store_and_forward,
-    })))
-}
-
 /// Starts gossip, if it is configured. Also returns the channel that passes the state packets of
 /// other nodes to it.
 async fn start_gossip(
@@ -198,12 +172,12 @@ fn open_reconciler(
         state: Arc::clone(&parts.store),
         state_commit: Arc::clone(&parts.commit),
     };
-    let vote_eligibility = VoteEligibility::open(VoteEligibilityParts {
-        shared: Arc::clone(shared),
-        started: parts.started,
-        stores: stores.clone(),
-        fatal: fatal.clone(),
-    })?;
+    let vote_eligibility = VoteEligibility::open(
+        Arc::clone(shared),
+        parts.started,
+        stores.clone(),
+        fatal.clone(),
+    )?;
     Ok(Arc::new(Reconciler {
         shared: Arc::clone(shared),
         follow_all: parts.follow_all,

@@ -13,6 +13,7 @@ use folkmoot_wire::{Code, Fault, NodeId, limits};
 use super::Cluster;
 use crate::join::JoinToken;
 use crate::peers::rpc_client::Class;
+use crate::write::apply_version::check_living;
 
 impl Cluster {
     /// The status of a node, which may be this one.
@@ -99,10 +100,7 @@ impl Cluster {
     /// # Errors
     /// `unavailable` when a node does not, or does not answer.
     pub async fn check_versions(&self, version: u32) -> Result<(), Fault> {
-        self.shared
-            .versions()
-            .check_living(&self.view, version)
-            .await
+        check_living(&self.peers, &self.view, version).await
     }
 
     /// Checks that all live nodes answer. Gossip needs seconds to notice a dead one.

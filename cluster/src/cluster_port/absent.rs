@@ -151,9 +151,7 @@ impl PushPort for AbsentUsers {
             user: user.to_bytes(),
             former: former.map(|former| former.to_bytes()).unwrap_or_default(),
         }));
-        let answer = self.shared.router.propose(shard, vec![claim]).await?.pop();
-        let answer = answer.map(judged).transpose()?;
-        match answer.and_then(|answer| answer.result) {
+        match self.shared.router.propose_one(shard, claim).await?.result {
             Some(outcome::Result::Resolved(owner)) => UserId::from_slice(&owner.user)
                 .map_err(|error| Fault::new(Code::Internal, error.to_string())),
             _ => Err(Code::Internal.into()),

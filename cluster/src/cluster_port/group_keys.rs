@@ -13,7 +13,6 @@ use folkmoot_wire::{Code, Fault, GroupId};
 
 use crate::cluster_port::NodePort;
 use crate::cluster_port::users::directory_command;
-use crate::write::outcome::judged;
 
 impl NodePort {
     /// The group with this key. `None` if the key is unclaimed, or its group is not ready yet or
@@ -78,8 +77,7 @@ impl NodePort {
     pub(super) async fn propose_group_key(&self, claim: ClaimGroupKey) -> Result<Resolved, Fault> {
         let shard = self.shard_of_key(&claim.key)?;
         let command = directory_command(&self.view.placement(), command::Op::ClaimGroupKey(claim))?;
-        let answer = self.router.propose(&shard, vec![command]).await?.pop();
-        match answer.map(judged).transpose()?.and_then(|it| it.result) {
+        match self.router.propose_one(&shard, command).await?.result {
             Some(outcome::Result::Resolved(resolved)) => Ok(resolved),
             _ => Err(Code::Internal.into()),
         }

@@ -32,8 +32,6 @@ impl NodePort {
                 users: true,
                 named: name.to_owned(),
                 limit: (NAMESAKES - users.len()) as u32,
-                // An older node that ignores `named` would otherwise answer with all users.
-                search: name.to_owned(),
                 for_operator: true,
                 ..ScanGroups::default()
             };

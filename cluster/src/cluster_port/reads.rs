@@ -6,12 +6,15 @@ use folkmoot_ports::{
 };
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::page::LogPage;
-use folkmoot_wire::proto::{ExpiryCheck, FetchLog, FetchRows, Row, node_reply, node_request};
+use folkmoot_wire::proto::find_members::By;
+use folkmoot_wire::proto::{
+    CountReaders, ExpiryCheck, FetchLog, FetchRows, FindMembers, FindReaders, Row, node_reply,
+    node_request,
+};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use crate::cluster_port::{NodePort, RowsWanted};
-use crate::read::local_reads::{count_question, find_question, question};
 
 /// Whether a fault means that the home is unreachable and the group has not moved. A local replica
 /// may then answer instead.
@@ -122,8 +125,18 @@ impl NodePort {
         group: &GroupId,
         wanted: &MembersWanted,
     ) -> Result<FoundMembers, Fault> {
-        let question = question(wanted, group.to_bytes(), shard.id.0);
-        let request = node_request::Request::FindMembers(question);
+        let request = node_request::Request::FindMembers(FindMembers {
+            group: group.to_bytes(),
+            shard: shard.id.0,
+            as_voter: true,
+            by: Some(match &wanted.sorted {
+                Sorted::Role(role) => By::Role((*role).into()),
+                Sorted::Nick(prefix) => By::Nick(prefix.clone()),
+                Sorted::Banned => By::Banned(true),
+            }),
+            after: wanted.after.clone(),
+            limit: wanted.limit,
+        });
         let read_router = &self.read_router;
         let reply = match read_router.from_home(shard, group, request).await {
             Ok(reply) => reply,
@@ -253,9 +266,7 @@ impl NodePort {
             _ => Ok(false),
         }
     }
-}
 
-impl NodePort {
     /// Counts the members who have read each of the entries `seqs`.
     pub(crate) async fn readers_of(
         &self,
@@ -263,8 +274,12 @@ impl NodePort {
         group: &GroupId,
         seqs: &[u64],
     ) -> Result<Readers, Fault> {
-        let question = count_question(seqs, group.to_bytes(), shard.id.0);
-        let request = node_request::Request::CountReaders(question);
+        let request = node_request::Request::CountReaders(CountReaders {
+            group: group.to_bytes(),
+            shard: shard.id.0,
+            as_voter: true,
+            seqs: seqs.to_vec(),
+        });
         let read_router = &self.read_router;
         match read_router.from_home(shard, group, request).await? {
             None => read_router
@@ -285,8 +300,16 @@ impl NodePort {
         group: &GroupId,
         wanted: &ReadersWanted,
     ) -> Result<FoundMembers, Fault> {
-        let question = find_question(wanted, group.to_bytes(), shard.id.0);
-        let request = node_request::Request::FindReaders(question);
+        let request = node_request::Request::FindReaders(FindReaders {
+            group: group.to_bytes(),
+            shard: shard.id.0,
+            as_voter: true,
+            seq: wanted.of.seq,
+            unread: wanted.of.unread,
+            as_shown: wanted.of.as_shown,
+            after: wanted.after.clone(),
+            limit: wanted.limit,
+        });
         let read_router = &self.read_router;
         match read_router.from_home(shard, group, request).await? {
             None => read_router.read_locally(shard, group, |place| {

@@ -16,7 +16,6 @@ use folkmoot_wire::{Code, Fault, Slot, UserId};
 use tokio::time::timeout;
 
 use crate::cluster_port::NodePort;
-use crate::write::outcome::judged;
 
 /// Timeout of a look-up in the directory. After it, the node sends a proposal instead, which finds
 /// a new leader and gives the same answer.
@@ -176,8 +175,7 @@ impl NodePort {
             ..ResolveUser::default()
         });
         let command = directory_command(&placement, resolve)?;
-        let outcome = self.router.propose(shard, vec![command]).await?.pop();
-        match outcome.map(judged).transpose()?.and_then(|o| o.result) {
+        match self.router.propose_one(shard, command).await?.result {
             Some(outcome::Result::Resolved(resolved)) => UserId::from_slice(&resolved.user)
                 .map_err(|error| Fault::new(Code::Internal, error.to_string())),
             _ => Err(Code::Internal.into()),

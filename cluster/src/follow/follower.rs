@@ -603,24 +603,12 @@ impl FollowTask {
         if self.parts.all_groups {
             return Ok(update);
         }
-        for group in self
-            .relayed
-            .difference(&before)
-            .copied()
-            .collect::<Vec<_>>()
-        {
-            if !self.own.contains(&group) {
-                self.want(group, &mut update).await?;
-            }
+        let (added, removed) = (&self.relayed - &before, &before - &self.relayed);
+        for group in &added - &self.own {
+            self.want(group, &mut update).await?;
         }
-        for group in before
-            .difference(&self.relayed)
-            .copied()
-            .collect::<Vec<_>>()
-        {
-            if !self.own.contains(&group) {
-                self.unwant(group, &mut update).await?;
-            }
+        for group in &removed - &self.own {
+            self.unwant(group, &mut update).await?;
         }
         Ok(update)
     }

@@ -19,7 +19,6 @@ use futures_util::future::join_all;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, sleep_until};
-use tokio_util::sync::CancellationToken;
 
 use crate::environment::{Clock, Stamps};
 use crate::peers::rpc_client::Class;
@@ -413,32 +412,21 @@ pub struct ClockWatcher {
 
 impl ClockWatcher {
     /// Runs until the node stops.
-    pub async fn run(self, stop: CancellationToken) {
+    pub async fn run(self) {
         let mut before = None;
-        tokio::select! {
-            biased;
-            () = stop.cancelled() => return,
-            () = self.sample_first() => {}
-        }
+        self.sample_first().await;
         self.check(&mut before).await;
         self.shared.stamps.begin();
         if let Some(warning) = self.clocks.warning() {
             tracing::warn!("{warning}");
         }
         loop {
-            let round = async {
-                self.ask_some().await;
-                self.check(&mut before).await;
-                tokio::select! {
-                    () = self.clocks.set.notified() => {}
-                    () = self.count_peers() => {}
-                    () = sleep_until(self.shared.view.next_beat(limits::CLOCK_SAMPLE_EVERY)) => {}
-                }
-            };
+            self.ask_some().await;
+            self.check(&mut before).await;
             tokio::select! {
-                biased;
-                () = stop.cancelled() => return,
-                () = round => {}
+                () = self.clocks.set.notified() => {}
+                () = self.count_peers() => {}
+                () = sleep_until(self.shared.view.next_beat(limits::CLOCK_SAMPLE_EVERY)) => {}
             }
         }
     }
@@ -474,13 +462,8 @@ impl ClockWatcher {
 
     /// Counts the other nodes of the cluster, and also reports that number to [`ClockSync`].
     fn others(&self) -> usize {
-        let others = self
-            .shared
-            .view
-            .placement()
-            .nodes()
-            .count()
-            .saturating_sub(1);
+        let placement = self.shared.view.placement();
+        let others = placement.nodes().count().saturating_sub(1);
         self.clocks.know(others);
         others
     }
@@ -517,12 +500,8 @@ impl ClockWatcher {
             .peers
             .call(peer, Class::Live, request, limits::CLOCK_ROUND_TRIP);
         if let Ok(node_reply::Reply::Clock(clock)) = answer.await {
-            let system_ms = match clock.system_ms {
-                0 => clock.wall_ms,
-                system_ms => system_ms,
-            };
             self.clocks
-                .sampled(peer, clock.wall_ms, system_ms, asked.elapsed() / 2);
+                .sampled(peer, clock.wall_ms, clock.system_ms, asked.elapsed() / 2);
         }
     }
 

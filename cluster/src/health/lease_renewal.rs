@@ -7,7 +7,6 @@ use folkmoot_ports::EdgePort;
 use folkmoot_wire::ShardId;
 use futures_util::future::join;
 use futures_util::stream::{self, StreamExt};
-use tokio_util::sync::CancellationToken;
 
 use crate::shared::Shared;
 
@@ -22,12 +21,12 @@ pub struct LeaseRenewal {
 
 impl LeaseRenewal {
     /// Runs until the node stops.
-    pub async fn run(self, stop: CancellationToken) {
+    pub async fn run(self) {
         // Watch for expiries concurrently, because a renewal blocks for seconds if a home does not
         // answer.
         let Shared { leases, view, .. } = &*self.shared;
         let expiries = leases.watch(view, || self.shards(), |shard| self.suspend_sessions(shard));
-        let _ = stop.run_until_cancelled(join(self.work(), expiries)).await;
+        join(self.work(), expiries).await;
     }
 
     async fn work(&self) {

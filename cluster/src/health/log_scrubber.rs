@@ -17,13 +17,12 @@ use folkmoot_wire::proto::{FetchLog, Head, SealedEntry, node_reply, node_request
 use folkmoot_wire::{GroupId, NodeId, limits, without};
 use prost::Message;
 use tokio::time::{Instant, timeout_at};
-use tokio_util::sync::CancellationToken;
 
 use crate::health::log_walk::LogWalk;
-use crate::peers::rpc_client::{Class, RpcClient};
+use crate::peers::rpc_client::Class;
 use crate::read::damaged_logs::DamagedLogs;
 use crate::read::log_proof::{self, Page, ProofError};
-use crate::view::ClusterView;
+use crate::shared::Shared;
 
 /// Why a log cannot be repaired now.
 #[derive(Debug, thiserror::Error)]
@@ -40,30 +39,26 @@ enum NotYet {
 
 /// Checks all logs, and repairs damaged ones.
 pub struct LogScrubber {
-    pub cluster: [u8; 16],
-    pub store: Arc<dyn Store>,
-    pub damaged: Arc<DamagedLogs>,
-    pub peers: Arc<RpcClient>,
-    pub view: Arc<ClusterView>,
+    pub(crate) shared: Arc<Shared>,
 }
 
 impl LogScrubber {
     /// Runs until the node stops.
-    pub async fn run(self, stop: CancellationToken) {
+    pub async fn run(self) {
         let repair = |place: Place| self.try_repair(place);
-        let work = scrub(&*self.store, &self.cluster, &self.damaged, repair);
-        let _ = stop.run_until_cancelled(work).await;
+        let (store, damaged) = (&*self.shared.store, &self.shared.reads.damaged);
+        scrub(store, &self.shared.cluster, damaged, repair).await;
     }
 
     async fn try_repair(&self, place: Place) {
         let group = place.group;
         match self.repair(&place).await {
             Ok(entries) => {
-                self.damaged.note_repair(&place);
+                self.shared.reads.damaged.note_repair(&place);
                 tracing::info!(%group, entries, "replaced the damaged entries with correct copies");
             }
             Err(error) => {
-                if self.damaged.note_failure(&place) {
+                if self.shared.reads.damaged.note_failure(&place) {
                     tracing::warn!(%group, %error, "cannot repair a damaged log yet: trying again");
                 }
             }
@@ -73,7 +68,7 @@ impl LogScrubber {
     /// Checks a log from its beginning, and replaces each damaged entry. Returns the number
     /// of replaced entries.
     async fn repair(&self, place: &Place) -> Result<u64, NotYet> {
-        let (keyspace, group) = (place.keyspace(&*self.store), &place.group);
+        let (keyspace, group) = (place.keyspace(&*self.shared.store), &place.group);
         let (mut seq, mut mended) = (0, 0);
         let mut known: Option<Chain> = None;
         loop {
@@ -85,7 +80,7 @@ impl LogScrubber {
             }
             let chain = match known {
                 Some(chain) => chain,
-                None => log_proof::chain_at(&keyspace, &self.cluster, group, &head, seq)
+                None => log_proof::chain_at(&keyspace, &self.shared.cluster, group, &head, seq)
                     .map_err(|_| NotYet::Head)?,
             };
             if seq >= head.seq {
@@ -116,16 +111,17 @@ impl LogScrubber {
         // Write the entry only if it is still part of the log. The local replica may have been
         // deleted, and is then fetched as a whole. Or a cut may have deleted the entry, which must
         // not come back.
-        let (keyspace, group) = (place.keyspace(&*self.store), &place.group);
+        let (keyspace, group) = (place.keyspace(&*self.shared.store), &place.group);
         let head = log::read_head(&keyspace, group)?;
         if head.is_some_and(|head: Head| (head.seq_before_first() + 1..=head.seq).contains(&seq)) {
             let mut batch = Batch::new();
             let key = keys::log::key(group, seq);
             // The other node may not have seen the recall of this message yet.
-            let kept = without_recalled(&*self.store, place, seq, sealed)?;
+            let kept = without_recalled(&*self.shared.store, place, seq, sealed)?;
             batch.put(Table::Log, key, value::encode_value(&kept));
-            self.store.write(keyspace.batch(batch))?;
-            self.damaged.mended.fetch_add(1, Ordering::Relaxed);
+            self.shared.store.write(keyspace.batch(batch))?;
+            let damaged = &self.shared.reads.damaged;
+            damaged.mended.fetch_add(1, Ordering::Relaxed);
         }
         Ok(chain)
     }
@@ -137,7 +133,7 @@ impl LogScrubber {
         after: u64,
         chain: &Chain,
     ) -> Result<SealedEntry, NotYet> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let shard = placement.shard_of_slot(place.region, place.group.slot());
         let stored = FetchLog {
             group: place.group.to_bytes(),
@@ -167,7 +163,8 @@ impl LogScrubber {
             .chain(voter_fetches);
         for (node, fetch) in Vec::from_iter(fetches) {
             let request = node_request::Request::FetchLog(fetch.clone());
-            let call = (self.peers).call_living(node, Class::Bulk, request, limits::RPC_DEADLINE);
+            let peers = &self.shared.peers;
+            let call = peers.call_living(node, Class::Bulk, request, limits::RPC_DEADLINE);
             let Ok(node_reply::Reply::Log(slice)) = call.await else {
                 continue;
             };
@@ -181,7 +178,7 @@ impl LogScrubber {
 
     /// The nodes to ask, starting with the voters of the shard.
     fn others(&self, shard: Option<&Shard>) -> Vec<NodeId> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let voters = shard.map(|shard| &shard.voters);
         let mut nodes: Vec<NodeId> = voters.into_iter().flatten().copied().collect();
         for (node, _) in placement.nodes() {
@@ -189,7 +186,7 @@ impl LogScrubber {
                 nodes.push(node);
             }
         }
-        nodes.retain(|node| *node != self.peers.me() && self.view.alive(*node));
+        nodes.retain(|node| *node != self.shared.me && self.shared.view.alive(*node));
         nodes.truncate(limits::MEND_ASKS);
         nodes
     }

@@ -13,7 +13,6 @@ use folkmoot_wire::{NodeId, ShardId, limits, proto};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tokio::time::sleep_until;
-use tokio_util::sync::CancellationToken;
 
 use crate::view::ClusterView;
 
@@ -132,13 +131,9 @@ impl PeerProgress {
 
     /// Periodically stores new marks until the node stops. A crash loses only the marks of the last
     /// interval, which do not matter because a restored folder is older than that.
-    pub async fn run(self: Arc<Self>, view: Arc<ClusterView>, stop: CancellationToken) {
+    pub async fn run(self: Arc<Self>, view: Arc<ClusterView>) {
         loop {
-            tokio::select! {
-                biased;
-                () = stop.cancelled() => return,
-                () = sleep_until(view.next_beat(limits::MARKS_EVERY)) => {}
-            }
+            sleep_until(view.next_beat(limits::MARKS_EVERY)).await;
             if let Err(error) = self.write_down() {
                 tracing::error!(%error, "cannot store the progress of other nodes: they may not notice an old data folder");
                 return;

@@ -99,10 +99,7 @@ impl TextPurge {
     /// Waits for `pause`, or until the disk is short of space that deleted entries still take. Full
     /// purges run meanwhile, so that two purges never overlap.
     async fn wait(&self, pause: Duration) {
-        let (view, me) = (
-            &self.shared.read_router.view,
-            self.shared.read_router.peers.me(),
-        );
+        let (view, me) = (&self.shared.view, self.shared.me);
         let can_free =
             || deleted_ranges(&*self.shared.store, &[], 1).is_ok_and(|all| !all.is_empty());
         let is_short = async {
@@ -227,7 +224,7 @@ impl TextPurge {
     async fn update_copies(&self, walk: &mut LogWalk) -> Result<bool, StoreError> {
         let unreachable = &Mutex::new(BTreeSet::new());
         let update = |place: Place| async move {
-            let placement = self.shared.read_router.view.placement();
+            let placement = self.shared.view.placement();
             let shard = placement.shard_of_slot(place.region, place.group.slot());
             let shard = shard.filter(|shard| !unreachable.lock().contains(&shard.id));
             if let Some(shard) = shard

@@ -24,9 +24,8 @@ use futures_util::stream::FuturesUnordered;
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, sleep_until};
-use tokio_util::sync::CancellationToken;
 
-use crate::deps::{StartError, Started, node_number};
+use crate::deps::{StartError, Started, node_number, store_node_numbers};
 use crate::health::peer_progress::PeerProgress;
 use crate::health::rollback_detector::{Finding, Older, RollbackDetector};
 use crate::peers::rpc_client::Class;
@@ -44,18 +43,12 @@ struct State {
     whole: BTreeSet<ShardId>,
 }
 
-/// The dependencies of a [`VoteEligibility`].
-pub struct VoteEligibilityParts {
-    pub(crate) shared: Arc<Shared>,
-    pub started: Started,
-    pub stores: Stores,
-    /// Receives an error after which the node must stop.
-    pub fatal: mpsc::Sender<String>,
-}
-
 /// Decides whether the replicas of this node may vote.
 pub struct VoteEligibility {
-    parts: VoteEligibilityParts,
+    shared: Arc<Shared>,
+    stores: Stores,
+    /// Receives an error after which the node must stop.
+    fatal: mpsc::Sender<String>,
     pub progress: Arc<PeerProgress>,
     begun: Instant,
     /// Shards whose replicas were in the store at the start.
@@ -68,25 +61,24 @@ impl VoteEligibility {
     ///
     /// # Errors
     /// When the store fails.
-    pub fn open(parts: VoteEligibilityParts) -> Result<Self, StartError> {
-        let replaced = parts.stores.state.get(Table::Node, keys::node::REPLACED)?;
+    pub(crate) fn open(
+        shared: Arc<Shared>,
+        started: Started,
+        stores: Stores,
+        fatal: mpsc::Sender<String>,
+    ) -> Result<Self, StartError> {
+        let replaced = stores.state.get(Table::Node, keys::node::REPLACED)?;
         if replaced.is_some() {
-            return Err(StartError::ReplacedBefore(parts.shared.me));
+            return Err(StartError::ReplacedBefore(shared.me));
         }
-        let progress = PeerProgress::open(
-            Arc::clone(&parts.stores.state),
-            Arc::clone(&parts.stores.state_commit),
-        )?;
-        let mut detector = RollbackDetector::new(
-            parts.shared.me,
-            parts.started.before,
-            parts.started.now,
-            Duration::ZERO,
-        );
-        let older = node_number(&*parts.stores.state, keys::node::OLDER)?;
+        let progress =
+            PeerProgress::open(Arc::clone(&stores.state), Arc::clone(&stores.state_commit))?;
+        let mut detector =
+            RollbackDetector::new(shared.me, started.before, started.now, Duration::ZERO);
+        let older = node_number(&*stores.state, keys::node::OLDER)?;
         if older > 0 {
             detector.doubt(Older::Before, Duration::ZERO);
-            let horizon = node_number(&*parts.stores.state, &keys::node::horizon(older))?;
+            let horizon = node_number(&*stores.state, &keys::node::horizon(older))?;
             if let Ok(first @ 1..) = u32::try_from(horizon) {
                 detector.set_horizon(ShardId(first));
             }
@@ -99,8 +91,8 @@ impl VoteEligibility {
             whole: BTreeSet::new(),
         };
         let mut held = BTreeSet::new();
-        for shard in parts.shared.view.placement().all_shards() {
-            if has_replica(shard.id, parts.stores.stored())? {
+        for shard in shared.view.placement().all_shards() {
+            if has_replica(shard.id, stores.stored())? {
                 held.insert(shard.id);
             }
         }
@@ -109,7 +101,9 @@ impl VoteEligibility {
             begun: Instant::now(),
             held,
             state: Mutex::new(state),
-            parts,
+            shared,
+            stores,
+            fatal,
         })
     }
 
@@ -120,23 +114,16 @@ impl VoteEligibility {
     }
 
     /// Asks other nodes until the node stops.
-    pub async fn run(self: Arc<Self>, stop: CancellationToken) {
-        let work = async {
-            loop {
-                if let Err(error) = self.round().await {
-                    let _ = self.parts.fatal.send(error.to_string()).await;
-                    return;
-                }
-                match self.is_settled() {
-                    true => sleep_until(self.parts.shared.view.next_beat(limits::ASK_EVERY)).await,
-                    false => sleep(limits::ASK_SOON).await,
-                }
+    pub async fn run(self: Arc<Self>) {
+        loop {
+            if let Err(error) = self.round().await {
+                let _ = self.fatal.send(error.to_string()).await;
+                return;
             }
-        };
-        tokio::select! {
-            biased;
-            () = stop.cancelled() => {}
-            () = work => {}
+            match self.is_settled() {
+                true => sleep_until(self.shared.view.next_beat(limits::ASK_EVERY)).await,
+                false => sleep(limits::ASK_SOON).await,
+            }
         }
     }
 
@@ -151,7 +138,7 @@ impl VoteEligibility {
         let mine = self.mine();
         let shards: Vec<u32> = mine.iter().map(|shard| shard.id.0).collect();
         let mut asked: FuturesUnordered<_> = self
-            .others(&self.witnessed(&self.parts.shared.view.placement()))
+            .others(&self.witnessed(&self.shared.view.placement()))
             .into_iter()
             .map(|node| self.ask(node, shards.clone()))
             .collect();
@@ -169,7 +156,7 @@ impl VoteEligibility {
     /// happens once all replicas have recovered their promises. Without it, two nodes that were
     /// both restored at some time would wait for each other on every new shard.
     fn find_horizon(&self) -> Result<(), StartError> {
-        let placement = self.parts.shared.view.placement();
+        let placement = self.shared.view.placement();
         let witnessed = self.witnessed(&placement);
         let mut state = self.state.lock();
         let mut mine = witnessed.iter().filter(|shard| self.has_to_ask(shard));
@@ -181,18 +168,15 @@ impl VoteEligibility {
             return Ok(());
         }
         let first = placement.state().next_shard;
-        let mut batch = Batch::new();
-        let value = Bytes::copy_from_slice(&u64::from(first).to_be_bytes());
-        batch.put(Table::Node, keys::node::horizon(state.older), value);
-        self.parts.stores.state.write(batch)?;
-        self.parts.stores.state.sync()?;
+        let key = keys::node::horizon(state.older);
+        store_node_numbers(&*self.stores.state, &[(&key[..], u64::from(first))])?;
         state.detector.set_horizon(ShardId(first));
         Ok(())
     }
 
     /// The shards for which this node must ask other nodes before its replica may start.
     fn mine(&self) -> Vec<Shard> {
-        let placement = self.parts.shared.view.placement();
+        let placement = self.shared.view.placement();
         let mine = placement.all_shards();
         mine.filter(|shard| self.has_to_ask(shard))
             .cloned()
@@ -215,14 +199,14 @@ impl VoteEligibility {
 
     /// The nodes to ask, starting with the other voters of this node's shards.
     fn others(&self, mine: &[Shard]) -> Vec<NodeId> {
-        let placement = self.parts.shared.view.placement();
+        let placement = self.shared.view.placement();
         let voters = mine.iter().flat_map(|shard| shard.replicas.iter().copied());
         let mut others: Vec<NodeId> = voters.collect::<BTreeSet<_>>().into_iter().collect();
         let with_me = others.len();
         let rest = placement.nodes_with_votes().map(|(id, _)| id);
         let rest: Vec<NodeId> = rest.filter(|node| !others.contains(node)).collect();
         others.extend(rest);
-        others.retain(|node| *node != self.parts.shared.me);
+        others.retain(|node| *node != self.shared.me);
         others.truncate(with_me.max(limits::ASK_PEERS));
         others
     }
@@ -241,11 +225,7 @@ impl VoteEligibility {
         };
         let request = node_request::Request::PeerState(asked);
         let deadline = limits::ASK_DEADLINE;
-        let answer = self
-            .parts
-            .shared
-            .peers
-            .call(node, Class::Live, request, deadline);
+        let answer = self.shared.peers.call(node, Class::Live, request, deadline);
         let answer = match answer.await {
             Ok(node_reply::Reply::PeerState(known)) => Some(known),
             _ => None,
@@ -277,9 +257,9 @@ impl VoteEligibility {
         let mut batch = Batch::new();
         let name = Bytes::from_static(keys::node::REPLACED);
         batch.put(Table::Node, name, Bytes::from_static(&[1]));
-        self.parts.stores.state.write(batch)?;
-        self.parts.stores.state.sync()?;
-        let node = self.parts.shared.me;
+        self.stores.state.write(batch)?;
+        self.stores.state.sync()?;
+        let node = self.shared.me;
         Err(StartError::Replaced { node, by })
     }
 
@@ -299,8 +279,8 @@ impl VoteEligibility {
             %why,
             "the data folder is older than what this node had: the node does not vote until it has caught up. Data that no other node has is lost"
         );
-        let begun = !self.parts.shared.local_replicas.all().is_empty()
-            || self.parts.shared.meta.raft().is_some();
+        let begun =
+            !self.shared.local_replicas.all().is_empty() || self.shared.meta.raft().is_some();
         match begun || !state.cleared.is_empty() {
             true => Err(StartError::Older(why.to_string())),
             false => Ok(()),
@@ -309,14 +289,8 @@ impl VoteEligibility {
 
     /// Writes to disk the number of this start, and that of the start that detected an old folder.
     fn keep(&self, start: u64, older: u64) -> Result<(), StartError> {
-        let mut batch = Batch::new();
-        let value = |number: u64| Bytes::copy_from_slice(&number.to_be_bytes());
-        let names = Bytes::from_static;
-        batch.put(Table::Node, names(keys::node::INCARNATION), value(start));
-        batch.put(Table::Node, names(keys::node::OLDER), value(older));
-        self.parts.stores.state.write(batch)?;
-        self.parts.stores.state.sync()?;
-        Ok(())
+        let numbers = [(keys::node::INCARNATION, start), (keys::node::OLDER, older)];
+        Ok(store_node_numbers(&*self.stores.state, &numbers)?)
     }
 
     /// Allows replicas to start, where that is safe.
@@ -328,7 +302,7 @@ impl VoteEligibility {
         self.forget_gone(mine);
         self.see_whole();
         if new {
-            self.parts.shared.view.notify();
+            self.shared.view.notify();
         }
         Ok(())
     }
@@ -346,8 +320,7 @@ impl VoteEligibility {
                 return Ok(false);
             }
             if state.older > 0
-                && node_number(&*self.parts.stores.state, &keys::node::remembered(id))?
-                    == state.older
+                && node_number(&*self.stores.state, &keys::node::remembered(id))? == state.older
             {
                 state.detector.remembered(id);
             }
@@ -372,14 +345,7 @@ impl VoteEligibility {
         let mut batch = Batch::new();
         let value = Bytes::copy_from_slice(&older.to_be_bytes());
         batch.put(Table::Node, keys::node::remembered(id), value);
-        adopt_promises(
-            id,
-            self.parts.shared.me,
-            &self.parts.stores,
-            batch,
-            &promises,
-        )
-        .await?;
+        adopt_promises(id, self.shared.me, &self.stores, batch, &promises).await?;
         tracing::warn!(
             shard = id.0,
             "received the promises that this replica may have lost: it now catches up"
@@ -425,7 +391,7 @@ impl VoteEligibility {
             return true;
         }
         // The placement may have changed since the caller read it.
-        if self.parts.shared.view.placement().shard(shard.id) != Some(shard) {
+        if self.shared.view.placement().shard(shard.id) != Some(shard) {
             return false;
         }
         let state = &mut *self.state.lock();
@@ -442,7 +408,7 @@ impl VoteEligibility {
 
     /// Whether this node has or had a replica of the shard, and there is another node to ask.
     pub(crate) fn has_to_ask(&self, shard: &Shard) -> bool {
-        let me = self.parts.shared.me;
+        let me = self.shared.me;
         // An old folder may show this node as only about to become a voter, although it has become
         // one since.
         let has_part = shard.replicas.contains(&me) || self.held.contains(&shard.id);
@@ -450,14 +416,14 @@ impl VoteEligibility {
     }
 
     pub(crate) fn other_nodes(&self) -> Vec<NodeId> {
-        let placement = self.parts.shared.view.placement();
+        let placement = self.shared.view.placement();
         let nodes = placement.nodes_with_votes().map(|(id, _)| id);
-        nodes.filter(|node| *node != self.parts.shared.me).collect()
+        nodes.filter(|node| *node != self.shared.me).collect()
     }
 
     /// The nodes whose answers the replica of a shard needs.
     pub(crate) fn waits(&self, detector: &RollbackDetector, shard: &Shard) -> Vec<NodeId> {
-        if detector.older().is_some() || shard.voters == [self.parts.shared.me] {
+        if detector.older().is_some() || shard.voters == [self.shared.me] {
             let others = detector.waits_for_others(shard.id, &self.other_nodes(), self.now());
             if !others.is_empty() {
                 return others;
@@ -477,10 +443,9 @@ impl VoteEligibility {
             return;
         }
         let asked = self
-            .parts
             .shared
             .meta
-            .ask(&self.parts.shared.peers, from, Duration::ZERO);
+            .ask(&self.shared.peers, from, Duration::ZERO);
         if asked.await.is_some() {
             self.state.lock().detector.placed(from);
         }
@@ -508,14 +473,14 @@ impl VoteEligibility {
     }
 
     pub(crate) fn replica(&self, shard: ShardId) -> Option<Arc<RaftShard>> {
-        self.parts.shared.raft_of(shard)
+        self.shared.raft_of(shard)
     }
 
     /// This node's mark for a shard: the term of its last vote, and its last entry.
     pub(crate) fn here(&self, shard: ShardId) -> Option<Mark> {
         match self.replica(shard) {
             Some(raft) => Some(raft.promise().mark()),
-            None => promise(shard, self.parts.stores.stored())
+            None => promise(shard, self.stores.stored())
                 .ok()
                 .map(|promise| promise.mark()),
         }
@@ -525,9 +490,9 @@ impl VoteEligibility {
         let (promise, voters) = match self.replica(shard) {
             Some(raft) => (raft.promise(), raft.status().voters),
             None => {
-                let promise = promise(shard, self.parts.stores.stored())
+                let promise = promise(shard, self.stores.stored())
                     .map_err(|error| Fault::new(Code::StorageFailed, error.to_string()))?;
-                let placement = self.parts.shared.view.placement();
+                let placement = self.shared.view.placement();
                 let placed = placement.shard(shard);
                 let voters = placed.map(|shard| shard.replicas.iter().copied().collect());
                 (promise, voters.unwrap_or_default())

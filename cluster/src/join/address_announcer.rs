@@ -10,7 +10,6 @@ use folkmoot_wire::proto::{NodeRecord, UpdateNode, meta_command};
 use folkmoot_wire::version;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
-use tokio_util::sync::CancellationToken;
 
 use super::ca_key;
 use super::join_server::Authority;
@@ -32,18 +31,18 @@ pub struct AddressAnnouncer {
 impl AddressAnnouncer {
     /// Keeps the record up to date until the node stops. Also fetches the key of the CA whenever
     /// this node should have it.
-    pub async fn run(self, ca: Option<Arc<dyn Authority>>, stop: CancellationToken) {
+    pub async fn run(self, ca: Option<Arc<dyn Authority>>) {
         let (ca, obtained) = (ca.as_deref(), Notify::new());
         let obtain = async {
             let Some(ca) = ca else { return };
             loop {
                 ca_key::obtain(&self.shared, ca).await;
                 obtained.notify_one();
-                ca_key::lost(&self.shared, ca).await;
+                // A change of the CA can leave this node without the new key.
+                self.shared.view.wait_until(|| !ca.has_key()).await;
             }
         };
-        let work = async { tokio::join!(obtain, self.announce(ca, &obtained)) };
-        let _ = stop.run_until_cancelled(work).await;
+        tokio::join!(obtain, self.announce(ca, &obtained));
     }
 
     async fn announce(&self, ca: Option<&dyn Authority>, obtained: &Notify) {
@@ -97,7 +96,6 @@ impl AddressAnnouncer {
 
     /// Proposes a record, and pauses until this node's replica has it.
     async fn record(&self, record: NodeRecord) {
-        let mut changed = self.shared.view.watch();
         let op = meta_command::Op::UpdateNode(UpdateNode {
             node: Some(record.clone()),
         });
@@ -105,8 +103,7 @@ impl AddressAnnouncer {
             return sleep(AGAIN).await;
         }
         let has_arrived = || self.shared.view.placement().node(self.shared.me) == Some(&record);
-        let arrives = async { while !has_arrived() && changed.changed().await.is_ok() {} };
-        let _ = timeout(RECORDED, arrives).await;
+        let _ = timeout(RECORDED, self.shared.view.wait_until(has_arrived)).await;
     }
 }
 

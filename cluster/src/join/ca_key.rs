@@ -43,14 +43,6 @@ pub(super) async fn obtain(shared: &Shared, ca: &dyn Authority) {
     }
 }
 
-/// Waits until this node lacks the key of the CA, such as after a change of the CA in which it did
-/// not get the new one.
-pub(super) async fn lost(shared: &Shared, ca: &dyn Authority) {
-    let mut changed = shared.view.watch();
-    // `changed` cannot fail: `shared` holds the sender.
-    while ca.has_key() && changed.changed().await.is_ok() {}
-}
-
 fn holders_to_ask(shared: &Shared) -> Vec<NodeId> {
     let placement = shared.view.placement();
     match placement.should_have_ca(shared.me) {

@@ -21,10 +21,9 @@ use tokio::time::timeout;
 use super::new_regions;
 use crate::deps::Joins;
 use crate::environment::Clock;
-use crate::peers::rpc_client::{Class, RpcClient};
-use crate::replica::meta_shard::MetaShard;
+use crate::peers::rpc_client::Class;
+use crate::shared::Shared;
 use crate::view::ClusterView;
-use crate::write::router::Router;
 
 /// A node's certificate is valid for this long.
 pub const CERTIFICATE_LIFE: Duration = Duration::from_secs(10 * 365 * 24 * 3600);
@@ -144,13 +143,7 @@ impl Joining {
     }
 
     /// Builds the handler for requests to join.
-    pub(crate) fn handler(
-        self,
-        peers: &Arc<RpcClient>,
-        router: &Arc<Router>,
-        meta: &Arc<MetaShard>,
-        view: &Arc<ClusterView>,
-    ) -> Arc<dyn Joins> {
+    pub(crate) fn handler(self, shared: &Arc<Shared>) -> Arc<dyn Joins> {
         match self {
             Self::Refused => Arc::new(NoJoins),
             Self::Allowed {
@@ -163,10 +156,7 @@ impl Joining {
                 cluster,
                 gossip_key,
                 clock,
-                peers: Arc::clone(peers),
-                router: Arc::clone(router),
-                meta: Arc::clone(meta),
-                view: Arc::clone(view),
+                shared: Arc::clone(shared),
             }),
         }
     }
@@ -185,10 +175,7 @@ struct CaJoins {
     cluster: [u8; 16],
     gossip_key: Bytes,
     clock: Arc<dyn Clock>,
-    peers: Arc<RpcClient>,
-    router: Arc<Router>,
-    meta: Arc<MetaShard>,
-    view: Arc<ClusterView>,
+    shared: Arc<Shared>,
 }
 
 impl CaJoins {
@@ -197,16 +184,15 @@ impl CaJoins {
     async fn forward(&self, request: JoinRequest) -> Result<JoinReply, Fault> {
         // Check the token first, so that requests with unknown tokens cannot use up this node's
         // calls to other nodes.
-        if !arrives(&self.view, &token_hash(&request.token)).await {
+        if !arrives(&self.shared.view, &token_hash(&request.token)).await {
             return Err(not_known_yet());
         }
         let mut detail = "no live node has the key of the cluster's CA".to_owned();
-        for holder in other_holders(&self.view, self.peers.me()) {
+        for holder in other_holders(&self.shared.view, self.shared.me) {
             let request = node_request::Request::Join(request.clone());
             let deadline = limits::PROPOSE_DEADLINE;
-            let call = self
-                .peers
-                .call_living(holder, Class::Live, request, deadline);
+            let peers = &self.shared.peers;
+            let call = peers.call_living(holder, Class::Live, request, deadline);
             let fault = match call.await {
                 Ok(node_reply::Reply::Joined(mut reply)) => match reply.error.take() {
                     None => return Ok(reply),
@@ -236,22 +222,22 @@ impl CaJoins {
         // A certificate can only name a valid region.
         NodeName::new(ClusterId(self.cluster), FOUNDER, &record.region)
             .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
-        match arrives(&self.view, hash).await {
+        match arrives(&self.shared.view, hash).await {
             true => {}
             // Only the leader can be sure: another node may not have received the token yet.
-            false if self.meta.leads() => return Err(Code::JoinTokenUnknown.into()),
+            false if self.shared.meta.leads() => return Err(Code::JoinTokenUnknown.into()),
             false => return Err(not_known_yet()),
         }
         // This check follows that of the token, so that only a token's owner learns the names of
         // regions.
-        if let Some(region) = self.view.region_in_other_case(&record.region) {
+        if let Some(region) = self.shared.view.region_in_other_case(&record.region) {
             let detail = format!(
                 "the cluster already has the region {region:?}: use this name instead of {:?}",
                 record.region
             );
             return Err(Fault::new(Code::UnknownRegion, detail));
         }
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         new_regions::check_consent(placement.state(), &record.region, self.clock.wall_ms())
     }
 }
@@ -278,9 +264,8 @@ fn check_without_votes(
 
 /// Waits until this node knows a token. False: the token did not arrive in time.
 async fn arrives(view: &ClusterView, hash: &[u8]) -> bool {
-    let mut changed = view.watch();
-    let known = async { while !has_token(view, hash) && changed.changed().await.is_ok() {} };
-    timeout(TOKEN_COMES, known).await.is_ok() && has_token(view, hash)
+    let known = view.wait_until(|| has_token(view, hash));
+    timeout(TOKEN_COMES, known).await.is_ok()
 }
 
 fn lacks_key() -> Fault {
@@ -317,7 +302,7 @@ impl Joins for CaJoins {
     }
 
     fn ca_key_for(&self, node: NodeId, certificate: Option<&[u8]>) -> Result<Bytes, Fault> {
-        if !self.view.placement().should_have_ca(node) {
+        if !self.shared.view.placement().should_have_ca(node) {
             let detail = "only voters of the meta shard get the key of the CA";
             return Err(Fault::new(Code::Forbidden, detail));
         }
@@ -341,13 +326,13 @@ impl Joins for CaJoins {
         self.check(&record, &hash).await?;
         if record.no_votes {
             check_without_votes(
-                self.view.placement().state(),
+                self.shared.view.placement().state(),
                 &record,
                 request.needs_shared_bucket,
             )?;
         }
         let key = Bytes::copy_from_slice(blake3::hash(&request.csr).as_bytes());
-        if is_used(&self.view, &hash, &key) {
+        if is_used(&self.shared.view, &hash, &key) {
             return Err(Code::JoinTokenUsed.into());
         }
         let command = MetaCommand {
@@ -361,12 +346,12 @@ impl Joins for CaJoins {
                 goal: request.goal,
             })),
         };
-        let outcome = self.router.meta(&self.meta, command).await?;
+        let outcome = self.shared.router.meta(&self.shared.meta, command).await?;
         let id = NodeId(outcome.node);
         // Another node may have applied the command first.
-        let known = self.view.wait_for_version(outcome.version);
+        let known = self.shared.view.wait_for_version(outcome.version);
         let _ = timeout(limits::RPC_DEADLINE, known).await;
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let record = placement.node(id).ok_or(Code::Unavailable)?;
         // A node that repeats its request receives the same id, unless it has left.
         if record.left {

@@ -87,9 +87,8 @@ impl Archiver {
     }
 
     async fn wait_for_other_setting(&self, known: Option<ArchiveSetting>) {
-        let mut view = self.shared.view.watch();
-        // `changed` cannot fail, because this task keeps the sender alive.
-        while self.setting() == known && view.changed().await.is_ok() {}
+        let has_changed = || self.setting() != known;
+        self.shared.view.wait_until(has_changed).await;
     }
 
     /// Updates the archive for all groups of the shard. Returns whether another scan should follow

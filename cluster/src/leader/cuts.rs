@@ -20,7 +20,7 @@ use folkmoot_ports::restored;
 use folkmoot_replication::meta::is_held_for_hook;
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys::slots::has_slot;
-use folkmoot_storage::{Keyspace, Read, Store, StoreError, keys, log};
+use folkmoot_storage::{Keyspace, Read, StoreError, keys, log};
 use folkmoot_wire::hooks::hook_of;
 use folkmoot_wire::limits::retention::{CUT_EVERY, DEADLINES, SCAN_EVERY_MS};
 use folkmoot_wire::proto::{
@@ -32,10 +32,9 @@ use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
-use crate::environment::{Blocking, Stamps};
+use crate::environment::Blocking;
 use crate::replica::local_replica::LocalReplica;
-use crate::view::ClusterView;
-use crate::write::router::Router;
+use crate::shared::Shared;
 use proposals::Proposal;
 use schedule::Schedule;
 
@@ -87,10 +86,7 @@ pub(crate) struct Cuts {
     /// The groups to check in the next round, such as those that just got a retention period or an
     /// expiry timer.
     pub(crate) deadlines: watch::Sender<BTreeSet<GroupId>>,
-    pub(crate) store: Arc<dyn Store>,
-    pub(crate) router: Arc<Router>,
-    pub(crate) view: Arc<ClusterView>,
-    pub(crate) stamps: Arc<Stamps>,
+    pub(crate) shared: Arc<Shared>,
     pub(crate) consumers: Arc<Consumers>,
     pub(crate) progress: Arc<CutProgress>,
     pub(crate) blocking: Arc<dyn Blocking>,
@@ -137,13 +133,13 @@ impl Cuts {
         let (mut known, mut has_more) = (None, false);
         loop {
             if !has_more {
-                sleep_until(self.view.next_beat(self.progress.every)).await;
+                sleep_until(self.shared.view.next_beat(self.progress.every)).await;
             }
             let status = self.voter.raft.status();
             if !status.is_leader || status.term != term {
                 return;
             }
-            let placement = self.view.placement();
+            let placement = self.shared.view.placement();
             let Some(shard) = placement.shard(self.voter.id) else {
                 return;
             };
@@ -155,7 +151,7 @@ impl Cuts {
                 shard,
                 retention: &retention,
                 meta_version: placement.state().version,
-                now_ms: self.stamps.wall_ms(),
+                now_ms: self.shared.stamps.wall_ms(),
             };
             has_more = self.round(&round, &mut schedule).await.unwrap_or_else(|error| {
                 tracing::warn!(shard = shard.id.0, %error, "cannot read the groups to delete what has expired: trying again");
@@ -172,14 +168,15 @@ impl Cuts {
     /// Waits until the next check is due, or until the retention settings, the term or a group's
     /// deadlines change.
     async fn rest(&self, schedule: &Schedule, retention: &Retention, term: u64) {
-        let (mut deadlines, mut view) = (self.deadlines.subscribe(), self.view.watch());
+        let (mut deadlines, mut view) = (self.deadlines.subscribe(), self.shared.view.watch());
         // The wall clock can jump, so no pause is longer than the time between two scans.
         let pause_ms = schedule.next_ms().map_or(SCAN_EVERY_MS, |ms| {
-            ms.saturating_sub(self.stamps.wall_ms()).min(SCAN_EVERY_MS)
+            ms.saturating_sub(self.shared.stamps.wall_ms())
+                .min(SCAN_EVERY_MS)
         });
         let until = Instant::now() + Duration::from_millis(pause_ms);
         loop {
-            let placement = self.view.placement();
+            let placement = self.shared.view.placement();
             let is_same = retention_of(placement.state()) == *retention;
             let has_groups = !deadlines.borrow_and_update().is_empty();
             if !is_same || has_groups || self.voter.raft.status().term != term {
@@ -223,7 +220,7 @@ impl Cuts {
         } else if limits
             .former
             .is_none_or(|it| it.expired_until_ms == 0 && it.dissolved_until_ms == 0)
-            && !applied(&*self.store, round.shard.id)?.is_some_and(|it| it.has_deadlines)
+            && !applied(&*self.shared.store, round.shard.id)?.is_some_and(|it| it.has_deadlines)
         {
             return Ok(false);
         }
@@ -231,7 +228,7 @@ impl Cuts {
         let (mut from, to) = keys::slots::range(region, slots.0, slots.1);
         let mut has_more = false;
         while self.voter.raft.status().is_leader {
-            let keyspace = Keyspace::new(&*self.store, region);
+            let keyspace = Keyspace::new(&*self.shared.store, region);
             let heads = log::heads_in(&keyspace, &from, &to, HEADS)?;
             let Some((last, _)) = heads.last() else {
                 break;
@@ -312,7 +309,7 @@ impl Cuts {
         if commands.is_empty() {
             return true;
         }
-        let result = self.router.propose(round.shard, commands).await;
+        let result = self.shared.router.propose(round.shard, commands).await;
         if let Err(fault) = &result {
             tracing::debug!(shard = round.shard.id.0, %fault, "cannot delete what has expired now: trying again");
         }
@@ -331,7 +328,7 @@ impl Cuts {
         let Plan::Cut(step) = plan else {
             return Ok((plan, head, 0));
         };
-        let (store, region) = (Arc::clone(&self.store), round.shard.region);
+        let (store, region) = (Arc::clone(&self.shared.store), round.shard.region);
         let work = move || {
             let (step, bytes) = shorten(&Keyspace::new(&*store, region), &group, &head, step)?;
             Ok((Plan::Cut(step), head, bytes))
@@ -349,7 +346,7 @@ impl Cuts {
             }
             _ => return Ok((Plan::Rest, Head::default())),
         }
-        let keyspace = Keyspace::new(&*self.store, round.shard.region);
+        let keyspace = Keyspace::new(&*self.shared.store, round.shard.region);
         let Some(head) = log::read_head(&keyspace, &group)? else {
             return Ok((Plan::Rest, Head::default()));
         };
@@ -362,7 +359,7 @@ impl Cuts {
         if round.retention.is_held(&group) {
             return Ok((Plan::Rest, head));
         }
-        let is_held = is_held_for_hook(self.view.placement().state(), &group, round.now_ms);
+        let is_held = is_held_for_hook(self.shared.view.placement().state(), &group, round.now_ms);
         let plan = planner.held_for_hook(is_held).plan(first_owed)?;
         let is_due = matches!(plan, Plan::Cut(_) | Plan::Blocked(_));
         match is_due && has_held_member(&keyspace, &group, round.retention)? {
@@ -374,7 +371,7 @@ impl Cuts {
     /// The group's home record in this shard. `None` if the group has never moved.
     pub(super) fn home(&self, group: &GroupId) -> Result<Option<StoredHome>, StoreError> {
         match self.voter.extent.kept().moves {
-            true => home_record(&*self.store, self.voter.id, group),
+            true => home_record(&*self.shared.store, self.voter.id, group),
             false => Ok(None),
         }
     }
@@ -399,7 +396,7 @@ impl Cuts {
     /// further consumers are left out: they have no use for expired messages, so a cut does not wait
     /// for them.
     fn starts_of_hooks(&self) -> Result<Vec<Start>, StoreError> {
-        let kept = kept_positions(&*self.store, self.voter.id)?;
+        let kept = kept_positions(&*self.shared.store, self.voter.id)?;
         let consumers = Arc::clone(&self.consumers.watch().borrow());
         let hooks = consumers
             .iter()

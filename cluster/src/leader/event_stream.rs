@@ -20,22 +20,16 @@ use std::time::Duration;
 use folkmoot_chat::events::{Position, kept_positions};
 use folkmoot_consensus::Sequencer;
 use folkmoot_ports::events::{Consumer, ConsumerId, Consumers};
-use folkmoot_storage::Store;
 use folkmoot_wire::hooks::{hook_of, is_delayed};
-use folkmoot_wire::proto::{
-    Command, ConsumerStatus, KeepPositions, KeptPosition, StuckEvent, command,
-};
-use folkmoot_wire::{Code, Fault, RegionId, ShardId, limits};
+use folkmoot_wire::proto::{ConsumerStatus, KeepPositions, KeptPosition, StuckEvent, command};
+use folkmoot_wire::{Fault, RegionId, ShardId, limits};
 use parking_lot::Mutex;
 use tokio::time::interval;
-use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::replica::change_feed::FeedHandle;
 use crate::replica::local_replica::LocalReplica;
-use crate::view::ClusterView;
-use crate::write::outcome::judged;
-use crate::write::router::Router;
+use crate::shared::Shared;
 use backlog::Backlog;
 use stream::Stream;
 
@@ -48,9 +42,7 @@ pub struct EventStream {
     pub voter: LocalReplica,
     pub region: RegionId,
     pub feed: FeedHandle,
-    pub store: Arc<dyn Store>,
-    pub router: Arc<Router>,
-    pub view: Arc<ClusterView>,
+    pub(crate) shared: Arc<Shared>,
     pub consumers: Arc<Consumers>,
     pub progress: Arc<EventProgress>,
 }
@@ -66,11 +58,7 @@ struct Running {
 
 impl EventStream {
     /// Runs until the replica ends.
-    pub async fn run(self, stop: CancellationToken) {
-        let _ = stop.run_until_cancelled(Arc::new(self).work()).await;
-    }
-
-    async fn work(self: Arc<Self>) {
+    pub async fn run(self: Arc<Self>) {
         let mut consumers = self.consumers.watch();
         loop {
             if consumers.wait_for(|all| !all.is_empty()).await.is_err() {
@@ -160,7 +148,7 @@ impl EventStream {
 
     /// Hooks that an operator removed, and whose positions the shard still keeps.
     fn removed(&self) -> Vec<ConsumerId> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let Some(hooks) = &placement.state().hooks else {
             return Vec::new();
         };
@@ -169,7 +157,7 @@ impl EventStream {
             let id = hook_of(*id);
             (1..=hooks.last).contains(&id) && !hooks.hooks.iter().any(|hook| hook.id == id)
         };
-        let kept = kept_positions(&*self.store, self.voter.id).unwrap_or_default();
+        let kept = kept_positions(&*self.shared.store, self.voter.id).unwrap_or_default();
         let kept = kept.into_iter().map(|(id, _)| id);
         kept.filter(is_gone).collect()
     }
@@ -189,11 +177,9 @@ impl EventStream {
             positions: positions.iter().map(kept).collect(),
             removed: removed.to_vec(),
         };
-        let command = Command::for_shard(command::Op::KeepPositions(keep));
-        let placement = self.view.placement();
-        let shard = placement.shard(self.voter.id).ok_or(Code::Unavailable)?;
-        let outcomes = self.router.propose(shard, vec![command]).await?;
-        outcomes.into_iter().try_for_each(|o| judged(o).map(drop))
+        let op = command::Op::KeepPositions(keep);
+        let outcome = self.shared.router.propose_to_shard(self.voter.id, op);
+        outcome.await.map(drop)
     }
 }
 

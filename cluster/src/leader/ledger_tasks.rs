@@ -13,15 +13,11 @@ use super::tasks::Work;
 use super::{call_checks, scheduled_messages};
 use crate::cluster_port::NodePort;
 use crate::cluster_port::doubted_clock::clock_is_doubted;
-use crate::environment::Stamps;
-use crate::read::read_router::ReadRouter;
+use crate::shared::Shared;
 use crate::write::outcome::judged;
-use crate::write::router::Router;
 
 pub(crate) struct LedgerTasks {
-    pub router: Arc<Router>,
-    pub read_router: Arc<ReadRouter>,
-    pub stamps: Arc<Stamps>,
+    pub shared: Arc<Shared>,
     pub ledger: Arc<dyn Ledger>,
     pub port: Arc<NodePort>,
 }
@@ -40,18 +36,16 @@ impl Work for LedgerTasks {
 
     async fn work_on(&self, task: &StoredDue) -> Result<(), Fault> {
         if let Some(send) = &task.scheduled {
-            if self.stamps.doubts_step() {
+            if self.shared.stamps.doubts_step() {
                 return Err(clock_is_doubted());
             }
-            let (router, read_router) = (&self.router, &self.read_router);
-            let now_ms = self.stamps.wall_ms();
-            return scheduled_messages::send(router, read_router, &task.group, send, now_ms).await;
+            return scheduled_messages::send(&self.shared, &task.group, send).await;
         }
         if let Some(check) = task.call {
             return call_checks::check(&self.port, &task.group, task.seq, check).await;
         }
         if task.interrupts {
-            let now_ms = self.stamps.wall_ms();
+            let now_ms = self.shared.stamps.wall_ms();
             return interrupt_if_abandoned(&*self.port, task, now_ms).await;
         }
         let Some(payment) = &task.payment else {
@@ -86,7 +80,7 @@ impl LedgerTasks {
             .map_err(|error| Fault::new(Code::Internal, error.to_string()))?;
         let settle = settlement(task.seq, payment, state);
         let command = Command::for_group(&group, command::Op::SettlePacket(settle));
-        let (_, outcomes) = self.router.propose_of(&group, &[command]).await?;
+        let (_, outcomes) = self.shared.router.propose_of(&group, &[command]).await?;
         outcomes.into_iter().try_for_each(|o| judged(o).map(drop))
     }
 }

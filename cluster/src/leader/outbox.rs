@@ -9,7 +9,6 @@ use std::time::Duration;
 use folkmoot_chat::{Pending, pending};
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
-use folkmoot_storage::Store;
 use folkmoot_wire::proto::{Command, OutboxAck, command};
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, ShardId};
 use futures_util::future::{FutureExt, join_all, try_join_all};
@@ -17,12 +16,10 @@ use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
-use tokio_util::sync::CancellationToken;
 
-use crate::read::read_router::ReadRouter;
 use crate::replica::local_replica::LocalReplica;
+use crate::shared::Shared;
 use crate::write::home_search::final_results;
-use crate::write::router::Router;
 
 /// Maximum number of deliveries in one round: as many as a payload can hold.
 const ROUND: usize = 1_024;
@@ -40,27 +37,19 @@ pub struct Outbox {
     pub added: watch::Receiver<(u64, u64)>,
     /// Notified when a move or a split waits for the deliveries to be acknowledged.
     pub awaited: Arc<Notify>,
-    pub store: Arc<dyn Store>,
-    /// Sends commands to other shards.
-    pub router: Arc<Router>,
-    /// Used to find the shard of each target group.
-    pub reader: Arc<ReadRouter>,
+    pub(crate) shared: Arc<Shared>,
 }
 
 impl Outbox {
     /// Delivers until the node stops.
-    pub async fn run(self, stop: CancellationToken) {
+    pub async fn run(self) {
         loop {
-            tokio::select! {
-                biased;
-                () = stop.cancelled() => return,
-                () = self.voter.raft.wait_until_leading() => {}
-            }
+            self.voter.raft.wait_until_leading().await;
             let leader = Arc::new(Leader {
                 outbox: self.clone(),
                 progress: Mutex::default(),
             });
-            let _ = stop.run_until_cancelled(leader.run()).await;
+            leader.run().await;
         }
     }
 
@@ -75,7 +64,7 @@ impl Outbox {
             target, command, ..
         } in waiting
         {
-            let shard = self.reader.view.home_of(&target).ok_or_else(|| {
+            let shard = self.shared.view.home_of(&target).ok_or_else(|| {
                 Fault::new(Code::Unavailable, format!("no shard holds {target} yet"))
             })?;
             by_shard
@@ -83,7 +72,7 @@ impl Outbox {
                 .or_default()
                 .push((target, command));
         }
-        let placement = self.reader.view.placement();
+        let placement = self.shared.view.placement();
         let shards = by_shard.into_iter().filter_map(|(id, deliveries)| {
             let shard = placement.shard(id)?;
             Some(self.deliver_to(shard, deliveries))
@@ -100,9 +89,10 @@ impl Outbox {
         deliveries: Vec<(GroupId, Command)>,
     ) -> Result<(), Fault> {
         let (targets, commands): (Vec<_>, Vec<_>) = deliveries.into_iter().unzip();
-        let outcomes = self.router.propose(shard, commands).await?;
+        let outcomes = self.shared.router.propose(shard, commands).await?;
         let outcomes = targets.into_iter().zip(outcomes);
-        let results = final_results(&self.router, &self.reader, shard.id, outcomes).await;
+        let (router, read_router) = (&self.shared.router, &self.shared.read_router);
+        let results = final_results(router, read_router, shard.id, outcomes).await;
         let is_accepted = |result: &Option<Result<_, Fault>>| match result {
             Some(Ok(_)) => true,
             // An older node does not know this kind of effect yet. Other refusals are final.
@@ -114,9 +104,10 @@ impl Outbox {
 
     async fn acknowledge(&self, up_to: u64) -> Result<(), Fault> {
         let ack = Command::for_shard(command::Op::OutboxAck(OutboxAck { up_to }));
-        let placement = self.reader.view.placement();
+        let placement = self.shared.view.placement();
         let shard = placement.shard(self.voter.id).ok_or(Code::Unavailable)?;
-        self.router.propose(shard, vec![ack]).await.map(|_| ())
+        self.shared.router.propose(shard, vec![ack]).await?;
+        Ok(())
     }
 }
 
@@ -186,7 +177,7 @@ impl Leader {
     }
 
     fn page(&self, after: u64) -> Result<Vec<Pending>, Fault> {
-        let (store, shard) = (&*self.outbox.store, self.outbox.voter.id);
+        let (store, shard) = (&*self.outbox.shared.store, self.outbox.voter.id);
         pending(store, shard, after, ROUND).map_err(crate::read::local_reads::storage)
     }
 

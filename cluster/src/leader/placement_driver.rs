@@ -22,6 +22,7 @@ use crate::deps::StatusSource;
 use crate::peers::rpc_client::Class;
 use crate::replica::local_replica::hand_over;
 use crate::shared::Shared;
+use crate::write::apply_version::{check_all, check_living};
 
 /// For each node: since when it is up or down, as this node sees it, and the apply version
 /// that it last reported.
@@ -122,16 +123,14 @@ impl PlacementDriver {
         if supports(state, version::APPLY) || !shared.meta.dead_voters().is_empty() {
             return Ok(());
         }
-        let versions = shared.versions();
         let raise = |version| shared.change_meta(meta_command::Op::RaiseApplyVersion(version));
         let voters = BTreeSet::from_iter(shared.meta.may_vote());
         if !supports(state, version::APPLY_LAST_RELEASE) {
-            let checked = versions.check_all(voters.clone(), version::APPLY_LAST_RELEASE);
-            checked.await?;
+            check_all(&shared.peers, voters.clone(), version::APPLY_LAST_RELEASE).await?;
             raise(version::APPLY_LAST_RELEASE).await?;
         }
-        versions.check_all(voters, version::APPLY).await?;
-        versions.check_living(&shared.view, version::APPLY).await?;
+        check_all(&shared.peers, voters, version::APPLY).await?;
+        check_living(&shared.peers, &shared.view, version::APPLY).await?;
         raise(version::APPLY).await.map(drop)
     }
 

@@ -11,7 +11,7 @@ use folkmoot_chat::{HomeRecord, home_record, home_records};
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
 use folkmoot_replication::rehome::{At, Next, Rehoming, announcement, leftovers};
-use folkmoot_storage::{Keyspace, Store, StoreError};
+use folkmoot_storage::{Keyspace, StoreError};
 use folkmoot_wire::proto::{Command, HomePhase, HomeState, StoredHome, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, limits};
 use futures_util::stream::{FuturesUnordered, StreamExt};
@@ -20,9 +20,7 @@ use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::replica::local_replica::LocalReplica;
-use crate::view::ClusterView;
-use crate::write::outcome::judged;
-use crate::write::router::Router;
+use crate::shared::Shared;
 
 /// Number of records that are read at once.
 const PAGE: usize = 256;
@@ -36,9 +34,7 @@ pub struct Rehomer {
     pub has_moves: watch::Receiver<bool>,
     /// Asks the shard's outbox to acknowledge its deliveries at once.
     pub outbox_awaited: Arc<Notify>,
-    pub store: Arc<dyn Store>,
-    pub router: Arc<Router>,
-    pub view: Arc<ClusterView>,
+    pub(crate) shared: Arc<Shared>,
     /// The groups that this replica has announced to their birth shards, each with the lost shard
     /// that made it necessary.
     pub announced: Mutex<BTreeMap<GroupId, ShardId>>,
@@ -61,7 +57,7 @@ impl Rehomer {
                     }
                 }
                 () = self.next_look() => {
-                    let page = match home_records(&*self.store, self.voter.id, after.as_ref(), PAGE) {
+                    let page = match home_records(&*self.shared.store, self.voter.id, after.as_ref(), PAGE) {
                         Ok(page) => page,
                         Err(error) => {
                             tracing::error!(shard = self.voter.id.0, %error, "cannot read the records of moves: no group moves");
@@ -85,7 +81,7 @@ impl Rehomer {
     async fn next_look(&self) {
         // This fails only when the replica ends.
         let _ = self.has_moves.clone().wait_for(|has| *has).await;
-        sleep_until(self.view.next_beat(limits::REHOME_EVERY)).await;
+        sleep_until(self.shared.view.next_beat(limits::REHOME_EVERY)).await;
         self.voter.raft.wait_until_leading().await;
     }
 
@@ -137,7 +133,7 @@ impl Rehomer {
     /// The command that tells the birth shard of a group's home, and the lost shard that makes it
     /// necessary: that shard may have been the birth shard, or a former home that had yet to tell it.
     fn due_announcement(&self, record: &HomeRecord) -> Option<(Command, ShardId)> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let lost = placement.last_loss_for(&record.group)?;
         let birth = placement.birth_shard(&record.group)?.id;
         let command = announcement(record, self.voter.id, birth)?;
@@ -161,7 +157,7 @@ impl Rehomer {
 
     /// The commands that clean up after a finished move, each with the shard that must apply it.
     fn leftovers(&self, record: &HomeRecord) -> Vec<(At, Command)> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let birth = placement.birth_shard(&record.group);
         birth.map_or_else(Vec::new, |birth| leftovers(record, self.voter.id, birth.id))
     }
@@ -186,16 +182,16 @@ impl Rehomer {
         mut patience: Patience,
     ) -> Result<Option<Patience>, StoreError> {
         let (group, own) = (record.group, self.voter.id);
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let Some(shard) = placement.shard(own) else {
             return Ok(None);
         };
-        let keyspace = Keyspace::new(&*self.store, shard.region);
+        let keyspace = Keyspace::new(&*self.shared.store, shard.region);
         let mut rehoming = Rehoming::new(own, record);
         let mut unanswered = 0;
         tracing::info!(shard = own.0, %group, to = rehoming.to().0, "moving the group to another shard");
         while self.leads() {
-            let Some(home) = home_record(&*self.store, own, &group)? else {
+            let Some(home) = home_record(&*self.shared.store, own, &group)? else {
                 return Ok(None); // A split gave the group to another shard, which continues.
             };
             if !rehoming.is_given_up() && patience.is_over(&home) {
@@ -239,7 +235,7 @@ impl Rehomer {
 
     /// Whether a move crosses a border. A jurisdiction may have been set after the move began.
     fn crosses_border(&self, from: &Shard, group: &GroupId, to: ShardId) -> bool {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let to = placement.shard_since(to, group);
         to.is_some_and(|to| placement.crosses_border(from.region, to.region))
     }
@@ -257,7 +253,7 @@ impl Rehomer {
     }
 
     fn shard_at(&self, at: At, group: &GroupId, target: ShardId) -> Option<Shard> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let shard = match at {
             At::Source => placement.shard(self.voter.id),
             At::Target => placement.shard_since(target, group),
@@ -269,7 +265,7 @@ impl Rehomer {
     async fn propose(&self, shard: Option<&Shard>, command: &Command) -> Result<HomeState, Fault> {
         let gone = || Fault::new(Code::Unavailable, "the shard is not placed");
         let shard = shard.ok_or_else(gone)?;
-        propose_step(&self.router, &self.view, shard, command.clone()).await
+        propose_step(&self.shared, shard, command.clone()).await
     }
 }
 
@@ -279,21 +275,19 @@ fn is_leaving(record: &HomeRecord) -> bool {
 
 /// Proposes one step of a move. Returns the shard's new record of the group.
 pub(crate) async fn propose_step(
-    router: &Router,
-    view: &ClusterView,
+    shared: &Shared,
     shard: &Shard,
     command: Command,
 ) -> Result<HomeState, Fault> {
     let mut shard = shard.clone();
     for _ in 0..2 {
-        let outcomes = router.propose(&shard, vec![command.clone()]).await?;
-        let outcome = outcomes.into_iter().next().map(judged).transpose()?;
-        match outcome.and_then(|outcome| outcome.result) {
+        let outcome = shared.router.propose_one(&shard, command.clone()).await?;
+        match outcome.result {
             Some(outcome::Result::HomeState(state)) => return Ok(state),
             // A split gave the group's slot to another shard, which this node does not
             // know yet.
             Some(outcome::Result::Moved(moved)) => {
-                let there = view.placement().shard(ShardId(moved.shard)).cloned();
+                let there = shared.view.placement().shard(ShardId(moved.shard)).cloned();
                 shard = there.ok_or(Code::Unavailable)?;
             }
             _ => return Err(Code::Internal.into()),

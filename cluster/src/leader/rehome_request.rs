@@ -46,7 +46,7 @@ impl RehomeRequests {
             to_shard: to.id.0,
         });
         let command = Command::for_group(&group, op);
-        let state = propose_step(&self.shared.router, &self.shared.view, &from, command).await?;
+        let state = propose_step(&self.shared, &from, command).await?;
         let name = |shard: &Shard| {
             let name = placement.region_name(shard.region).unwrap_or_default();
             (shard.id.0, name.to_owned())

@@ -9,34 +9,25 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use tokio::time::timeout;
 
 use crate::read::read_router::ReadRouter;
+use crate::shared::Shared;
 use crate::write::outcome::judged;
-use crate::write::router::Router;
 
 /// How long one attempt waits for the home of the author.
 const AUTHOR_DEADLINE: Duration = Duration::from_secs(3);
 
-pub(super) async fn send(
-    router: &Router,
-    read_router: &ReadRouter,
-    group: &[u8],
-    task: &SendScheduled,
-    now_ms: u64,
-) -> Result<(), Fault> {
+pub(super) async fn send(shared: &Shared, group: &[u8], task: &SendScheduled) -> Result<(), Fault> {
     let (Ok(group), Ok(user)) = (GroupId::from_slice(group), UserId::from_slice(&task.user)) else {
         return Err(Fault::new(Code::Internal, "the task is damaged"));
     };
-    let author = person(read_router, user).await;
+    let now_ms = shared.stamps.wall_ms();
+    let author = person(&shared.read_router, user).await;
+    let placement = shared.view.placement();
     let send = SendScheduled {
-        disabled: has_ended(
-            read_router.view.placement().state(),
-            user,
-            (task.made_ms, now_ms),
-            author,
-        )?,
+        disabled: has_ended(placement.state(), user, (task.made_ms, now_ms), author)?,
         ..task.clone()
     };
     let command = Command::for_group(&group, command::Op::SendScheduled(send));
-    let (_, outcomes) = router.propose_of(&group, &[command]).await?;
+    let (_, outcomes) = shared.router.propose_of(&group, &[command]).await?;
     outcomes.into_iter().try_for_each(|o| judged(o).map(drop))
 }
 

@@ -10,22 +10,15 @@ use std::time::Duration;
 use folkmoot_chat::applied;
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_storage::Store;
 use folkmoot_wire::proto::{
-    BeginOutbox, Command, MetaCommand, SettleSplit, SplitOff, SplitShard, StoredApplied, command,
-    meta_command,
+    BeginOutbox, SettleSplit, SplitOff, SplitShard, StoredApplied, command, meta_command,
 };
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot};
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout_at};
 
-use crate::environment::Stamps;
-use crate::replica::local_replica::{LocalReplica, LocalReplicas};
-use crate::replica::meta_shard::MetaShard;
+use crate::replica::local_replica::LocalReplica;
 use crate::shared::Shared;
-use crate::view::ClusterView;
-use crate::write::outcome::judged;
-use crate::write::router::Router;
 
 /// Interval between checks during a split.
 const LOOK: Duration = Duration::from_millis(100);
@@ -53,25 +46,20 @@ pub struct Splitter {
     pub voter: LocalReplica,
     /// Asks the shard's outbox to acknowledge its deliveries at once.
     pub outbox_awaited: Arc<Notify>,
-    pub local_replicas: Arc<LocalReplicas>,
-    pub store: Arc<dyn Store>,
-    pub router: Arc<Router>,
-    pub meta: Arc<MetaShard>,
-    pub view: Arc<ClusterView>,
-    pub stamps: Arc<Stamps>,
+    pub(crate) shared: Arc<Shared>,
 }
 
 impl Splitter {
     /// Runs until the replica ends.
     pub async fn run(self) {
-        let mut changed = self.view.watch();
+        let mut changed = self.shared.view.watch();
         let mut done = Done::default();
         loop {
             changed.mark_unchanged();
             match self.look(&mut done).await {
                 Some(pause) => sleep(pause).await,
                 // The leader can change without a change of the view.
-                None => drop(timeout_at(self.view.next_beat(IDLE), changed.changed()).await),
+                None => drop(timeout_at(self.shared.view.next_beat(IDLE), changed.changed()).await),
             }
         }
     }
@@ -83,9 +71,9 @@ impl Splitter {
     /// Takes the next steps. Returns the pause before the next check, if the split is not
     /// complete.
     async fn look(&self, done: &mut Done) -> Option<Duration> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let shard = placement.shard(self.voter.id)?;
-        let applied = match applied(&*self.store, shard.id) {
+        let applied = match applied(&*self.shared.store, shard.id) {
             Ok(applied) => applied.unwrap_or_default(),
             Err(error) => {
                 tracing::error!(shard = shard.id.0, %error, "cannot read the applied state: splits of this shard wait");
@@ -167,11 +155,8 @@ impl Splitter {
             shard: shard.id.0,
             change: shard.change,
         };
-        let command = MetaCommand {
-            now_ms: self.stamps.wall_ms(),
-            op: Some(meta_command::Op::SettleSplit(settled)),
-        };
-        match self.router.meta(&self.meta, command).await {
+        let op = meta_command::Op::SettleSplit(settled);
+        match self.shared.change_meta(op).await {
             Ok(_) => {
                 let parent = shard.parent.map_or(0, |parent| parent.0);
                 tracing::info!(
@@ -209,7 +194,7 @@ impl Splitter {
         }
         // The outbox of the new shard waits for that of this shard.
         self.outbox_awaited.notify_one();
-        if let Some(born) = self.local_replicas.get(child.id)
+        if let Some(born) = self.shared.local_replicas.get(child.id)
             && born.raft.status().leader.is_none()
         {
             // If this election fails, the voters start another one soon.
@@ -219,10 +204,8 @@ impl Splitter {
     }
 
     async fn propose(&self, shard: &Shard, op: command::Op) -> Result<(), Fault> {
-        let command = Command::for_shard(op);
-        let outcomes = self.router.propose(shard, vec![command]).await?;
-        let outcome = outcomes.into_iter().next().ok_or(Code::Internal)?;
-        judged(outcome).map(drop)
+        let outcome = self.shared.router.propose_to_shard(shard.id, op);
+        outcome.await.map(drop)
     }
 }
 

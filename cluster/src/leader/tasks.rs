@@ -6,17 +6,15 @@ use std::time::Duration;
 
 use folkmoot_chat::{Due, dues};
 use folkmoot_consensus::Sequencer;
-use folkmoot_storage::Store;
 use folkmoot_wire::proto::{Command, StoredDue, command};
 use folkmoot_wire::{Code, Fault, retry};
 use futures_util::future::join_all;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use crate::environment::Stamps;
+use crate::read::local_reads::storage;
 use crate::replica::local_replica::LocalReplica;
-use crate::view::ClusterView;
-use crate::write::router::Router;
+use crate::shared::Shared;
 
 /// Maximum number of tasks in one round. They run concurrently.
 const ROUND: usize = 64;
@@ -58,17 +56,14 @@ pub(crate) struct Tasks<W> {
     pub voter: LocalReplica,
     /// Changes when the shard may have new tasks.
     pub added: watch::Receiver<u64>,
-    pub store: Arc<dyn Store>,
-    pub router: Arc<Router>,
-    pub view: Arc<ClusterView>,
-    pub stamps: Arc<Stamps>,
+    pub(crate) shared: Arc<Shared>,
     pub work: W,
 }
 
 impl<W: Work> Tasks<W> {
     /// The current time on the scale of the stored tasks, which includes [`Work::FIRST_MS`].
     fn now_ms(&self) -> u64 {
-        W::FIRST_MS + self.stamps.wall_ms()
+        W::FIRST_MS + self.shared.stamps.wall_ms()
     }
 
     /// Runs until the replica ends.
@@ -103,7 +98,7 @@ impl<W: Work> Tasks<W> {
                     self.added.mark_unchanged();
                     due_ms = 0;
                 }
-                () = sleep_until(self.view.next_beat(CHECK_CLOCK)) => {}
+                () = sleep_until(self.shared.view.next_beat(CHECK_CLOCK)) => {}
             }
         }
     }
@@ -113,8 +108,8 @@ impl<W: Work> Tasks<W> {
     async fn rounds(&self, none_before: &mut u64) -> Result<u64, Fault> {
         while self.round(none_before).await? {}
         let until = self.now_ms() + READ_ALL.as_millis() as u64;
-        let next = dues(&*self.store, self.voter.id, (*none_before, until), 1)
-            .map_err(crate::read::local_reads::storage)?;
+        let next =
+            dues(&*self.shared.store, self.voter.id, (*none_before, until), 1).map_err(storage)?;
         Ok(next.first().map_or(until, |due| due.ms))
     }
 
@@ -122,8 +117,8 @@ impl<W: Work> Tasks<W> {
     /// once. If there are none, advances `none_before`, the time at which reads of tasks begin.
     async fn round(&self, none_before: &mut u64) -> Result<bool, Fault> {
         let now = self.now_ms();
-        let found = dues(&*self.store, self.voter.id, (*none_before, now), ROUND)
-            .map_err(crate::read::local_reads::storage)?;
+        let due_times = (*none_before, now);
+        let found = dues(&*self.shared.store, self.voter.id, due_times, ROUND).map_err(storage)?;
         if found.is_empty() {
             *none_before = now.saturating_sub(LATE_MS).max(W::FIRST_MS);
             return Ok(false);
@@ -133,9 +128,9 @@ impl<W: Work> Tasks<W> {
         let done: Vec<Command> = done.into_iter().flatten().collect();
         let is_stopped = done.len() < count;
         if !done.is_empty() {
-            let placement = self.view.placement();
+            let placement = self.shared.view.placement();
             let shard = placement.shard(self.voter.id).ok_or(Code::Unavailable)?;
-            self.router.propose(shard, done).await?;
+            self.shared.router.propose(shard, done).await?;
         }
         if is_stopped {
             sleep(STOPPED).await;
@@ -154,7 +149,7 @@ impl<W: Work> Tasks<W> {
                 let pause = retry::pause(
                     Duration::from_millis(backoff_ms.min(AGAIN_MS.1)),
                     Duration::from_millis(fault.retry_after_ms),
-                    self.router.random.number(),
+                    self.shared.random.number(),
                 );
                 let what = W::describe(&due.task);
                 tracing::warn!(

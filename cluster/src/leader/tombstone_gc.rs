@@ -11,24 +11,20 @@ use bytes::Bytes;
 use folkmoot_chat::{home_record, tombstones};
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
-use folkmoot_storage::{Place, Store, StoreError, find_tombstones, keys};
+use folkmoot_storage::{Place, StoreError, find_tombstones, keys};
 use folkmoot_wire::proto::{CollectRows, Command, HomePhase, Retention, command};
 use folkmoot_wire::row::RowKey;
-use folkmoot_wire::{Fault, GroupId, NodeId, limits};
+use folkmoot_wire::{Fault, GroupId, limits};
 use tokio::time::sleep_until;
 
-use crate::peers::rpc_client::RpcClient;
+use crate::read::local_reads::storage;
 use crate::replica::local_replica::LocalReplica;
-use crate::view::ClusterView;
-use crate::write::router::Router;
+use crate::shared::Shared;
 
 /// Deletes the tombstones of one shard.
 pub struct TombstoneGc {
     pub voter: LocalReplica,
-    pub store: Arc<dyn Store>,
-    pub router: Arc<Router>,
-    pub peers: Arc<RpcClient>,
-    pub view: Arc<ClusterView>,
+    pub(crate) shared: Arc<Shared>,
 }
 
 /// The progress of one walk through the tombstones of the shard.
@@ -51,13 +47,13 @@ impl TombstoneGc {
     pub async fn run(self) {
         let mut walk = Walk::default();
         loop {
-            sleep_until(self.view.next_beat(limits::COLLECT_EVERY)).await;
+            sleep_until(self.shared.view.next_beat(limits::COLLECT_EVERY)).await;
             if !self.voter.raft.status().is_leader {
                 walk = Walk::default();
                 self.voter.raft.wait_until_leading().await;
                 continue;
             }
-            let placement = self.view.placement();
+            let placement = self.shared.view.placement();
             let shard = placement.shard(self.voter.id);
             // Wait while the voters change, because it is then unclear whose disks count.
             let Some(shard) = shard.filter(|shard| shard.next.is_empty()) else {
@@ -70,12 +66,11 @@ impl TombstoneGc {
     }
 
     async fn round(&self, shard: &Shard, walk: &mut Walk) -> Result<(), Fault> {
-        let meta_version = self.view.placement().state().version;
+        let meta_version = self.shared.view.placement().state().version;
         let applied = Some((self.voter.raft.status().last_applied, meta_version));
         if walk.found.is_empty() && walk.none_at != applied {
             let is_first_page = walk.after.is_empty();
-            self.look(shard, walk)
-                .map_err(crate::read::local_reads::storage)?;
+            self.look(shard, walk).map_err(storage)?;
             let has_none = is_first_page && walk.after.is_empty() && walk.found.is_empty();
             walk.none_at = applied.filter(|_| has_none);
         }
@@ -84,7 +79,7 @@ impl TombstoneGc {
         }
         // If the deletion is not committed, the next walk finds the rows again.
         let (found, rows) = (std::mem::take(&mut walk.found), walk.rows);
-        self.router.propose(shard, found).await?;
+        self.shared.router.propose(shard, found).await?;
         self.voter.count_tombstones(rows as u64);
         Ok(())
     }
@@ -93,19 +88,13 @@ impl TombstoneGc {
     /// later entries.
     fn all_have(&self, shard: &Shard, version: u64) -> bool {
         let now = self.voter.raft.membership();
-        let mut others = self.others(shard);
-        others.all(|node| now.matched.get(&node).is_some_and(|at| *at >= version))
-    }
-
-    fn others(&self, shard: &Shard) -> impl Iterator<Item = NodeId> {
-        let me = self.peers.me();
-        let voters = shard.voters.clone().into_iter();
-        voters.filter(move |node| *node != me)
+        let mut others = shard.voters.iter().filter(|node| **node != self.shared.me);
+        others.all(|node| now.matched.get(node).is_some_and(|at| *at >= version))
     }
 
     /// Whether the group is moving out of this shard.
     fn moves(&self, group: &GroupId) -> Result<bool, StoreError> {
-        let home = home_record(&*self.store, self.voter.id, group)?;
+        let home = home_record(&*self.shared.store, self.voter.id, group)?;
         let phase = home.map_or(HomePhase::Here, |home| home.phase());
         Ok(matches!(phase, HomePhase::Leaving | HomePhase::Fenced))
     }
@@ -118,9 +107,9 @@ impl TombstoneGc {
             [] => first,
             after => keys::successor(after),
         };
-        let keys = find_tombstones(&*self.store, &from, &to, limits::COLLECT_ROWS)?;
+        let keys = find_tombstones(&*self.shared.store, &from, &to, limits::COLLECT_ROWS)?;
         let mut groups: BTreeMap<Place, Vec<RowKey>> = BTreeMap::new();
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let state = placement.state();
         let held: BTreeSet<_> = state
             .retention
@@ -147,7 +136,7 @@ impl TombstoneGc {
             if self.moves(&place.group)? {
                 continue;
             }
-            let found = tombstones(&place.keyspace(&*self.store), &place.group, &rows)?;
+            let found = tombstones(&place.keyspace(&*self.shared.store), &place.group, &rows)?;
             if found.rows.is_empty() {
                 continue;
             }

@@ -9,21 +9,18 @@
 use std::sync::Arc;
 
 use folkmoot_chat::applied;
-use folkmoot_storage::Store;
 use folkmoot_wire::{Code, Fault, limits, version};
 use tokio::time::sleep_until;
 
 use crate::read::local_reads::storage;
 use crate::replica::local_replica::LocalReplica;
-use crate::view::ClusterView;
-use crate::write::apply_version::ApplyVersions;
+use crate::shared::Shared;
+use crate::write::apply_version::{check_all, check_living};
 
 /// Brings one shard to the newest apply version.
 pub struct VersionRaiser {
     pub voter: LocalReplica,
-    pub store: Arc<dyn Store>,
-    pub versions: ApplyVersions,
-    pub view: Arc<ClusterView>,
+    pub(crate) shared: Arc<Shared>,
 }
 
 impl VersionRaiser {
@@ -36,31 +33,29 @@ impl VersionRaiser {
             };
             let shard = self.voter.id.0;
             tracing::debug!(shard, %fault, "cannot raise the apply version now: trying again");
-            sleep_until(self.view.next_beat(limits::RAISE_VERSION_EVERY)).await;
+            sleep_until(self.shared.view.next_beat(limits::RAISE_VERSION_EVERY)).await;
         }
     }
 
     async fn raise(&self) -> Result<(), Fault> {
         if !self.voter.serves() {
-            let of_cluster = self.view.placement().state().apply_version;
+            let of_cluster = self.shared.view.placement().state().apply_version;
             let first = of_cluster.clamp(version::APPLY_LAST_RELEASE, version::APPLY);
             self.voter.raise_apply_version(first).await?;
         }
-        let applied = applied(&*self.store, self.voter.id).map_err(storage)?;
+        let applied = applied(&*self.shared.store, self.voter.id).map_err(storage)?;
         let current = applied.unwrap_or_default().apply_version;
         if current >= version::APPLY {
             return Ok(());
         }
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let shard = placement.shard(self.voter.id);
         let Some(shard) = shard.filter(|shard| shard.next.is_empty()) else {
             return Err(Fault::new(Code::Unavailable, "the shard's voters change"));
         };
-        self.versions
-            .check_living(&self.view, version::APPLY)
-            .await?;
+        check_living(&self.shared.peers, &self.shared.view, version::APPLY).await?;
         let voters = shard.voters.iter().copied().collect();
-        self.versions.check_all(voters, version::APPLY).await?;
+        check_all(&self.shared.peers, voters, version::APPLY).await?;
         self.voter.raise_apply_version(version::APPLY).await
     }
 }

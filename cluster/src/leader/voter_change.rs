@@ -8,31 +8,24 @@ use std::time::Duration;
 
 use folkmoot_consensus::{ProposeError, RaftOptions, RaftShard, Sequencer};
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_wire::proto::{MetaCommand, SettleShard, meta_command};
+use folkmoot_wire::proto::{SettleShard, meta_command};
 use folkmoot_wire::{Code, NodeId, ShardId, limits};
 use tokio::time::{sleep, timeout};
-use tokio_util::sync::CancellationToken;
 
-use crate::replica::meta_shard::MetaShard;
+use crate::shared::Shared;
 use crate::view::ClusterView;
-use crate::write::router::Router;
 
 /// Pause between the steps of a change.
 const LOOK: Duration = Duration::from_millis(300);
 
 /// Changes the voters of one shard.
 pub struct VoterChange {
-    pub me: NodeId,
+    pub(crate) shared: Arc<Shared>,
     pub shard: ShardId,
     /// This node's replica.
     pub raft: Arc<RaftShard>,
-    pub router: Arc<Router>,
-    pub meta: Arc<MetaShard>,
-    pub view: Arc<ClusterView>,
     /// The timing of a shard whose voters are all in one region.
     pub timing: RaftOptions,
-    /// The clock for commands of the meta shard.
-    pub now_ms: Box<dyn Fn() -> u64 + Send + Sync>,
 }
 
 impl VoterChange {
@@ -42,49 +35,38 @@ impl VoterChange {
     /// build lacks. A replica that applied them again would diverge from the others. So this
     /// replica first purges the start of its log: from then on, it can only send a snapshot to an
     /// empty replica.
-    pub async fn run_after_upgrade(self, stop: CancellationToken) {
-        let purged = async {
-            while !matches!(self.raft.purge(1).await, Ok(true)) {
-                sleep(LOOK).await;
-            }
-        };
-        if stop.run_until_cancelled(purged).await.is_some() {
-            self.run(stop).await;
+    pub async fn run_after_upgrade(self) {
+        while !matches!(self.raft.purge(1).await, Ok(true)) {
+            sleep(LOOK).await;
         }
+        self.run().await;
     }
 
     /// Runs until the replica ends.
-    pub async fn run(self, stop: CancellationToken) {
-        let mut changed = self.view.watch();
+    pub async fn run(self) {
+        let mut changed = self.shared.view.watch();
         loop {
-            let look = async {
-                changed.mark_unchanged();
-                let placement = self.view.placement();
-                let shard = placement.shard(self.shard);
-                let Some(shard) = shard.filter(|shard| !shard.next.is_empty()) else {
-                    // This fails only when the node stops.
-                    let _ = changed.changed().await;
-                    return;
-                };
-                if self.raft.status().is_leader && self.is_timed(&placement, shard) {
-                    // Limit the time of a step, because the placement may change meanwhile.
-                    let step = timeout(limits::MOVE_STEP, self.step(shard));
-                    self.report(shard, step.await.ok());
-                }
-                sleep(LOOK).await;
+            changed.mark_unchanged();
+            let placement = self.shared.view.placement();
+            let shard = placement.shard(self.shard);
+            let Some(shard) = shard.filter(|shard| !shard.next.is_empty()) else {
+                // `changed` cannot fail: `self.shared` holds the sender.
+                let _ = changed.changed().await;
+                continue;
             };
-            tokio::select! {
-                biased;
-                () = stop.cancelled() => return,
-                () = look => {}
+            if self.raft.status().is_leader && self.is_timed(&placement, shard) {
+                // Limit the time of a step, because the placement may change meanwhile.
+                let step = timeout(limits::MOVE_STEP, self.step(shard));
+                self.report(shard, step.await.ok());
             }
+            sleep(LOOK).await;
         }
     }
 
     /// Whether the replica's election timeouts suit the regions of the next voters: with
     /// short timeouts, a leader loses its lease before other regions answer.
     fn is_timed(&self, placement: &Placement, shard: &Shard) -> bool {
-        let timing = timing(&self.timing, &self.view, placement, shard);
+        let timing = timing(&self.timing, &self.shared.view, placement, shard);
         self.raft.lease() == timing.election_max
     }
 
@@ -117,7 +99,7 @@ impl VoterChange {
             // first entry.
             return Ok(());
         }
-        if !shard.next.contains(&self.me) {
+        if !shard.next.contains(&self.shared.me) {
             return self.hand_over(shard).await;
         }
         raft.set_voters(&shard.next).await?;
@@ -132,7 +114,7 @@ impl VoterChange {
     async fn hand_over(&self, shard: &Shard) -> Result<(), ProposeError> {
         let raft = &self.raft;
         let now = raft.membership();
-        let alive = |node: &&NodeId| self.view.alive(**node);
+        let alive = |node: &&NodeId| self.shared.view.alive(**node);
         let has = |node: &&NodeId| now.matched.get(*node).copied();
         let stays = shard.next.iter().filter(|node| now.voters.contains(node));
         if let Some(to) = stays.filter(alive).max_by_key(has) {
@@ -149,11 +131,8 @@ impl VoterChange {
             shard: shard.id.0,
             change: shard.change,
         };
-        let command = MetaCommand {
-            now_ms: (self.now_ms)(),
-            op: Some(meta_command::Op::SettleShard(settled)),
-        };
-        match self.router.meta(&self.meta, command).await {
+        let op = meta_command::Op::SettleShard(settled);
+        match self.shared.change_meta(op).await {
             Ok(_) => tracing::info!(
                 shard = shard.id.0,
                 voters = ?shard.next.iter().map(|node| node.0).collect::<Vec<_>>(),

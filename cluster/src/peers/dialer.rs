@@ -5,14 +5,17 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_transport::{Connection, Dial, TransportError};
-use folkmoot_wire::{Code, Fault, NodeId, limits};
+use folkmoot_transport::{Connection, Dial, FramedStream, TransportError};
+use folkmoot_wire::proto::{StreamOpen, stream_open};
+use folkmoot_wire::{Code, Fault, NodeId, limits, version};
 use futures_util::FutureExt;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use parking_lot::Mutex;
+use prost::Message;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout_at};
 
+use crate::peers::compression::packed;
 use crate::view::ClusterView;
 
 /// Delay before the next address of a node is dialled in parallel.
@@ -204,6 +207,27 @@ async fn dialled(to: NodeId, slot: &Slot) -> Result<Arc<dyn Connection>, Fault> 
         Ok(State::Failed(_, fault)) => Err(fault),
         _ => Err(unreachable(to, "the connection ended")),
     }
+}
+
+/// Opens a stream and sends its opening frame. With `far`, the rest of the stream is compressed.
+/// With `is_busy`, it is opened with [`Connection::open_busy`].
+pub(crate) async fn open_on(
+    connection: &dyn Connection,
+    what: stream_open::What,
+    far: bool,
+    is_busy: bool,
+) -> Result<FramedStream, TransportError> {
+    let mut stream = match is_busy {
+        true => connection.open_busy().await?,
+        false => connection.open().await?,
+    };
+    let open = StreamOpen {
+        version: version::NODE,
+        what: Some(what),
+        packed: far,
+    };
+    stream.tx.send(open.encode_to_vec().into()).await?;
+    if far { packed(stream) } else { Ok(stream) }
 }
 
 fn lives(connection: &Arc<dyn Connection>) -> bool {

@@ -106,7 +106,7 @@ impl PathFinder {
     }
 }
 
-fn direct(connection: Arc<dyn Connection>) -> Path {
+pub(super) fn direct(connection: Arc<dyn Connection>) -> Path {
     Path {
         connection,
         through: None,

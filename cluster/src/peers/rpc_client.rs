@@ -12,12 +12,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_transport::{Connection, Dial, FrameRecv, FramedStream, PeerKind};
+use folkmoot_transport::{Connection, Dial, FrameRecv, FrameSend, FramedStream, PeerKind};
 use folkmoot_wire::proto::{
-    NodeReply, NodeRequest, NodeStatus, NodeStatusRequest, RpcOpen, StreamOpen, node_reply,
-    node_request, stream_open,
+    NodeReply, NodeRequest, NodeStatus, NodeStatusRequest, RpcOpen, node_reply, node_request,
+    stream_open,
 };
-use folkmoot_wire::{Code, Fault, NodeId, limits, version};
+use folkmoot_wire::{Code, Fault, NodeId, limits};
 use parking_lot::Mutex;
 use prost::Message;
 use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard, mpsc, oneshot};
@@ -25,9 +25,8 @@ use tokio::task::yield_now;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::opaque::Opaque;
-use crate::peers::compression::packed;
-use crate::peers::dialer::{REDIAL_PAUSE, unreachable};
-use crate::peers::path::{Path, PathFinder};
+use crate::peers::dialer::{REDIAL_PAUSE, open_on, unreachable};
+use crate::peers::path::{Path, PathFinder, direct};
 use crate::peers::tunnel_stats::TunnelStats;
 use crate::view::ClusterView;
 
@@ -143,16 +142,10 @@ impl RpcClient {
                 deadline_ms: deadline.as_millis() as u32,
                 request: Some(request),
             };
-            if calls
-                .frames
-                .send(frame.encode_to_vec().into())
-                .await
-                .is_err()
-            {
-                return Err(unreachable(to, "the connection ended"));
-            }
-            rx.await
-                .unwrap_or_else(|_| Err(unreachable(to, "the connection ended")))
+            let ended = || unreachable(to, "the connection ended");
+            let sent = calls.frames.send(frame.encode_to_vec().into()).await;
+            sent.map_err(|_| ended())?;
+            rx.await.map_err(|_| ended())?
         };
         match timeout(deadline, work).await {
             Ok(reply) => reply,
@@ -174,13 +167,9 @@ impl RpcClient {
         deadline: Duration,
     ) -> Reply {
         let died = async {
-            let mut members = self.view.watch();
-            let mut can_die = self.view.alive(to);
-            while can_die && self.view.alive(to) {
-                can_die = members.changed().await.is_ok();
-            }
-            if !can_die {
-                std::future::pending::<()>().await;
+            match self.view.alive(to) {
+                true => self.view.wait_until(|| !self.view.alive(to)).await,
+                false => std::future::pending().await,
             }
         };
         tokio::select! {
@@ -379,11 +368,7 @@ async fn return_to_direct(
         return;
     }
     let calls = std::mem::take(&mut peer.calls);
-    let way = Path {
-        connection,
-        through: None,
-    };
-    take(way, to, &mut peer, &ways);
+    take(direct(connection), to, &mut peer, &ways);
     drop(peer);
     tracing::info!(
         node = to.0,
@@ -421,35 +406,22 @@ pub(crate) struct Calls {
     pub(crate) next: Arc<AtomicU64>,
 }
 
-/// Opens a stream and sends its opening frame. With `far`, the rest of the stream is compressed.
-/// With `is_busy`, it is opened with [`Connection::open_busy`].
-pub(crate) async fn open_on(
-    connection: &dyn Connection,
-    what: stream_open::What,
+/// Writes the frames of `queue` in batches, until the queue is closed or the stream breaks.
+pub(crate) async fn write_frames(
+    mut queue: mpsc::Receiver<Bytes>,
+    mut tx: Box<dyn FrameSend>,
     far: bool,
-    is_busy: bool,
-) -> Result<FramedStream, folkmoot_transport::TransportError> {
-    let mut stream = match is_busy {
-        true => connection.open_busy().await?,
-        false => connection.open().await?,
-    };
-    let open = StreamOpen {
-        version: version::NODE,
-        what: Some(what),
-        packed: far,
-    };
-    stream.tx.send(open.encode_to_vec().into()).await?;
-    if far { packed(stream) } else { Ok(stream) }
+) {
+    let mut waiting = Vec::new();
+    while gather(&mut queue, far, &mut waiting).await && tx.send_many(&waiting).await.is_ok() {
+        waiting.clear();
+    }
 }
 
 /// Collects a batch of frames from `queue` into `waiting`. After the first frame it waits briefly
 /// for frames of other callers, longer between regions (`far`), because a packet costs more than a
 /// frame. Returns false when the queue is closed.
-pub(crate) async fn gather(
-    queue: &mut mpsc::Receiver<Bytes>,
-    far: bool,
-    waiting: &mut Vec<Bytes>,
-) -> bool {
+async fn gather(queue: &mut mpsc::Receiver<Bytes>, far: bool, waiting: &mut Vec<Bytes>) -> bool {
     if queue.recv_many(waiting, CALL_QUEUE).await == 0 {
         return false;
     }
@@ -468,18 +440,10 @@ pub(crate) async fn gather(
 /// Runs a stream of calls. When the stream ends, all open calls fail, and the next call opens
 /// another stream.
 pub(crate) fn run(stream: FramedStream, far: bool) -> Calls {
-    let (frames, mut queue) = mpsc::channel::<Bytes>(CALL_QUEUE);
+    let (frames, queue) = mpsc::channel::<Bytes>(CALL_QUEUE);
     let pending: Pending = Arc::default();
-    let FramedStream { mut tx, rx } = stream;
-    let mut writer = tokio::spawn(async move {
-        let mut waiting = Vec::new();
-        while gather(&mut queue, far, &mut waiting).await {
-            if tx.send_many(&waiting).await.is_err() {
-                break;
-            }
-            waiting.clear();
-        }
-    });
+    let FramedStream { tx, rx } = stream;
+    let mut writer = tokio::spawn(write_frames(queue, tx, far));
     let answers = Arc::clone(&pending);
     let closer = frames.clone();
     tokio::spawn(async move {

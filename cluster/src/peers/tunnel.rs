@@ -10,12 +10,13 @@ use folkmoot_transport::{
     Carrier, Connection, ConnectionStats, FrameRecv, FrameSend, FramedStream, PeerKind, Result,
     TransportError,
 };
-use folkmoot_wire::proto::{StreamOpen, TunnelAnswer, Via, stream_open};
-use folkmoot_wire::{Fault, NodeId, version};
+use folkmoot_wire::proto::{TunnelAnswer, Via, stream_open};
+use folkmoot_wire::{Fault, NodeId};
 use parking_lot::Mutex;
 use prost::Message;
 use tokio_util::sync::CancellationToken;
 
+use crate::peers::dialer::open_on;
 use crate::peers::tunnel_stats::{OpenTunnel, TunnelStats};
 
 /// The shared signal that ends all streams of a tunnel, with the reason.
@@ -96,14 +97,8 @@ impl Tunnel {
 
 /// Opens a stream to the intermediate node, and asks that node to forward it to `to`.
 async fn ask(below: &dyn Connection, to: NodeId) -> Result<FramedStream> {
-    let mut stream = below.open().await?;
-    let open = StreamOpen {
-        version: version::NODE,
-        what: Some(stream_open::What::Via(Via { to: to.0 })),
-        packed: false,
-    };
-    stream.tx.send(open.encode_to_vec().into()).await?;
-    Ok(stream)
+    let what = stream_open::What::Via(Via { to: to.0 });
+    open_on(below, what, false, false).await
 }
 
 /// Checks that the first frame of a stream is a `TunnelAnswer` in which the node `to` accepts it.

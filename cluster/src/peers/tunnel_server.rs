@@ -12,7 +12,7 @@ mod tests;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use folkmoot_transport::{FrameRecv, FrameSend, FramedStream, Result as Sent};
+use folkmoot_transport::{FrameRecv, FrameSend, FramedStream};
 use folkmoot_wire::proto::stream_open::What;
 use folkmoot_wire::proto::{StreamOpen, Tunnel, TunnelAnswer};
 use folkmoot_wire::{Code, Fault, NodeId, limits, version};
@@ -20,7 +20,7 @@ use prost::Message;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::timeout;
 
-use crate::peers::dialer::{Dialer, unreachable};
+use crate::peers::dialer::{Dialer, open_on, unreachable};
 use crate::peers::path::PathFinder;
 use crate::peers::tunnel_stats::{TunnelStats, TunnelledStream};
 use crate::view::ClusterView;
@@ -120,7 +120,8 @@ impl TunnelServer {
         let open = async {
             // Never over another tunnel.
             let connection = self.direct.get_soon(to).await?;
-            begin(&*connection, from)
+            let what = What::Tunnel(Tunnel { from: from.0 });
+            open_on(&*connection, what, false, false)
                 .await
                 .map_err(|error| unreachable(to, &error.to_string()))
         };
@@ -229,18 +230,4 @@ async fn opening(from: NodeId, stream: &mut FramedStream) -> Option<StreamOpen> 
         return None;
     }
     Some(open)
-}
-
-async fn begin(
-    connection: &dyn folkmoot_transport::Connection,
-    from: NodeId,
-) -> Sent<FramedStream> {
-    let mut stream = connection.open().await?;
-    let open = StreamOpen {
-        version: version::NODE,
-        what: Some(What::Tunnel(Tunnel { from: from.0 })),
-        packed: false,
-    };
-    stream.tx.send(open.encode_to_vec().into()).await?;
-    Ok(stream)
 }

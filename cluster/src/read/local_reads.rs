@@ -366,26 +366,7 @@ impl LocalReads {
         };
         Ok(self.members(place, &wanted)?.into())
     }
-}
 
-/// Converts a local query for members into a request to another node.
-#[must_use]
-pub fn question(wanted: &MembersWanted, group: Bytes, shard: u32) -> FindMembers {
-    FindMembers {
-        group,
-        shard,
-        as_voter: true,
-        by: Some(match &wanted.sorted {
-            Sorted::Role(role) => By::Role((*role).into()),
-            Sorted::Nick(prefix) => By::Nick(prefix.clone()),
-            Sorted::Banned => By::Banned(true),
-        }),
-        after: wanted.after.clone(),
-        limit: wanted.limit,
-    }
-}
-
-impl LocalReads {
     /// Counts the members who have read each seq.
     ///
     /// # Errors
@@ -459,32 +440,6 @@ impl LocalReads {
             limit: asked.limit,
         };
         Ok(self.find_readers(place, &wanted)?.into())
-    }
-}
-
-/// Builds the request that asks another node for the number of readers.
-#[must_use]
-pub fn count_question(seqs: &[u64], group: Bytes, shard: u32) -> CountReaders {
-    CountReaders {
-        group,
-        shard,
-        as_voter: true,
-        seqs: seqs.to_vec(),
-    }
-}
-
-/// Builds the request that asks another node for a list of readers.
-#[must_use]
-pub fn find_question(wanted: &ReadersWanted, group: Bytes, shard: u32) -> FindReaders {
-    FindReaders {
-        group,
-        shard,
-        as_voter: true,
-        seq: wanted.of.seq,
-        unread: wanted.of.unread,
-        as_shown: wanted.of.as_shown,
-        after: wanted.after.clone(),
-        limit: wanted.limit,
     }
 }
 

@@ -109,24 +109,18 @@ impl Reconciler {
         .await?;
         let stop = self.stop.child_token();
         self.watch_replica(&raft, stop.clone());
-        self.tasks
-            .spawn(self.mover(ShardId::META, &raft).run(stop.clone()));
+        self.spawn_until(&stop, self.mover(ShardId::META, &raft).run());
         self.shared.meta.set(MetaReplica { raft, stop });
         Ok(())
     }
 
     /// Builds the task that changes a shard's voters. The caller spawns it.
     pub(super) fn mover(&self, shard: ShardId, raft: &Arc<RaftShard>) -> VoterChange {
-        let stamps = Arc::clone(&self.shared.stamps);
         VoterChange {
-            me: self.shared.me,
+            shared: Arc::clone(&self.shared),
             shard,
             raft: Arc::clone(raft),
-            router: Arc::clone(&self.shared.router),
-            meta: Arc::clone(&self.shared.meta),
-            view: Arc::clone(&self.shared.view),
             timing: self.raft.clone(),
-            now_ms: Box::new(move || stamps.wall_ms()),
         }
     }
 }

@@ -150,14 +150,20 @@ impl Reconciler {
         self.ending.run_until_cancelled(handed).await;
     }
 
-    /// Runs a task of a replica until `stop` ends the replica.
-    fn spawn_until(
+    /// Spawns a task that is dropped, without another poll, when `stop` is cancelled.
+    pub(crate) fn spawn_until(
         &self,
         stop: &CancellationToken,
         task: impl Future<Output = ()> + Send + 'static,
     ) {
-        self.tasks
-            .spawn(stop.clone().run_until_cancelled_owned(task));
+        let stop = stop.clone();
+        self.tasks.spawn(async move {
+            tokio::select! {
+                biased;
+                () = stop.cancelled() => {}
+                () = task => {}
+            }
+        });
     }
 
     pub(super) fn write_durably(&self, batch: Batch) -> Result<(), StoreError> {
@@ -170,7 +176,6 @@ impl Reconciler {
     pub(super) async fn restart_feed(&self, shard: &Shard, version: u64) {
         if let Some(feed) = self.shared.feeds.get(shard.id) {
             let replaced = Applied {
-                pushes: Vec::new(),
                 version,
                 replaced: true,
                 ..Applied::default()
@@ -254,7 +259,7 @@ impl Reconciler {
         let leadership = self.watch_replica(&raft, stop.clone());
         let stamps = Arc::clone(&self.shared.stamps);
         let (reads, view) = (
-            Arc::clone(&self.shared.read_router.reads),
+            Arc::clone(&self.shared.reads),
             Arc::clone(&self.shared.view),
         );
         let keys = Box::new(move |group: &_| reads.group_keys(&view.place_of(group)));
@@ -271,14 +276,10 @@ impl Reconciler {
             voter: voter.clone(),
             added: work.outbox.subscribe(),
             awaited: Arc::default(),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            reader: Arc::clone(&self.shared.read_router),
+            shared: Arc::clone(&self.shared),
         };
         let ledger_tasks = LedgerTasks {
-            read_router: Arc::clone(&self.shared.read_router),
-            router: Arc::clone(&self.shared.router),
-            stamps: Arc::clone(&self.shared.stamps),
+            shared: Arc::clone(&self.shared),
             ledger: Arc::clone(&self.ledger),
             port: Arc::clone(&self.sweeper.port),
         };
@@ -291,55 +292,38 @@ impl Reconciler {
             voter: voter.clone(),
             region: shard.region,
             feed: feed.clone(),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            view: Arc::clone(&self.shared.view),
+            shared: Arc::clone(&self.shared),
             consumers: Arc::clone(&self.consumers),
             progress: Arc::clone(&self.events),
         };
         let mover = self.mover(shard.id, &voter.raft);
         let collector = TombstoneGc {
             voter: voter.clone(),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            peers: Arc::clone(&self.shared.peers),
-            view: Arc::clone(&self.shared.view),
+            shared: Arc::clone(&self.shared),
         };
         let cuts = Cuts {
             voter: voter.clone(),
             deadlines: work.deadlines.clone(),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            view: Arc::clone(&self.shared.view),
-            stamps: Arc::clone(&self.shared.stamps),
+            shared: Arc::clone(&self.shared),
             consumers: Arc::clone(&self.consumers),
             progress: Arc::clone(&self.cuts),
             blocking: Arc::clone(&self.blocking),
         };
         let raiser = VersionRaiser {
             voter: voter.clone(),
-            store: Arc::clone(&self.shared.store),
-            versions: self.shared.versions(),
-            view: Arc::clone(&self.shared.view),
+            shared: Arc::clone(&self.shared),
         };
         let rehomer = Rehomer {
             voter: voter.clone(),
             has_moves: work.has_moves.subscribe(),
             outbox_awaited: Arc::clone(&outbox.awaited),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            view: Arc::clone(&self.shared.view),
+            shared: Arc::clone(&self.shared),
             announced: Default::default(),
         };
         let splitter = Splitter {
             voter: voter.clone(),
             outbox_awaited: Arc::clone(&outbox.awaited),
-            local_replicas: Arc::clone(&self.shared.local_replicas),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            meta: Arc::clone(&self.shared.meta),
-            view: Arc::clone(&self.shared.view),
-            stamps: Arc::clone(&self.shared.stamps),
+            shared: Arc::clone(&self.shared),
         };
         self.shared.local_replicas.insert(voter);
         self.spawn_until(&stop, splitter.run());
@@ -348,15 +332,15 @@ impl Reconciler {
         self.tasks.spawn(cuts.run(stop.clone()));
         self.spawn_until(&stop, raiser.run());
         self.spawn_until(&stop, rehomer.run());
-        self.tasks.spawn(outbox.run(stop.clone()));
+        self.spawn_until(&stop, outbox.run());
         self.spawn_until(&stop, ledger_tasks.run());
         self.spawn_until(&stop, reports.run());
         self.spawn_until(&stop, sweeps);
-        self.tasks.spawn(events.run(stop.clone()));
+        self.spawn_until(&stop, Arc::new(events).run());
         match is_upgraded {
-            true => self.tasks.spawn(mover.run_after_upgrade(stop)),
-            false => self.tasks.spawn(mover.run(stop)),
-        };
+            true => self.spawn_until(&stop, mover.run_after_upgrade()),
+            false => self.spawn_until(&stop, mover.run()),
+        }
         Ok(())
     }
 
@@ -366,10 +350,7 @@ impl Reconciler {
         Tasks {
             voter: voter.clone(),
             added,
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            view: Arc::clone(&self.shared.view),
-            stamps: Arc::clone(&self.shared.stamps),
+            shared: Arc::clone(&self.shared),
             work,
         }
     }

@@ -18,7 +18,6 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, ShardId, limits};
 use parking_lot::Mutex;
 use tokio::sync::{broadcast, mpsc, oneshot, watch};
-use tokio::task::JoinHandle;
 use tokio::time::{Instant, MissedTickBehavior, interval};
 use tokio_util::sync::CancellationToken;
 
@@ -117,8 +116,6 @@ pub struct NewEntries {
 /// The status of a feed.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct FeedStatus {
-    /// Number of times that the feed has published changes. Watchers use it to notice new data.
-    pub publications: u64,
     /// This node has all changes up to this version of the shard.
     pub watermark: u64,
     /// Number of followers.
@@ -229,7 +226,6 @@ pub struct ChangeFeeds {
     publisher: Arc<Publisher>,
     stop: CancellationToken,
     feeds: Mutex<BTreeMap<ShardId, FeedHandle>>,
-    tasks: Mutex<Vec<JoinHandle<()>>>,
 }
 
 impl ChangeFeeds {
@@ -240,7 +236,6 @@ impl ChangeFeeds {
             publisher,
             stop,
             feeds: Mutex::default(),
-            tasks: Mutex::default(),
         }
     }
 
@@ -290,8 +285,7 @@ impl ChangeFeeds {
             row_news,
         };
         self.feeds.lock().insert(shard.id, handle.clone());
-        let run = tokio::spawn(task.run(requests, published, self.stop.clone()));
-        self.tasks.lock().push(run);
+        tokio::spawn(task.run(requests, published, self.stop.clone()));
         Ok(handle)
     }
 }
@@ -392,7 +386,7 @@ impl FeedTask {
         if let Some(slots) = applied.slots {
             self.handle(Event::Slots { slots });
         }
-        self.tell(true);
+        self.update_watchers();
     }
 
     /// Adds the new entries to the traffic statistics, except those of users' self groups and of
@@ -424,7 +418,7 @@ impl FeedTask {
                 let heads = self.feed.name_own(&names);
                 self.publisher
                     .publish(self.shard.id, FeedEvent::Pushes(&heads));
-                self.tell(true);
+                self.update_watchers();
             }
             Err(error) => {
                 tracing::error!(shard = self.shard.id.0, %error, "cannot read which groups have moved after a snapshot: the change feed of this shard is outdated")
@@ -462,7 +456,7 @@ impl FeedTask {
                 self.handle(Event::Closed { id });
             }
         }
-        self.tell(false);
+        self.update_watchers();
     }
 
     /// Passes an event to the feed, and sends the resulting pushes. Removes a subscriber whose
@@ -481,24 +475,16 @@ impl FeedTask {
         }
     }
 
-    /// Updates the status and the wanted groups for their watchers. `published`: the feed has just
-    /// published changes of the shard.
-    fn tell(&mut self, published: bool) {
-        let (watermark, followers, lost) = (
-            self.feed.watermark(),
-            self.feed.followers(),
-            self.feed.lost(),
-        );
-        let needs_all_heads = self.feed.needs_all_heads();
+    /// Updates the status and the wanted groups for their watchers.
+    fn update_watchers(&mut self) {
         if let Some(error) = self.feed.take_failure() {
             tracing::error!(shard = self.shard.id.0, %error, "cannot read the head of a group: followers and sessions miss it until the group changes");
         }
         self.status.send_modify(|status| {
-            status.needs_all_heads = needs_all_heads;
-            status.publications += u64::from(published);
-            status.watermark = watermark;
-            status.followers = followers;
-            status.lost = lost;
+            status.needs_all_heads = self.feed.needs_all_heads();
+            status.watermark = self.feed.watermark();
+            status.followers = self.feed.followers();
+            status.lost = self.feed.lost();
         });
         let wishes = self.feed.take_wishes();
         if !wishes.is_empty() {

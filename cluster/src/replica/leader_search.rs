@@ -3,11 +3,10 @@
 use std::collections::BTreeSet;
 
 use folkmoot_consensus::Sequencer;
-use folkmoot_wire::proto::NotLeader;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 
 use crate::replica::local_replica::LocalReplicas;
-use crate::replica::proposal_batcher::NotDone;
+use crate::replica::proposal_batcher::{NotDone, not_leader};
 use crate::view::ClusterView;
 
 /// Maximum number of nodes that are asked, one after the other, to find the leader of a shard.
@@ -23,11 +22,7 @@ pub fn leading_term(local_replicas: &LocalReplicas, shard: ShardId) -> Result<u6
     let status = voter.raft.status();
     match status.is_leader {
         true => Ok(status.term),
-        false => Err(NotDone::NotLeader(NotLeader {
-            shard: shard.0,
-            leader: status.leader.map_or(0, |node| node.0),
-            term: status.term,
-        })),
+        false => Err(not_leader(shard, status.leader, status.term)),
     }
 }
 

@@ -11,7 +11,6 @@ mod tests;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use folkmoot_consensus::{ProposeError, RaftShard, Sequencer};
 use folkmoot_replication::meta::upgrade;
 use folkmoot_replication::relay::rendezvous;
@@ -99,11 +98,7 @@ impl MetaShard {
     /// When the store fails.
     pub fn keep(store: &dyn Store, meta: &MetaState) -> Result<(), StoreError> {
         let mut batch = Batch::default();
-        batch.put(
-            Table::Node,
-            Bytes::from_static(META_KEY),
-            value::encode_value(meta),
-        );
+        batch.put(Table::Node, META_KEY, value::encode_value(meta));
         store.write(batch)?;
         store.sync()
     }
@@ -203,17 +198,12 @@ impl MetaShard {
     /// Answers a poll as soon as there is a newer version. Returns an empty state, or version 0,
     /// when there is none in time.
     pub async fn answer(&self, fetch: FetchMeta) -> node_reply::Reply {
-        let mut changed = self.view.watch();
         let wait = Duration::from_millis(u64::from(fetch.wait_ms)).min(POLL);
-        let news = async {
-            loop {
-                let state = Arc::clone(self.view.placement().state());
-                if state.version > fetch.newer_than || changed.changed().await.is_err() {
-                    return state;
-                }
-            }
+        let newer = self.view.wait_until(|| self.version() > fetch.newer_than);
+        let state = match timeout(wait, newer).await {
+            Ok(()) => Arc::clone(self.view.placement().state()),
+            Err(_) => Arc::default(),
         };
-        let state = timeout(wait, news).await.unwrap_or_default();
         match fetch.only_version {
             true => node_reply::Reply::MetaVersion(state.version),
             false => node_reply::Reply::Meta((*state).clone()),
@@ -221,23 +211,16 @@ impl MetaShard {
     }
 
     /// Polls other nodes for newer meta states whenever this node does not lead, until it stops.
-    pub async fn run(self: Arc<Self>, peers: Arc<RpcClient>, stop: CancellationToken) {
+    pub async fn run(self: Arc<Self>, peers: Arc<RpcClient>) {
         let mut turn = 0;
-        let rounds = async {
-            loop {
-                // Nodes with a replica poll too: the replica may be behind, or may not reach
-                // the leader.
-                if self.leads() {
-                    sleep_until(self.view.next_beat(CHECK_LEADERSHIP)).await;
-                } else if !self.round(&peers, &mut turn).await {
-                    sleep(PAUSE).await;
-                }
+        loop {
+            // Nodes with a replica poll too: the replica may be behind, or may not reach
+            // the leader.
+            if self.leads() {
+                sleep_until(self.view.next_beat(CHECK_LEADERSHIP)).await;
+            } else if !self.round(&peers, &mut turn).await {
+                sleep(PAUSE).await;
             }
-        };
-        tokio::select! {
-            biased;
-            () = stop.cancelled() => {}
-            () = rounds => {}
         }
     }
 

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use folkmoot_consensus::{ProposeError, Sequencer};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{NotLeader, Outcome, Outcomes};
-use folkmoot_wire::{Code, Fault, ShardId, limits, safeguard};
+use folkmoot_wire::{Code, Fault, NodeId, ShardId, limits, safeguard};
 use prost::Message;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};
@@ -323,13 +323,18 @@ pub(crate) fn outcomes_of(answer: Answer, count: usize) -> Result<Vec<Outcome>, 
     }
 }
 
+/// Builds the answer of a node that does not lead `shard`. It names the `leader`, if one is known.
+pub(crate) fn not_leader(shard: ShardId, leader: Option<NodeId>, term: u64) -> NotDone {
+    NotDone::NotLeader(NotLeader {
+        shard: shard.0,
+        leader: leader.map_or(0, |node| node.0),
+        term,
+    })
+}
+
 pub(super) fn not_done(id: ShardId, error: ProposeError) -> NotDone {
     match error {
-        ProposeError::NotLeader { leader, term } => NotDone::NotLeader(NotLeader {
-            shard: id.0,
-            leader: leader.map_or(0, |node| node.0),
-            term,
-        }),
+        ProposeError::NotLeader { leader, term } => not_leader(id, leader, term),
         ProposeError::Busy => {
             NotDone::Fault(Fault::from(Code::Busy).retry_after(limits::BUSY_RETRY_MS))
         }

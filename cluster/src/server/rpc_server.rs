@@ -22,22 +22,20 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use crate::answerers::Questions;
+use crate::cluster_port::NodePort;
 use crate::cluster_port::absent::AbsentUsers;
 use crate::deps::{HttpSessions, Joins, StatusSource};
 use crate::health::vote_eligibility::VoteEligibility;
 use crate::join::join_server;
-use crate::meetings::MeetingKeeper;
 use crate::peers::compression::packed;
-use crate::peers::rpc_client::gather;
+use crate::peers::rpc_client::write_frames;
 use crate::peers::tunnel_server::TunnelServer;
-use crate::presence::PresenceTracker;
 use crate::replica::encoded_commands::EncodedCommands;
 use crate::replica::local_replica::hand_over;
 use crate::replica::proposal_batcher::NotDone;
 use crate::server::{follow_server, lane_server};
 use crate::shared::Shared;
 use crate::signals::SignalRouter;
-use crate::write::store_and_forward::StoreAndForward;
 
 /// Maximum number of concurrently handled requests of one stream. Further requests wait in the
 /// stream.
@@ -55,10 +53,8 @@ pub struct RpcServer {
     /// Admits new nodes.
     pub joins: Arc<dyn Joins>,
     pub status: Arc<dyn StatusSource>,
-    pub store_and_forward: Arc<StoreAndForward>,
-    pub presences: Arc<PresenceTracker>,
+    pub port: Arc<NodePort>,
     pub signals: Arc<SignalRouter>,
-    pub meetings: Arc<MeetingKeeper>,
     pub absent: Arc<AbsentUsers>,
     pub edge_port: Weak<dyn EdgePort>,
     pub http_sessions: Arc<OnceLock<Weak<dyn HttpSessions>>>,
@@ -130,25 +126,19 @@ impl RpcServer {
         let Some(key) = connection.peer_key() else {
             return true;
         };
-        let accepted = self
-            .shared
-            .view
-            .wait_until_accepts(self.shared.me, from, key, true);
+        let view = &self.shared.view;
+        let accepted = view.wait_until(|| view.accepts(self.shared.me, from, key));
         let accepted = timeout(limits::RPC_DEADLINE, accepted);
         matches!(self.stop.run_until_cancelled(accepted).await, Some(Ok(())))
     }
 
     /// Waits until the connection's key is no longer accepted for the node `from`.
     async fn distrusted(&self, from: NodeId, connection: &dyn Connection) {
-        match connection.peer_key() {
-            Some(key) => {
-                self.shared
-                    .view
-                    .wait_until_accepts(self.shared.me, from, key, false)
-                    .await
-            }
-            None => std::future::pending().await,
-        }
+        let Some(key) = connection.peer_key() else {
+            return std::future::pending().await;
+        };
+        let is_refused = || !self.shared.view.accepts(self.shared.me, from, key);
+        self.shared.view.wait_until(is_refused).await;
     }
 
     /// Waits until a node has left the cluster, and a moment longer, so that the node can
@@ -197,17 +187,9 @@ impl RpcServer {
 
     /// Answers the RPC requests of one stream concurrently. `far`: the caller is in another region.
     async fn calls(self: Arc<Self>, from: NodeId, stream: FramedStream, far: bool) {
-        let FramedStream { mut tx, mut rx } = stream;
-        let (answers, mut queue) = mpsc::channel::<Bytes>(ANSWERS);
-        let writer = tokio::spawn(async move {
-            let mut waiting = Vec::new();
-            while gather(&mut queue, far, &mut waiting).await {
-                if tx.send_many(&waiting).await.is_err() {
-                    return;
-                }
-                waiting.clear();
-            }
-        });
+        let FramedStream { tx, mut rx } = stream;
+        let (answers, queue) = mpsc::channel::<Bytes>(ANSWERS);
+        let writer = tokio::spawn(write_frames(queue, tx, far));
         let places = Arc::new(Semaphore::new(AT_ONCE));
         while let Ok(Some(frame)) = rx.recv().await {
             let Ok(request) = NodeRequest::decode(frame) else {
@@ -249,6 +231,7 @@ impl RpcServer {
         if changes && self.shared.view.has_left(from) {
             return Err(Code::Forbidden.into());
         }
+        let reads = &self.shared.reads;
         match what {
             node_request::Request::Raft(message) => self.raft(from, message).await,
             node_request::Request::Propose(propose) => {
@@ -259,84 +242,70 @@ impl RpcServer {
                 proposed.unwrap_or_else(|_| Err(Code::Deadline.into()))
             }
             node_request::Request::FetchLog(fetch) => {
-                let (shard, group) = self.asked(fetch.shard, &fetch.group)?;
-                self.may_answer(&shard, fetch.as_voter)?;
+                let (shard, group) = self.target(fetch.shard, &fetch.group, fetch.as_voter)?;
                 let slice = self.shared.fetch_log(shard.place(group), &fetch).await;
                 self.unless_moved(&shard, &group, slice.map(node_reply::Reply::Log))
             }
             node_request::Request::FetchRows(fetch) => {
-                let (shard, group) = self.asked(fetch.shard, &fetch.group)?;
-                self.may_answer(&shard, fetch.as_voter)?;
-                let page = self.shared.reads.fetch_rows(&shard.place(group), &fetch);
+                let (shard, group) = self.target(fetch.shard, &fetch.group, fetch.as_voter)?;
+                let page = reads.fetch_rows(&shard.place(group), &fetch);
                 self.unless_moved(&shard, &group, page.map(node_reply::Reply::Rows))
             }
             node_request::Request::FindMembers(find) => {
-                let (shard, group) = self.asked(find.shard, &find.group)?;
-                self.may_answer(&shard, find.as_voter)?;
-                let page = self.shared.reads.find_members(&shard.place(group), find);
+                let (shard, group) = self.target(find.shard, &find.group, find.as_voter)?;
+                let page = reads.find_members(&shard.place(group), find);
                 self.unless_moved(&shard, &group, page.map(node_reply::Reply::Members))
             }
             node_request::Request::CountReaders(asked) => {
-                let (shard, group) = self.asked(asked.shard, &asked.group)?;
-                self.may_answer(&shard, asked.as_voter)?;
-                let counts = self.shared.reads.count_readers(&shard.place(group), &asked);
+                let (shard, group) = self.target(asked.shard, &asked.group, asked.as_voter)?;
+                let counts = reads.count_readers(&shard.place(group), &asked);
                 self.unless_moved(&shard, &group, counts.map(node_reply::Reply::ReaderCounts))
             }
             node_request::Request::FindReaders(asked) => {
-                let (shard, group) = self.asked(asked.shard, &asked.group)?;
-                self.may_answer(&shard, asked.as_voter)?;
-                let page = self
-                    .shared
-                    .reads
-                    .page_of_readers(&shard.place(group), asked);
+                let (shard, group) = self.target(asked.shard, &asked.group, asked.as_voter)?;
+                let page = reads.page_of_readers(&shard.place(group), asked);
                 self.unless_moved(&shard, &group, page.map(node_reply::Reply::Members))
             }
             node_request::Request::FetchMessages(fetch) => {
                 let wanted = fetch.wanted.as_ref().ok_or(Code::Invalid)?;
-                let (shard, group) = self.asked(fetch.shard, &wanted.group)?;
-                self.may_answer(&shard, fetch.as_voter)?;
+                let (shard, group) = self.target(fetch.shard, &wanted.group, fetch.as_voter)?;
                 let found = self.shared.fetch_messages(shard.place(group), &fetch).await;
                 self.unless_moved(&shard, &group, found.map(node_reply::Reply::Messages))
             }
             node_request::Request::FetchThreads(fetch) => {
-                let (shard, group) = self.asked(fetch.shard, &fetch.group)?;
-                self.may_answer(&shard, fetch.as_voter)?;
-                let found = self.shared.reads.threads(&shard.place(group), &fetch);
+                let (shard, group) = self.target(fetch.shard, &fetch.group, fetch.as_voter)?;
+                let found = reads.threads(&shard.place(group), &fetch);
                 self.unless_moved(&shard, &group, found.map(node_reply::Reply::Threads))
             }
             node_request::Request::ScanGroups(scan) => {
                 let shard = self.shard(ShardId(scan.shard))?;
                 self.may_answer(&shard, true)?;
                 let owned = self.shared.local_replicas.kept(shard.id);
-                let found = self.shared.reads.scan_groups(&shard, owned, &scan)?;
+                let found = reads.scan_groups(&shard, owned, &scan)?;
                 Ok(node_reply::Reply::ScannedGroups(found))
             }
             node_request::Request::LookUpUser(wanted) => {
                 self.may_answer(&self.shard(ShardId(wanted.shard))?, true)?;
-                Ok(node_reply::Reply::User(self.shared.reads.user(&wanted)?))
+                Ok(node_reply::Reply::User(reads.user(&wanted)?))
             }
             node_request::Request::ReconcileRows(asked) => {
-                let (shard, group) = self.asked(asked.shard, &asked.group)?;
-                let diff = self
-                    .shared
-                    .reads
-                    .reconcile(&shard.place(group), &asked)
-                    .await;
+                let (shard, group) = self.target(asked.shard, &asked.group, false)?;
+                let diff = reads.reconcile(&shard.place(group), &asked).await;
                 self.unless_moved(&shard, &group, diff.map(node_reply::Reply::RowDiff))
             }
             node_request::Request::FetchHead(fetch) => self.head(&fetch),
             node_request::Request::FetchStandings(fetch) => self.standings(&fetch),
             node_request::Request::Tentative(news) => Ok(node_reply::Reply::Held(
-                self.store_and_forward.receive(news).await?,
+                self.port.store_and_forward.receive(news).await?,
             )),
-            node_request::Request::Presence(news) => self.presences.answer(from, &news),
+            node_request::Request::Presence(news) => self.port.presences.answer(from, &news),
             node_request::Request::PresenceStates(states) => {
-                self.presences.forward_push(&self.edge_port, &states)
+                self.port.presences.forward_push(&self.edge_port, &states)
             }
             node_request::Request::Signals(request) => {
                 self.signals.answer(&self.edge_port, from, request).await
             }
-            node_request::Request::Visit(visit) => self.meetings.answer(visit),
+            node_request::Request::Visit(visit) => self.port.meetings.answer(visit),
             node_request::Request::AbsentNews(news) => self.absent.answer(news),
             node_request::Request::NetworkMedians(told) => {
                 if let Some(edge_port) = self.edge_port.upgrade() {
@@ -396,7 +365,7 @@ impl RpcServer {
             node_request::Request::ListGroups(list) => {
                 let placement = self.shared.view.placement();
                 Ok(node_reply::Reply::GroupHeads(
-                    self.shared.reads.list(&placement, &list, "")?,
+                    reads.list(&placement, &list, "")?,
                 ))
             }
             node_request::Request::Join(join) => Ok(node_reply::Reply::Joined(
@@ -474,8 +443,8 @@ fn unknown() -> Fault {
 
 impl RpcServer {
     /// Resolves the shard and the group of a request. Shard 0 means the shard in which the group
-    /// was created.
-    fn asked(&self, shard: u32, group: &Bytes) -> Result<(Shard, GroupId), Fault> {
+    /// was created. Also checks the request with [`Self::may_answer`].
+    fn target(&self, shard: u32, group: &Bytes, as_voter: bool) -> Result<(Shard, GroupId), Fault> {
         let group = GroupId::from_slice(group)
             .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
         let shard = match shard {
@@ -485,6 +454,7 @@ impl RpcServer {
             }
             shard => self.shard(ShardId(shard))?,
         };
+        self.may_answer(&shard, as_voter)?;
         Ok((shard, group))
     }
 
@@ -585,8 +555,7 @@ impl RpcServer {
     }
 
     fn head(&self, fetch: &FetchHead) -> Reply {
-        let (shard, group) = self.asked(fetch.shard, &fetch.group)?;
-        self.may_answer(&shard, fetch.as_voter)?;
+        let (shard, group) = self.target(fetch.shard, &fetch.group, fetch.as_voter)?;
         let reply = node_reply::Reply::Head(GroupHead {
             group: fetch.group.clone(),
             head: self.shared.reads.head(&shard.place(group))?,

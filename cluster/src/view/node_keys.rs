@@ -29,17 +29,4 @@ impl ClusterView {
         let mut others = others.peekable();
         others.peek().is_some() && others.all(|id| !self.alive(id))
     }
-
-    /// Waits until [`ClusterView::accepts`] gives the answer `expected`.
-    pub async fn wait_until_accepts(
-        &self,
-        me: NodeId,
-        peer: NodeId,
-        key: Fingerprint,
-        expected: bool,
-    ) {
-        let mut changed = self.watch();
-        // `changed` cannot fail: `self` holds the sender.
-        while self.accepts(me, peer, key) != expected && changed.changed().await.is_ok() {}
-    }
 }

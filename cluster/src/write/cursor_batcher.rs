@@ -19,7 +19,6 @@ use futures_util::stream::{FuturesUnordered, StreamExt};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout, timeout_at};
-use tokio_util::sync::CancellationToken;
 
 use crate::read::read_router::ReadRouter;
 use crate::view::ClusterView;
@@ -71,12 +70,7 @@ impl CursorBatcher {
 
     /// Sends the changes until the node stops. A home that does not answer delays only its own
     /// changes.
-    pub async fn run(
-        self: Arc<Self>,
-        router: Arc<Router>,
-        reader: Arc<ReadRouter>,
-        stop: CancellationToken,
-    ) {
+    pub async fn run(self: Arc<Self>, router: Arc<Router>, reader: Arc<ReadRouter>) {
         let view = &*reader.view;
         let mut sending = FuturesUnordered::new();
         let mut busy = BTreeSet::new();
@@ -84,7 +78,6 @@ impl CursorBatcher {
         loop {
             tokio::select! {
                 biased;
-                () = stop.cancelled() => return,
                 Some(shard) = sending.next() => {
                     busy.remove(&shard);
                 }

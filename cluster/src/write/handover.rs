@@ -14,7 +14,6 @@ use folkmoot_wire::{Code, Fault, GroupId, NodeId, ShardId, limits};
 use futures_util::future::join_all;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use tokio::time::{sleep, timeout};
-use tokio_util::sync::CancellationToken;
 
 use crate::peers::rpc_client::Class;
 use crate::write::home_search::final_results;
@@ -66,7 +65,7 @@ impl Rounds {
 impl StoreAndForward {
     /// Hands messages over until the node stops. An unreachable home delays only its own
     /// messages.
-    pub async fn run(self: Arc<Self>, stop: CancellationToken) {
+    pub async fn run(self: Arc<Self>) {
         let mut rounds = Rounds::default();
         let mut busy = BTreeSet::new();
         let mut at_work = FuturesUnordered::new();
@@ -79,7 +78,6 @@ impl StoreAndForward {
             };
             tokio::select! {
                 biased;
-                () = stop.cancelled() => return,
                 Some(batch) = at_work.next() => {
                     busy.remove(&batch);
                     continue;
@@ -110,10 +108,8 @@ impl StoreAndForward {
     /// The groups with tentative messages, by batch.
     fn batches(&self) -> BTreeMap<Batch, Vec<GroupId>> {
         let mut batches: BTreeMap<Batch, Vec<GroupId>> = BTreeMap::new();
-        let (view, placement) = (
-            &self.parts.read_router.view,
-            self.parts.read_router.view.placement(),
-        );
+        let view = &self.parts.read_router.view;
+        let placement = view.placement();
         for group in self.known.lock().groups() {
             let born = placement.birth_shard(&group).map(|shard| shard.id);
             let home = view.home_of(&group).map(|shard| shard.id);

@@ -27,7 +27,6 @@ use crate::peers::rpc_client::RpcClient;
 use crate::replica::encoded_commands::EncodedCommands;
 use crate::replica::proposal_batcher::{Answer, NotDone};
 use crate::view::ClusterView;
-pub(crate) use lane::former_leader;
 use lane::{Lane, LeaderOf};
 
 // An attempt to open a lane must time out before the next one begins.

@@ -8,8 +8,8 @@ use folkmoot_chat::{check_encrypted, may_post, may_set, must_wait};
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::tentative::{PendingMembership, Tentative};
 use folkmoot_wire::proto::{
-    FetchMessages, GetMessages, GroupValue, Kind, MemberAuthority, MemberStatus, MemberValue, Role,
-    row,
+    FetchMessages, GetMessages, GroupKeysValue, GroupValue, Kind, MemberAuthority, MemberStatus,
+    MemberValue, Role, Row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault};
@@ -69,7 +69,8 @@ impl StoreAndForward {
         {
             return Ok(true);
         }
-        let Some(row::Value::GroupKeys(keys)) = self.row(message, &RowKey::GroupKeys)? else {
+        let row = self.row(message, &RowKey::GroupKeys)?;
+        let Some(keys) = row.and_then(Row::content::<GroupKeysValue>) else {
             return Ok(false);
         };
         // Refuse a retry that was encrypted anew: this node would keep the earlier version, whose
@@ -82,10 +83,7 @@ impl StoreAndForward {
     }
 
     fn group(&self, message: &Tentative) -> Result<Option<GroupValue>, Fault> {
-        Ok(match self.row(message, &RowKey::Group)? {
-            Some(row::Value::Group(group)) => Some(group),
-            _ => None,
-        })
+        Ok(self.row(message, &RowKey::Group)?.and_then(Row::content))
     }
 
     /// Whether slow mode or the rules of the group forbid the message. A message that was already
@@ -160,12 +158,8 @@ impl StoreAndForward {
 
     /// The member row of the sender in the local replica.
     pub(crate) fn member(&self, message: &Tentative) -> Result<Option<MemberValue>, Fault> {
-        Ok(
-            match self.row(message, &RowKey::Member(message.attempt().user))? {
-                Some(row::Value::Member(member)) => Some(member),
-                _ => None,
-            },
-        )
+        let row = self.row(message, &RowKey::Member(message.attempt().user))?;
+        Ok(row.and_then(Row::content))
     }
 
     /// Whether the local replica has the rows of the message's group. Without them it may not know
@@ -176,10 +170,9 @@ impl StoreAndForward {
         Ok(head.is_some_and(|head| head.version > 0))
     }
 
-    fn row(&self, message: &Tentative, key: &RowKey) -> Result<Option<row::Value>, Fault> {
+    fn row(&self, message: &Tentative, key: &RowKey) -> Result<Option<Row>, Fault> {
         let place = self.parts.read_router.view.place_of(&message.group);
-        let row = self.parts.read_router.reads.row(&place, key)?;
-        Ok(row.and_then(|row| row.value))
+        self.parts.read_router.reads.row(&place, key)
     }
 }
 

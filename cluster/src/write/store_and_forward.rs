@@ -24,7 +24,7 @@ use folkmoot_replication::placement::Shard;
 use folkmoot_replication::tentative::{
     Attempt, Bounds, Page, PendingMembership, Tentative, Tentatives, Told,
 };
-use folkmoot_storage::{Batch, Commit, Direction, Store, StoreError, Table, keys, value};
+use folkmoot_storage::{Batch, Commit, Store, StoreError, Table, keys, scan_pages, value};
 use folkmoot_wire::proto::{
     Accepted, Append, Command, EntryHeader, Held, Outcome, SealedEntry, Settled, TentativeNews,
     command, outcome,
@@ -36,7 +36,6 @@ use parking_lot::Mutex;
 use prost::Message;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::{Instant, timeout};
-use tokio_util::sync::CancellationToken;
 
 use crate::read::local_reads::storage;
 use crate::read::read_router::ReadRouter;
@@ -94,14 +93,8 @@ impl StoreAndForward {
             bytes: limits::TENTATIVE_BYTES,
             silence: limits::TENTATIVE_SILENCE,
         });
-        let (mut from, to) = keys::node::tentatives();
-        loop {
-            let page = parts
-                .store
-                .scan(Table::Node, &from, &to, 1_000, Direction::Forward)?;
-            let Some((last, _)) = page.last() else { break };
-            from = keys::successor(last);
-            for (_, bytes) in page {
+        for page in scan_pages(&*parts.store, Table::Node, keys::node::tentatives(), 1_000) {
+            for (_, bytes) in page? {
                 if let Some(tentative) = tentative_of(value::decode_value(bytes)?) {
                     // The messages fitted into the bounds before the restart, so they fit now.
                     let _ = known.take(tentative, true, Duration::ZERO);
@@ -190,16 +183,11 @@ impl StoreAndForward {
     /// Statistics since the start, by name: messages accepted from clients of this edge, and
     /// the outcomes of the messages that this node stored.
     pub fn counts(&self) -> [(&'static str, u64); 3] {
-        let Counts {
-            accepted,
-            committed,
-            refused,
-        } = &self.counts;
         let of = |count: &AtomicU64| count.load(Ordering::Relaxed);
         [
-            ("accepted", of(accepted)),
-            ("committed", of(committed)),
-            ("refused", of(refused)),
+            ("accepted", of(&self.counts.accepted)),
+            ("committed", of(&self.counts.committed)),
+            ("refused", of(&self.counts.refused)),
         ]
     }
 
@@ -407,10 +395,8 @@ impl StoreAndForward {
 }
 
 pub(super) fn command_of(tentative: &Tentative) -> Command {
-    Command {
-        group: tentative.group.to_bytes(),
-        op: Some(command::Op::Append(tentative.append.clone())),
-    }
+    let append = command::Op::Append(tentative.append.clone());
+    Command::for_group(&tentative.group, append)
 }
 
 fn tentative_of(command: Command) -> Option<Tentative> {
@@ -523,19 +509,13 @@ impl Effects {
 impl StoreAndForward {
     /// Shows each outcome queued in `Effects` as soon as the local replica has its effect. Runs
     /// until the node stops.
-    pub async fn show_effects(self: Arc<Self>, stop: CancellationToken) {
-        let work = async {
-            loop {
-                self.effects.work.notified().await;
-                let due = std::mem::take(&mut *self.effects.due.lock());
-                join_all(
-                    due.into_iter()
-                        .map(|(group, settled)| self.show_effect(group, settled)),
-                )
-                .await;
-            }
-        };
-        let _ = stop.run_until_cancelled(work).await;
+    pub async fn show_effects(self: Arc<Self>) {
+        loop {
+            self.effects.work.notified().await;
+            let due = std::mem::take(&mut *self.effects.due.lock());
+            let show = |(group, settled)| self.show_effect(group, settled);
+            join_all(due.into_iter().map(show)).await;
+        }
     }
 
     async fn show_effect(&self, group: GroupId, settled: Settled) {

@@ -25,7 +25,6 @@ use crate::read::local_reads::storage;
 use crate::read::log_proof::Page;
 use crate::shared::Shared;
 use crate::view::ClusterView;
-use crate::write::outcome::judged;
 
 /// Maximum number of parts that one group adds or rewrites before the other groups have their turn.
 const PARTS: usize = 100;
@@ -245,12 +244,8 @@ impl GroupParts<'_> {
 
     async fn propose(&self, op: Op) -> Result<(), Fault> {
         let command = Command::for_group(&self.group, op);
-        let mut outcomes = self
-            .shared
-            .router
-            .propose(self.shard, vec![command])
-            .await?;
-        judged(outcomes.pop().unwrap_or_default()).map(drop)
+        let outcome = self.shared.router.propose_one(self.shard, command);
+        outcome.await.map(drop)
     }
 }
 

@@ -109,7 +109,7 @@ impl Stream {
     }
 
     fn start(&self) -> Result<Start, StoreError> {
-        let kept = kept_positions(&*self.of.store, self.of.voter.id)?;
+        let kept = kept_positions(&*self.of.shared.store, self.of.voter.id)?;
         let mut kept = kept.into_iter();
         Ok(match kept.find(|(id, _)| *id == self.id) {
             Some((_, at)) => Start::After(at),
@@ -214,7 +214,7 @@ impl Stream {
             return String::new();
         };
         tracing::debug!(shard = self.of.voter.id.0, consumer = self.id, %group, next, fault = failure.error, "a consumer did not take an event: trying again");
-        let (error, random) = (failure.error.clone(), self.of.router.random.number());
+        let (error, random) = (failure.error.clone(), self.of.shared.random.number());
         backlog.failed(group, next, Instant::now(), failure, random);
         error
     }
@@ -228,7 +228,7 @@ impl Stream {
         let slots = self.of.voter.extent.slots();
         let (first, to) = keys::slots::range(region, slots.0, slots.1);
         let from = first.max(scan.next.clone());
-        let keyspace = Keyspace::new(&*self.of.store, region);
+        let keyspace = Keyspace::new(&*self.of.shared.store, region);
         let page = log::heads_in(&keyspace, &from, &to, HEADS)?;
         let moves = self.of.voter.extent.kept().moves;
         if moves
@@ -236,7 +236,7 @@ impl Stream {
             && scan.next.is_empty()
             && let Start::After(at) = start
         {
-            let moved = moved_groups(&*self.of.store, shard)?;
+            let moved = moved_groups(&*self.of.shared.store, shard)?;
             self.rows.lock().found_moved(backlog, &moved, at);
         }
         let last = page.last().map(|(group, _)| *group);
@@ -255,7 +255,7 @@ impl Stream {
                 continue;
             }
             let home = match moves {
-                true => home_record(&*self.of.store, shard, &group)?,
+                true => home_record(&*self.of.shared.store, shard, &group)?,
                 false => None,
             };
             if home.as_ref().and_then(away).is_some() {
@@ -347,7 +347,7 @@ impl Stream {
         postponed: &mut Option<Instant>,
     ) -> Result<bool, Failure> {
         let of_store = |error| failure(None, &storage(error));
-        let keyspace = Keyspace::new(&*self.of.store, self.of.region);
+        let keyspace = Keyspace::new(&*self.of.shared.store, self.of.region);
         let page = log::read_entries(&keyspace, group, *next - 1, last + 1, PAGE, PAGE_BYTES);
         let page = page.map_err(of_store)?;
         let Some(first) = page.first().map(|(seq, _)| *seq) else {
@@ -411,7 +411,7 @@ impl Stream {
 
     /// Events that an operator has skipped for this consumer.
     fn skipped(&self, is_wanted: impl Fn(&EventPlace) -> bool) -> Vec<EventPlace> {
-        let placement = self.of.view.placement();
+        let placement = self.of.shared.view.placement();
         let hooks = placement.state().hooks.iter().flat_map(|all| &all.hooks);
         let events = hooks
             .filter(|hook| hook.id == hook_of(self.id))

@@ -16,8 +16,8 @@ use folkmoot_wire::holds::KEEPS_ITEMS;
 use folkmoot_wire::proto::advance_sweep::Step;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
-    AdvanceSweep, Command, ForgetSubjects, Outcome, SetRole, SweepProgress, SweepValue, SweepWait,
-    Swept, SweptTimes, meta_command,
+    AdvanceSweep, ForgetSubjects, SetRole, SweepProgress, SweepValue, SweepWait, Swept, SweptTimes,
+    meta_command,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, retry, safeguard};
@@ -28,7 +28,6 @@ use tokio::time::sleep;
 use super::group::{Scope, swept, version_without_hold};
 use super::places::{self, Place};
 use super::{Sweeper, requests};
-use crate::write::outcome::judged;
 
 /// Maximum number of groups that one sweep processes concurrently.
 const GROUPS_AT_ONCE: usize = 16;
@@ -145,7 +144,8 @@ impl<'a> Run<'a> {
 
     async fn remove_task(&self) -> Result<(), Fault> {
         let done = Op::DueDone(self.due.done(0));
-        self.propose_to(self.shard, done).await.map(drop)
+        let outcome = self.node.shared.router.propose_to_shard(self.shard, done);
+        outcome.await.map(drop)
     }
 
     /// Makes a pass, and ends the sweep or notes what it waits for.
@@ -334,7 +334,9 @@ impl<'a> Run<'a> {
                     now_ms: self.node.port.wall_ms(),
                     from,
                 });
-                from = swept(self.propose_to(ShardId(range.shard), forget).await?)?.next;
+                let router = &self.node.shared.router;
+                let outcome = router.propose_to_shard(ShardId(range.shard), forget);
+                from = swept(outcome.await?)?.next;
                 if from.is_empty() {
                     break;
                 }
@@ -356,19 +358,6 @@ impl<'a> Run<'a> {
                 .propose(self.user.self_group(), advance)
                 .await?,
         )
-    }
-
-    async fn propose_to(&self, shard: ShardId, op: Op) -> Result<Outcome, Fault> {
-        let placement = self.node.shared.view.placement();
-        let shard = placement.shard(shard).ok_or(Code::Unavailable)?;
-        let command = Command::for_shard(op);
-        let mut outcomes = self
-            .node
-            .shared
-            .router
-            .propose(shard, vec![command])
-            .await?;
-        judged(outcomes.pop().ok_or(Code::Internal)?)
     }
 }
 
@@ -462,10 +451,8 @@ async fn search(scope: &Scope<'_>, left: &mut Left) -> Result<(), Fault> {
         && left.places.len() < UNFINISHED_MAX
     {
         let wanted = GroupsWanted {
-            users: false,
-            search: String::new(),
             from,
-            limit: limits::PAGE_ROWS,
+            ..GroupsWanted::first_page(false)
         };
         let page = scope.node.port.scan_groups(&wanted).await?;
         let mut found: BTreeMap<GroupId, Place> = (page.groups.iter())

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use folkmoot_transport::{FrameRecv, FrameSend, FramedStream};
-use folkmoot_wire::proto::{LaneAnswers, LaneProposal, LaneProposals, NotLeader, lane_answer};
+use folkmoot_wire::proto::{LaneAnswers, LaneProposal, LaneProposals, lane_answer};
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, limits};
 use parking_lot::Mutex;
 use prost::Message;
@@ -14,20 +14,11 @@ use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
 
 use crate::peers::dialer::unreachable;
-use crate::replica::proposal_batcher::{Answer, NotDone};
+use crate::replica::proposal_batcher::{Answer, NotDone, not_leader};
 use crate::view::ClusterView;
 
 /// Returns the leader of a shard, if a replica on this node knows it.
 pub(crate) type LeaderOf = Arc<dyn Fn(ShardId) -> Option<NodeId> + Send + Sync>;
-
-/// Builds the `NotLeader` answer that a former leader would give, which points to `leader`.
-pub(crate) fn former_leader(shard: ShardId, leader: NodeId) -> NotDone {
-    NotDone::NotLeader(NotLeader {
-        shard: shard.0,
-        leader: leader.0,
-        term: 0,
-    })
-}
 
 struct Proposal {
     shard: ShardId,
@@ -203,7 +194,7 @@ impl Lane {
             let leader = leaders.entry(shard);
             let leader = *leader.or_insert_with(|| (self.leader_of)(shard));
             if let Some(leader) = leader.filter(|leader| *leader != self.to) {
-                Some(former_leader(shard, leader))
+                Some(not_leader(shard, Some(leader), 0))
             } else if proposal.was_alive && !is_alive {
                 Some(NotDone::Fault(unreachable(self.to, "it died")))
             } else if now >= proposal.deadline || proposal.caller.is_closed() {

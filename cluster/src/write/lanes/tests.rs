@@ -19,7 +19,7 @@ use tokio::sync::Notify;
 use tokio::time::sleep;
 
 use super::*;
-use crate::replica::proposal_batcher::Caller;
+use crate::replica::proposal_batcher::{Caller, not_leader};
 use crate::server::lane_server;
 use crate::write::router::Router;
 use crate::write::router::tests::{LEADER, ME, PORT, REGION, SHARD, SILENT as OTHER};
@@ -60,7 +60,7 @@ struct Script {
 impl Script {
     fn commit(&mut self, node: u32, commands: &[Command]) -> Result<Outcomes, NotDone> {
         if node != self.leader {
-            return Err(former_leader(SHARD, NodeId(self.leader)));
+            return Err(not_leader(SHARD, Some(NodeId(self.leader)), 0));
         }
         let outcomes = commands.iter().map(|command| {
             let append = command.op.as_ref().and_then(command::Op::append);
