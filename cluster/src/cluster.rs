@@ -93,7 +93,7 @@ pub struct Cluster {
     /// Receives gossip's state packets from other nodes.
     packets: StatePackets,
     /// The work to do at startup, until [`Cluster::start`] takes it.
-    first: Opaque<Mutex<Option<FirstTasks>>>,
+    first: Opaque<Mutex<Option<StartupTasks>>>,
     failures: Mutex<Option<mpsc::Receiver<String>>>,
     stop: CancellationToken,
     tasks: TaskTracker,
@@ -101,7 +101,7 @@ pub struct Cluster {
 
 /// Work that is prepared when the cluster is opened, and launched once by [`Cluster::start`].
 #[derive(Default)]
-struct FirstTasks {
+struct StartupTasks {
     /// The command that creates the cluster, if this node founds it.
     found: Option<MetaCommand>,
     announcer: Option<AddressAnnouncer>,
@@ -176,7 +176,7 @@ impl Cluster {
             questions: Arc::clone(&self.questions),
             edge_port: Weak::clone(&edge_port),
             vote_eligibility: Arc::clone(&self.reconciler.vote_eligibility),
-            tunnels: TunnelServer::new(self.shared.me, Arc::clone(&self.view), self.peers.ways()),
+            tunnels: TunnelServer::new(self.shared.me, Arc::clone(&self.view), self.peers.paths()),
             tasks: self.tasks.clone(),
             stop: self.stop.clone(),
         });

@@ -170,18 +170,19 @@ pub struct Stamps {
     clock: Arc<dyn Clock>,
     store: Arc<dyn Store>,
     commit: Arc<dyn Commit>,
-    given: Arc<Mutex<Given>>,
+    state: Arc<Mutex<StampState>>,
     /// Cancelled by [`Stamps::begin`], to signal that stamps may be issued.
     begun: CancellationToken,
 }
 
 /// The state from which stamps are issued.
-struct Given {
+struct StampState {
     hlc: HlcClock,
     /// Whether a background write of the next bound is in progress.
     is_writing: bool,
 }
 
+/// Builds the batch that stores an upper bound for timestamps under `key`.
 fn bound_batch(key: &'static [u8], bound: Hlc) -> Batch {
     let mut batch = Batch::default();
     let bytes = Bytes::copy_from_slice(&bound.as_u64().to_be_bytes());
@@ -199,7 +200,7 @@ impl Stamps {
         store: Arc<dyn Store>,
         commit: Arc<dyn Commit>,
     ) -> Result<Self, StoreError> {
-        let given = Given {
+        let state = StampState {
             hlc: HlcClock::new(Self::bound(&*store)?),
             is_writing: false,
         };
@@ -207,7 +208,7 @@ impl Stamps {
             clock,
             store,
             commit,
-            given: Arc::new(Mutex::new(given)),
+            state: Arc::new(Mutex::new(state)),
             begun: CancellationToken::new(),
         })
     }
@@ -273,31 +274,31 @@ impl Stamps {
     /// When the bound cannot be persisted: after a restart the node could issue the same stamp
     /// again.
     pub fn tick(&self) -> Result<Hlc, StoreError> {
-        let mut given = self.given.lock();
-        let stamp = given.hlc.tick(self.clock.wall_ms());
+        let mut state = self.state.lock();
+        let stamp = state.hlc.tick(self.clock.wall_ms());
         without!(ClockBound => { return Ok(stamp); });
-        let Some(bound) = given.hlc.persist_due() else {
+        let Some(bound) = state.hlc.persist_due() else {
             return Ok(stamp);
         };
         let [ahead, late] = BOUND_KEYS;
-        if !given.hlc.is_covered(stamp) {
+        if !state.hlc.is_covered(stamp) {
             self.store.write(bound_batch(late, bound))?;
             self.store.sync()?;
-            given.hlc.persisted(bound);
+            state.hlc.persisted(bound);
             return Ok(stamp);
         }
-        if std::mem::replace(&mut given.is_writing, true) {
+        if std::mem::replace(&mut state.is_writing, true) {
             return Ok(stamp);
         }
         // `submit` may wait for the callbacks of earlier batches, which need the lock.
-        drop(given);
-        let given = Arc::clone(&self.given);
+        drop(state);
+        let state = Arc::clone(&self.state);
         let done = move |written: Result<(), StoreError>| {
-            let mut given = given.lock();
-            given.is_writing = false;
+            let mut state = state.lock();
+            state.is_writing = false;
             // After a failure, a later stamp tries again.
             if written.is_ok() {
-                given.hlc.persisted(bound);
+                state.hlc.persisted(bound);
             }
         };
         self.commit
@@ -305,12 +306,12 @@ impl Stamps {
         Ok(stamp)
     }
 
-    /// Takes a stamp of a peer into account.
+    /// Advances this node's hybrid logical clock past a timestamp from another node.
     ///
     /// # Errors
     /// When the stamp is further ahead than the drift bound.
     pub fn observe(&self, stamp: Hlc) -> Result<(), Drift> {
-        let hlc = &mut self.given.lock().hlc;
+        let hlc = &mut self.state.lock().hlc;
         hlc.observe(stamp, self.clock.wall_ms(), limits::HLC_DRIFT_MS)
     }
 
@@ -318,7 +319,7 @@ impl Stamps {
     /// milliseconds.
     #[must_use]
     pub fn ahead_ms(&self) -> u64 {
-        self.given.lock().hlc.ahead_ms(self.clock.wall_ms())
+        self.state.lock().hlc.ahead_ms(self.clock.wall_ms())
     }
 
     /// The best known real time in milliseconds since 1970. Used to expire what other systems

@@ -33,7 +33,7 @@ struct Request {
 #[derive(Default)]
 pub(crate) struct FaceChanges {
     waiting: Mutex<BTreeSet<UserId>>,
-    noted: Notify,
+    added: Notify,
 }
 
 impl FaceChanges {
@@ -42,7 +42,7 @@ impl FaceChanges {
         let mut waiting = self.waiting.lock();
         if waiting.len() < WAITING_CHANGES {
             waiting.insert(user);
-            self.noted.notify_one();
+            self.added.notify_one();
         }
     }
 
@@ -66,7 +66,7 @@ impl FaceChanges {
                 reads.push(read_change(&*port, user));
             }
             if reads.is_empty() {
-                self.noted.notified().await;
+                self.added.notified().await;
                 continue;
             }
             let found = join_all(reads).await;
@@ -74,8 +74,8 @@ impl FaceChanges {
                 changes: found.into_iter().flatten().collect(),
             };
             if !request.changes.is_empty() {
-                tell_edge(&edge_port, &request);
-                tell_others(&peers, &view, request.encode_to_vec().into()).await;
+                show_at_own_edge(&edge_port, &request);
+                send_to_other_nodes(&peers, &view, request.encode_to_vec().into()).await;
             }
         }
     }
@@ -83,7 +83,7 @@ impl FaceChanges {
 
 /// Sends `request` to all other live nodes. Ignores their responses, such as `unknown_request` from
 /// an older node.
-async fn tell_others(peers: &RpcClient, view: &ClusterView, request: Bytes) {
+async fn send_to_other_nodes(peers: &RpcClient, view: &ClusterView, request: Bytes) {
     let (placement, mut calls) = (view.placement(), Vec::new());
     for (node, _) in placement.nodes() {
         if node != peers.me() && view.alive(node) {
@@ -97,7 +97,7 @@ async fn tell_others(peers: &RpcClient, view: &ClusterView, request: Bytes) {
     join_all(calls).await;
 }
 
-fn tell_edge(edge_port: &Weak<dyn EdgePort>, request: &Request) {
+fn show_at_own_edge(edge_port: &Weak<dyn EdgePort>, request: &Request) {
     if let Some(edge_port) = edge_port.upgrade() {
         for change in &request.changes {
             edge_port.face_changed(change);
@@ -113,6 +113,6 @@ pub(crate) fn serve(questions: &Questions, edge_port: Weak<dyn EdgePort>) {
 
 fn answer(edge_port: &Weak<dyn EdgePort>, request: Bytes) -> Result<Bytes, Fault> {
     let request = Request::decode(request).map_err(|_| Code::Invalid)?;
-    tell_edge(edge_port, &request);
+    show_at_own_edge(edge_port, &request);
     Ok(Bytes::new())
 }

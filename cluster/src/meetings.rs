@@ -21,6 +21,7 @@ pub struct MeetingKeeper {
     shared: Arc<Shared>,
     /// The meetings of each shard that this node leads, and the term in which they began.
     kept: Mutex<BTreeMap<ShardId, (u64, Meetings)>>,
+    /// The origin of the times that are passed to [`Meetings`].
     since: Instant,
 }
 

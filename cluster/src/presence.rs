@@ -38,7 +38,9 @@ pub struct PresenceTracker {
     shared: Arc<Shared>,
     /// The presence state of each shard that this node leads.
     homes: Mutex<BTreeMap<ShardId, Home>>,
+    /// Wakes the task that pushes changes to the edges.
     news: Notify,
+    /// The origin of the times that are passed to each [`Home`].
     since: Instant,
 }
 

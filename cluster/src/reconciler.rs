@@ -131,23 +131,24 @@ impl Reconciler {
         self.reconcile_meta(&placement).await?;
         self.drop_lost_shards(&placement).await?;
         self.reconcile_abroad(&placement).await?;
-        self.retime(&placement).await?;
+        self.restart_mistimed(&placement).await?;
         for shard in placement.shards() {
-            self.follow_less(shard).await?;
+            self.shrink_follower(shard).await?;
             if let Some(parent) = shard.parent {
                 self.shared.leases.inherit(shard.id, parent);
             }
         }
         for shard in placement.shards() {
-            match self.has_part_in(shard)? {
+            match self.should_have_replica(shard)? {
                 true if self.shared.local_replicas.get(shard.id).is_none()
                     && self.vote_eligibility.may_begin(shard)
-                    && self.is_free(shard)? =>
+                    && self.has_free_slots(shard)? =>
                 {
                     self.start_replica(shard).await?;
                 }
                 false
-                    if self.shared.followers.get(shard.id).is_none() && self.is_free(shard)? =>
+                    if self.shared.followers.get(shard.id).is_none()
+                        && self.has_free_slots(shard)? =>
                 {
                     self.remove_replica(shard).await?;
                     self.start_follower(shard).await?;
@@ -171,7 +172,7 @@ impl Reconciler {
 
     /// Restarts the follower of a shard that lost slots: another replica or follower
     /// will write these slots.
-    async fn follow_less(&self, shard: &Shard) -> Result<(), StartError> {
+    async fn shrink_follower(&self, shard: &Shard) -> Result<(), StartError> {
         let Some(follower) = self.shared.followers.get(shard.id) else {
             return Ok(());
         };
@@ -189,8 +190,8 @@ impl Reconciler {
         // The remaining groups are unaffected, so the new follower may answer reads for them as
         // before.
         if let Some(new) = self.shared.followers.get(shard.id) {
-            for (group, version) in follower.answering() {
-                new.answer_from(&group, version);
+            for (group, version) in follower.min_read_versions() {
+                new.allow_reads_from(&group, version);
             }
         }
         Ok(())

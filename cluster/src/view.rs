@@ -35,6 +35,7 @@ pub(crate) const REGION_REMOVED: &str = "the region of this node was removed";
 /// The members that gossip reports.
 #[derive(Default)]
 struct Members {
+    /// The latest state of each node that gossip knows.
     now: BTreeMap<NodeId, Member>,
     /// When gossip first reported another node.
     first_report: Option<Instant>,

@@ -230,7 +230,7 @@ pub fn sessions_of(row: Option<Row>) -> SessionsValue {
 /// Whether a link or an invitation that `user` made at `made_ms` is still valid, given what has
 /// happened to its creator since. This asks the creator's home, because a replica may have missed a
 /// disabling.
-pub(crate) async fn outlasts(
+pub(crate) async fn is_link_valid(
     cluster_port: &dyn ClusterPort,
     user: UserId,
     made_ms: u64,

@@ -40,7 +40,7 @@ pub struct Conversations<'a> {
     pub user: UserId,
     pub audience: &'a dyn Audience,
     pub filter: GroupFilter,
-    /// The maximum number of conversations that the user may have for this.
+    /// The maximum number of conversations that can be listed. More cause `too_large`.
     pub most: usize,
 }
 

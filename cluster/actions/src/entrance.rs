@@ -105,7 +105,7 @@ pub async fn invite_holds(
     });
     let placement = cluster_port.placement();
     let may = |person: &_| may && kinds::may(placement.state(), person, UserRight::Invite);
-    access::outlasts(cluster_port, by, invite.made_ms, may).await
+    access::is_link_valid(cluster_port, by, invite.made_ms, may).await
 }
 
 /// Whether an invitation that names the user admits them now.

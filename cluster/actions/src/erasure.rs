@@ -130,7 +130,7 @@ pub async fn just_begun(port: &dyn ClusterPort, user: UserId) -> SweepValue {
     }
 }
 
-/// The progress of a sweep.
+/// The progress of a sweep, as the APIs report it.
 #[derive(Debug, Clone, Copy)]
 pub enum Stage {
     Running,

@@ -20,9 +20,9 @@ use folkmoot_wire::{Code, Fault, limits};
 
 /// Bands of latitude per degree. A band is 111 metres high, which is more than the
 /// maximum distance: the people of a meeting are in neighbouring bands.
-const BANDS: f64 = 1_000.0;
+const BANDS_PER_DEGREE: f64 = 1_000.0;
 /// Mean radius of the earth in metres.
-const EARTH: f64 = 6_371_000.0;
+const EARTH_RADIUS: f64 = 6_371_000.0;
 
 /// The key under which meetings are stored: token issuer, the four digits, and band of latitude.
 type Key = (String, String, i32);
@@ -30,6 +30,7 @@ type Key = (String, String, i32);
 /// The meetings that the leader of a shard has in memory, for one term.
 #[derive(Debug, Default)]
 pub struct Meetings {
+    /// The meetings by issuer, digits and band of latitude.
     at: BTreeMap<Key, Vec<Meeting>>,
     /// Number of people in all meetings.
     people: usize,
@@ -84,7 +85,7 @@ fn distance(one: &Place, other: &Place) -> f64 {
     let east = (other.longitude - one.longitude).to_radians();
     let (north, east) = (((to - from) / 2.0).sin(), (east / 2.0).sin());
     let half = north * north + from.cos() * to.cos() * east * east;
-    2.0 * EARTH * half.sqrt().min(1.0).asin()
+    2.0 * EARTH_RADIUS * half.sqrt().min(1.0).asin()
 }
 
 /// Whether two people at these places can meet.
@@ -135,10 +136,10 @@ impl Meetings {
     /// `busy` when this leader has too many people in memory.
     pub fn visit(&mut self, visit: Visit, now: Duration) -> Result<Visited, Fault> {
         let place = check(&visit.digits, visit.place.as_ref())?;
-        let band = (place.latitude * BANDS).floor() as i32;
+        let band = (place.latitude * BANDS_PER_DEGREE).floor() as i32;
         let key = |band| (visit.issuer.clone(), visit.digits.clone(), band);
         for band in band - 1..=band + 1 {
-            self.tidy(&key(band), now);
+            self.remove_expired(&key(band), now);
         }
         let found = (band - 1..=band + 1)
             .flat_map(|band| {
@@ -213,7 +214,7 @@ impl Meetings {
     }
 
     /// Removes the ended meetings and the absent people under one key.
-    fn tidy(&mut self, key: &Key, now: Duration) {
+    fn remove_expired(&mut self, key: &Key, now: Duration) {
         let Some(meetings) = self.at.get_mut(key) else {
             return;
         };
@@ -230,7 +231,7 @@ impl Meetings {
     pub fn tidy_all(&mut self, now: Duration) -> bool {
         let keys: Vec<Key> = self.at.keys().cloned().collect();
         for key in keys {
-            self.tidy(&key, now);
+            self.remove_expired(&key, now);
         }
         !self.at.is_empty()
     }

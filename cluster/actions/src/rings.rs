@@ -22,6 +22,7 @@ pub struct Ring {
     pub seq: u64,
     /// How much longer the call rings, in milliseconds.
     pub left_ms: u32,
+    /// The user id of the caller.
     pub caller: Bytes,
     pub caller_name: String,
 }

@@ -16,6 +16,7 @@ pub struct RowDigests {
     members: RowSetDigest,
     cursors: RowSetDigest,
     profile: RowSetDigest,
+    /// Number of added member rows that belong to current members.
     present: u64,
 }
 

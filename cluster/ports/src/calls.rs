@@ -34,7 +34,7 @@ pub struct Joining {
     pub name: String,
     /// The device's WebRTC offer, in SDP.
     pub offer: String,
-    /// The seat of an earlier connection; 0: none.
+    /// The id of the device's seat from an earlier connection, or 0 if it has none.
     pub seat: u64,
     pub rights: SeatRights,
 }

@@ -33,7 +33,7 @@ impl GroupsWanted {
     }
 }
 
-/// What decides about the creation of a user whom the directory lacks.
+/// The conditions for creating a user who is not in the directory yet.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct UserCreation<'a> {
     /// When the client's token was issued, in milliseconds since 1970. A token from before an

@@ -50,7 +50,7 @@ pub struct NewFile {
     /// The media type that the application claims. The service detects the real type from the
     /// content.
     pub media_type: String,
-    /// In bytes.
+    /// The size of the file in bytes.
     pub size: u64,
     pub bytes: FileBytes,
 }

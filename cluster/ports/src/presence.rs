@@ -19,9 +19,9 @@ pub struct Presence {
 /// for it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Nudge {
-    /// The user.
+    /// The user whose own state has changed.
     pub user: UserId,
-    /// The group.
+    /// The group in which the state has changed.
     pub group: GroupId,
     /// The running count of the entry up to which the user has read; `None`: a
     /// setting changed.
@@ -53,7 +53,7 @@ impl Stamp {
 pub struct States {
     /// The position of this report among the messages of its home.
     pub stamp: Stamp,
-    /// The users.
+    /// The reported users, each with their presence.
     pub users: Vec<(UserId, Presence)>,
     /// Changes that users have made to their own state at other edges.
     pub nudges: Vec<Nudge>,

@@ -147,7 +147,7 @@ impl<H: HeadCounters> ReadState<H> {
     #[must_use]
     pub fn unread(&self) -> u64 {
         let (read, head) = (self.read_count(), self.head.as_ref().map_or(0, H::count));
-        head.saturating_sub(read + between(&self.recalls.messages, read, head))
+        head.saturating_sub(read + count_in_runs(&self.recalls.messages, read, head))
     }
 
     /// Number of unread entries, without recalled ones, that lie in `hidden`: the ranges that the
@@ -156,7 +156,7 @@ impl<H: HeadCounters> ReadState<H> {
     pub fn unread_among(&self, hidden: &[HiddenRange]) -> u64 {
         let (read, runs) = (self.read_count(), &self.recalls.messages);
         let recalled = |range: &HiddenRange| {
-            between(
+            count_in_runs(
                 runs,
                 range.before.max(read),
                 range.before.saturating_add(range.counted),
@@ -181,7 +181,7 @@ impl<H: HeadCounters> ReadState<H> {
         let read = self.cursor.as_ref().map_or(0, |cursor| cursor.at_all);
         let unread = |head: &H| {
             let read = read.max(head.deleted().at_all);
-            let recalled = between(&self.recalls.at_all, read, head.at_all());
+            let recalled = count_in_runs(&self.recalls.at_all, read, head.at_all());
             head.at_all().saturating_sub(read + recalled)
         };
         self.head.as_ref().map_or(0, unread)
@@ -255,7 +255,7 @@ impl From<ReadState> for ReadState<Counts> {
 }
 
 /// How many entries of the runs have a running count after `read`, up to `head`.
-fn between(runs: &[CountRun], read: u64, head: u64) -> u64 {
+fn count_in_runs(runs: &[CountRun], read: u64, head: u64) -> u64 {
     let within = |run: &CountRun| run.last.min(head).saturating_sub(run.before.max(read));
     runs.iter().map(within).sum()
 }

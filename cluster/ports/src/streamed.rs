@@ -10,7 +10,7 @@ use folkmoot_wire::{Fault, GroupId, UserId};
 pub struct Writer {
     pub group: GroupId,
     pub seq: u64,
-    /// `None`: the application.
+    /// The user who writes the message, or `None` if the application does.
     pub user: Option<UserId>,
     /// Distinguishes this session or HTTP request from others that write the same message.
     pub session: u64,

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
 use super::status::StatusReporter;
-use super::{Cluster, FirstTasks, outside_ledger};
+use super::{Cluster, StartupTasks, outside_ledger};
 use crate::cluster_port::NodePort;
 use crate::cluster_port::absent::AbsentUsers;
 use crate::deps::{Parts, StartError, StatusSource};
@@ -215,8 +215,8 @@ fn first_tasks(
     shared: &Arc<Shared>,
     gossip: Option<Arc<Gossip>>,
     rehome_requests: &Arc<RehomeRequests>,
-) -> FirstTasks {
-    FirstTasks {
+) -> StartupTasks {
+    StartupTasks {
         text_purge: Some(TextPurge {
             shared: Arc::clone(shared),
             every: parts.purge_every,

@@ -49,7 +49,7 @@ impl AbsentUsers {
     /// # Errors
     /// `unavailable` when this node sends no notifications.
     pub fn answer(&self, news: AbsentNews) -> Result<node_reply::Reply, Fault> {
-        match self.take(news) {
+        match self.handle_locally(news) {
             Ok(true) => Ok(node_reply::Reply::Done(Done {})),
             Ok(false) => Ok(node_reply::Reply::NewsWait(Done {})),
             Err(NotDone::NotLeader(hint)) => Ok(node_reply::Reply::NotLeader(hint)),
@@ -59,17 +59,17 @@ impl AbsentUsers {
 
     /// Passes `news` to this node's push service, if this node leads the shard. Returns false if
     /// the sender must repeat it: see [`PushService::absent`].
-    fn take(&self, news: AbsentNews) -> Result<bool, NotDone> {
+    fn handle_locally(&self, news: AbsentNews) -> Result<bool, NotDone> {
         leading_term(&self.shared.local_replicas, ShardId(news.shard))?;
         let service = self.service();
         let service = service.ok_or_else(|| NotDone::Fault(Code::Unavailable.into()))?;
         Ok(service.absent(news))
     }
 
-    /// Runs [`Self::take`] on `node`, which may be this one, and returns its result.
-    async fn tell(&self, node: NodeId, news: &AbsentNews) -> Result<bool, NotDone> {
+    /// Runs [`Self::handle_locally`] on `node`, which may be this one, and returns its result.
+    async fn send_to(&self, node: NodeId, news: &AbsentNews) -> Result<bool, NotDone> {
         if node == self.shared.peers.me() {
-            return self.take(news.clone());
+            return self.handle_locally(news.clone());
         }
         let request = node_request::Request::AbsentNews(news.clone());
         let call = self
@@ -131,7 +131,7 @@ impl PushPort for AbsentUsers {
 
     async fn tell_absent(&self, news: AbsentNews) -> Result<bool, Fault> {
         let (shard, news) = (ShardId(news.shard), &news);
-        let tell = |node| self.tell(node, news);
+        let tell = |node| self.send_to(node, news);
         let (_, is_done) =
             ask_leader(&self.shared.local_replicas, &self.shared.view, shard, tell).await?;
         Ok(is_done)

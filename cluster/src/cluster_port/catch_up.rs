@@ -11,7 +11,7 @@ use super::reads::is_unreachable;
 
 /// Maximum number of changes that a node remembers. It drops the oldest, which reach its local
 /// replicas first.
-const CHANGES: usize = 1_024;
+const CHANGES_MAX: usize = 1_024;
 
 /// The group and seq of the last thread replies, edits and recalls that were committed through this
 /// node. A read must wait for these entries: they can change its answer even if it asks only for
@@ -21,14 +21,14 @@ pub(super) struct RecentChanges(Mutex<VecDeque<(GroupId, u64)>>);
 
 impl RecentChanges {
     /// Whether a command is a thread reply, edit or recall, whose entry must be recorded here.
-    pub(super) fn concerns(op: &command::Op) -> bool {
+    pub(super) fn is_change(op: &command::Op) -> bool {
         op.append()
             .is_some_and(|append| append.thread != 0 || append.target != 0)
     }
 
     pub(super) fn note(&self, group: GroupId, seq: u64) {
         let mut changes = self.0.lock();
-        if changes.len() == CHANGES {
+        if changes.len() == CHANGES_MAX {
             changes.pop_front();
         }
         changes.push_back((group, seq));
@@ -43,7 +43,7 @@ impl RecentChanges {
 }
 
 /// The highest seq that a request refers to, and so assumes to exist.
-pub(super) fn last_named(wanted: &GetMessages) -> u64 {
+pub(super) fn highest_seq_in(wanted: &GetMessages) -> u64 {
     match wanted.thread {
         0 => wanted.seqs.iter().copied().max().unwrap_or(0),
         root => root.max(wanted.before),

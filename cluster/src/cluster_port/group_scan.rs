@@ -14,15 +14,15 @@ use crate::cluster_port::NodePort;
 /// [`limits::GROUPS_SCANNED`] candidates of a shard.
 const SCANS_PER_NAME: usize = 2_000;
 /// Maximum number of people that a search for one name returns.
-const NAMESAKES: usize = 10;
+const NAME_MATCHES_MAX: usize = 10;
 
 impl NodePort {
-    /// Searches all shards for people with this name, and returns at most [`NAMESAKES`].
+    /// Searches all shards for people with this name, and returns at most [`NAME_MATCHES_MAX`].
     pub(crate) async fn accounts_named(&self, name: &str) -> Result<Vec<UserId>, Fault> {
         let placement = self.view.placement();
         let (mut users, mut next) = (Vec::new(), Bytes::new());
         for _ in 0..SCANS_PER_NAME {
-            let wants_more = users.len() < NAMESAKES;
+            let wants_more = users.len() < NAME_MATCHES_MAX;
             let Some((shard, from)) = next_shard(&placement, &next).filter(|_| wants_more) else {
                 return Ok(users);
             };
@@ -31,7 +31,7 @@ impl NodePort {
                 from,
                 users: true,
                 named: name.to_owned(),
-                limit: (NAMESAKES - users.len()) as u32,
+                limit: (NAME_MATCHES_MAX - users.len()) as u32,
                 for_operator: true,
                 ..ScanGroups::default()
             };

@@ -26,7 +26,7 @@ use super::archived_targets::append_of;
 
 /// Maximum number of attempts to copy a message that keeps being edited. After that, the proposer
 /// must retry.
-const COPIES: usize = 3;
+const COPY_ATTEMPTS: usize = 3;
 /// Maximum number of messages of one command that are copied concurrently.
 const AT_ONCE: usize = 16;
 
@@ -45,7 +45,7 @@ pub(super) fn is_unchecked(op: &Op) -> bool {
 }
 
 /// Clones the command, and sets its `hold_check` to `check` if it is a recall or a removal.
-fn checked(op: &Op, check: &HoldCheck) -> Op {
+fn with_hold_check(op: &Op, check: &HoldCheck) -> Op {
     let mut op = op.clone();
     match &mut op {
         Op::RecallAll(all) | Op::RecallAllKeepingMessages(all) => {
@@ -71,6 +71,7 @@ fn lacks_copy(result: &Result<Outcome, Fault>) -> bool {
     is_busy_with(result, NOT_COPIED)
 }
 
+/// Whether `result` is a `busy` error with exactly this detail text.
 fn is_busy_with(result: &Result<Outcome, Fault>, detail: &str) -> bool {
     matches!(result, Err(fault) if fault.code == Code::Busy && fault.detail == detail)
 }
@@ -96,7 +97,7 @@ impl NodePort {
         tentative: bool,
     ) -> Vec<Result<Outcome, Fault>> {
         let check = HoldCheck::of(self.view.placement().state(), &group);
-        let first = ops.iter().map(|op| checked(op, &check)).collect();
+        let first = ops.iter().map(|op| with_hold_check(op, &check)).collect();
         let mut results = self.propose_many(group, first, tentative).await;
         for (op, result) in ops.iter().zip(&mut results) {
             let mut check = check.clone();
@@ -129,17 +130,17 @@ impl NodePort {
             };
             check.archived_headers.push(header.encode_to_vec().into());
         }
-        self.propose(group, checked(op, check)).await
+        self.propose(group, with_hold_check(op, check)).await
     }
 
-    /// Copies the held messages and proposes the recall again, up to [`COPIES`] times.
+    /// Copies the held messages and proposes the recall again, up to [`COPY_ATTEMPTS`] times.
     async fn copy_and_recall(
         &self,
         group: GroupId,
         op: &Op,
         mut check: HoldCheck,
     ) -> Result<Outcome, Fault> {
-        for _ in 0..COPIES {
+        for _ in 0..COPY_ATTEMPTS {
             match self.copy_targets(group, op).await {
                 Ok(seq) => check.copied_to = seq,
                 Err(fault) => {
@@ -147,7 +148,7 @@ impl NodePort {
                     break;
                 }
             }
-            let result = self.propose(group, checked(op, &check)).await;
+            let result = self.propose(group, with_hold_check(op, &check)).await;
             if !lacks_copy(&result) {
                 return result;
             }

@@ -13,6 +13,7 @@ use prost::Message;
 use super::NodePort;
 use crate::answerers::Questions;
 
+/// The topic of the requests between nodes that count a look-up.
 const TOPIC: &str = "look_ups";
 /// How long a look-up waits for the node that counts it.
 const WAIT: Duration = Duration::from_secs(1);

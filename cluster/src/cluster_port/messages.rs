@@ -10,7 +10,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use crate::cluster_port::NodePort;
-use crate::cluster_port::catch_up::{catch_up, last_named};
+use crate::cluster_port::catch_up::{catch_up, highest_seq_in};
 use crate::cluster_port::reads::is_unreachable;
 use crate::read::archived_entries::ArchivedEntries;
 
@@ -36,7 +36,7 @@ impl NodePort {
                     visible_from,
                     expiry,
                 };
-                let last = last_named(wanted).max(self.recent_changes.newest(group));
+                let last = highest_seq_in(wanted).max(self.recent_changes.newest(group));
                 self.catch_up_to(&shard, group, last).await?;
                 self.messages_of(&shard, &group, fetch).await
             })

@@ -28,8 +28,10 @@ use crate::read::local_reads::storage;
 /// Maximum number of deliveries in one read of an outbox.
 const PAGE: usize = 1_024;
 
+/// Selects which groups of a person a request asks for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Wanted {
+    /// Only the groups that the people have left.
     Left,
     /// The groups that the people have left, and those of which they are still members.
     All,

@@ -38,7 +38,7 @@ impl Proposal {
             awaited: positions(|op| {
                 effect_is_awaited(op) || matches!(op, command::Op::MigrateMessages(_))
             }),
-            changes: positions(RecentChanges::concerns),
+            changes: positions(RecentChanges::is_change),
             acceptable: ops.iter().take_while(|op| may_be_tentative(op)).count(),
         }
     }
@@ -158,6 +158,7 @@ pub(crate) fn as_unavailable(fault: Fault) -> Fault {
     }
 }
 
+/// Whether a proposal has failed because the home did not answer.
 fn is_unreachable(fault: &Fault) -> bool {
     matches!(fault.code, Code::Unavailable | Code::Deadline)
 }

@@ -35,7 +35,7 @@ pub(crate) trait Question<A> {
     /// The request to another node, without its shard and groups.
     fn request(&self) -> FetchStandings;
 
-    /// The answer in the reply of another node.
+    /// Extracts the answer for one group from the reply of another node.
     fn answer_in(&self, standing: Standing) -> Option<A>;
 
     /// Reads the answers from the local replicas.
@@ -101,7 +101,7 @@ impl Question<Activity> for ActivityAsker {
 type Found<A> = Vec<(usize, A)>;
 
 /// The maximum number of groups in one request to a shard.
-pub(crate) fn at_once(with_inbox: bool) -> usize {
+pub(crate) fn groups_per_request(with_inbox: bool) -> usize {
     match with_inbox {
         true => limits::threads::INBOX_GROUPS,
         false => limits::STANDINGS,
@@ -116,10 +116,10 @@ impl NodePort {
         groups: &[GroupId],
     ) -> Vec<Option<A>> {
         let shards = self.view.homes_of(groups);
-        let size = at_once(asker.request().inbox);
+        let size = groups_per_request(asker.request().inbox);
         let parts = shards.iter().flat_map(|(shard, asked)| {
             let parts = asked.chunks(size);
-            parts.map(move |asked| self.of_shard::<A, Q>(shard, asker, asked))
+            parts.map(move |asked| self.read_from_shard::<A, Q>(shard, asker, asked))
         });
         let parts: Vec<_> = parts.collect();
         let mut known = vec![None; groups.len()];
@@ -140,7 +140,7 @@ impl NodePort {
 
     /// Reads the states of groups from one shard. Also returns the groups that have moved to
     /// another home.
-    async fn of_shard<A, Q: Question<A>>(
+    async fn read_from_shard<A, Q: Question<A>>(
         &self,
         shard: &Shard,
         asker: &Q,
@@ -248,7 +248,9 @@ impl NodePort {
         // The request for a single group also finds its new home.
         self.head(group).await?;
         let shard = self.view.home_of(&group).ok_or(Code::NotFound)?;
-        let (known, _) = self.of_shard::<A, Q>(&shard, asker, &[(0, group)]).await;
+        let (known, _) = self
+            .read_from_shard::<A, Q>(&shard, asker, &[(0, group)])
+            .await;
         let (_, standing) = known.into_iter().next().ok_or(Code::Unavailable)?;
         Ok(standing)
     }

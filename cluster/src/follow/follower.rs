@@ -74,22 +74,22 @@ pub struct FollowParts {
 /// Starts a follower.
 #[must_use]
 pub fn start(parts: FollowParts) -> FollowHandle {
-    let (wishes, wished) = mpsc::channel(QUEUE);
+    let (change_queue, wished) = mpsc::channel(QUEUE);
     let (status, watch) = watch::channel(FollowStatus {
         watermark: parts.follower.watermark(),
         ..FollowStatus::default()
     });
     let stop = parts.stop.clone();
     let tasks = TaskTracker::new();
-    let has = Arc::new(SlotOwnership::new(
+    let upstream_slots = Arc::new(SlotOwnership::new(
         parts.shard.slots,
         true,
         Arc::clone(&parts.view),
     ));
     let handle = FollowHandle::new(
-        wishes,
+        change_queue,
         watch,
-        Arc::clone(&has),
+        Arc::clone(&upstream_slots),
         parts.all_groups,
         stop.clone(),
         tasks.clone(),
@@ -99,16 +99,16 @@ pub fn start(parts: FollowParts) -> FollowHandle {
     let task = FollowTask {
         parts,
         requests: handle.clone(),
-        has,
+        upstream_slots,
         status,
         answers,
         upstream: None,
         is_naming: false,
-        avoided: Avoided::default(),
+        avoided: AvoidedUpstreams::default(),
         own: BTreeSet::new(),
         relayed: BTreeSet::new(),
         more: false,
-        evicted: Instant::now(),
+        last_eviction: Instant::now(),
     };
     tasks.spawn(async move {
         let run = task.run(wished, answered);
@@ -128,7 +128,7 @@ struct FollowTask {
     /// Knows which groups this node wants now.
     requests: FollowHandle,
     /// The followed slots that the upstream still has.
-    has: Arc<SlotOwnership>,
+    upstream_slots: Arc<SlotOwnership>,
     status: watch::Sender<FollowStatus>,
     /// Carries the results of fetches back to this task.
     answers: mpsc::Sender<Event>,
@@ -136,19 +136,19 @@ struct FollowTask {
     /// Whether the subscription asks only for the heads of the groups that it names, instead of all
     /// heads.
     is_naming: bool,
-    avoided: Avoided,
+    avoided: AvoidedUpstreams,
     /// The groups that the edge of this node wants in full.
     own: BTreeSet<GroupId>,
     /// The groups that are wanted in full by the nodes that follow the shard through this one.
     relayed: BTreeSet<GroupId>,
-    /// Whether the core has more work to do.
+    /// Whether the follower core has more work, and must be called again without new input.
     more: bool,
     /// When the follower last freed memory.
-    evicted: Instant,
+    last_eviction: Instant,
 }
 
 /// Why a subscription ended.
-enum End {
+enum StreamEnd {
     /// The stream broke or timed out.
     Broken,
     /// Another upstream, or another kind of subscription, is better now.
@@ -158,7 +158,7 @@ enum End {
 /// The inputs to the choice of an upstream whose changes the view does not announce, so that they
 /// must be polled.
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct Unannounced {
+struct PolledInputs {
     /// Whether another node follows this one. If a change went unnoticed, two nodes could follow
     /// each other forever.
     relaying: bool,
@@ -170,11 +170,11 @@ struct Unannounced {
 impl FollowTask {
     async fn run(
         mut self,
-        mut wishes: mpsc::Receiver<FollowChange>,
+        mut change_queue: mpsc::Receiver<FollowChange>,
         mut answers: mpsc::Receiver<Event>,
     ) -> Result<(), ApplyError> {
         loop {
-            if let Some(node) = self.choose(self.unannounced())
+            if let Some(node) = self.choose(self.polled_inputs())
                 && let Some(subscription) = self.connect(node).await
             {
                 self.upstream = Some(node);
@@ -182,14 +182,16 @@ impl FollowTask {
                     status.upstream = Some(node);
                     status.streams += 1;
                 });
-                let end = self.stream(subscription, &mut wishes, &mut answers).await?;
+                let end = self
+                    .stream(subscription, &mut change_queue, &mut answers)
+                    .await?;
                 self.upstream = None;
                 self.status.send_modify(|status| status.upstream = None);
-                if matches!(end, End::Moved) {
+                if matches!(end, StreamEnd::Moved) {
                     continue;
                 }
             }
-            self.wait(&mut wishes, &mut answers).await?;
+            self.wait(&mut change_queue, &mut answers).await?;
         }
     }
 
@@ -197,7 +199,7 @@ impl FollowTask {
     /// next upstream learns all of them when the stream opens.
     async fn wait(
         &mut self,
-        wishes: &mut mpsc::Receiver<FollowChange>,
+        change_queue: &mut mpsc::Receiver<FollowChange>,
         answers: &mut mpsc::Receiver<Event>,
     ) -> Result<(), ApplyError> {
         let mut over = pin!(sleep(RETRY_PAUSE));
@@ -206,16 +208,16 @@ impl FollowTask {
                 biased;
                 () = &mut over => return Ok(()),
                 Some(event) = answers.recv() => self.handle(event).await?,
-                Some(wish) = wishes.recv() => {
-                    self.wish(wish).await?;
+                Some(wish) = change_queue.recv() => {
+                    self.apply_change(wish).await?;
                 }
             }
         }
     }
 
-    fn unannounced(&self) -> Unannounced {
+    fn polled_inputs(&self) -> PolledInputs {
         let relaying = self.parts.feed.status().borrow().followers > 0;
-        Unannounced {
+        PolledInputs {
             relaying,
             leader: self.parts.view.leader(self.parts.shard.id),
             avoided: self.avoided.count(),
@@ -223,7 +225,7 @@ impl FollowTask {
     }
 
     /// The best upstream at present. `None` if no suitable node is alive, or none is needed.
-    fn choose(&self, now: Unannounced) -> Option<NodeId> {
+    fn choose(&self, now: PolledInputs) -> Option<NodeId> {
         let me = self.parts.peers.me();
         let view = &self.parts.view;
         let placement = view.placement();
@@ -263,9 +265,9 @@ impl FollowTask {
     async fn stream(
         &mut self,
         mut upstream: Subscription,
-        wishes: &mut mpsc::Receiver<FollowChange>,
+        change_queue: &mut mpsc::Receiver<FollowChange>,
         answers: &mut mpsc::Receiver<Event>,
-    ) -> Result<End, ApplyError> {
+    ) -> Result<StreamEnd, ApplyError> {
         let mut retry = interval(FETCH_RETRY);
         let mut changed = self.parts.view.watch();
         // Make the first tick choose the upstream again, because the view may have changed while
@@ -275,7 +277,7 @@ impl FollowTask {
         // First tell the upstream which groups other nodes already want.
         wanted.mark_changed();
         let Some(mut names) = self.send_all_names(&upstream).await else {
-            return Ok(End::Broken);
+            return Ok(StreamEnd::Broken);
         };
         loop {
             tokio::select! {
@@ -283,45 +285,45 @@ impl FollowTask {
                 Some(event) = answers.recv() => self.handle(event).await?,
                 Some(changes) = names.recv() => {
                     if !self.send_names(&upstream, changes) {
-                        return Ok(End::Broken);
+                        return Ok(StreamEnd::Broken);
                     }
                 }
                 push = upstream.pushes.recv() => {
-                    let Some(push) = push else { return Ok(End::Broken) };
+                    let Some(push) = push else { return Ok(StreamEnd::Broken) };
                     self.limit_slots(push.slots);
                     self.handle(Event::Push(push)).await?;
                 }
-                Some(wish) = wishes.recv() => {
-                    let update = self.wish(wish).await?;
+                Some(wish) = change_queue.recv() => {
+                    let update = self.apply_change(wish).await?;
                     if !send_update(&upstream, update) {
-                        return Ok(End::Broken);
+                        return Ok(StreamEnd::Broken);
                     }
                 }
                 Ok(()) = wanted.changed() => {
                     let now = wanted.borrow_and_update().clone();
                     let update = self.relay(now).await?;
                     if !send_update(&upstream, update) {
-                        return Ok(End::Broken);
+                        return Ok(StreamEnd::Broken);
                     }
                 }
                 _ = retry.tick() => {
-                    let now = self.unannounced();
+                    let now = self.polled_inputs();
                     let has_changed = chosen_with.replace(now) != Some(now);
                     let has_better = has_changed && self.choose(now) != self.upstream;
                     if has_better || self.may_name() != self.is_naming {
-                        return Ok(End::Moved);
+                        return Ok(StreamEnd::Moved);
                     }
                     self.handle(Event::Tick).await?;
                     let update = self.evict().await?;
                     if !send_update(&upstream, update) {
-                        return Ok(End::Broken);
+                        return Ok(StreamEnd::Broken);
                     }
                 }
                 Ok(()) = changed.changed() => {
-                    let now = self.unannounced();
+                    let now = self.polled_inputs();
                     chosen_with = Some(now);
                     if self.choose(now) != self.upstream {
-                        return Ok(End::Moved);
+                        return Ok(StreamEnd::Moved);
                     }
                 }
                 () = yield_now(), if self.more => self.handle(Event::Continue).await?,
@@ -337,29 +339,29 @@ impl FollowTask {
         let Some(is_full) = self.parts.memory.as_ref().map(|memory| memory.is_full()) else {
             return Ok(update);
         };
-        if !is_full && self.evicted.elapsed() < limits::abroad::EVICT_EVERY {
+        if !is_full && self.last_eviction.elapsed() < limits::abroad::EVICT_EVERY {
             return Ok(update);
         }
-        self.evicted = Instant::now();
+        self.last_eviction = Instant::now();
         // A full queue drops `FollowChange::Unwant`, and such a group would keep its memory.
         let mut closed: Vec<GroupId> = self.own.iter().copied().collect();
         closed.retain(|group| !self.requests.wants(group));
         closed.truncate(limits::NAMES_IN_FRAME);
         for group in closed {
-            let unwanted = self.wish(FollowChange::Unwant(group)).await?;
+            let unwanted = self.apply_change(FollowChange::Unwant(group)).await?;
             update.remove.extend(unwanted.remove);
         }
         self.handle(Event::Evict { is_full }).await?;
         Ok(update)
     }
 
-    /// Narrows `has` to the slots that the upstream reports, because it sends no changes for slots
-    /// that it has lost. `has` never grows: an upstream with more slots than before has not applied
-    /// the split yet.
+    /// Narrows `upstream_slots` to the slots that the upstream reports, because it sends no changes
+    /// for slots that it has lost. `upstream_slots` never grows: an upstream with more slots than
+    /// before has not applied the split yet.
     fn limit_slots(&self, slots: Option<SlotRange>) {
-        let (first, last) = self.has.slots();
+        let (first, last) = self.upstream_slots.slots();
         let upto = slots.map_or(last, |slots| Slot(slots.to as u16));
-        self.has.set((first, last.min(upto)));
+        self.upstream_slots.set((first, last.min(upto)));
     }
 
     /// Passes an event to the core and acts on its output: writes the batch, publishes the pushes,
@@ -438,9 +440,9 @@ const AVOID_TIME: Duration = Duration::from_secs(600);
 /// Nodes that could not be followed recently, each with the time of the failure. Gossip may still
 /// report them as alive: the connection between two nodes can be broken while all others work.
 #[derive(Default)]
-pub(crate) struct Avoided(BTreeMap<NodeId, Instant>);
+pub(crate) struct AvoidedUpstreams(BTreeMap<NodeId, Instant>);
 
-impl Avoided {
+impl AvoidedUpstreams {
     /// Remembers that a node could not be reached.
     pub(crate) fn add(&mut self, node: NodeId) {
         self.0.retain(|_, since| since.elapsed() < AVOID_TIME);
@@ -529,7 +531,7 @@ async fn confirm_leader(peers: &RpcClient, node: NodeId, shard: ShardId) -> Resu
 async fn ask(peers: &RpcClient, node: NodeId, shard: ShardId, fetch: &Fetch) -> Option<Event> {
     let request = match fetch {
         Fetch::Log { group, entries } => {
-            node_request::Request::FetchLog(page_of(*group, shard, *entries))
+            node_request::Request::FetchLog(log_request(*group, shard, *entries))
         }
         Fetch::Rows { asked, .. } => node_request::Request::ReconcileRows(ReconcileRows {
             shard: shard.0,
@@ -552,7 +554,7 @@ async fn ask(peers: &RpcClient, node: NodeId, shard: ShardId, fetch: &Fetch) -> 
     }
 }
 
-fn page_of(group: GroupId, shard: ShardId, entries: Entries) -> FetchLog {
+fn log_request(group: GroupId, shard: ShardId, entries: Entries) -> FetchLog {
     let (after, limit) = match entries {
         Entries::After(after) | Entries::OfVoter(after) => (after, limits::PAGE_ENTRIES),
         Entries::Newest(limit) => (0, limit),
@@ -574,7 +576,10 @@ fn page_of(group: GroupId, shard: ShardId, entries: Entries) -> FetchLog {
 impl FollowTask {
     /// Applies a request of this node about a group. Returns the update for the upstream, which may
     /// be empty.
-    pub(crate) async fn wish(&mut self, wish: FollowChange) -> Result<FollowUpdate, ApplyError> {
+    pub(crate) async fn apply_change(
+        &mut self,
+        wish: FollowChange,
+    ) -> Result<FollowUpdate, ApplyError> {
         let mut update = FollowUpdate::default();
         match wish {
             FollowChange::Want(group) => {

@@ -28,31 +28,31 @@ pub(crate) enum FollowChange {
 /// A handle on one follower.
 #[derive(Clone)]
 pub struct FollowHandle {
-    wishes: mpsc::Sender<FollowChange>,
+    change_queue: mpsc::Sender<FollowChange>,
     status: watch::Receiver<FollowStatus>,
     /// The slots that the follower follows.
     pub slots: Slots,
     /// The part of `slots` that the upstream has. When it shrinks, the follower has to restart.
-    has: Arc<SlotOwnership>,
+    upstream_slots: Arc<SlotOwnership>,
     /// Whether the follower follows every group in full, and so needs no [`FollowChange::Want`].
     all_groups: bool,
     /// The groups that the follower follows in full.
-    wanted: Arc<Mutex<BTreeMap<GroupId, AnswersFrom>>>,
+    wanted: Arc<Mutex<BTreeMap<GroupId, MinReadVersion>>>,
     stop: CancellationToken,
     tasks: TaskTracker,
 }
 
 /// The minimum version that the replica of a group needs before it may answer reads.
 #[derive(Debug, Clone, Copy, Default)]
-struct AnswersFrom {
+struct MinReadVersion {
     /// The version of the head at the home when this node began to follow the group. `None`:
     /// not known yet.
     from: Option<u64>,
-    /// A version that contains the effects of the latest command from this node.
+    /// The version that contains the effects of the latest command from this node.
     least: u64,
 }
 
-impl AnswersFrom {
+impl MinReadVersion {
     fn version(&self) -> Option<u64> {
         self.from.map(|from| from.max(self.least))
     }
@@ -99,18 +99,18 @@ impl RowSessions {
 
 impl FollowHandle {
     pub(crate) fn new(
-        wishes: mpsc::Sender<FollowChange>,
+        change_queue: mpsc::Sender<FollowChange>,
         status: watch::Receiver<FollowStatus>,
-        has: Arc<SlotOwnership>,
+        upstream_slots: Arc<SlotOwnership>,
         all_groups: bool,
         stop: CancellationToken,
         tasks: TaskTracker,
     ) -> Self {
         Self {
-            wishes,
+            change_queue,
             status,
-            slots: has.slots(),
-            has,
+            slots: upstream_slots.slots(),
+            upstream_slots,
             all_groups,
             wanted: Arc::default(),
             stop,
@@ -122,7 +122,7 @@ impl FollowHandle {
     pub async fn want(&self, group: GroupId) {
         if !self.all_groups {
             self.wanted.lock().entry(group).or_default();
-            let _ = self.wishes.send(FollowChange::Want(group)).await;
+            let _ = self.change_queue.send(FollowChange::Want(group)).await;
         }
     }
 
@@ -130,13 +130,13 @@ impl FollowHandle {
     /// if it differs.
     pub(crate) async fn check(&self, group: GroupId, head: Head) {
         let _ = self
-            .wishes
+            .change_queue
             .send(FollowChange::Check(group, Box::new(head)))
             .await;
     }
 
     /// Allows the replica of a group to answer reads once it has reached `version`.
-    pub fn answer_from(&self, group: &GroupId, version: u64) {
+    pub fn allow_reads_from(&self, group: &GroupId, version: u64) {
         if let Some(answers) = self.wanted.lock().get_mut(group) {
             answers.from = Some(version);
         }
@@ -144,8 +144,8 @@ impl FollowHandle {
 
     /// Raises to `version` the minimum at which the replica of a group may answer reads, and
     /// returns true. Does nothing and returns false if the group is not wanted, or if the replica's
-    /// version `held` has reached the one given to [`Self::answer_from`].
-    pub fn answer_later(&self, group: &GroupId, held: u64, version: u64) -> bool {
+    /// version `held` has reached the one given to [`Self::allow_reads_from`].
+    pub fn delay_reads_until(&self, group: &GroupId, held: u64, version: u64) -> bool {
         let mut wanted = self.wanted.lock();
         let answers = wanted.get_mut(group);
         let answers = answers.filter(|answers| answers.from.is_none_or(|from| held < from));
@@ -165,16 +165,22 @@ impl FollowHandle {
     #[must_use]
     pub fn may_answer(&self, group: &GroupId, version: u64) -> bool {
         let all = self.all_groups && has_slot(self.slots, group);
-        let from = || self.wanted.lock().get(group).and_then(AnswersFrom::version);
+        let from = || {
+            self.wanted
+                .lock()
+                .get(group)
+                .and_then(MinReadVersion::version)
+        };
         all || from().is_some_and(|from| version >= from)
     }
 
     /// For each group, the minimum version at which its replica may answer reads. A follower that
     /// replaces this one takes them over.
     #[must_use]
-    pub fn answering(&self) -> Vec<(GroupId, u64)> {
+    pub fn min_read_versions(&self) -> Vec<(GroupId, u64)> {
         let wanted = self.wanted.lock();
-        let known = |(group, answers): (&GroupId, &AnswersFrom)| Some((*group, answers.version()?));
+        let known =
+            |(group, answers): (&GroupId, &MinReadVersion)| Some((*group, answers.version()?));
         wanted.iter().filter_map(known).collect()
     }
 
@@ -183,15 +189,15 @@ impl FollowHandle {
     pub fn unwant(&self, group: GroupId) {
         if !self.all_groups {
             self.wanted.lock().remove(&group);
-            let _ = self.wishes.try_send(FollowChange::Unwant(group));
+            let _ = self.change_queue.try_send(FollowChange::Unwant(group));
         }
     }
 
     /// The slots that this follower should follow when the shard has `slots`.
     #[must_use]
     pub fn should_follow(&self, slots: Slots) -> Slots {
-        let has = self.has.slots();
-        (slots.0, slots.1.min(has.1))
+        let upstream_slots = self.upstream_slots.slots();
+        (slots.0, slots.1.min(upstream_slots.1))
     }
 
     /// Stops the follower. It writes nothing after this returns.

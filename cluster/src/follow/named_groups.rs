@@ -40,6 +40,7 @@ pub struct NamedGroups {
 struct Pending {
     /// For each group, whether the edge needs its head from now on (`true`) or no longer (`false`).
     changes: BTreeMap<GroupId, bool>,
+    /// The groups that have got a new home since the last update.
     moved: BTreeSet<GroupId>,
 }
 
@@ -85,6 +86,7 @@ impl NamedGroups {
     }
 }
 
+/// Tracks at which shard's feed the head of each group is subscribed.
 #[derive(Default)]
 struct Names {
     /// The shard at whose feed each group is named.

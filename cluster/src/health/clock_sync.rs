@@ -29,7 +29,7 @@ use crate::shared::Shared;
 const NOTICEABLE_MS: u64 = 5_000;
 /// How many milliseconds the nodes set their time back in each round, after most system clocks were
 /// set back. A larger step would make them refuse their own stamps, which never go back.
-const BACK_MS: u64 = 100;
+const STEP_BACK_MS: u64 = 100;
 
 /// This node's time, and the last samples of other nodes' clocks.
 ///
@@ -51,8 +51,8 @@ pub struct ClockSync {
 struct State {
     steady: SteadyClock,
     samples: BTreeMap<NodeId, Sample>,
-    /// Whether the node keeps its own time, which differs from the system clock because somebody
-    /// set that clock.
+    /// Whether the node ignores the system clock and keeps its own time, because somebody has set
+    /// that clock.
     held: bool,
     /// How far the system clock was ahead of the monotonic clock at the last reading.
     system_began_ms: i64,
@@ -60,6 +60,7 @@ struct State {
     stepped_at_ms: u64,
 }
 
+/// One reading of another node's clocks.
 struct Sample {
     /// The peer's time at the start of this node's monotonic clock, in milliseconds.
     began_ms: i64,
@@ -93,18 +94,19 @@ impl ClockSync {
         }
     }
 
+    /// The milliseconds since this node started, by the monotonic clock.
     fn mono_ms(&self) -> u64 {
         self.uptime().saturating_sub(self.start).as_millis() as u64
     }
 
     /// Sets the number of other nodes.
-    pub fn know(&self, others: usize) {
+    pub fn set_peer_count(&self, others: usize) {
         self.others.store(others, Ordering::Relaxed);
     }
 
     /// Records a sample: `age` ago, the peer's time was `wall_ms` and its system clock showed
     /// `system_ms`.
-    pub fn sampled(&self, peer: NodeId, wall_ms: u64, system_ms: u64, age: Duration) {
+    pub fn record_sample(&self, peer: NodeId, wall_ms: u64, system_ms: u64, age: Duration) {
         let at_ms = self.mono_ms();
         let then = at_ms.saturating_sub(age.as_millis() as u64);
         let sample = Sample {
@@ -132,14 +134,14 @@ impl ClockSync {
 
     /// Counts the peers whose system clock agrees with this node's, and those whose clock differs.
     /// Only samples taken at or after `since_ms` count.
-    fn votes(&self, since_ms: u64) -> (usize, usize) {
+    fn count_agreement(&self, since_ms: u64) -> (usize, usize) {
         let mono_ms = self.mono_ms();
         let ours = self.system.wall_ms().wrapping_sub(mono_ms) as i64;
         let mut state = self.state.lock();
         state.forget_old_samples(mono_ms);
         let (mut agree, mut differ) = (0, 0);
         for sample in state.samples.values().filter(|it| it.at_ms >= since_ms) {
-            match is_far(ours.wrapping_sub(sample.system_began_ms)) {
+            match is_too_far(ours.wrapping_sub(sample.system_began_ms)) {
                 true => differ += 1,
                 false => agree += 1,
             }
@@ -157,7 +159,7 @@ impl ClockSync {
 
     /// Whether most system clocks of the cluster agree with this node's.
     fn is_confirmed(&self) -> bool {
-        let (agree, differ) = self.votes(0);
+        let (agree, differ) = self.count_agreement(0);
         agree >= self.enough_peers() && agree >= differ
     }
 
@@ -166,20 +168,20 @@ impl ClockSync {
         let ours = self.wall_ms().wrapping_sub(self.mono_ms()) as i64;
         let state = self.state.lock();
         let off = |sample: &Sample| ours.wrapping_sub(sample.began_ms);
-        state.samples.values().any(|sample| is_far(off(sample)))
+        state.samples.values().any(|sample| is_too_far(off(sample)))
     }
 
     /// The worst problem of the node's time.
     #[must_use]
     pub fn trouble(&self, stamps: &Stamps) -> Option<ClockProblem> {
-        if let Some(off) = self.off().filter(|off| is_far(*off)) {
+        if let Some(off) = self.off().filter(|off| is_too_far(*off)) {
             return Some(ClockProblem::Off(off));
         }
         let ahead = stamps.ahead_ms();
         if ahead > limits::CLOCK_OFF_MS {
             return Some(ClockProblem::Stamps(ahead));
         }
-        let system_off = self.system_off().filter(|off| is_far(*off));
+        let system_off = self.system_off().filter(|off| is_too_far(*off));
         system_off
             .filter(|_| !self.is_confirmed())
             .map(ClockProblem::System)
@@ -205,7 +207,7 @@ impl ClockSync {
             let left = match is_alone {
                 // The node's time runs at half speed.
                 true => ahead * 2,
-                false => limits::CLOCK_SAMPLE_EVERY.mul_f64((ahead_ms / BACK_MS) as f64),
+                false => limits::CLOCK_SAMPLE_EVERY.mul_f64((ahead_ms / STEP_BACK_MS) as f64),
             };
             format!(
                 "the system clock was set back: new messages get times that are {} ahead, because timestamps never go back. This ends in {}",
@@ -218,8 +220,9 @@ impl ClockSync {
     /// Corrects the node's time from the samples. A time that is far off is set to the system clock
     /// if that is right, and otherwise to the peers' median. After a change of the system clock,
     /// the node follows that clock if it is nearer to the median, or if most system clocks agree
-    /// with it. Returns the correction in milliseconds, except for the small steps of [`BACK_MS`].
-    fn settle(&self) -> Option<i64> {
+    /// with it. Returns the correction in milliseconds, except for the small steps of
+    /// [`STEP_BACK_MS`].
+    fn correct_time(&self) -> Option<i64> {
         let (ours, system) = (self.wall_ms(), self.system.wall_ms());
         let (mono_ms, is_confirmed) = (self.mono_ms(), self.is_confirmed());
         let mut state = self.state.lock();
@@ -229,9 +232,9 @@ impl ClockSync {
         let no_median = (is_confirmed && is_ahead).then_some(0);
         let off = state.off(ours, mono_ms).or(no_median)?;
         let system_off = state.off(system, mono_ms).or(no_median)?;
-        let is_set_back = is_far(system_off) && system_off < 0;
+        let is_set_back = is_too_far(system_off) && system_off < 0;
         let is_near = ours.abs_diff(system) <= 2 * limits::CLOCK_OFF_MS;
-        let to = match (is_far(off), is_far(system_off)) {
+        let to = match (is_too_far(off), is_too_far(system_off)) {
             (false, _) if is_confirmed && is_set_back => {
                 state.step_back(ours, mono_ms);
                 return None;
@@ -304,7 +307,9 @@ impl Clock for ClockSync {
         };
         let now = state.steady.read(system, mono_ms, belief);
         let began_ms = system.wrapping_sub(mono_ms) as i64;
-        if is_far(began_ms.wrapping_sub(std::mem::replace(&mut state.system_began_ms, began_ms))) {
+        if is_too_far(
+            began_ms.wrapping_sub(std::mem::replace(&mut state.system_began_ms, began_ms)),
+        ) {
             state.stepped_at_ms = mono_ms;
         }
         let held = (belief == Belief::Steady && now != system) || state.steady.doubts_step();
@@ -333,7 +338,7 @@ impl Clock for ClockSync {
         }
         // Samples from before the step say nothing about it.
         let stepped_at_ms = self.state.lock().stepped_at_ms;
-        let (agree, differ) = self.votes(stepped_at_ms);
+        let (agree, differ) = self.count_agreement(stepped_at_ms);
         match differ >= self.enough_peers() && differ > agree {
             true => civil,
             false => system,
@@ -362,12 +367,13 @@ impl State {
             .retain(|_, sample| mono_ms.saturating_sub(sample.at_ms) < life_ms);
     }
 
-    /// Sets the node's time back by [`BACK_MS`]. The peers take the same step, so their samples are
-    /// shifted too.
+    /// Sets the node's time back by [`STEP_BACK_MS`]. The peers take the same step, so their
+    /// samples are shifted too.
     fn step_back(&mut self, ours: u64, mono_ms: u64) {
-        self.steady.follow(ours.saturating_sub(BACK_MS), mono_ms);
+        self.steady
+            .follow(ours.saturating_sub(STEP_BACK_MS), mono_ms);
         for sample in self.samples.values_mut() {
-            sample.began_ms = sample.began_ms.wrapping_sub(BACK_MS as i64);
+            sample.began_ms = sample.began_ms.wrapping_sub(STEP_BACK_MS as i64);
         }
     }
 
@@ -383,7 +389,7 @@ impl State {
 }
 
 /// Whether a difference between two clocks, in milliseconds, is more than the cluster tolerates.
-const fn is_far(off: i64) -> bool {
+const fn is_too_far(off: i64) -> bool {
     off.unsigned_abs() > limits::CLOCK_OFF_MS
 }
 
@@ -421,7 +427,7 @@ impl ClockWatcher {
             tracing::warn!("{warning}");
         }
         loop {
-            self.ask_some().await;
+            self.sample_peers().await;
             self.check(&mut before).await;
             tokio::select! {
                 () = self.clocks.set.notified() => {}
@@ -443,7 +449,7 @@ impl ClockWatcher {
             if began.elapsed() >= patience {
                 return;
             }
-            self.ask_some().await;
+            self.sample_peers().await;
             sleep(limits::CLOCK_BEGIN / 10).await;
         }
     }
@@ -464,14 +470,14 @@ impl ClockWatcher {
     fn others(&self) -> usize {
         let placement = self.shared.view.placement();
         let others = placement.nodes().count().saturating_sub(1);
-        self.clocks.know(others);
+        self.clocks.set_peer_count(others);
         others
     }
 
-    async fn ask_some(&self) {
+    async fn sample_peers(&self) {
         self.others();
         let peers = self.some_peers().into_iter();
-        join_all(peers.map(|peer| self.ask(peer))).await;
+        join_all(peers.map(|peer| self.sample_peer(peer))).await;
     }
 
     /// The live peers to sample: at most [`limits::CLOCK_PEERS`] consecutive ones, starting at a
@@ -492,7 +498,7 @@ impl ClockWatcher {
     }
 
     /// Takes one sample by Cristian's algorithm: the answer is half a round trip old.
-    async fn ask(&self, peer: NodeId) {
+    async fn sample_peer(&self, peer: NodeId) {
         let asked = Instant::now();
         let request = node_request::Request::ReadClock(ReadClock {});
         let answer = self
@@ -501,18 +507,18 @@ impl ClockWatcher {
             .call(peer, Class::Live, request, limits::CLOCK_ROUND_TRIP);
         if let Ok(node_reply::Reply::Clock(clock)) = answer.await {
             self.clocks
-                .sampled(peer, clock.wall_ms, clock.system_ms, asked.elapsed() / 2);
+                .record_sample(peer, clock.wall_ms, clock.system_ms, asked.elapsed() / 2);
         }
     }
 
     /// Corrects the node's time and logs a change of its problem, which `before` remembers. While
     /// the time is wrong, sends clients away and hands over leadership.
     async fn check(&self, before: &mut Option<ClockProblem>) {
-        if let Some(by_ms) = self.clocks.settle() {
+        if let Some(by_ms) = self.clocks.correct_time() {
             tracing::warn!(by_ms, "corrected this node's time to agree with its peers");
         }
         let trouble = self.clocks.trouble(&self.shared.stamps);
-        self.tell(trouble, *before);
+        self.log_change(trouble, *before);
         *before = trouble;
         let is_barred = trouble.is_some_and(ClockProblem::bars_from_leading);
         if let Some(edge_port) = self.edge_port.upgrade() {
@@ -529,7 +535,7 @@ impl ClockWatcher {
     }
 
     /// Logs a new problem, and the end of a problem.
-    fn tell(&self, now: Option<ClockProblem>, before: Option<ClockProblem>) {
+    fn log_change(&self, now: Option<ClockProblem>, before: Option<ClockProblem>) {
         let kind = |trouble: Option<ClockProblem>| trouble.map(|t| std::mem::discriminant(&t));
         if kind(now) == kind(before) {
             return;

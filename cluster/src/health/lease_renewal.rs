@@ -26,10 +26,10 @@ impl LeaseRenewal {
         // answer.
         let Shared { leases, view, .. } = &*self.shared;
         let expiries = leases.watch(view, || self.shards(), |shard| self.suspend_sessions(shard));
-        join(self.work(), expiries).await;
+        join(self.renew_periodically(), expiries).await;
     }
 
-    async fn work(&self) {
+    async fn renew_periodically(&self) {
         // The shards whose lease had expired at the last check.
         let mut ended = BTreeSet::new();
         loop {
@@ -39,15 +39,17 @@ impl LeaseRenewal {
                 .await;
             ended.retain(|shard| shards.contains(shard));
             for shard in shards {
-                self.look(shard, &mut ended);
+                self.check_lease(shard, &mut ended);
             }
             leases.note_not_served(ended.len());
-            leases.rest(&self.shared.view, || self.placed()).await;
+            leases
+                .wait_for_next_renewal(&self.shared.view, || self.all_shards())
+                .await;
         }
     }
 
     /// All shards except the meta shard. This node has a replica of each, or may have one soon.
-    fn placed(&self) -> Vec<ShardId> {
+    fn all_shards(&self) -> Vec<ShardId> {
         let placement = self.shared.view.placement();
         placement.shards().map(|shard| shard.id).collect()
     }
@@ -79,7 +81,7 @@ impl LeaseRenewal {
     /// Logs when the lease of a shard has expired or is valid again, and updates `ended`, the
     /// shards without a valid lease. While the lease is expired, suspends deliveries from the
     /// shard's groups to sessions.
-    fn look(&self, shard: ShardId, ended: &mut BTreeSet<ShardId>) {
+    fn check_lease(&self, shard: ShardId, ended: &mut BTreeSet<ShardId>) {
         if !self.shared.leases.has_ended(shard) {
             if ended.remove(&shard) {
                 tracing::info!(

@@ -26,7 +26,7 @@ use crate::shared::Shared;
 
 /// Why a log cannot be repaired now.
 #[derive(Debug, thiserror::Error)]
-enum NotYet {
+enum RepairError {
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error("no reachable node has a correct copy of entry {0}")]
@@ -67,13 +67,13 @@ impl LogScrubber {
 
     /// Checks a log from its beginning, and replaces each damaged entry. Returns the number
     /// of replaced entries.
-    async fn repair(&self, place: &Place) -> Result<u64, NotYet> {
+    async fn repair(&self, place: &Place) -> Result<u64, RepairError> {
         let (keyspace, group) = (place.keyspace(&*self.shared.store), &place.group);
-        let (mut seq, mut mended) = (0, 0);
+        let (mut seq, mut repaired) = (0, 0);
         let mut known: Option<Chain> = None;
         loop {
             let Some(head) = log::read_head(&keyspace, group)? else {
-                return Ok(mended);
+                return Ok(repaired);
             };
             if head.seq_before_first() > seq {
                 (seq, known) = (head.seq_before_first(), None);
@@ -81,11 +81,11 @@ impl LogScrubber {
             let chain = match known {
                 Some(chain) => chain,
                 None => log_proof::chain_at(&keyspace, &self.shared.cluster, group, &head, seq)
-                    .map_err(|_| NotYet::Head)?,
+                    .map_err(|_| RepairError::Head)?,
             };
             if seq >= head.seq {
                 let follows = seq > head.seq || chain == head.chain[..];
-                return follows.then_some(mended).ok_or(NotYet::Head);
+                return follows.then_some(repaired).ok_or(RepairError::Head);
             }
             let next = match entry(&keyspace, group, seq + 1)? {
                 Some(sealed) => sealed.verify(&chain, seq + 1).ok(),
@@ -98,16 +98,21 @@ impl LogScrubber {
                 }
                 continue;
             }
-            let sealed = self.elsewhere(place, seq, &chain).await?;
-            known = Some(self.put(place, seq + 1, &sealed)?);
-            (seq, mended) = (seq + 1, mended + 1);
+            let sealed = self.fetch_correct_entry(place, seq, &chain).await?;
+            known = Some(self.replace_entry(place, seq + 1, &sealed)?);
+            (seq, repaired) = (seq + 1, repaired + 1);
         }
     }
 
     /// Overwrites the entry `seq` with a correct copy. Returns the chain value after that entry.
-    fn put(&self, place: &Place, seq: u64, sealed: &SealedEntry) -> Result<Chain, NotYet> {
+    fn replace_entry(
+        &self,
+        place: &Place,
+        seq: u64,
+        sealed: &SealedEntry,
+    ) -> Result<Chain, RepairError> {
         let chain = folkmoot_wire::entry::chain_from(&sealed.chain);
-        let chain = chain.map_err(|_| NotYet::Nobody(seq))?;
+        let chain = chain.map_err(|_| RepairError::Nobody(seq))?;
         // Write the entry only if it is still part of the log. The local replica may have been
         // deleted, and is then fetched as a whole. Or a cut may have deleted the entry, which must
         // not come back.
@@ -121,18 +126,18 @@ impl LogScrubber {
             batch.put(Table::Log, key, value::encode_value(&kept));
             self.shared.store.write(keyspace.batch(batch))?;
             let damaged = &self.shared.reads.damaged;
-            damaged.mended.fetch_add(1, Ordering::Relaxed);
+            damaged.repaired.fetch_add(1, Ordering::Relaxed);
         }
         Ok(chain)
     }
 
     /// Fetches the entry after `after` from another node whose replica continues `chain`.
-    async fn elsewhere(
+    async fn fetch_correct_entry(
         &self,
         place: &Place,
         after: u64,
         chain: &Chain,
-    ) -> Result<SealedEntry, NotYet> {
+    ) -> Result<SealedEntry, RepairError> {
         let placement = self.shared.view.placement();
         let shard = placement.shard_of_slot(place.region, place.group.slot());
         let stored = FetchLog {
@@ -151,7 +156,7 @@ impl LogScrubber {
             with_archive: true,
             ..stored.clone()
         };
-        let others = self.others(shard);
+        let others = self.nodes_to_ask(shard);
         let is_voter = |node: &&NodeId| shard.is_some_and(|shard| shard.voters.contains(node));
         let voter_fetches = others
             .iter()
@@ -173,11 +178,11 @@ impl LogScrubber {
                 return Ok(sealed);
             }
         }
-        Err(NotYet::Nobody(after + 1))
+        Err(RepairError::Nobody(after + 1))
     }
 
     /// The nodes to ask, starting with the voters of the shard.
-    fn others(&self, shard: Option<&Shard>) -> Vec<NodeId> {
+    fn nodes_to_ask(&self, shard: Option<&Shard>) -> Vec<NodeId> {
         let placement = self.shared.view.placement();
         let voters = shard.map(|shard| &shard.voters);
         let mut nodes: Vec<NodeId> = voters.into_iter().flatten().copied().collect();
@@ -303,7 +308,7 @@ fn check_log(
     }
 }
 
-/// One entry; `None`: it is missing or unreadable.
+/// Reads one entry of a log. `None` if it is missing or cannot be decoded.
 fn entry(read: &dyn Read, group: &GroupId, seq: u64) -> Result<Option<SealedEntry>, StoreError> {
     match log::read_entry(read, group, seq) {
         Err(StoreError::Entry { .. }) => Ok(None),
@@ -331,7 +336,7 @@ pub fn repair_heads(store: &dyn Store, cluster: &[u8; 16]) -> Result<u64, StoreE
         after = Some(*last);
         for (place, head) in heads {
             let (keyspace, group) = (place.keyspace(store), place.group);
-            if let Some(chain) = other_chain(&keyspace, cluster, &group, &head) {
+            if let Some(chain) = corrected_chain(&keyspace, cluster, &group, &head) {
                 tracing::error!(
                     %group,
                     "corrupt head of a log: restoring it from the log. Check the disk and memory of this machine"
@@ -349,7 +354,7 @@ pub fn repair_heads(store: &dyn Store, cluster: &[u8; 16]) -> Result<u64, StoreE
 
 /// The correct chain value of a head whose stored value is wrong. `None` if the head is correct, or
 /// if the last entry's own chain value cannot be verified.
-fn other_chain(
+fn corrected_chain(
     store: &dyn Read,
     cluster: &[u8; 16],
     group: &GroupId,

@@ -20,7 +20,7 @@ use crate::view::ClusterView;
 const PAGE: usize = 1_024;
 
 #[derive(Default)]
-struct Known {
+struct Records {
     starts: BTreeMap<NodeId, u64>,
     marks: BTreeMap<(ShardId, NodeId), Mark>,
     /// Changed marks that are not in the store yet.
@@ -31,7 +31,7 @@ struct Known {
 pub struct PeerProgress {
     store: Arc<dyn Store>,
     commit: Arc<dyn Commit>,
-    known: Mutex<Known>,
+    known: Mutex<Records>,
 }
 
 fn number(bytes: &[u8]) -> Option<u64> {
@@ -52,7 +52,7 @@ impl PeerProgress {
     /// # Errors
     /// When the store fails.
     pub fn open(store: Arc<dyn Store>, commit: Arc<dyn Commit>) -> Result<Self, StoreError> {
-        let mut known = Known::default();
+        let mut known = Records::default();
         for page in scan_pages(&*store, Table::Node, keys::starts(), PAGE) {
             for (key, value) in &page? {
                 let start = number(value).unwrap_or(0);
@@ -92,7 +92,12 @@ impl PeerProgress {
     ///
     /// # Errors
     /// When the store fails.
-    pub async fn started(&self, node: NodeId, start: u64, before: u64) -> Result<u64, StoreError> {
+    pub async fn record_start(
+        &self,
+        node: NodeId,
+        start: u64,
+        before: u64,
+    ) -> Result<u64, StoreError> {
         let known = self.known.lock().starts.get(&node).copied().unwrap_or(0);
         if start <= known || before < known {
             return Ok(known);
@@ -134,14 +139,14 @@ impl PeerProgress {
     pub async fn run(self: Arc<Self>, view: Arc<ClusterView>) {
         loop {
             sleep_until(view.next_beat(limits::MARKS_EVERY)).await;
-            if let Err(error) = self.write_down() {
+            if let Err(error) = self.store_new_marks() {
                 tracing::error!(%error, "cannot store the progress of other nodes: they may not notice an old data folder");
                 return;
             }
         }
     }
 
-    fn write_down(&self) -> Result<(), StoreError> {
+    fn store_new_marks(&self) -> Result<(), StoreError> {
         let mut batch = Batch::new();
         {
             let mut known = self.known.lock();

@@ -69,7 +69,7 @@ pub enum Finding {
 struct PeerPromise {
     promise: Promise,
     voters: Vec<NodeId>,
-    /// Whether that voter may have lost promises itself.
+    /// Whether that voter's own data folder may be old, so that its promise cannot be trusted.
     unsure: bool,
 }
 
@@ -82,19 +82,21 @@ struct Answer {
 /// Decides, for one start of the node, whether its data folder is an old one.
 pub struct RollbackDetector {
     me: NodeId,
-    /// The last earlier start that the folder contains.
+    /// The number of the previous start of this node, according to the data folder.
     before: u64,
+    /// The number of the current start.
     start: u64,
+    /// When the current start happened, by the caller's monotonic clock.
     begun: Duration,
     answers: BTreeMap<NodeId, Answer>,
     /// The nodes that know this start.
-    settled: BTreeSet<NodeId>,
+    aware_of_start: BTreeSet<NodeId>,
     /// The evidence that the folder is an old one, and when it was found.
     older: Option<(Older, Duration)>,
     /// The nodes that have sent their placement since the folder was found to be old.
-    placed_by: BTreeSet<NodeId>,
+    placement_senders: BTreeSet<NodeId>,
     /// The shards whose lost promises this node has recovered.
-    remembered: BTreeSet<ShardId>,
+    recovered: BTreeSet<ShardId>,
     /// The first shard that did not exist yet when this node lost its promises. Without it, two
     /// nodes that were both restored at some time would wait for each other after every split.
     horizon: Option<ShardId>,
@@ -110,10 +112,10 @@ impl RollbackDetector {
             start,
             begun: now,
             answers: BTreeMap::new(),
-            settled: BTreeSet::new(),
+            aware_of_start: BTreeSet::new(),
             older: None,
-            placed_by: BTreeSet::new(),
-            remembered: BTreeSet::new(),
+            placement_senders: BTreeSet::new(),
+            recovered: BTreeSet::new(),
             horizon: None,
         }
     }
@@ -137,7 +139,7 @@ impl RollbackDetector {
     }
 
     /// Records that the folder is an old one. Returns whether this is a new finding.
-    pub fn doubt(&mut self, why: Older, now: Duration) -> bool {
+    pub fn mark_as_old(&mut self, why: Older, now: Duration) -> bool {
         // An operator can restore a backup a second time, which also loses the promises that the
         // node has recovered since the first time. Only an unknown start proves that: marks can
         // stay ahead because no node has the entries any more.
@@ -145,8 +147,8 @@ impl RollbackDetector {
         let new = self.older.is_none_or(again);
         if new {
             self.older = Some((why, now));
-            self.remembered.clear();
-            self.placed_by.clear();
+            self.recovered.clear();
+            self.placement_senders.clear();
             self.horizon = None;
         }
         new
@@ -154,13 +156,13 @@ impl RollbackDetector {
 
     /// Whether the folder is an old one, and no other node has sent the current placement yet.
     #[must_use]
-    pub fn lacks_place(&self) -> bool {
-        self.older.is_some() && self.placed_by.is_empty()
+    pub fn lacks_placement(&self) -> bool {
+        self.older.is_some() && self.placement_senders.is_empty()
     }
 
     /// Notes that another node has sent the placement.
-    pub fn placed(&mut self, by: NodeId) {
-        self.placed_by.insert(by);
+    pub fn record_placement(&mut self, by: NodeId) {
+        self.placement_senders.insert(by);
     }
 
     /// Whether the folder is an old one, and this node cannot tell yet which shards were created
@@ -174,8 +176,9 @@ impl RollbackDetector {
     /// replica received it, and that replica's node knows the shard. A shard that is in none of
     /// their placements was therefore created after the loss.
     #[must_use]
-    pub fn is_placed_by(&self, mut voters: impl Iterator<Item = NodeId>) -> bool {
-        !self.lacks_place() && voters.all(|node| node == self.me || self.placed_by.contains(&node))
+    pub fn has_placement_from(&self, mut voters: impl Iterator<Item = NodeId>) -> bool {
+        !self.lacks_placement()
+            && voters.all(|node| node == self.me || self.placement_senders.contains(&node))
     }
 
     /// Records that the shard `first` and all later ones were created after this node lost its
@@ -186,9 +189,9 @@ impl RollbackDetector {
 
     /// Whether this node may have lost promises for the shard, and has not received them again.
     #[must_use]
-    pub fn doubts(&self, shard: ShardId) -> bool {
+    pub fn may_lack_promises(&self, shard: ShardId) -> bool {
         let is_younger = self.horizon.is_some_and(|first| shard >= first);
-        self.older.is_some() && !is_younger && !self.remembered.contains(&shard)
+        self.older.is_some() && !is_younger && !self.recovered.contains(&shard)
     }
 
     /// Whether `node` has answered that it, too, may have lost promises for the shard.
@@ -223,8 +226,8 @@ impl RollbackDetector {
         others: &[NodeId],
         now: Duration,
     ) -> Vec<NodeId> {
-        if self.doubts(shard) {
-            return match self.lacks_place() {
+        if self.may_lack_promises(shard) {
+            return match self.lacks_placement() {
                 true => others.to_vec(),
                 false => Vec::new(),
             };
@@ -238,13 +241,13 @@ impl RollbackDetector {
     }
 
     /// Records that this node has recovered the promises that it may have lost for the shard.
-    pub fn remembered(&mut self, shard: ShardId) {
-        self.remembered.insert(shard);
+    pub fn record_recovery(&mut self, shard: ShardId) {
+        self.recovered.insert(shard);
     }
 
     /// Processes another node's answer, and returns what it reveals, if anything. `here` returns
     /// this node's mark for a shard, and must read it after the answer has arrived.
-    pub fn answered(
+    pub fn handle_answer(
         &mut self,
         from: NodeId,
         now: Duration,
@@ -271,9 +274,9 @@ impl RollbackDetector {
             .insert(from, Answer { at: now, told })
             .is_none();
         if known.start <= self.before || known.start == self.start {
-            self.settled.insert(from);
+            self.aware_of_start.insert(from);
         } else {
-            if known.start > self.start && self.settled.contains(&from) {
+            if known.start > self.start && self.aware_of_start.contains(&from) {
                 return Some(Finding::Replaced { by: from });
             }
             // The clock went back, but the number must still rise.
@@ -311,12 +314,12 @@ impl RollbackDetector {
     /// together with this node.
     #[must_use]
     pub fn waits_for(&self, shard: ShardId, voters: &[NodeId], now: Duration) -> Vec<NodeId> {
-        if self.remembered.contains(&shard) {
+        if self.recovered.contains(&shard) {
             return Vec::new();
         }
         let others: Vec<NodeId> = voters.iter().copied().filter(|n| *n != self.me).collect();
-        if self.doubts(shard) {
-            return match self.recall(shard, voters) {
+        if self.may_lack_promises(shard) {
+            return match self.collect_promises(shard, voters) {
                 Ok(_) if others.is_empty() => Vec::new(),
                 Ok(_) => others,
                 Err(missing) => missing,
@@ -339,7 +342,11 @@ impl RollbackDetector {
     ///
     /// # Errors
     /// Lists the voters that have not answered yet, or that may have lost promises themselves.
-    pub fn recall(&self, shard: ShardId, voters: &[NodeId]) -> Result<Vec<Promise>, Vec<NodeId>> {
+    pub fn collect_promises(
+        &self,
+        shard: ShardId,
+        voters: &[NodeId],
+    ) -> Result<Vec<Promise>, Vec<NodeId>> {
         let since = self.older.map_or(self.begun, |(_, since)| since);
         let since = since + limits::ASK_ANEW_AFTER;
         let mut todo: Vec<NodeId> = voters.to_vec();

@@ -22,7 +22,7 @@ const SEQ: usize = 8;
 
 /// Why verification failed.
 #[derive(Debug, thiserror::Error)]
-enum Wrong {
+enum VerifyError {
     #[error(transparent)]
     Store(#[from] StoreError),
     #[error("entry {seq} of group {} does not continue the hash chain", .place.group)]
@@ -39,11 +39,11 @@ pub struct SnapshotVerifier {
     /// Collects the damage that is found in this node's own logs.
     pub damaged: Arc<DamagedLogs>,
     /// The replica's own slots.
-    pub keeps: Keeps,
+    pub keeps: ReplicaSlots,
 }
 
 /// The slots of this node's replica.
-pub struct Keeps {
+pub struct ReplicaSlots {
     pub shard: ShardId,
     /// The slots with which the shard was created.
     pub made: Slots,
@@ -59,17 +59,17 @@ impl Inspector for SnapshotVerifier {
         whose: StateOrigin,
     ) -> Result<(), InvalidState> {
         if whose == StateOrigin::Received && *table == Table::Shards {
-            self.slots(state)
+            self.verify_slots(state)
                 .map_err(|wrong| InvalidState(wrong.to_string()))?;
         }
         without!(ChainCheck => { return Ok(()); });
         let looked = match table {
-            Table::Log => self.log(state, from, to),
-            Table::Heads => self.heads(state, from, to),
+            Table::Log => self.verify_log(state, from, to),
+            Table::Heads => self.verify_heads(state, from, to),
             _ => return Ok(()),
         };
         looked.map_err(|wrong| {
-            if let (StateOrigin::Own, Wrong::Entry { place, seq }) = (whose, &wrong) {
+            if let (StateOrigin::Own, VerifyError::Entry { place, seq }) = (whose, &wrong) {
                 self.damaged.add(*place, *seq);
             }
             InvalidState(wrong.to_string())
@@ -80,8 +80,8 @@ impl Inspector for SnapshotVerifier {
 impl SnapshotVerifier {
     /// Rejects a state from before a split: it would bring back groups that now belong to
     /// another shard, which this node may also store.
-    fn slots(&self, state: &dyn Read) -> Result<(), Wrong> {
-        let Keeps {
+    fn verify_slots(&self, state: &dyn Read) -> Result<(), VerifyError> {
+        let ReplicaSlots {
             shard,
             made,
             extent,
@@ -89,13 +89,13 @@ impl SnapshotVerifier {
         let sent = slots_held(state, *shard)?.unwrap_or(*made);
         match sent.1 <= extent.slots().1 {
             true => Ok(()),
-            false => Err(Wrong::Behind),
+            false => Err(VerifyError::Behind),
         }
     }
 
     /// Verifies a range of the log: every entry that the heads name is present and
     /// continues the chain, also at both ends of the range.
-    fn log(&self, state: &dyn Read, from: &Bytes, to: &Bytes) -> Result<(), Wrong> {
+    fn verify_log(&self, state: &dyn Read, from: &Bytes, to: &Bytes) -> Result<(), VerifyError> {
         let (begin, end) = (entry_of(from), entry_of(to));
         let first = begin.map_or_else(|| from.clone(), |(place, _)| place.key());
         let last = end.map_or_else(|| to.clone(), |(place, _)| keys::successor(&place.key()));
@@ -109,7 +109,7 @@ impl SnapshotVerifier {
                 run.1 = run.1.min(seq.saturating_sub(1));
             }
             if run.0 <= run.1 {
-                self.run(state, &place, head, run)?;
+                self.verify_entries(state, &place, head, run)?;
             }
             Ok(())
         })
@@ -117,15 +117,15 @@ impl SnapshotVerifier {
 
     /// Verifies that the entries `first..=last` of one log are present and continue the chain, and
     /// that the next entry or the head follows from them.
-    fn run(
+    fn verify_entries(
         &self,
         state: &dyn Read,
         place: &Place,
         head: &Head,
         (first, last): (u64, u64),
-    ) -> Result<(), Wrong> {
+    ) -> Result<(), VerifyError> {
         let (keyspace, group) = (place.keyspace(state), &place.group);
-        let wrong = |seq| Wrong::Entry { place: *place, seq };
+        let wrong = |seq| VerifyError::Entry { place: *place, seq };
         let before = log_proof::chain_at(&keyspace, &self.cluster, group, head, first - 1);
         let mut chain = before.map_err(|why| unproven(place, why))?;
         let mut due = first;
@@ -146,7 +146,7 @@ impl SnapshotVerifier {
             }
         }
         if last == head.seq {
-            return self.ends(place, head, &chain);
+            return self.verify_last_chain(place, head, &chain);
         }
         let next =
             log::read_entry(&keyspace, group, due).map_err(|why| unproven(place, why.into()))?;
@@ -155,7 +155,7 @@ impl SnapshotVerifier {
     }
 
     /// Verifies that the heads match their logs.
-    fn heads(&self, state: &dyn Read, from: &Bytes, to: &Bytes) -> Result<(), Wrong> {
+    fn verify_heads(&self, state: &dyn Read, from: &Bytes, to: &Bytes) -> Result<(), VerifyError> {
         each_head(state, from.clone(), to, |place, head| {
             if head.seq == 0 {
                 return Ok(());
@@ -163,22 +163,27 @@ impl SnapshotVerifier {
             let keyspace = place.keyspace(state);
             let chain = log_proof::chain_at(&keyspace, &self.cluster, &place.group, head, head.seq);
             let chain = chain.map_err(|why| unproven(&place, why))?;
-            self.ends(&place, head, &chain)
+            self.verify_last_chain(&place, head, &chain)
         })
     }
 
     /// Checks that `chain`, the chain value after a log's last entry, is the one in its head.
-    fn ends(&self, place: &Place, head: &Head, chain: &[u8]) -> Result<(), Wrong> {
+    fn verify_last_chain(
+        &self,
+        place: &Place,
+        head: &Head,
+        chain: &[u8],
+    ) -> Result<(), VerifyError> {
         let (group, seq) = (place.group, head.seq);
         let is_its = head.chain[..] == *chain;
-        is_its.ok_or(Wrong::Head { group, seq })
+        is_its.ok_or(VerifyError::Head { group, seq })
     }
 }
 
-fn unproven(place: &Place, why: ProofError) -> Wrong {
+fn unproven(place: &Place, why: ProofError) -> VerifyError {
     match why {
-        ProofError::Damaged { seq } => Wrong::Entry { place: *place, seq },
-        ProofError::Store(error) => Wrong::Store(error),
+        ProofError::Damaged { seq } => VerifyError::Entry { place: *place, seq },
+        ProofError::Store(error) => VerifyError::Store(error),
     }
 }
 
@@ -193,8 +198,8 @@ fn each_head(
     state: &dyn Read,
     from: Bytes,
     to: &[u8],
-    mut each: impl FnMut(Place, &Head) -> Result<(), Wrong>,
-) -> Result<(), Wrong> {
+    mut each: impl FnMut(Place, &Head) -> Result<(), VerifyError>,
+) -> Result<(), VerifyError> {
     let range = (from, Bytes::copy_from_slice(to));
     for heads in scan_pages(state, Table::Heads, range, PAGE) {
         for (key, _) in heads? {

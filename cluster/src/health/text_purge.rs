@@ -35,20 +35,20 @@ use crate::replica::local_replica::LocalReplica;
 use crate::shared::Shared;
 
 /// Number of entries whose files are rewritten together.
-const ENTRIES: usize = 10_000;
+const ENTRIES_AT_ONCE: usize = 10_000;
 /// Number of heads read at once.
 const HEADS: usize = 1_000;
 /// Number of replicas that are updated at the same time. Each waits for a round trip to its home.
 const AT_ONCE: usize = 32;
 /// Timeout of the purge of a Raft log, which has to wait for entries that are being sent.
-const PURGE: Duration = Duration::from_secs(60);
+const PURGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Interval between checks whether the purge of a Raft log has finished.
-const PURGE_AGAIN: Duration = Duration::from_millis(100);
+const PURGE_POLL: Duration = Duration::from_millis(100);
 /// The first purge runs after the purge interval divided by this number, so that a node that
 /// restarts often also purges.
-const FIRST: u32 = 24;
+const FIRST_PAUSE_DIVISOR: u32 = 24;
 /// A failed purge is retried after the purge interval divided by this number.
-const RETRIES: u32 = 24;
+const RETRY_PAUSE_DIVISOR: u32 = 24;
 /// Interval at which the disk is checked for lack of space while the next purge is not due yet.
 const DISK_CHECK: Duration = Duration::from_mins(5);
 
@@ -65,12 +65,12 @@ pub struct TextPurge {
 impl TextPurge {
     /// Runs until the node stops.
     pub async fn run(self) {
-        let mut pause = self.every / FIRST;
+        let mut pause = self.every / FIRST_PAUSE_DIVISOR;
         let mut walk = LogWalk::resume(&*self.shared.store, keys::node::UPDATED);
         loop {
             self.wait(pause).await;
             pause = self.every;
-            match self.update_copies(&mut walk).await {
+            match self.update_replicas(&mut walk).await {
                 Ok(true) => {}
                 // Purge the texts that are known so far, and continue with the remaining replicas
                 // right afterwards.
@@ -89,7 +89,7 @@ impl TextPurge {
                     tracing::warn!(%error, "cannot remove the texts of recalled messages from the files of the store: trying again");
                     // Wait even if the disk is short of space, because each attempt briefly fills
                     // it.
-                    sleep(self.every / RETRIES).await;
+                    sleep(self.every / RETRY_PAUSE_DIVISOR).await;
                     pause = Duration::ZERO;
                 }
             }
@@ -146,8 +146,8 @@ impl TextPurge {
         self.rewrite_journal().await?;
         let (mut purged, mut has_more) = (0, true);
         while has_more {
-            let entries = recalled_entries(&*self.shared.store, ENTRIES)?;
-            has_more = entries.len() == ENTRIES;
+            let entries = recalled_entries(&*self.shared.store, ENTRIES_AT_ONCE)?;
+            has_more = entries.len() == ENTRIES_AT_ONCE;
             purged += entries.len();
             let store = Arc::clone(&self.shared.store);
             self.blocking
@@ -160,7 +160,7 @@ impl TextPurge {
     async fn purge_ranges(&self) -> Result<usize, StoreError> {
         let (mut purged, mut after) = (0, Bytes::new());
         loop {
-            let ranges = deleted_ranges(&*self.shared.store, &after, ENTRIES)?;
+            let ranges = deleted_ranges(&*self.shared.store, &after, ENTRIES_AT_ONCE)?;
             let Some(last) = ranges.last() else {
                 break;
             };
@@ -190,7 +190,7 @@ impl TextPurge {
         if has_entries {
             // Record the index before the files are rewritten: afterwards, nothing else shows that
             // these texts existed.
-            self.note_commands(voter)?;
+            self.record_applied_index(voter)?;
         } else if is_purged {
             done.delete(Table::Node, key);
         }
@@ -199,7 +199,7 @@ impl TextPurge {
 
     /// Records the last applied index of a replica, so that the next purge removes the commands up
     /// to it.
-    fn note_commands(&self, voter: &LocalReplica) -> Result<(), StoreError> {
+    fn record_applied_index(&self, voter: &LocalReplica) -> Result<(), StoreError> {
         let applied = voter.raft.status().last_applied.to_be_bytes();
         let mut batch = Batch::new();
         batch.put(Table::Node, keys::node::purge(voter.id), applied.to_vec());
@@ -221,14 +221,14 @@ impl TextPurge {
 
     /// Fetches what is missing in the replicas that no client has open, for at most one interval.
     /// Returns whether it reached the last replica.
-    async fn update_copies(&self, walk: &mut LogWalk) -> Result<bool, StoreError> {
+    async fn update_replicas(&self, walk: &mut LogWalk) -> Result<bool, StoreError> {
         let unreachable = &Mutex::new(BTreeSet::new());
         let update = |place: Place| async move {
             let placement = self.shared.view.placement();
             let shard = placement.shard_of_slot(place.region, place.group.slot());
             let shard = shard.filter(|shard| !unreachable.lock().contains(&shard.id));
             if let Some(shard) = shard
-                && self.update_copy(shard, place.group).await.is_err()
+                && self.update_replica(shard, place.group).await.is_err()
             {
                 unreachable.lock().insert(shard.id);
             }
@@ -238,7 +238,7 @@ impl TextPurge {
 
     /// Brings the local replica of a group up to date, unless this node already keeps it so. Fails
     /// only with `unavailable`, when the home does not answer.
-    async fn update_copy(&self, shard: &Shard, group: GroupId) -> Result<(), Fault> {
+    async fn update_replica(&self, shard: &Shard, group: GroupId) -> Result<(), Fault> {
         let Some(follower) = self.shared.followers.get(shard.id) else {
             return Ok(());
         };
@@ -270,10 +270,10 @@ async fn stop_following(shared: &Shared, follower: &FollowHandle, shard: &Shard,
 async fn purge_raft_log(voter: &LocalReplica, upto: u64) -> bool {
     let purged = async {
         while !matches!(voter.raft.purge(upto).await, Ok(true)) {
-            sleep(PURGE_AGAIN).await;
+            sleep(PURGE_POLL).await;
         }
     };
-    timeout(PURGE, purged).await.is_ok()
+    timeout(PURGE_TIMEOUT, purged).await.is_ok()
 }
 
 /// Visits the remaining logs of a walk, several at once. Returns false if it stopped early because

@@ -33,14 +33,14 @@ use crate::shared::Shared;
 
 struct State {
     detector: RollbackDetector,
-    /// The stored number of the start that detected an old data folder, or 0 if none did.
+    /// The number of the start that found the data folder to be an old one, or 0 if none did.
     older: u64,
     /// Shards whose replicas may start or have started.
     cleared: BTreeSet<ShardId>,
     /// For each shard whose replica may not start yet, the nodes whose answers it needs.
     waiting: BTreeMap<ShardId, Vec<NodeId>>,
-    /// With an old folder: the shards that have caught up.
-    whole: BTreeSet<ShardId>,
+    /// The shards whose replicas have caught up after an old data folder was detected.
+    caught_up: BTreeSet<ShardId>,
 }
 
 /// Decides whether the replicas of this node may vote.
@@ -52,7 +52,7 @@ pub struct VoteEligibility {
     pub progress: Arc<PeerProgress>,
     begun: Instant,
     /// Shards whose replicas were in the store at the start.
-    held: BTreeSet<ShardId>,
+    stored_at_start: BTreeSet<ShardId>,
     state: Mutex<State>,
 }
 
@@ -77,7 +77,7 @@ impl VoteEligibility {
             RollbackDetector::new(shared.me, started.before, started.now, Duration::ZERO);
         let older = node_number(&*stores.state, keys::node::OLDER)?;
         if older > 0 {
-            detector.doubt(Older::Before, Duration::ZERO);
+            detector.mark_as_old(Older::Before, Duration::ZERO);
             let horizon = node_number(&*stores.state, &keys::node::horizon(older))?;
             if let Ok(first @ 1..) = u32::try_from(horizon) {
                 detector.set_horizon(ShardId(first));
@@ -88,18 +88,18 @@ impl VoteEligibility {
             older,
             cleared: BTreeSet::new(),
             waiting: BTreeMap::new(),
-            whole: BTreeSet::new(),
+            caught_up: BTreeSet::new(),
         };
-        let mut held = BTreeSet::new();
+        let mut stored_at_start = BTreeSet::new();
         for shard in shared.view.placement().all_shards() {
             if has_replica(shard.id, stores.stored())? {
-                held.insert(shard.id);
+                stored_at_start.insert(shard.id);
             }
         }
         Ok(Self {
             progress: Arc::new(progress),
             begun: Instant::now(),
-            held,
+            stored_at_start,
             state: Mutex::new(state),
             shared,
             stores,
@@ -108,7 +108,7 @@ impl VoteEligibility {
     }
 
     /// Whether this node may have lost promises for a shard.
-    fn unsure(&self, shard: ShardId) -> bool {
+    fn may_lack_promises(&self, shard: ShardId) -> bool {
         let state = self.state.lock();
         state.detector.older().is_some() && !state.cleared.contains(&shard)
     }
@@ -130,24 +130,25 @@ impl VoteEligibility {
     /// Whether every replica votes and has caught up.
     fn is_settled(&self) -> bool {
         let state = self.state.lock();
-        let whole = state.detector.older().is_none() || state.whole == state.cleared;
-        whole && state.waiting.is_empty()
+        let caught_up = state.detector.older().is_none() || state.caught_up == state.cleared;
+        caught_up && state.waiting.is_empty()
     }
 
+    /// Asks the other nodes once, and allows each replica to start for which that is safe.
     async fn round(&self) -> Result<(), StartError> {
-        let mine = self.mine();
+        let mine = self.own_shards();
         let shards: Vec<u32> = mine.iter().map(|shard| shard.id.0).collect();
         let mut asked: FuturesUnordered<_> = self
-            .others(&self.witnessed(&self.shared.view.placement()))
+            .others(&self.shards_to_ask_about(&self.shared.view.placement()))
             .into_iter()
             .map(|node| self.ask(node, shards.clone()))
             .collect();
-        self.clear(&mine).await?;
+        self.allow_replicas(&mine).await?;
         while let Some((node, answer)) = asked.next().await {
             let Some(answer) = answer else { continue };
-            self.take(node, answer).await?;
-            self.confirm(node).await;
-            self.clear(&self.mine()).await?;
+            self.handle_answer(node, answer).await?;
+            self.fetch_placement(node).await;
+            self.allow_replicas(&self.own_shards()).await?;
         }
         self.find_horizon()
     }
@@ -157,13 +158,13 @@ impl VoteEligibility {
     /// both restored at some time would wait for each other on every new shard.
     fn find_horizon(&self) -> Result<(), StartError> {
         let placement = self.shared.view.placement();
-        let witnessed = self.witnessed(&placement);
+        let witnessed = self.shards_to_ask_about(&placement);
         let mut state = self.state.lock();
         let mut mine = witnessed.iter().filter(|shard| self.has_to_ask(shard));
         let voters = witnessed.iter().flat_map(|shard| &shard.voters);
         let is_due = state.detector.lacks_horizon()
             && mine.all(|shard| state.cleared.contains(&shard.id))
-            && state.detector.is_placed_by(voters.copied());
+            && state.detector.has_placement_from(voters.copied());
         if !is_due {
             return Ok(());
         }
@@ -175,7 +176,7 @@ impl VoteEligibility {
     }
 
     /// The shards for which this node must ask other nodes before its replica may start.
-    fn mine(&self) -> Vec<Shard> {
+    fn own_shards(&self) -> Vec<Shard> {
         let placement = self.shared.view.placement();
         let mine = placement.all_shards();
         mine.filter(|shard| self.has_to_ask(shard))
@@ -186,7 +187,7 @@ impl VoteEligibility {
     /// The shards whose voters this node asks. Until [`Self::find_horizon`] has succeeded for an
     /// old folder, they include the meta shard: this node's placement may be outdated and assign it
     /// no shards, and a single other node may have an old folder as well.
-    fn witnessed(&self, placement: &Placement) -> Vec<Shard> {
+    fn shards_to_ask_about(&self, placement: &Placement) -> Vec<Shard> {
         let needs_meta = self.state.lock().detector.lacks_horizon();
         let is_witnessed =
             |shard: &&Shard| self.has_to_ask(shard) || (needs_meta && shard.id == ShardId::META);
@@ -238,16 +239,16 @@ impl VoteEligibility {
     }
 
     /// Processes another node's answer. An error means that this node must stop.
-    async fn take(&self, from: NodeId, known: PeerState) -> Result<(), StartError> {
+    async fn handle_answer(&self, from: NodeId, known: PeerState) -> Result<(), StartError> {
         let now = self.now();
         let found = {
             let detector = &mut self.state.lock().detector;
-            detector.answered(from, now, &known, |shard| self.here(shard))
+            detector.handle_answer(from, now, &known, |shard| self.own_mark(shard))
         };
         match found {
             None => Ok(()),
             Some(Finding::Replaced { by }) => self.stop_as_replaced(by),
-            Some(Finding::Older(why)) => self.is_found_older(why, now),
+            Some(Finding::Older(why)) => self.record_old_folder(why, now),
         }
     }
 
@@ -265,15 +266,15 @@ impl VoteEligibility {
 
     /// Records on disk that the data folder is an old one. If this is a new finding and a replica
     /// may have started already, returns the error that stops the node.
-    fn is_found_older(&self, why: Older, now: Duration) -> Result<(), StartError> {
+    fn record_old_folder(&self, why: Older, now: Duration) -> Result<(), StartError> {
         let mut state = self.state.lock();
         let start = state.detector.start();
-        if !state.detector.doubt(why, now) {
-            return self.keep(start, state.older);
+        if !state.detector.mark_as_old(why, now) {
+            return self.store_start_numbers(start, state.older);
         }
         // This must be on disk before other nodes learn of this start. Afterwards nothing
         // else shows that the folder is an old one.
-        self.keep(start, start)?;
+        self.store_start_numbers(start, start)?;
         state.older = start;
         tracing::error!(
             %why,
@@ -288,19 +289,19 @@ impl VoteEligibility {
     }
 
     /// Writes to disk the number of this start, and that of the start that detected an old folder.
-    fn keep(&self, start: u64, older: u64) -> Result<(), StartError> {
+    fn store_start_numbers(&self, start: u64, older: u64) -> Result<(), StartError> {
         let numbers = [(keys::node::INCARNATION, start), (keys::node::OLDER, older)];
         Ok(store_node_numbers(&*self.stores.state, &numbers)?)
     }
 
     /// Allows replicas to start, where that is safe.
-    async fn clear(&self, mine: &[Shard]) -> Result<(), StartError> {
+    async fn allow_replicas(&self, mine: &[Shard]) -> Result<(), StartError> {
         let mut new = false;
         for shard in mine {
-            new |= self.clear_one(shard).await?;
+            new |= self.allow_replica(shard).await?;
         }
         self.forget_gone(mine);
-        self.see_whole();
+        self.log_caught_up();
         if new {
             self.shared.view.notify();
         }
@@ -309,7 +310,7 @@ impl VoteEligibility {
 
     /// Allows the replica of a shard to start if that is safe, after recovering its lost promises
     /// if necessary. Returns true if this call has allowed a replica that is not running yet.
-    async fn clear_one(&self, shard: &Shard) -> Result<bool, StartError> {
+    async fn allow_replica(&self, shard: &Shard) -> Result<bool, StartError> {
         let id = shard.id;
         let (promises, older) = {
             let mut state = self.state.lock();
@@ -322,19 +323,22 @@ impl VoteEligibility {
             if state.older > 0
                 && node_number(&*self.stores.state, &keys::node::remembered(id))? == state.older
             {
-                state.detector.remembered(id);
+                state.detector.record_recovery(id);
             }
-            let waits = self.waits(&state.detector, shard);
+            let waits = self.awaited_nodes(&state.detector, shard);
             if waits.is_empty() {
                 state.waiting.remove(&id);
                 state.cleared.insert(id);
                 return Ok(true);
             }
-            if !state.detector.doubts(id) || state.detector.lacks_place() {
+            if !state.detector.may_lack_promises(id) || state.detector.lacks_placement() {
                 state.waiting.insert(id, waits);
                 return Ok(false);
             }
-            match state.detector.recall(id, &state.detector.sources(shard)) {
+            match state
+                .detector
+                .collect_promises(id, &state.detector.sources(shard))
+            {
                 Ok(promises) => (promises, state.older),
                 Err(missing) => {
                     state.waiting.insert(id, missing);
@@ -351,7 +355,7 @@ impl VoteEligibility {
             "received the promises that this replica may have lost: it now catches up"
         );
         let mut state = self.state.lock();
-        state.detector.remembered(id);
+        state.detector.record_recovery(id);
         state.waiting.remove(&id);
         state.cleared.insert(id);
         Ok(true)
@@ -365,18 +369,20 @@ impl VoteEligibility {
     }
 
     /// Logs once when a replica of an old folder has caught up.
-    fn see_whole(&self) {
+    fn log_caught_up(&self) {
         let mut state = self.state.lock();
         if state.detector.older().is_none() {
             return;
         }
-        let State { cleared, whole, .. } = &mut *state;
+        let State {
+            cleared, caught_up, ..
+        } = &mut *state;
         for shard in cleared.iter() {
             let Some(raft) = self.replica(*shard) else {
                 continue;
             };
-            if !whole.contains(shard) && raft.missing_entry().is_none() {
-                whole.insert(*shard);
+            if !caught_up.contains(shard) && raft.missing_entry().is_none() {
+                caught_up.insert(*shard);
                 tracing::info!(shard = shard.0, "the replica has caught up");
             }
         }
@@ -396,8 +402,8 @@ impl VoteEligibility {
         }
         let state = &mut *self.state.lock();
         // A new shard need not wait for the next round if all its voters have answered.
-        let waits = self.waits(&state.detector, shard);
-        let asks = state.detector.doubts(shard.id) || !waits.is_empty();
+        let waits = self.awaited_nodes(&state.detector, shard);
+        let asks = state.detector.may_lack_promises(shard.id) || !waits.is_empty();
         if !state.cleared.contains(&shard.id) && asks {
             return false;
         }
@@ -411,7 +417,7 @@ impl VoteEligibility {
         let me = self.shared.me;
         // An old folder may show this node as only about to become a voter, although it has become
         // one since.
-        let has_part = shard.replicas.contains(&me) || self.held.contains(&shard.id);
+        let has_part = shard.replicas.contains(&me) || self.stored_at_start.contains(&shard.id);
         has_part && !self.other_nodes().is_empty()
     }
 
@@ -422,7 +428,7 @@ impl VoteEligibility {
     }
 
     /// The nodes whose answers the replica of a shard needs.
-    pub(crate) fn waits(&self, detector: &RollbackDetector, shard: &Shard) -> Vec<NodeId> {
+    pub(crate) fn awaited_nodes(&self, detector: &RollbackDetector, shard: &Shard) -> Vec<NodeId> {
         if detector.older().is_some() || shard.voters == [self.shared.me] {
             let others = detector.waits_for_others(shard.id, &self.other_nodes(), self.now());
             if !others.is_empty() {
@@ -434,10 +440,10 @@ impl VoteEligibility {
 
     /// Fetches the placement from the node `from`, if this node has an old folder and still needs
     /// it.
-    pub(crate) async fn confirm(&self, from: NodeId) {
+    pub(crate) async fn fetch_placement(&self, from: NodeId) {
         let is_needed = {
             let detector = &self.state.lock().detector;
-            detector.lacks_place() || detector.lacks_horizon()
+            detector.lacks_placement() || detector.lacks_horizon()
         };
         if !is_needed {
             return;
@@ -447,7 +453,7 @@ impl VoteEligibility {
             .meta
             .ask(&self.shared.peers, from, Duration::ZERO);
         if asked.await.is_some() {
-            self.state.lock().detector.placed(from);
+            self.state.lock().detector.record_placement(from);
         }
     }
 }
@@ -457,11 +463,18 @@ impl VoteEligibility {
     ///
     /// # Errors
     /// When the store fails.
-    pub async fn told(&self, from: NodeId, asked: &PeerStateRequest) -> Result<PeerState, Fault> {
+    pub async fn answer_peer_state(
+        &self,
+        from: NodeId,
+        asked: &PeerStateRequest,
+    ) -> Result<PeerState, Fault> {
         // The marks must be read before the start is recorded: they must not contain
         // reports of the new start.
         let marks = self.progress.marks_of(from);
-        let start = self.progress.started(from, asked.start, asked.before).await;
+        let start = self
+            .progress
+            .record_start(from, asked.start, asked.before)
+            .await;
         let start = start.map_err(|error| Fault::from(&error))?;
         let shards = asked.shards.iter().take(limits::ASK_SHARDS);
         let promises = shards.map(|shard| self.promise_of(ShardId(*shard)));
@@ -477,7 +490,7 @@ impl VoteEligibility {
     }
 
     /// This node's mark for a shard: the term of its last vote, and its last entry.
-    pub(crate) fn here(&self, shard: ShardId) -> Option<Mark> {
+    pub(crate) fn own_mark(&self, shard: ShardId) -> Option<Mark> {
         match self.replica(shard) {
             Some(raft) => Some(raft.promise().mark()),
             None => promise(shard, self.stores.stored())
@@ -504,7 +517,7 @@ impl VoteEligibility {
             last_term: promise.last.term,
             last_index: promise.last.index,
             voters: voters.iter().map(|node| node.0).collect(),
-            unsure: self.unsure(shard),
+            unsure: self.may_lack_promises(shard),
         })
     }
 }
@@ -517,12 +530,12 @@ impl VoteEligibility {
         let State {
             detector,
             waiting,
-            whole,
+            caught_up,
             cleared,
             ..
         } = &*state;
         let mut troubles = Vec::new();
-        let lacking: Vec<String> = cleared.difference(whole).filter_map(|shard| {
+        let lacking: Vec<String> = cleared.difference(caught_up).filter_map(|shard| {
             let raft = self.replica(*shard)?;
             let (lacks, has) = (raft.missing_entry()?, raft.status().last_log);
             Some(format!(

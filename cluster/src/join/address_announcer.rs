@@ -16,10 +16,10 @@ use super::join_server::Authority;
 use crate::shared::Shared;
 
 /// The pause after a failed attempt.
-const AGAIN: Duration = Duration::from_secs(5);
+const RETRY_PAUSE: Duration = Duration::from_secs(5);
 /// Maximum time to wait for a committed record to arrive at this node. It may never match, because
 /// a leader that runs an older version drops the fields that it does not know.
-const RECORDED: Duration = Duration::from_secs(60);
+const RECORD_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Announces the address of this node.
 pub struct AddressAnnouncer {
@@ -59,7 +59,10 @@ impl AddressAnnouncer {
             };
             let is_outdated =
                 |held: &NodeRecord| held.has_ca != has_ca || held.apply_version < apply_version;
-            if let Some(record) = held.as_ref().and_then(|held| moved(held, &self.record)) {
+            if let Some(record) = held
+                .as_ref()
+                .and_then(|held| with_new_addresses(held, &self.record))
+            {
                 self.record(record).await;
             } else if (held.as_ref()).is_some_and(|held| lacks_keys_or_site(held, &self.record)) {
                 self.announce_keys_and_site().await;
@@ -100,10 +103,10 @@ impl AddressAnnouncer {
             node: Some(record.clone()),
         });
         if self.shared.change_meta(op).await.is_err() {
-            return sleep(AGAIN).await;
+            return sleep(RETRY_PAUSE).await;
         }
         let has_arrived = || self.shared.view.placement().node(self.shared.me) == Some(&record);
-        let _ = timeout(RECORDED, self.shared.view.wait_until(has_arrived)).await;
+        let _ = timeout(RECORD_TIMEOUT, self.shared.view.wait_until(has_arrived)).await;
     }
 }
 
@@ -117,7 +120,7 @@ fn lacks_keys_or_site(held: &NodeRecord, now: &NodeRecord) -> bool {
 
 /// The stored record `held`, updated with the current addresses and `follows_all`. `None` if
 /// nothing has changed.
-fn moved(held: &NodeRecord, now: &NodeRecord) -> Option<NodeRecord> {
+fn with_new_addresses(held: &NodeRecord, now: &NodeRecord) -> Option<NodeRecord> {
     let record = NodeRecord {
         quic_addr: now.quic_addr.clone(),
         gossip_addr: now.gossip_addr.clone(),

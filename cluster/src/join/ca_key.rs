@@ -12,9 +12,9 @@ use crate::shared::Shared;
 
 /// The pause after a node that has the key did not send it. That node may not know yet that this
 /// node is a voter.
-const AGAIN: Duration = Duration::from_secs(1);
+const RETRY_PAUSE: Duration = Duration::from_secs(1);
 /// The pause after this node failed to store the key.
-const AFTER_FAILURE: Duration = Duration::from_secs(60);
+const STORE_FAILURE_PAUSE: Duration = Duration::from_secs(60);
 
 /// Fetches the key of the CA once this node should have it. Returns when the node has the key.
 pub(super) async fn obtain(shared: &Shared, ca: &dyn Authority) {
@@ -32,11 +32,11 @@ pub(super) async fn obtain(shared: &Shared, ca: &dyn Authority) {
                 }
                 Ok(Err(fault)) => {
                     tracing::warn!(%fault, "cannot keep the key of the CA: trying again");
-                    sleep(AFTER_FAILURE).await;
+                    sleep(STORE_FAILURE_PAUSE).await;
                 }
                 Err(fault) => {
                     tracing::debug!(from = holder.0, %fault, "cannot fetch the key of the CA now");
-                    sleep(AGAIN).await;
+                    sleep(RETRY_PAUSE).await;
                 }
             }
         }

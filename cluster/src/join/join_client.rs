@@ -22,6 +22,7 @@ use crate::join::join_server::token_hash;
 const PREFIX: &str = "fmj1_";
 /// Length of a token: the prefix, the fingerprint of the CA, `_` and the secret.
 const TOKEN_LENGTH: usize = PREFIX.len() + 43 + 1 + 32;
+/// Number of rounds through all given nodes before a join fails. `PAUSE` lies between two rounds.
 const ATTEMPTS: usize = 5;
 const PAUSE: Duration = Duration::from_secs(1);
 

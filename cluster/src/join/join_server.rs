@@ -29,7 +29,7 @@ use crate::view::ClusterView;
 pub const CERTIFICATE_LIFE: Duration = Duration::from_secs(10 * 365 * 24 * 3600);
 
 /// How long to wait for a token that another node has created to reach this node.
-const TOKEN_COMES: Duration = Duration::from_secs(2);
+const TOKEN_WAIT: Duration = Duration::from_secs(2);
 
 /// Handles the connection of one node that wants to join.
 pub async fn serve(joins: Arc<dyn Joins>, connection: Arc<dyn Connection>) {
@@ -122,7 +122,7 @@ pub trait Authority: Send + Sync {
 
 /// How a node answers requests to join.
 pub enum Joining {
-    /// The cluster takes no nodes.
+    /// Refuses every request to join.
     Refused,
     /// Admits nodes if this node has the CA's key, and forwards their requests otherwise.
     Allowed {
@@ -184,7 +184,7 @@ impl CaJoins {
     async fn forward(&self, request: JoinRequest) -> Result<JoinReply, Fault> {
         // Check the token first, so that requests with unknown tokens cannot use up this node's
         // calls to other nodes.
-        if !arrives(&self.shared.view, &token_hash(&request.token)).await {
+        if !wait_for_token(&self.shared.view, &token_hash(&request.token)).await {
             return Err(not_known_yet());
         }
         let mut detail = "no live node has the key of the cluster's CA".to_owned();
@@ -222,7 +222,7 @@ impl CaJoins {
         // A certificate can only name a valid region.
         NodeName::new(ClusterId(self.cluster), FOUNDER, &record.region)
             .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
-        match arrives(&self.shared.view, hash).await {
+        match wait_for_token(&self.shared.view, hash).await {
             true => {}
             // Only the leader can be sure: another node may not have received the token yet.
             false if self.shared.meta.leads() => return Err(Code::JoinTokenUnknown.into()),
@@ -262,10 +262,10 @@ fn check_without_votes(
     Err(Fault::new(Code::Invalid, detail))
 }
 
-/// Waits until this node knows a token. False: the token did not arrive in time.
-async fn arrives(view: &ClusterView, hash: &[u8]) -> bool {
+/// Waits until this node knows the join token with this hash. Returns false on a timeout.
+async fn wait_for_token(view: &ClusterView, hash: &[u8]) -> bool {
     let known = view.wait_until(|| has_token(view, hash));
-    timeout(TOKEN_COMES, known).await.is_ok()
+    timeout(TOKEN_WAIT, known).await.is_ok()
 }
 
 fn lacks_key() -> Fault {

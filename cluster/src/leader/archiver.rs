@@ -26,6 +26,7 @@ const GROUPS: usize = 4;
 /// Maximum pause after a failure if an erasure is waiting for the archiver.
 const PAUSE_FOR_ERASURE: Duration = Duration::from_mins(5);
 
+/// Moves the old entries of one shard into the archive while this node leads the shard.
 pub(crate) struct Archiver {
     cuts: Cuts,
     shared: Arc<Shared>,

@@ -33,24 +33,24 @@ impl AutoRehome {
     pub async fn run(self) {
         loop {
             sleep(limits::FOLLOW_PEOPLE_EVERY).await;
-            self.look().await;
+            self.scan_led_shards().await;
         }
     }
 
     /// Starts a move for each group that has a better home, in the shards that this node leads.
-    async fn look(&self) {
+    async fn scan_led_shards(&self) {
         let placement = self.shared.view.placement();
         for shard in placement.shards() {
             let led = self.shared.local_replicas.get(shard.id);
             if led.is_some_and(|voter| voter.raft.status().is_leader)
-                && let Err(error) = self.look_at(&placement, shard).await
+                && let Err(error) = self.scan_shard(&placement, shard).await
             {
                 tracing::error!(shard = shard.id.0, %error, "cannot read the groups of this shard: they stay in this region");
             }
         }
     }
 
-    async fn look_at(&self, placement: &Placement, shard: &Shard) -> Result<(), StoreError> {
+    async fn scan_shard(&self, placement: &Placement, shard: &Shard) -> Result<(), StoreError> {
         let (mut from, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
         loop {
             let page = {

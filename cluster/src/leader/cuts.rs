@@ -50,7 +50,9 @@ const STEPS: usize = 100;
 pub struct CutProgress {
     /// Minimum interval between two checks of a group.
     pub(super) every: Duration,
+    /// The interval at which this node removes deleted texts from its files.
     pub(super) purge_every: Duration,
+    /// For each shard with overdue data, when the oldest expired, in milliseconds since 1970.
     overdue_ms: Mutex<BTreeMap<ShardId, u64>>,
 }
 
@@ -160,14 +162,14 @@ impl Cuts {
             });
             self.progress.set(shard.id, schedule.overdue_ms());
             if !has_more {
-                self.rest(&schedule, &retention, term).await;
+                self.wait_for_work(&schedule, &retention, term).await;
             }
         }
     }
 
     /// Waits until the next check is due, or until the retention settings, the term or a group's
     /// deadlines change.
-    async fn rest(&self, schedule: &Schedule, retention: &Retention, term: u64) {
+    async fn wait_for_work(&self, schedule: &Schedule, retention: &Retention, term: u64) {
         let (mut deadlines, mut view) = (self.deadlines.subscribe(), self.shared.view.watch());
         // The wall clock can jump, so no pause is longer than the time between two scans.
         let pause_ms = schedule.next_ms().map_or(SCAN_EVERY_MS, |ms| {
@@ -283,7 +285,7 @@ impl Cuts {
                     // Apply has refused the last step, or it was not committed.
                     Ok((Plan::Cut(_), ..)) => schedule.retry(group, round.now_ms),
                     Ok((Plan::Blocked(since_ms), ..)) => schedule.retry(group, since_ms),
-                    Ok((Plan::Wait(at_ms), ..)) => schedule.look_at(group, at_ms, round.now_ms),
+                    Ok((Plan::Wait(at_ms), ..)) => schedule.check_at(group, at_ms, round.now_ms),
                     Ok((Plan::Rest, ..)) => {}
                     Err(error) => {
                         tracing::warn!(%group, %error, "cannot find what has expired in a group: trying again");
@@ -350,7 +352,7 @@ impl Cuts {
         let Some(head) = log::read_head(&keyspace, &group)? else {
             return Ok((Plan::Rest, Head::default()));
         };
-        let first_owed = || self.first_owed(&keyspace, &group, &head, home.as_ref());
+        let first_undelivered = || self.first_undelivered(&keyspace, &group, &head, home.as_ref());
         let limits = round.retention.enforced.unwrap_or_default();
         let planner = Planner::new(&keyspace, group, &head, limits, round.now_ms)?;
         if let Some(step) = planner.member_removal() {
@@ -360,7 +362,7 @@ impl Cuts {
             return Ok((Plan::Rest, head));
         }
         let is_held = is_held_for_hook(self.shared.view.placement().state(), &group, round.now_ms);
-        let plan = planner.held_for_hook(is_held).plan(first_owed)?;
+        let plan = planner.held_for_hook(is_held).plan(first_undelivered)?;
         let is_due = matches!(plan, Plan::Cut(_) | Plan::Blocked(_));
         match is_due && has_held_member(&keyspace, &group, round.retention)? {
             true => Ok((Plan::Rest, head)),
@@ -377,7 +379,7 @@ impl Cuts {
     }
 
     /// The seq of the group's first entry that some hook has not received yet.
-    pub(super) fn first_owed(
+    pub(super) fn first_undelivered(
         &self,
         read: &dyn Read,
         group: &GroupId,

@@ -35,7 +35,7 @@ use stream::Stream;
 
 /// Interval at which changed positions are stored in the shard. A new leader redelivers at most the
 /// entries of one interval, besides those that it has to deliver anyway.
-const KEEP_EVERY: Duration = Duration::from_secs(2);
+const STORE_EVERY: Duration = Duration::from_secs(2);
 
 /// Delivers the committed entries of one shard to all consumers, such as hooks.
 pub struct EventStream {
@@ -83,7 +83,7 @@ impl EventStream {
         let mut streams = Streams::new();
         let mut unkept = BTreeMap::new();
         let mut removed = self.removed();
-        let mut keep = interval(KEEP_EVERY);
+        let mut keep = interval(STORE_EVERY);
         consumers.mark_changed();
         while self.term() == Some(term) {
             tokio::select! {
@@ -116,7 +116,7 @@ impl EventStream {
                     if unkept.is_empty() && removed.is_empty() {
                         continue;
                     }
-                    match self.keep(&unkept, &removed).await {
+                    match self.store_positions(&unkept, &removed).await {
                         Ok(()) => {
                             unkept.clear();
                             removed.clear();
@@ -164,7 +164,7 @@ impl EventStream {
 
     /// Stores the consumers' `positions` in the shard, and deletes those of the `removed`
     /// consumers.
-    async fn keep(
+    async fn store_positions(
         &self,
         positions: &BTreeMap<ConsumerId, Position>,
         removed: &[ConsumerId],

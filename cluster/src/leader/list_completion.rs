@@ -62,7 +62,7 @@ async fn complete(port: &dyn ClusterPort, wanted: &mut GroupsWanted) -> Result<(
             .collect();
         // Nobody leaves a direct chat.
         for group in groups.into_iter().filter(|group| !group.is_direct()) {
-            tell_authors(port, group).await.map_err(|fault| Fault {
+            list_for_authors(port, group).await.map_err(|fault| Fault {
                 detail: format!("group {group}: {}", fault.detail),
                 ..fault
             })?;
@@ -109,7 +109,7 @@ async fn list_pair(
 }
 
 /// Makes an old group add itself to the list of each user who has left data in it.
-async fn tell_authors(port: &dyn ClusterPort, group: GroupId) -> Result<(), Fault> {
+async fn list_for_authors(port: &dyn ClusterPort, group: GroupId) -> Result<(), Fault> {
     let Some(mut users) = authors_of_old_entries(port, group).await? else {
         return Ok(());
     };

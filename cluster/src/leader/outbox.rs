@@ -168,7 +168,7 @@ impl Leader {
         if let Some(last) = waiting.last() {
             let up_to = last.number;
             let refused = self.deliver(waiting).await;
-            let behind = self.progress.lock().read_on(up_to, refused);
+            let behind = self.progress.lock().record_page(up_to, refused);
             for part in behind {
                 late.spawn(Arc::clone(self).catch_up(part));
             }
@@ -217,7 +217,7 @@ impl Leader {
             let Some(from) = self.progress.lock().behind(part) else {
                 return;
             };
-            match self.next_for(part, from).await {
+            match self.deliver_page_to(part, from).await {
                 Ok(to) => self.progress.lock().catch_up(part, to),
                 Err(_) => sleep(PAUSE).await,
             }
@@ -225,7 +225,7 @@ impl Leader {
     }
 
     /// Delivers one page to a part, and returns the number of the page's last delivery.
-    async fn next_for(&self, part: Part, from: u64) -> Result<u64, Fault> {
+    async fn deliver_page_to(&self, part: Part, from: u64) -> Result<u64, Fault> {
         let mut waiting = self.page(from)?;
         let to = waiting.last().ok_or(Code::Unavailable)?.number;
         waiting.retain(|delivery| part_of(&delivery.target) == part);
@@ -310,7 +310,7 @@ impl Progress {
 
     /// Records that everything up to `to` was delivered, except to the parts in `refused`. Returns
     /// the parts that have newly fallen behind.
-    pub(crate) fn read_on(&mut self, to: u64, refused: BTreeSet<Part>) -> Vec<Part> {
+    pub(crate) fn record_page(&mut self, to: u64, refused: BTreeSet<Part>) -> Vec<Part> {
         let from = std::mem::replace(&mut self.read, to);
         let mut fallen = Vec::new();
         for part in refused {

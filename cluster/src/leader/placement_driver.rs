@@ -28,16 +28,17 @@ use crate::write::apply_version::{check_all, check_living};
 /// that it last reported.
 #[derive(Default)]
 pub struct NodeHistory {
+    /// For each node, whether it is up, and since when that has been so.
     up: Mutex<BTreeMap<NodeId, (bool, Instant)>>,
-    builds: Mutex<BTreeMap<NodeId, u32>>,
+    apply_versions: Mutex<BTreeMap<NodeId, u32>>,
 }
 
 impl NodeHistory {
     /// Notes which nodes are up now.
-    pub fn look(&self, nodes: impl Iterator<Item = (NodeId, bool)>) {
+    pub fn record_liveness(&self, nodes: impl Iterator<Item = (NodeId, bool)>) {
         let now = Instant::now();
         let nodes: BTreeMap<NodeId, bool> = nodes.collect();
-        self.builds
+        self.apply_versions
             .lock()
             .retain(|node, _| nodes.contains_key(node));
         let mut seen = self.up.lock();
@@ -63,16 +64,18 @@ impl NodeHistory {
 
     /// Notes the apply versions in these reports. For a node that does not answer, its last
     /// report counts.
-    fn note_builds(&self, statuses: &[NodeStatus]) {
+    fn record_versions(&self, statuses: &[NodeStatus]) {
         let build = |status: &NodeStatus| (NodeId(status.node), status.apply_version);
-        self.builds.lock().extend(statuses.iter().map(build));
+        self.apply_versions
+            .lock()
+            .extend(statuses.iter().map(build));
     }
 
     /// The nodes that are up and have an older apply version than another node that is up.
-    fn behind(&self) -> BTreeSet<NodeId> {
-        let (builds, there) = (self.builds.lock(), self.up.lock());
+    fn outdated_nodes(&self) -> BTreeSet<NodeId> {
+        let (apply_versions, there) = (self.apply_versions.lock(), self.up.lock());
         let is_up = |node: &NodeId| there.get(node).is_some_and(|(up, _)| *up);
-        let up = builds.iter().filter(|(node, _)| is_up(node));
+        let up = apply_versions.iter().filter(|(node, _)| is_up(node));
         let newest = up.clone().map(|(_, knows)| *knows).max();
         let behind = up.filter(|(_, knows)| Some(**knows) < newest);
         behind.map(|(node, _)| *node).collect()
@@ -86,6 +89,7 @@ pub struct PlacementDriver {
     pub(crate) replace_after: Duration,
     /// The status of this node.
     pub(crate) status: Arc<dyn StatusSource>,
+    /// Since when each node has been up or down, and its apply version.
     pub(crate) seen: NodeHistory,
 }
 
@@ -94,7 +98,7 @@ impl PlacementDriver {
     pub async fn run(self: Arc<Self>) {
         loop {
             let placement = self.shared.view.placement();
-            self.look(&placement);
+            self.record_liveness(&placement);
             if self.shared.meta.leads() {
                 self.take_steps(&placement).await;
                 if let Err(fault) = self.raise_apply_version(&placement).await {
@@ -107,10 +111,10 @@ impl PlacementDriver {
 
     /// Records which nodes are up now. An operator's command calls this too, because a node may
     /// have come up or died since the last periodic check.
-    fn look(&self, placement: &Placement) {
+    fn record_liveness(&self, placement: &Placement) {
         let is_up = |node| node == self.shared.me || self.shared.view.is_seen(node);
         self.seen
-            .look(placement.nodes().map(|(node, _)| (node, is_up(node))));
+            .record_liveness(placement.nodes().map(|(node, _)| (node, is_up(node))));
     }
 
     /// Raises the meta shard's apply version to that of the last release once all its voters
@@ -145,7 +149,7 @@ impl PlacementDriver {
             Health::Up(_) if barred.contains(&node) => Health::Up(0),
             health => health,
         };
-        self.seen.note_builds(&statuses);
+        self.seen.record_versions(&statuses);
         let (actions, gone) = {
             let view = View {
                 placement,
@@ -153,7 +157,7 @@ impl PlacementDriver {
                 leaders: &leaders,
                 replace_after_ms: millis(self.replace_after),
                 lead_after_ms: millis(limits::LEAD_AFTER),
-                behind: &self.seen.behind(),
+                behind: &self.seen.outdated_nodes(),
             };
             let said_goodbye = |node| self.shared.view.state_of(node) == Some(MemberState::Left);
             (plan(&view), to_remove(&view, said_goodbye))
@@ -175,7 +179,7 @@ impl PlacementDriver {
                     next,
                 } => (shard, self.start_move(shard, change, &next).await),
                 Action::Lead { shard, to } => match leaders.get(&shard) {
-                    Some(leader) => (shard, self.have_lead(shard, *leader, to).await),
+                    Some(leader) => (shard, self.transfer_leadership(shard, *leader, to).await),
                     None => continue,
                 },
             };
@@ -190,7 +194,7 @@ impl PlacementDriver {
     #[must_use]
     pub fn lost_without(&self, node: NodeId) -> Vec<String> {
         let placement = self.shared.view.placement();
-        self.look(&placement);
+        self.record_liveness(&placement);
         let health = |node| self.seen.health(node);
         let view = View {
             placement: &placement,
@@ -214,8 +218,8 @@ impl PlacementDriver {
         statuses: &[NodeStatus],
         op: meta_command::Op,
     ) -> Result<Placement, Fault> {
-        self.look(&self.shared.view.placement());
-        self.seen.note_builds(statuses);
+        self.record_liveness(&self.shared.view.placement());
+        self.seen.record_versions(statuses);
         let view = View {
             placement,
             health: &|node| self.seen.health(node),
@@ -223,7 +227,7 @@ impl PlacementDriver {
             replace_after_ms: u64::try_from(self.replace_after.as_millis()).unwrap_or(u64::MAX),
             // Plan no changes of leaders, because they move no data.
             lead_after_ms: u64::MAX,
-            behind: &self.seen.behind(),
+            behind: &self.seen.outdated_nodes(),
         };
         preview(&view, op)
     }
@@ -256,7 +260,12 @@ impl PlacementDriver {
     }
 
     /// Makes `leader` hand the leadership of a shard to the node `to`.
-    async fn have_lead(&self, shard: ShardId, leader: NodeId, to: NodeId) -> Result<(), Fault> {
+    async fn transfer_leadership(
+        &self,
+        shard: ShardId,
+        leader: NodeId,
+        to: NodeId,
+    ) -> Result<(), Fault> {
         let lead = LeadShard {
             shard: shard.0,
             to: to.0,

@@ -25,7 +25,7 @@ use crate::shared::Shared;
 /// Number of records that are read at once.
 const PAGE: usize = 256;
 /// After this many unanswered steps in a row, other moves take their turn.
-const UNANSWERED: u32 = 3;
+const UNANSWERED_MAX: u32 = 3;
 
 /// Moves groups out of one shard.
 pub struct Rehomer {
@@ -46,17 +46,17 @@ impl Rehomer {
         let mut after = None;
         let mut moving = BTreeSet::new();
         let mut moves = FuturesUnordered::new();
-        let mut left: BTreeMap<GroupId, Patience> = BTreeMap::new();
+        let mut left: BTreeMap<GroupId, MoveTimers> = BTreeMap::new();
         loop {
             tokio::select! {
                 biased;
-                Some((group, patience)) = moves.next() => {
+                Some((group, timers)) = moves.next() => {
                     moving.remove(&group);
-                    if let Some(patience) = patience {
-                        left.insert(group, patience);
+                    if let Some(timers) = timers {
+                        left.insert(group, timers);
                     }
                 }
-                () = self.next_look() => {
+                () = self.wait_for_next_scan() => {
                     let page = match home_records(&*self.shared.store, self.voter.id, after.as_ref(), PAGE) {
                         Ok(page) => page,
                         Err(error) => {
@@ -65,11 +65,11 @@ impl Rehomer {
                         }
                     };
                     after = page.last().filter(|_| page.len() == PAGE).map(|last| last.group);
-                    for record in self.to_do(page, &left) {
+                    for record in self.unfinished_moves(page, &left) {
                         let room = moves.len() < limits::REHOMES_AT_ONCE;
                         if room && moving.insert(record.group) {
-                            let patience = left.remove(&record.group);
-                            moves.push(self.one(record, patience));
+                            let timers = left.remove(&record.group);
+                            moves.push(self.process_record(record, timers));
                         }
                     }
                 }
@@ -78,7 +78,7 @@ impl Rehomer {
     }
 
     /// Waits until this node leads a shard with records of moves, and it is time to read them.
-    async fn next_look(&self) {
+    async fn wait_for_next_scan(&self) {
         // This fails only when the replica ends.
         let _ = self.has_moves.clone().wait_for(|has| *has).await;
         sleep_until(self.shared.view.next_beat(limits::REHOME_EVERY)).await;
@@ -87,9 +87,13 @@ impl Rehomer {
 
     /// The unfinished moves in `page`. Moves whose other shard did not answer come last, so that
     /// they do not block the others.
-    fn to_do(&self, page: Vec<HomeRecord>, left: &BTreeMap<GroupId, Patience>) -> Vec<HomeRecord> {
+    fn unfinished_moves(
+        &self,
+        page: Vec<HomeRecord>,
+        left: &BTreeMap<GroupId, MoveTimers>,
+    ) -> Vec<HomeRecord> {
         let mut to_do = page;
-        to_do.retain(|record| self.is_to_do(record));
+        to_do.retain(|record| self.is_unfinished(record));
         to_do.sort_by_key(|record| left.contains_key(&record.group));
         to_do
     }
@@ -100,11 +104,11 @@ impl Rehomer {
 
     /// Drives one move, or cleans up after a finished one. Returns the group and, if the move was
     /// paused because a shard does not answer, the timers with which it continues later.
-    async fn one(
+    async fn process_record(
         &self,
         record: HomeRecord,
-        patience: Option<Patience>,
-    ) -> (GroupId, Option<Patience>) {
+        timers: Option<MoveTimers>,
+    ) -> (GroupId, Option<MoveTimers>) {
         let group = record.group;
         let left = self.leftovers(&record);
         if !left.is_empty() {
@@ -115,16 +119,16 @@ impl Rehomer {
             self.announce(&record).await;
             return (group, None);
         }
-        let patience = patience.filter(|patience| patience.epoch == record.home.epoch);
-        let patience = patience.unwrap_or_else(|| Patience::new(&record.home));
-        let left = self.drive(&record, patience).await.unwrap_or_else(|error| {
+        let timers = timers.filter(|timers| timers.epoch == record.home.epoch);
+        let timers = timers.unwrap_or_else(|| MoveTimers::new(&record.home));
+        let left = self.drive(&record, timers).await.unwrap_or_else(|error| {
             tracing::error!(shard = self.voter.id.0, %group, %error, "cannot read the group: its move waits");
             None
         });
         (group, left)
     }
 
-    fn is_to_do(&self, record: &HomeRecord) -> bool {
+    fn is_unfinished(&self, record: &HomeRecord) -> bool {
         is_leaving(record)
             || !self.leftovers(record).is_empty()
             || self.due_announcement(record).is_some()
@@ -179,8 +183,8 @@ impl Rehomer {
     async fn drive(
         &self,
         record: &HomeRecord,
-        mut patience: Patience,
-    ) -> Result<Option<Patience>, StoreError> {
+        mut timers: MoveTimers,
+    ) -> Result<Option<MoveTimers>, StoreError> {
         let (group, own) = (record.group, self.voter.id);
         let placement = self.shared.view.placement();
         let Some(shard) = placement.shard(own) else {
@@ -194,7 +198,7 @@ impl Rehomer {
             let Some(home) = home_record(&*self.shared.store, own, &group)? else {
                 return Ok(None); // A split gave the group to another shard, which continues.
             };
-            if !rehoming.is_given_up() && patience.is_over(&home) {
+            if !rehoming.is_given_up() && timers.has_timed_out(&home) {
                 tracing::warn!(shard = own.0, %group, to = rehoming.to().0, "the move takes too long: cancelling it");
                 rehoming.give_up();
             }
@@ -209,7 +213,7 @@ impl Rehomer {
                     sleep(limits::HOME_HOP_PAUSE).await;
                 }
                 Next::Done => {
-                    self.ended(&group, &home);
+                    self.record_end(&group, &home);
                     return Ok(None);
                 }
                 Next::Propose(at, command) => {
@@ -224,8 +228,8 @@ impl Rehomer {
                         sleep(limits::HOME_HOP_PAUSE).await;
                     }
                     rehoming.answered(at, &command, answer);
-                    if unanswered == UNANSWERED {
-                        return Ok(Some(patience));
+                    if unanswered == UNANSWERED_MAX {
+                        return Ok(Some(timers));
                     }
                 }
             }
@@ -241,7 +245,7 @@ impl Rehomer {
     }
 
     /// Counts and logs a move that has completed or was cancelled.
-    fn ended(&self, group: &GroupId, home: &StoredHome) {
+    fn record_end(&self, group: &GroupId, home: &StoredHome) {
         let (shard, counts) = (self.voter.id.0, &self.voter.moves);
         if home.phase() == HomePhase::Gone {
             counts.moved.fetch_add(1, Ordering::Relaxed);
@@ -297,14 +301,14 @@ pub(crate) async fn propose_step(
 }
 
 /// Tracks how long a move has taken, to enforce its timeouts.
-struct Patience {
+struct MoveTimers {
     epoch: u64,
     began: Instant,
     /// When this node first saw the move in the phase `Fenced`, which has its own timeout.
     fenced: Option<Instant>,
 }
 
-impl Patience {
+impl MoveTimers {
     fn new(home: &StoredHome) -> Self {
         let now = Instant::now();
         Self {
@@ -315,7 +319,7 @@ impl Patience {
     }
 
     /// Whether the move has timed out in its current phase.
-    fn is_over(&mut self, home: &StoredHome) -> bool {
+    fn has_timed_out(&mut self, home: &StoredHome) -> bool {
         if home.phase() == HomePhase::Fenced {
             let fenced = self.fenced.get_or_insert_with(Instant::now);
             return fenced.elapsed() > limits::REHOME_FENCED;

@@ -17,9 +17,9 @@ use crate::shared::Shared;
 /// A move that has started.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Begun {
-    /// The old shard, and its region.
+    /// The id of the old shard, and the name of its region.
     pub from: (u32, String),
-    /// The new shard, and its region.
+    /// The id of the new shard, and the name of its region.
     pub to: (u32, String),
     /// The epoch of the group's move.
     pub epoch: u64,

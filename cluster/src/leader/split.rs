@@ -21,20 +21,20 @@ use crate::replica::local_replica::LocalReplica;
 use crate::shared::Shared;
 
 /// Interval between checks during a split.
-const LOOK: Duration = Duration::from_millis(100);
+const ACTIVE_INTERVAL: Duration = Duration::from_millis(100);
 /// Interval between checks after a split, until the log is purged and the new outboxes are
 /// released.
-const SELDOM: Duration = Duration::from_secs(2);
+const CLEANUP_INTERVAL: Duration = Duration::from_secs(2);
 /// Interval between checks while there is no split.
-const IDLE: Duration = Duration::from_secs(10);
+const IDLE_INTERVAL: Duration = Duration::from_secs(10);
 /// The leader waits this long for voters that have not applied the split.
-const PATIENCE: Duration = Duration::from_secs(60);
+const VOTER_WAIT: Duration = Duration::from_secs(60);
 /// How long the purge after a split waits for the backup.
-const BACKUP_PATIENCE: Duration = Duration::from_secs(30);
+const BACKUP_WAIT: Duration = Duration::from_secs(30);
 
 /// The progress after a split, so that steps are not repeated.
 #[derive(Default)]
-struct Done {
+struct Cleanup {
     /// The index up to which the log must be purged, and when the first attempt was made.
     purging: Option<(u64, Instant)>,
     /// New shards that may deliver their outboxes.
@@ -53,13 +53,15 @@ impl Splitter {
     /// Runs until the replica ends.
     pub async fn run(self) {
         let mut changed = self.shared.view.watch();
-        let mut done = Done::default();
+        let mut done = Cleanup::default();
         loop {
             changed.mark_unchanged();
-            match self.look(&mut done).await {
+            match self.advance(&mut done).await {
                 Some(pause) => sleep(pause).await,
                 // The leader can change without a change of the view.
-                None => drop(timeout_at(self.shared.view.next_beat(IDLE), changed.changed()).await),
+                None => drop(
+                    timeout_at(self.shared.view.next_beat(IDLE_INTERVAL), changed.changed()).await,
+                ),
             }
         }
     }
@@ -70,7 +72,7 @@ impl Splitter {
 
     /// Takes the next steps. Returns the pause before the next check, if the split is not
     /// complete.
-    async fn look(&self, done: &mut Done) -> Option<Duration> {
+    async fn advance(&self, done: &mut Cleanup) -> Option<Duration> {
         let placement = self.shared.view.placement();
         let shard = placement.shard(self.voter.id)?;
         let applied = match applied(&*self.shared.store, shard.id) {
@@ -80,16 +82,16 @@ impl Splitter {
                 return None;
             }
         };
-        let settled = !shard.unborn || (self.leads() && self.settle(shard).await);
+        let settled = !shard.unborn || (self.leads() && self.report_completion(shard).await);
         let split = match child_of(&placement, shard.id) {
             Some(child) => self.split_off(shard, child).await,
             None => true,
         };
         let purged = self.purge(shard, applied.split_at, done).await;
-        let released = self.release(&placement, &applied, done).await;
+        let released = self.release_outboxes(&placement, &applied, done).await;
         match settled && split {
-            false => Some(LOOK),
-            true => (!purged || !released).then_some(SELDOM),
+            false => Some(ACTIVE_INTERVAL),
+            true => (!purged || !released).then_some(CLEANUP_INTERVAL),
         }
     }
 
@@ -98,7 +100,7 @@ impl Splitter {
     /// A later replica must not replay older entries: they change slots that now belong to the new
     /// shard. The leader first waits a while for its voters, because a voter that lacks purged
     /// entries needs a whole snapshot.
-    async fn purge(&self, shard: &Shard, at: u64, done: &mut Done) -> bool {
+    async fn purge(&self, shard: &Shard, at: u64, done: &mut Cleanup) -> bool {
         if at == 0 {
             return true;
         }
@@ -108,11 +110,11 @@ impl Splitter {
         };
         let matched = self.voter.raft.membership().matched;
         let has = |node: &NodeId| matched.get(node).is_none_or(|matched| *matched >= at);
-        if self.leads() && !shard.voters.iter().all(has) && since.elapsed() < PATIENCE {
+        if self.leads() && !shard.voters.iter().all(has) && since.elapsed() < VOTER_WAIT {
             return false;
         }
         // Stop waiting for the backup: a gap in a backup that is failing is the smaller harm.
-        if since.elapsed() >= BACKUP_PATIENCE && self.voter.raft.is_purge_waiting() {
+        if since.elapsed() >= BACKUP_WAIT && self.voter.raft.is_purge_waiting() {
             self.voter.raft.keep_log_after(Some(at));
         }
         self.voter.raft.purge(at).await.unwrap_or(true)
@@ -120,11 +122,11 @@ impl Splitter {
 
     /// Lets the new shards deliver their outboxes, once this shard has delivered everything from
     /// before the split. Returns whether no new shard is still waiting for that.
-    async fn release(
+    async fn release_outboxes(
         &self,
         placement: &Placement,
         applied: &StoredApplied,
-        done: &mut Done,
+        done: &mut Cleanup,
     ) -> bool {
         let children = placement.shards().filter(|shard| {
             let born = shard.parent == Some(self.voter.id) && !shard.unborn;
@@ -150,7 +152,7 @@ impl Splitter {
     }
 
     /// Reports to the meta shard that the new shard exists. Returns whether the report has arrived.
-    async fn settle(&self, shard: &Shard) -> bool {
+    async fn report_completion(&self, shard: &Shard) -> bool {
         let settled = SettleSplit {
             shard: shard.id.0,
             change: shard.change,

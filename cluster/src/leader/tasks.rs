@@ -24,13 +24,13 @@ const GATHER: Duration = Duration::from_millis(20);
 /// Interval at which the wall clock is read again, because it can jump.
 const CHECK_CLOCK: Duration = Duration::from_secs(1);
 /// The first and the maximum delay before a failed task is retried.
-const AGAIN_MS: (u64, u64) = (500, 30_000);
+const RETRY_MS: (u64, u64) = (500, 30_000);
 /// How far back a normal read looks for due tasks. A new task is rarely due longer ago than this.
 const LATE_MS: u64 = 60_000;
 /// Interval at which all tasks are read, including those that were due more than [`LATE_MS`] ago.
-const READ_ALL: Duration = Duration::from_mins(1);
+const READ_ALL_EVERY: Duration = Duration::from_mins(1);
 /// The pause after a failure that [stops all tasks](Work::stops_all).
-const STOPPED: Duration = Duration::from_secs(5);
+const STOPPED_PAUSE: Duration = Duration::from_secs(5);
 
 /// A kind of task. Each kind is stored in its own range of due times, so that no kind waits for
 /// another.
@@ -74,7 +74,7 @@ impl<W: Work> Tasks<W> {
         }
     }
 
-    /// Runs tasks as they become due while this node leads. Returns after [`READ_ALL`] at the
+    /// Runs tasks as they become due while this node leads. Returns after [`READ_ALL_EVERY`] at the
     /// latest, so that the next call reads all tasks again: a task can be committed long after it
     /// was due.
     async fn lead(&mut self) {
@@ -84,7 +84,7 @@ impl<W: Work> Tasks<W> {
         // When the tasks must be read again.
         let mut due_ms = 0;
         let began = Instant::now();
-        while self.voter.raft.status().is_leader && began.elapsed() < READ_ALL {
+        while self.voter.raft.status().is_leader && began.elapsed() < READ_ALL_EVERY {
             if due_ms <= self.now_ms() {
                 due_ms = self.rounds(&mut none_before).await.unwrap_or_else(|fault| {
                     tracing::debug!(shard = self.voter.id.0, %fault, "cannot do the tasks of a shard now: trying again");
@@ -104,10 +104,10 @@ impl<W: Work> Tasks<W> {
     }
 
     /// Does all tasks that are due. Returns when to read the tasks again: the due time of the next
-    /// one, but at most [`READ_ALL`] from now.
+    /// one, but at most [`READ_ALL_EVERY`] from now.
     async fn rounds(&self, none_before: &mut u64) -> Result<u64, Fault> {
         while self.round(none_before).await? {}
-        let until = self.now_ms() + READ_ALL.as_millis() as u64;
+        let until = self.now_ms() + READ_ALL_EVERY.as_millis() as u64;
         let next =
             dues(&*self.shared.store, self.voter.id, (*none_before, until), 1).map_err(storage)?;
         Ok(next.first().map_or(until, |due| due.ms))
@@ -133,7 +133,7 @@ impl<W: Work> Tasks<W> {
             self.shared.router.propose(shard, done).await?;
         }
         if is_stopped {
-            sleep(STOPPED).await;
+            sleep(STOPPED_PAUSE).await;
         }
         Ok(!is_stopped)
     }
@@ -145,9 +145,9 @@ impl<W: Work> Tasks<W> {
             Ok(()) => 0,
             Err(fault) if W::stops_all(&fault) => return None,
             Err(fault) => {
-                let backoff_ms = AGAIN_MS.0 << due.task.attempts.min(20);
+                let backoff_ms = RETRY_MS.0 << due.task.attempts.min(20);
                 let pause = retry::pause(
-                    Duration::from_millis(backoff_ms.min(AGAIN_MS.1)),
+                    Duration::from_millis(backoff_ms.min(RETRY_MS.1)),
                     Duration::from_millis(fault.retry_after_ms),
                     self.shared.random.number(),
                 );

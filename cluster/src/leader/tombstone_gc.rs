@@ -70,11 +70,11 @@ impl TombstoneGc {
         let applied = Some((self.voter.raft.status().last_applied, meta_version));
         if walk.found.is_empty() && walk.none_at != applied {
             let is_first_page = walk.after.is_empty();
-            self.look(shard, walk).map_err(storage)?;
+            self.find_deletable(shard, walk).map_err(storage)?;
             let has_none = is_first_page && walk.after.is_empty() && walk.found.is_empty();
             walk.none_at = applied.filter(|_| has_none);
         }
-        if walk.found.is_empty() || !self.all_have(shard, walk.seen_at) {
+        if walk.found.is_empty() || !self.all_voters_have(shard, walk.seen_at) {
             return Ok(());
         }
         // If the deletion is not committed, the next walk finds the rows again.
@@ -86,14 +86,14 @@ impl TombstoneGc {
 
     /// Whether all voters have the log up to this version on disk. They apply it before
     /// later entries.
-    fn all_have(&self, shard: &Shard, version: u64) -> bool {
+    fn all_voters_have(&self, shard: &Shard, version: u64) -> bool {
         let now = self.voter.raft.membership();
         let mut others = shard.voters.iter().filter(|node| **node != self.shared.me);
         others.all(|node| now.matched.get(node).is_some_and(|at| *at >= version))
     }
 
     /// Whether the group is moving out of this shard.
-    fn moves(&self, group: &GroupId) -> Result<bool, StoreError> {
+    fn is_moving(&self, group: &GroupId) -> Result<bool, StoreError> {
         let home = home_record(&*self.shared.store, self.voter.id, group)?;
         let phase = home.map_or(HomePhase::Here, |home| home.phase());
         Ok(matches!(phase, HomePhase::Leaving | HomePhase::Fenced))
@@ -101,7 +101,7 @@ impl TombstoneGc {
 
     /// Reads the next tombstones, at most as many as one command may name, and adds the commands
     /// that delete them to `walk.found`. The next walk finds skipped rows again.
-    fn look(&self, shard: &Shard, walk: &mut Walk) -> Result<(), StoreError> {
+    fn find_deletable(&self, shard: &Shard, walk: &mut Walk) -> Result<(), StoreError> {
         let (first, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
         let from = match &walk.after[..] {
             [] => first,
@@ -133,7 +133,7 @@ impl TombstoneGc {
         for (place, rows) in groups {
             // Skip a group that is moving: its next home has copied these rows, and would keep
             // them.
-            if self.moves(&place.group)? {
+            if self.is_moving(&place.group)? {
                 continue;
             }
             let found = tombstones(&place.keyspace(&*self.shared.store), &place.group, &rows)?;

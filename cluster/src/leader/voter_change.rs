@@ -16,7 +16,7 @@ use crate::shared::Shared;
 use crate::view::ClusterView;
 
 /// Pause between the steps of a change.
-const LOOK: Duration = Duration::from_millis(300);
+const STEP_PAUSE: Duration = Duration::from_millis(300);
 
 /// Changes the voters of one shard.
 pub struct VoterChange {
@@ -37,7 +37,7 @@ impl VoterChange {
     /// empty replica.
     pub async fn run_after_upgrade(self) {
         while !matches!(self.raft.purge(1).await, Ok(true)) {
-            sleep(LOOK).await;
+            sleep(STEP_PAUSE).await;
         }
         self.run().await;
     }
@@ -54,24 +54,24 @@ impl VoterChange {
                 let _ = changed.changed().await;
                 continue;
             };
-            if self.raft.status().is_leader && self.is_timed(&placement, shard) {
+            if self.raft.status().is_leader && self.has_right_timeouts(&placement, shard) {
                 // Limit the time of a step, because the placement may change meanwhile.
                 let step = timeout(limits::MOVE_STEP, self.step(shard));
-                self.report(shard, step.await.ok());
+                self.log_failure(shard, step.await.ok());
             }
-            sleep(LOOK).await;
+            sleep(STEP_PAUSE).await;
         }
     }
 
     /// Whether the replica's election timeouts suit the regions of the next voters: with
     /// short timeouts, a leader loses its lease before other regions answer.
-    fn is_timed(&self, placement: &Placement, shard: &Shard) -> bool {
+    fn has_right_timeouts(&self, placement: &Placement, shard: &Shard) -> bool {
         let timing = timing(&self.timing, &self.shared.view, placement, shard);
         self.raft.lease() == timing.election_max
     }
 
     /// Logs a step that has failed, or has timed out (`None`).
-    fn report(&self, shard: &Shard, step: Option<Result<(), ProposeError>>) {
+    fn log_failure(&self, shard: &Shard, step: Option<Result<(), ProposeError>>) {
         let id = shard.id.0;
         match step {
             Some(Ok(())) => {}
@@ -105,7 +105,7 @@ impl VoterChange {
         raft.set_voters(&shard.next).await?;
         let now = raft.membership();
         if now.settled && now.voters == shard.next.iter().copied().collect() {
-            self.tell(shard).await;
+            self.report_completion(shard).await;
         }
         Ok(())
     }
@@ -126,7 +126,7 @@ impl VoterChange {
     }
 
     /// Reports to the meta shard that the change of voters is complete.
-    async fn tell(&self, shard: &Shard) {
+    async fn report_completion(&self, shard: &Shard) {
         let settled = SettleShard {
             shard: shard.id.0,
             change: shard.change,

@@ -29,6 +29,7 @@ const STEP: usize = 16 * 1024;
 /// Maximum size of a frame's length prefix, a varint, in bytes.
 const LENGTH_MAX: usize = 5;
 
+/// Builds the protocol error for a compressed stream that cannot be decoded.
 fn broken(what: &str) -> TransportError {
     TransportError::Protocol {
         reason: format!("a compressed stream: {what}"),
@@ -40,9 +41,9 @@ fn zstd(code: usize) -> TransportError {
 }
 
 /// The sending half of a compressed stream, without I/O.
-struct Packer(CCtx<'static>);
+struct Compressor(CCtx<'static>);
 
-impl Packer {
+impl Compressor {
     fn new() -> Result<Self> {
         let mut context = CCtx::create();
         for parameter in [
@@ -85,7 +86,7 @@ impl Packer {
 }
 
 /// The receiving half, without I/O.
-struct Unpacker {
+struct Decompressor {
     context: DCtx<'static>,
     /// Received, but not decompressed yet.
     packed: Bytes,
@@ -98,7 +99,7 @@ struct Unpacker {
     max: usize,
 }
 
-impl Unpacker {
+impl Decompressor {
     fn new(max: usize) -> Result<Self> {
         let mut context = DCtx::create();
         context
@@ -184,7 +185,7 @@ impl Unpacker {
 
 struct PackedSend {
     to: Box<dyn FrameSend>,
-    packer: Packer,
+    compressor: Compressor,
 }
 
 #[async_trait]
@@ -198,7 +199,7 @@ impl FrameSend for PackedSend {
         if let Some(len) = frames.iter().map(Bytes::len).find(|len| *len > max) {
             return Err(TransportError::FrameTooLarge { len, max });
         }
-        let mut packed = self.packer.pack(frames)?;
+        let mut packed = self.compressor.pack(frames)?;
         let mut pieces = Vec::with_capacity(1);
         while packed.len() > max {
             pieces.push(packed.split_to(max));
@@ -215,19 +216,19 @@ impl FrameSend for PackedSend {
 
 struct PackedRecv {
     from: Box<dyn FrameRecv>,
-    unpacker: Unpacker,
+    decompressor: Decompressor,
 }
 
 #[async_trait]
 impl FrameRecv for PackedRecv {
     async fn recv(&mut self) -> Result<Option<Bytes>> {
         loop {
-            if let Some(frame) = self.unpacker.next()? {
+            if let Some(frame) = self.decompressor.next()? {
                 return Ok(Some(frame));
             }
             match self.from.recv().await? {
-                Some(piece) => self.unpacker.push(piece),
-                None if self.unpacker.between_frames() => return Ok(None),
+                Some(piece) => self.decompressor.push(piece),
+                None if self.decompressor.between_frames() => return Ok(None),
                 None => return Err(TransportError::Truncated),
             }
         }
@@ -242,11 +243,11 @@ pub fn packed(stream: FramedStream) -> Result<FramedStream> {
     Ok(FramedStream {
         tx: Box::new(PackedSend {
             to: stream.tx,
-            packer: Packer::new()?,
+            compressor: Compressor::new()?,
         }),
         rx: Box::new(PackedRecv {
             from: stream.rx,
-            unpacker: Unpacker::new(limits::NODE_FRAME_MAX)?,
+            decompressor: Decompressor::new(limits::NODE_FRAME_MAX)?,
         }),
     })
 }

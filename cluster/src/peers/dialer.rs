@@ -23,6 +23,7 @@ const NEXT_ADDRESS: Duration = Duration::from_millis(250);
 /// Pause between a failed dial and the next one.
 pub(crate) const REDIAL_PAUSE: Duration = Duration::from_millis(300);
 
+/// The state of the direct connection to one node.
 #[derive(Clone)]
 enum State {
     Idle,
@@ -80,7 +81,7 @@ impl Dialer {
     #[must_use]
     pub fn is_up(&self, to: NodeId) -> bool {
         let slot = self.slots.lock().get(&to).cloned();
-        slot.is_some_and(|slot| matches!(&*slot.borrow(), State::Up(held) if lives(held)))
+        slot.is_some_and(|slot| matches!(&*slot.borrow(), State::Up(held) if is_open(held)))
     }
 
     /// Closes every connection.
@@ -101,7 +102,7 @@ impl Dialer {
             let stays = match state {
                 State::Idle => false,
                 State::Dialling(_) => true,
-                State::Up(connection) => lives(connection),
+                State::Up(connection) => is_open(connection),
                 State::Failed(at, _) => at.elapsed() < REDIAL_PAUSE,
             };
             if !stays {
@@ -230,7 +231,7 @@ pub(crate) async fn open_on(
     if far { packed(stream) } else { Ok(stream) }
 }
 
-fn lives(connection: &Arc<dyn Connection>) -> bool {
+fn is_open(connection: &Arc<dyn Connection>) -> bool {
     connection.closed().now_or_never().is_none()
 }
 

@@ -16,10 +16,11 @@ use crate::environment::Names;
 use crate::view::ClusterView;
 
 /// Interval at which all names are resolved again.
-const AGAIN: Duration = Duration::from_secs(60);
-/// Interval at which the names of a node are resolved while it is unreachable, or for [`AGAIN`]
-/// after its start. The node may have a new address, while DNS caches still return the old one.
-const SOON: Duration = Duration::from_secs(5);
+const REFRESH_EVERY: Duration = Duration::from_secs(60);
+/// Interval at which the names of a node are resolved while it is unreachable, or for
+/// [`REFRESH_EVERY`] after its start. The node may have a new address, while DNS caches still
+/// return the old one.
+const RETRY_EVERY: Duration = Duration::from_secs(5);
 /// Maximum number of concurrent name lookups.
 const AT_ONCE: usize = 8;
 
@@ -44,14 +45,14 @@ impl NameResolver {
         let mut starts = Starts::new();
         let (mut wanted, mut all_due) = (BTreeSet::new(), Instant::now());
         loop {
-            let (advertised, doubtful) = (self.advertised(), self.doubtful(&mut starts));
+            let (advertised, doubtful) = (self.advertised(), self.unstable_names(&mut starts));
             let are_all_due = advertised != wanted || all_due <= Instant::now();
             wanted = advertised;
             known.retain(|name, _| wanted.contains(name));
             let names = if are_all_due { &wanted } else { &doubtful };
             self.resolve(names, &mut known).await;
             if are_all_due {
-                all_due = Instant::now() + AGAIN;
+                all_due = Instant::now() + REFRESH_EVERY;
             }
             let resolved = |name: fn(&NodeRecord) -> &str| self.by_node(&known, name);
             self.view.set_resolved(resolved(|node| &node.quic_name));
@@ -63,11 +64,11 @@ impl NameResolver {
             }
             let due = match doubtful.is_empty() {
                 true => all_due,
-                false => Instant::now() + SOON,
+                false => Instant::now() + RETRY_EVERY,
             };
             let news = async {
                 while self.advertised() == wanted
-                    && (!doubtful.is_empty() || self.doubtful(&mut starts).is_empty())
+                    && (!doubtful.is_empty() || self.unstable_names(&mut starts).is_empty())
                     && changed.changed().await.is_ok()
                 {}
             };
@@ -81,7 +82,7 @@ impl NameResolver {
     }
 
     /// The names of the other nodes whose addresses may just have changed.
-    fn doubtful(&self, starts: &mut Starts) -> BTreeSet<String> {
+    fn unstable_names(&self, starts: &mut Starts) -> BTreeSet<String> {
         let (before, members) = (std::mem::take(starts), self.view.members());
         for member in members.iter() {
             if matches!(member.state, MemberState::Alive | MemberState::Draining) {
@@ -91,7 +92,9 @@ impl NameResolver {
                 starts.insert(member.node, start);
             }
         }
-        self.names_of(|node| (starts.get(&node)).is_none_or(|(_, since)| since.elapsed() < AGAIN))
+        self.names_of(|node| {
+            (starts.get(&node)).is_none_or(|(_, since)| since.elapsed() < REFRESH_EVERY)
+        })
     }
 
     fn names_of(&self, is_meant: impl Fn(NodeId) -> bool) -> BTreeSet<String> {

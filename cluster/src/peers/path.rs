@@ -141,6 +141,7 @@ pub fn through(
     nodes
 }
 
+/// The rendezvous hash that ranks `node` as the forwarder of a tunnel from `me` to `to`.
 fn weight(me: NodeId, to: NodeId, node: NodeId) -> u64 {
     let mut hasher = blake3::Hasher::new_derive_key("folkmoot v1 via");
     for id in [me, to, node] {

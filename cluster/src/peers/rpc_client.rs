@@ -75,7 +75,7 @@ type Slot = Arc<AsyncMutex<Peer>>;
 pub struct RpcClient {
     me: NodeId,
     region: String,
-    ways: Opaque<Arc<PathFinder>>,
+    paths: Opaque<Arc<PathFinder>>,
     view: Arc<ClusterView>,
     peers: Opaque<Mutex<BTreeMap<NodeId, Slot>>>,
 }
@@ -86,7 +86,7 @@ impl RpcClient {
         Self {
             me,
             region,
-            ways: Opaque::new(Arc::new(PathFinder::new(me, dial, Arc::clone(&view)))),
+            paths: Opaque::new(Arc::new(PathFinder::new(me, dial, Arc::clone(&view)))),
             view,
             peers: Opaque::default(),
         }
@@ -100,14 +100,14 @@ impl RpcClient {
 
     /// Finds the paths to other nodes.
     #[must_use]
-    pub fn ways(&self) -> &PathFinder {
-        &self.ways
+    pub fn paths(&self) -> &PathFinder {
+        &self.paths
     }
 
     /// Statistics of the tunnels of this node.
     #[must_use]
     pub fn tunnels(&self) -> &TunnelStats {
-        &self.ways.counts
+        &self.paths.counts
     }
 
     /// The round-trip time to a node, or `None` if there is no direct connection right now.
@@ -136,7 +136,7 @@ impl RpcClient {
             let id = calls.next.fetch_add(1, Ordering::Relaxed);
             let (tx, rx) = oneshot::channel();
             calls.pending.lock().insert(id, tx);
-            let _forget = Forget(&calls.pending, id);
+            let _forget = PendingGuard(&calls.pending, id);
             let frame = NodeRequest {
                 id,
                 deadline_ms: deadline.as_millis() as u32,
@@ -245,10 +245,10 @@ impl RpcClient {
         }
         // The search runs in its own task. Otherwise a call with a short deadline would abort
         // it, and calls with short deadlines would never succeed.
-        let ways = Arc::clone(&self.ways);
+        let paths = Arc::clone(&self.paths);
         let search = tokio::spawn(async move {
-            let way = ways.find(to).await;
-            let connection = way.map(|way| take(way, to, &mut peer, &ways));
+            let way = paths.find(to).await;
+            let connection = way.map(|way| adopt_path(way, to, &mut peer, &paths));
             if connection.is_err() {
                 peer.failed_at = Some(Instant::now());
             }
@@ -301,37 +301,37 @@ impl RpcClient {
                 connection.close(Code::Draining as u32, "the node is stopping");
             }
         }
-        self.ways.direct.close();
+        self.paths.direct.close();
     }
 }
 
 /// Makes `way` the peer's current path, and returns its connection. If it is a tunnel, starts a
 /// task that replaces it with a direct connection.
-fn take(
+fn adopt_path(
     way: Path,
     to: NodeId,
     peer: &mut OwnedMutexGuard<Peer>,
-    ways: &Arc<PathFinder>,
+    paths: &Arc<PathFinder>,
 ) -> Arc<dyn Connection> {
     let slot = Arc::clone(OwnedMutexGuard::mutex(peer));
     let connection = way.connection;
     peer.failed_at = None;
     peer.calls.clear();
     peer.connection = Some(Arc::clone(&connection));
-    watch(Arc::clone(&slot), Arc::clone(&connection));
+    forget_when_closed(Arc::clone(&slot), Arc::clone(&connection));
     if way.through.is_some() {
         tokio::spawn(return_to_direct(
             to,
             slot,
             Arc::clone(&connection),
-            Arc::clone(ways),
+            Arc::clone(paths),
         ));
     }
     connection
 }
 
 /// Forgets the connection when it ends, so that the next call searches for a path.
-fn watch(slot: Slot, connection: Arc<dyn Connection>) {
+fn forget_when_closed(slot: Slot, connection: Arc<dyn Connection>) {
     tokio::spawn(async move {
         connection.closed().await;
         let mut peer = slot.lock().await;
@@ -348,11 +348,11 @@ async fn return_to_direct(
     to: NodeId,
     slot: Slot,
     tunnel: Arc<dyn Connection>,
-    ways: Arc<PathFinder>,
+    paths: Arc<PathFinder>,
 ) {
     let back = async {
         loop {
-            if let Ok(connection) = ways.direct.get(to).await {
+            if let Ok(connection) = paths.direct.get(to).await {
                 return connection;
             }
             sleep(limits::VIA_AGAIN).await;
@@ -368,7 +368,7 @@ async fn return_to_direct(
         return;
     }
     let calls = std::mem::take(&mut peer.calls);
-    take(direct(connection), to, &mut peer, &ways);
+    adopt_path(direct(connection), to, &mut peer, &paths);
     drop(peer);
     tracing::info!(
         node = to.0,
@@ -384,9 +384,9 @@ async fn return_to_direct(
 }
 
 /// A guard that removes the call with this id from the pending calls when it is dropped.
-struct Forget<'a>(&'a Pending, u64);
+struct PendingGuard<'a>(&'a Pending, u64);
 
-impl Drop for Forget<'_> {
+impl Drop for PendingGuard<'_> {
     fn drop(&mut self) {
         self.0.lock().remove(&self.1);
     }

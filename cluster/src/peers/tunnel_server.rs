@@ -36,13 +36,13 @@ pub struct TunnelServer {
 }
 
 impl TunnelServer {
-    /// Forwards streams over the direct connections of `ways`.
-    pub fn new(me: NodeId, view: Arc<ClusterView>, ways: &PathFinder) -> Self {
+    /// Forwards streams over the direct connections of `paths`.
+    pub fn new(me: NodeId, view: Arc<ClusterView>, paths: &PathFinder) -> Self {
         Self {
             me,
             view,
-            direct: Arc::clone(&ways.direct),
-            counts: Arc::clone(&ways.counts),
+            direct: Arc::clone(&paths.direct),
+            counts: Arc::clone(&paths.counts),
             places: Arc::new(Semaphore::new(limits::VIA_STREAMS)),
         }
     }

@@ -14,8 +14,11 @@ pub struct TunnelStats {
     /// The destination and the intermediate node of each open tunnel, keyed by a serial number.
     opened: Mutex<BTreeMap<u64, (NodeId, NodeId)>>,
     opened_ever: AtomicU64,
+    /// Number of streams that this node is forwarding for other nodes.
     passing: AtomicU64,
+    /// Number of tunnelled streams that end at this node.
     serving: AtomicU64,
+    /// Number of streams forwarded since the start. `bytes` is the total size of their frames.
     passed: AtomicU64,
     bytes: AtomicU64,
 }
@@ -32,6 +35,7 @@ impl Drop for OpenTunnel {
 /// Counts a stream that this node forwards or serves, while the stream is open.
 pub struct TunnelledStream {
     counts: Arc<TunnelStats>,
+    /// True if this node forwards the stream, false if it is the destination.
     passed_on: bool,
 }
 

@@ -35,6 +35,7 @@ const WAITING: usize = 64;
 /// How long a read waits for archived entries. It is shorter than the deadline of the requesting
 /// node.
 const READER_WAIT: Duration = Duration::from_secs(3);
+/// Timeout of one call to the bucket.
 const BUCKET_WAIT: Duration = Duration::from_secs(30);
 const RETRY_MS: u64 = 1_000;
 /// Maximum number of load rounds for one request. It needs more than one if parts get new objects
@@ -48,6 +49,7 @@ const READ_FAILURE_SHOWN: Duration = Duration::from_secs(600);
 /// How long a failed write stays visible to operators. It is longer than the interval between a
 /// leader's attempts.
 const WRITE_FAILURE_SHOWN: Duration = Duration::from_millis(SCAN_EVERY_MS + 600_000);
+/// The failure that operators see when a read is refused because of [`WAITING`].
 const CROWDED: &str = "too many readers wait for the bucket";
 
 /// Why the last attempt has failed, and until when operators see that.

@@ -36,11 +36,13 @@ const PAGE: usize = 1_000;
 /// The leases of this node. They expire by [`Clock::uptime`], because users may be banned while
 /// the machine sleeps.
 pub struct AuthorityLeases {
+    /// How long a lease is valid after its renewal.
     time: Duration,
     /// The uptime at which the lease of each shard expires.
     ends: Mutex<BTreeMap<ShardId, Duration>>,
     /// When the lease of a shard that is not in `ends` expires: one lease after this node's start.
     unknown: Duration,
+    /// Number of shards whose lease had expired at the last check.
     not_served: AtomicUsize,
     commit: Arc<dyn Commit>,
     clock: Arc<dyn Clock>,
@@ -171,7 +173,11 @@ impl AuthorityLeases {
     /// Waits until the leases must be renewed again. Returns early if the lease of one of `shards`
     /// has expired, because this node may have only just begun to serve that shard. Returns at once
     /// after a long sleep of the machine.
-    pub(crate) async fn rest(&self, view: &ClusterView, shards: impl Fn() -> Vec<ShardId>) {
+    pub(crate) async fn wait_for_next_renewal(
+        &self,
+        view: &ClusterView,
+        shards: impl Fn() -> Vec<ShardId>,
+    ) {
         let (pause, began) = (self.pause(), self.now());
         loop {
             sleep_until(view.next_beat(pause.min(WAKE))).await;

@@ -20,10 +20,11 @@ struct Attempt {
 /// The local logs with corrupt entries that await repair, and statistics about them.
 #[derive(Default)]
 pub struct DamagedLogs {
+    /// The logs that await repair, each with its next attempt.
     copies: Mutex<BTreeMap<Place, Attempt>>,
     pub(crate) added: Notify,
     found: AtomicU64,
-    pub(crate) mended: AtomicU64,
+    pub(crate) repaired: AtomicU64,
 }
 
 impl DamagedLogs {
@@ -47,7 +48,7 @@ impl DamagedLogs {
     #[must_use]
     pub fn counts(&self) -> (u64, u64) {
         let read = |count: &AtomicU64| count.load(Ordering::Relaxed);
-        (read(&self.found), read(&self.mended))
+        (read(&self.found), read(&self.repaired))
     }
 
     /// Number of damaged logs whose last repair attempt has failed.

@@ -25,7 +25,7 @@ const BLOCK: u64 = 64;
 /// Maximum size of a block in bytes. Larger blocks are not cached.
 const BLOCK_BYTES: usize = limits::PIECE_BYTES;
 /// Memory that an entry needs in addition to its bytes.
-const BESIDE: usize = size_of::<SealedEntry>() + size_of::<usize>();
+const ENTRY_OVERHEAD: usize = size_of::<SealedEntry>() + size_of::<usize>();
 
 /// The cached entries.
 pub(crate) struct EntryCache {
@@ -106,7 +106,8 @@ impl Block {
     }
 
     fn weight(&self) -> u32 {
-        let bytes = self.entries.bytes().len() + (self.entries.entries().len() + 1) * BESIDE;
+        let bytes =
+            self.entries.bytes().len() + (self.entries.entries().len() + 1) * ENTRY_OVERHEAD;
         u32::try_from(bytes).unwrap_or(u32::MAX)
     }
 }
@@ -147,16 +148,16 @@ impl EntryCache {
 
     /// Like [`log_proof::read`], but uses the cache. The page must not extend beyond the head.
     pub(crate) fn read(&self, source: &Source<'_>, page: &Page) -> Result<Found, ProofError> {
-        if let Some(found) = of_blocks(page, |seq| self.block(source, seq))? {
+        if let Some(found) = page_from_blocks(page, |seq| self.block(source, seq))? {
             return Ok(found);
         }
         source.read(page).map(Found::from)
     }
 
     /// Returns a page from the cache alone, or `None` if any of its entries is not cached.
-    pub(crate) fn remembered(&self, group: &GroupId, page: &Page) -> Option<Found> {
-        let block = |seq| Ok(self.held(group, seq));
-        of_blocks(page, block).ok().flatten()
+    pub(crate) fn cached_page(&self, group: &GroupId, page: &Page) -> Option<Found> {
+        let block = |seq| Ok(self.cached_block(group, seq));
+        page_from_blocks(page, block).ok().flatten()
     }
 
     /// The blocks of a page that are not cached. Returns `None` when one of them is too large
@@ -180,7 +181,8 @@ impl EntryCache {
         });
         let missing = |piece: &MissingBlock| {
             let ends = [piece.after + 1, piece.before - 1];
-            ends.iter().any(|seq| self.held(group, *seq).is_none())
+            ends.iter()
+                .any(|seq| self.cached_block(group, *seq).is_none())
         };
         let pieces: Vec<MissingBlock> = pieces.filter(missing).collect();
         let too_large = |piece: &MissingBlock| {
@@ -215,7 +217,7 @@ impl EntryCache {
     }
 
     /// The cached block with the entry `seq`.
-    fn held(&self, group: &GroupId, seq: u64) -> Option<Arc<Block>> {
+    fn cached_block(&self, group: &GroupId, seq: u64) -> Option<Arc<Block>> {
         let block = self.blocks.get(&(*group, (seq - 1) / BLOCK))?;
         block.holds(seq).then_some(block)
     }
@@ -223,7 +225,7 @@ impl EntryCache {
     /// The block with the entry `seq`, from the cache or from the store. Returns `None` when
     /// the block is too large, or contains a corrupt entry.
     fn block(&self, source: &Source<'_>, seq: u64) -> Result<Option<Arc<Block>>, ProofError> {
-        if let Some(block) = self.held(source.group, seq) {
+        if let Some(block) = self.cached_block(source.group, seq) {
             return Ok(Some(block));
         }
         let number = (seq - 1) / BLOCK;
@@ -260,7 +262,7 @@ impl EntryCache {
 
 /// Builds a page from blocks. Returns `None` when a block is not available, or when the page
 /// has no entries.
-fn of_blocks(
+fn page_from_blocks(
     page: &Page,
     block: impl Fn(u64) -> Result<Option<Arc<Block>>, ProofError>,
 ) -> Result<Option<Found>, ProofError> {

@@ -32,19 +32,19 @@ impl ReadRouter {
         let mut pieces = pieces.into_iter();
         // The first block may already fill the page.
         if let Some(piece) = pieces.next() {
-            self.piece(shard, group, piece).await;
+            self.await_block(shard, group, piece).await;
             let page = self.read_locally(shard, group, |place| self.reads.older(place, range));
             if let Ok(page) = page {
                 return Some(page);
             }
         }
-        join_all(pieces.map(|piece| self.piece(shard, group, piece))).await;
+        join_all(pieces.map(|piece| self.await_block(shard, group, piece))).await;
         let page = self.read_locally(shard, group, |place| self.reads.older(place, range));
         page.ok()
     }
 
     /// Fetches a block, or waits for another task that is fetching it.
-    async fn piece(self: &Arc<Self>, shard: &Shard, group: &GroupId, piece: MissingBlock) {
+    async fn await_block(self: &Arc<Self>, shard: &Shard, group: &GroupId, piece: MissingBlock) {
         let key = (*group, piece.number);
         let mut fetched = {
             let mut history_fetches = self.history_fetches.0.lock();
@@ -54,7 +54,7 @@ impl ReadRouter {
                 // A separate task, because others may still wait when the first caller gives
                 // up.
                 tokio::spawn(async move {
-                    read_router.fetch_piece(&shard, &key.0, &piece).await;
+                    read_router.fetch_block(&shard, &key.0, &piece).await;
                     read_router.history_fetches.0.lock().remove(&key);
                     drop(done);
                 });
@@ -67,12 +67,12 @@ impl ReadRouter {
     }
 
     /// Fetches a block page by page, because its entries may be large.
-    async fn fetch_piece(&self, shard: &Shard, group: &GroupId, piece: &MissingBlock) {
+    async fn fetch_block(&self, shard: &Shard, group: &GroupId, piece: &MissingBlock) {
         let invalidation_count = self.reads.invalidation_count();
         let mut all = LogSlice::default();
         let (mut after, mut bytes) = (piece.after, 0);
         while after + 1 < piece.before {
-            let Some(slice) = self.fetch_part(shard, group, (after, piece.before)).await else {
+            let Some(slice) = self.fetch_page(shard, group, (after, piece.before)).await else {
                 return;
             };
             after += slice.entries.len() as u64;
@@ -99,7 +99,7 @@ impl ReadRouter {
 
     /// Fetches one page of the entries between `after` and `before`. Returns `None` when no node
     /// can answer.
-    async fn fetch_part(
+    async fn fetch_page(
         &self,
         shard: &Shard,
         group: &GroupId,

@@ -314,6 +314,7 @@ impl LocalReads {
     }
 }
 
+/// Parses the page token of a list of groups into the last group of the previous page.
 fn after(key: &Bytes) -> Result<Place, Fault> {
     match Place::split(key) {
         Ok((place, [])) => Ok(place),

@@ -172,7 +172,7 @@ impl LocalReads {
         again_after_cut(|| {
             let wanted = self.wanted(place, range, before, check)?;
             let found = match before {
-                OlderPart::Fetched => self.cache.remembered(&place.group, &wanted.page),
+                OlderPart::Fetched => self.cache.cached_page(&place.group, &wanted.page),
                 _ => Some(self.proven(place, &wanted.head, &wanted.page)?),
             };
             self.shown(place, wanted, found.ok_or(Code::NotHere)?)

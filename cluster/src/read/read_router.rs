@@ -55,7 +55,7 @@ impl ReadRouter {
             return Ok(None);
         }
         let here = self.local_head(shard, group)?;
-        let held = is_whole(here.as_ref());
+        let held = has_rows(here.as_ref());
         // A non-voting replica on this node may be ahead of a voter, and has already published its
         // rows. Reject older answers: a session that read older rows, or compared an older head,
         // would never get the missing changes.
@@ -101,7 +101,7 @@ impl ReadRouter {
         let read = read(&shard.place(*group));
         // Check for a move after the read: if this shard is still the home now, it also was during
         // the read.
-        self.of_home(shard, group, self.owned_slots(shard.id), read)
+        self.unless_moved(shard, group, self.owned_slots(shard.id), read)
     }
 
     /// Reads the local replicas of many groups together.
@@ -115,12 +115,12 @@ impl ReadRouter {
         // One check of the slots after all reads is enough.
         let keeps = self.owned_slots(shard.id);
         let read = groups.iter().zip(read);
-        read.map(|(group, read)| self.of_home(shard, group, keeps, read))
+        read.map(|(group, read)| self.unless_moved(shard, group, keeps, read))
             .collect()
     }
 
     /// Returns the result of a read, unless the group has another home.
-    fn of_home<T>(
+    fn unless_moved<T>(
         &self,
         shard: &Shard,
         group: &GroupId,
@@ -188,7 +188,7 @@ impl ReadRouter {
     /// When the store fails, or `moved` when the group has another home.
     pub fn has_usable_copy(&self, shard: &Shard, group: &GroupId) -> Result<bool, Fault> {
         let here = self.local_head(shard, group)?;
-        Ok(is_whole(here.as_ref()) && self.leases.check(shard.id).is_ok())
+        Ok(has_rows(here.as_ref()) && self.leases.check(shard.id).is_ok())
     }
 
     pub(crate) fn local_head(&self, shard: &Shard, group: &GroupId) -> Result<Option<Head>, Fault> {
@@ -202,7 +202,7 @@ impl ReadRouter {
             return None;
         }
         let head = self.reads.head(&shard.place(*group)).ok()?;
-        head.filter(|head| is_whole(Some(head)))
+        head.filter(|head| has_rows(Some(head)))
     }
 
     /// Whether this node is a voter with a complete replica. A replica that is still learning,
@@ -231,7 +231,7 @@ impl ReadRouter {
     /// Whether this node follows the group in full, and has caught up. An old replica that is no
     /// longer followed does not count.
     fn may_answer(&self, shard: ShardId, group: &GroupId, here: Option<&Head>) -> bool {
-        let Some(here) = here.filter(|head| is_whole(Some(head))) else {
+        let Some(here) = here.filter(|head| has_rows(Some(head))) else {
             return false;
         };
         let follower = self.followers.get(shard);
@@ -277,7 +277,7 @@ impl ReadRouter {
                     .local_head(shard, group)?
                     .map_or(0, |head| head.version);
                 let follower = self.followers.get(shard.id);
-                if follower.is_some_and(|f| f.answer_later(group, held, there.version)) {
+                if follower.is_some_and(|f| f.delay_reads_until(group, held, there.version)) {
                     return Ok(()); // the home is asked until then
                 }
                 let far = |here: &Head| here.version >= there.version;
@@ -336,7 +336,7 @@ fn row_request(shard: &Shard, group: &GroupId, key: &RowKey) -> node_request::Re
 
 /// Whether the replica with this head has its rows too. A new replica gets its entries first, and
 /// its rows later.
-fn is_whole(head: Option<&Head>) -> bool {
+fn has_rows(head: Option<&Head>) -> bool {
     head.is_some_and(|head| head.version > 0)
 }
 
@@ -437,7 +437,7 @@ impl ReadRouter {
         let known = self.staleness_bound(shard, group, key)?;
         let request = row_request(shard, group, key);
         let enough = |reply: &node_reply::Reply| match reply {
-            node_reply::Reply::Rows(page) => known.is_in(page),
+            node_reply::Reply::Rows(page) => known.is_met_by(page),
             _ => true,
         };
         let reply = self.ask_until(shard, request, enough).await?;
@@ -629,16 +629,16 @@ impl ReadRouter {
         match self.home_head(shard, group).await {
             Ok(None) => Err(Code::NotFound.into()),
             Ok(Some(there)) => {
-                self.answer_from(shard.id, &group, there.version);
+                self.allow_reads_from(shard.id, &group, there.version);
                 let far = |here: &Head| here.seq >= there.seq;
                 self.wait_for(shard, &group, far).await
             }
             Err(fault) if fault.code == Code::Moved => Err(fault),
-            Err(fault) => match here.filter(|head| is_whole(Some(head))) {
+            Err(fault) => match here.filter(|head| has_rows(Some(head))) {
                 // While the home is unreachable, an old replica is better than no answer.
                 Some(here) if fault.code.temporary() => {
                     self.leases.check(shard.id)?;
-                    self.answer_from(shard.id, &group, here.version);
+                    self.allow_reads_from(shard.id, &group, here.version);
                     Ok(())
                 }
                 _ => Err(fault),
@@ -663,9 +663,9 @@ impl ReadRouter {
     }
 
     /// Allows the local replica to answer reads from this version on.
-    fn answer_from(&self, shard: ShardId, group: &GroupId, version: u64) {
+    fn allow_reads_from(&self, shard: ShardId, group: &GroupId, version: u64) {
         if let Some(follower) = self.followers.get(shard) {
-            follower.answer_from(group, version);
+            follower.allow_reads_from(group, version);
         }
     }
 

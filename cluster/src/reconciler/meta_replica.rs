@@ -38,7 +38,7 @@ impl Reconciler {
             return Ok(());
         };
         let here = self.shared.meta.raft();
-        match (self.has_part_in(shard)?, here) {
+        match (self.should_have_replica(shard)?, here) {
             (true, None) if self.vote_eligibility.may_begin(shard) => self.begin_meta(shard).await,
             (true, Some(raft)) if self.is_mistimed(&raft, shard.id) => {
                 self.hand_over(shard.id, &raft).await;
@@ -109,13 +109,13 @@ impl Reconciler {
         .await?;
         let stop = self.stop.child_token();
         self.watch_replica(&raft, stop.clone());
-        self.spawn_until(&stop, self.mover(ShardId::META, &raft).run());
+        self.spawn_until(&stop, self.voter_change(ShardId::META, &raft).run());
         self.shared.meta.set(MetaReplica { raft, stop });
         Ok(())
     }
 
     /// Builds the task that changes a shard's voters. The caller spawns it.
-    pub(super) fn mover(&self, shard: ShardId, raft: &Arc<RaftShard>) -> VoterChange {
+    pub(super) fn voter_change(&self, shard: ShardId, raft: &Arc<RaftShard>) -> VoterChange {
         VoterChange {
             shared: Arc::clone(&self.shared),
             shard,

@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::Reconciler;
 use crate::deps::{StartError, node_number};
-use crate::health::snapshot_verifier::{Keeps, SnapshotVerifier};
+use crate::health::snapshot_verifier::{ReplicaSlots, SnapshotVerifier};
 use crate::leader::archiver::Archiver;
 use crate::leader::cuts::Cuts;
 use crate::leader::event_stream::EventStream;
@@ -39,19 +39,19 @@ use crate::replica::state_machine::ShardMachine;
 impl Reconciler {
     /// Whether this node should keep a replica of the shard. An existing replica is also kept if
     /// this node's placement is outdated and predates that replica.
-    pub(super) fn has_part_in(&self, shard: &Shard) -> Result<bool, StartError> {
+    pub(super) fn should_have_replica(&self, shard: &Shard) -> Result<bool, StartError> {
         if shard.replicas.contains(&self.shared.me) {
             return Ok(true);
         }
         if self.shared.followers.get(shard.id).is_some() {
             return Ok(false);
         }
-        let late = shard.change <= self.part_since(shard)?;
+        let late = shard.change <= self.change_that_added_replica(shard)?;
         Ok(late && has_replica(shard.id, self.stores.stored())?)
     }
 
     /// The number of the voter change (`Shard::change`) that created this node's replica.
-    fn part_since(&self, shard: &Shard) -> Result<u64, StoreError> {
+    fn change_that_added_replica(&self, shard: &Shard) -> Result<u64, StoreError> {
         node_number(&*self.shared.store, &keys::node::replica(shard.id))
     }
 
@@ -89,7 +89,7 @@ impl Reconciler {
         if may_have_copy && !has_replica(shard.id, self.stores.stored())? {
             // A follower's copy differs from the state that the log builds. Apply must
             // start from an empty state or from a snapshot.
-            let mut batch = self.deletion(shard, self.slots_at_first(shard)?);
+            let mut batch = self.deletion(shard, self.initial_slots(shard)?);
             let since = shard.change.to_be_bytes().to_vec();
             batch.put(Table::Node, keys::node::replica(shard.id), since);
             self.write_durably(batch)?;
@@ -115,7 +115,7 @@ impl Reconciler {
     /// Restarts replicas whose election timeouts no longer suit their voters, for example because
     /// those are now in other regions. The replicas keep their data. Leaders restart last, and hand
     /// their leadership over first.
-    pub(super) async fn retime(&self, placement: &Placement) -> Result<(), StartError> {
+    pub(super) async fn restart_mistimed(&self, placement: &Placement) -> Result<(), StartError> {
         let mut late = self.shared.local_replicas.all();
         late.retain(|voter| self.is_mistimed(&voter.raft, voter.id));
         late.sort_by_key(|voter| voter.raft.status().is_leader);
@@ -191,7 +191,7 @@ impl Reconciler {
         let held = self.slots_on_disk(shard)?;
         let slots = match held {
             Some(slots) => slots,
-            None => self.slots_at_first(shard)?,
+            None => self.initial_slots(shard)?,
         };
         let apply = ChatMachine::open(
             ShardConfig {
@@ -224,7 +224,7 @@ impl Reconciler {
         let chains = Arc::new(SnapshotVerifier {
             cluster: self.shared.cluster,
             damaged: Arc::clone(&self.shared.reads.damaged),
-            keeps: Keeps {
+            keeps: ReplicaSlots {
                 shard: shard.id,
                 made: shard.made,
                 extent: Arc::clone(&extent),
@@ -296,7 +296,7 @@ impl Reconciler {
             consumers: Arc::clone(&self.consumers),
             progress: Arc::clone(&self.events),
         };
-        let mover = self.mover(shard.id, &voter.raft);
+        let mover = self.voter_change(shard.id, &voter.raft);
         let collector = TombstoneGc {
             voter: voter.clone(),
             shared: Arc::clone(&self.shared),
@@ -358,7 +358,7 @@ impl Reconciler {
     /// The initial slots of an empty replica. During a split, the replica may have to apply the
     /// split itself, so it starts with the slots from before the split. If the new shard is already
     /// on this node, it starts with the slots from after the split.
-    fn slots_at_first(&self, shard: &Shard) -> Result<Slots, StartError> {
+    fn initial_slots(&self, shard: &Shard) -> Result<Slots, StartError> {
         let child = shard
             .child
             .map(|child| has_replica(child, self.stores.stored()));
@@ -387,7 +387,7 @@ impl Reconciler {
     /// replica or follower of another shard still holds some of the shard's slots.
     ///
     /// A follower holds the slots that its upstream reported, or else those of the placement.
-    pub(super) fn is_free(&self, shard: &Shard) -> Result<bool, StartError> {
+    pub(super) fn has_free_slots(&self, shard: &Shard) -> Result<bool, StartError> {
         // Only a split causes overlaps, and a stored replica already holds its slots.
         if !shard.was_split() || has_replica(shard.id, self.stores.stored())? {
             return Ok(true);

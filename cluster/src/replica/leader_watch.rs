@@ -18,7 +18,7 @@ use crate::view::ClusterView;
 /// Time without a leader after which a warning is logged. A normal election takes less.
 const LEADERLESS_AFTER: Duration = Duration::from_secs(2);
 /// Maximum interval between checks.
-const LOOK: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Number of consecutive failed elections beyond which the timeouts count as too short. So many do
 /// not tie by chance. Each passed a pre-vote, so a majority is reachable, but the votes come too
@@ -27,7 +27,7 @@ const FAILED_ELECTIONS: u32 = 8;
 
 /// A change worth logging.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Note {
+enum LeaderEvent {
     /// This node became the leader.
     Leads,
     /// Another node became the leader.
@@ -38,20 +38,20 @@ enum Note {
 
 /// The last known state of one replica.
 #[derive(Debug, Default)]
-struct Known {
+struct Observed {
     /// The last leader and its term.
     leader: Option<(NodeId, u64)>,
     leaderless_since: Option<Duration>,
     /// Whether the current period without a leader has been reported.
-    said: bool,
+    is_reported: bool,
     term: u64,
     /// Number of elections since the shard last had a leader.
     elections: u32,
 }
 
-impl Known {
+impl Observed {
     /// Records the replica's current status. Returns what to log about it, if anything.
-    fn see(&mut self, me: NodeId, status: &Status, now: Duration) -> Option<Note> {
+    fn observe(&mut self, me: NodeId, status: &Status, now: Duration) -> Option<LeaderEvent> {
         let is_new_term = std::mem::replace(&mut self.term, status.term) != status.term;
         self.elections = match status.leader {
             None => self.elections.saturating_add(is_new_term.into()),
@@ -60,13 +60,14 @@ impl Known {
         let Some(leader) = status.leader else {
             let since = *self.leaderless_since.get_or_insert(now);
             let late = now.saturating_sub(since) >= LEADERLESS_AFTER;
-            return (late && !std::mem::replace(&mut self.said, late)).then_some(Note::Leaderless);
+            return (late && !std::mem::replace(&mut self.is_reported, late))
+                .then_some(LeaderEvent::Leaderless);
         };
-        (self.leaderless_since, self.said) = (None, false);
+        (self.leaderless_since, self.is_reported) = (None, false);
         let changed = self.leader.replace((leader, status.term)) != Some((leader, status.term));
         let note = match leader == me {
-            true => Note::Leads,
-            false => Note::Follows(leader),
+            true => LeaderEvent::Leads,
+            false => LeaderEvent::Follows(leader),
         };
         changed.then_some(note)
     }
@@ -95,11 +96,11 @@ impl LeaderWatch {
         stop: CancellationToken,
     ) {
         let (mut watch, began) = (raft.watch_leader(), Instant::now());
-        let (mut known, mut stale) = (Known::default(), 0);
+        let (mut known, mut stale) = (Observed::default(), 0);
         loop {
             let status = raft.status();
             let shard = status.shard;
-            if let Some(note) = known.see(me, &status, began.elapsed()) {
+            if let Some(note) = known.observe(me, &status, began.elapsed()) {
                 self.note(shard, status.term, note);
             }
             if known.elections > FAILED_ELECTIONS && view.slow_elections.lock().insert(shard) {
@@ -123,7 +124,7 @@ impl LeaderWatch {
             let ended = tokio::select! {
                 biased;
                 () = stop.cancelled() => true,
-                changed = timeout_at(view.next_beat(LOOK), watch.changed()) => matches!(changed, Ok(Err(_))),
+                changed = timeout_at(view.next_beat(CHECK_INTERVAL), watch.changed()) => matches!(changed, Ok(Err(_))),
             };
             if ended {
                 return;
@@ -132,11 +133,13 @@ impl LeaderWatch {
     }
 
     /// Logs a change, and counts it if the shard has a new leader.
-    fn note(&self, shard: ShardId, term: u64, note: Note) {
+    fn note(&self, shard: ShardId, term: u64, note: LeaderEvent) {
         let shard = shard.0;
         match note {
-            Note::Leads => tracing::info!(shard, term, "this node is now the leader of the shard"),
-            Note::Follows(leader) => {
+            LeaderEvent::Leads => {
+                tracing::info!(shard, term, "this node is now the leader of the shard")
+            }
+            LeaderEvent::Follows(leader) => {
                 tracing::info!(
                     shard,
                     term,
@@ -144,13 +147,13 @@ impl LeaderWatch {
                     "another node is now the leader of the shard"
                 );
             }
-            Note::Leaderless => tracing::warn!(
+            LeaderEvent::Leaderless => tracing::warn!(
                 shard,
                 term,
                 "the shard has no leader: messages wait until a majority of its voters is reachable"
             ),
         }
-        if note != Note::Leaderless {
+        if note != LeaderEvent::Leaderless {
             self.changes.fetch_add(1, Ordering::Relaxed);
         }
     }

@@ -239,7 +239,7 @@ impl MetaShard {
         *turn += 1;
         // Also ask a non-voter: the voters in the local meta state may have left the cluster, or
         // may be outdated too.
-        let rest = self.rest(&voters);
+        let rest = self.live_non_voters(&voters);
         if let Some(node) = rest.get(*turn % rest.len().max(1)) {
             self.ask(peers, *node, Duration::ZERO).await;
         }
@@ -287,7 +287,7 @@ impl MetaShard {
     }
 
     /// Living nodes that are not in `voters`.
-    fn rest(&self, voters: &[NodeId]) -> Vec<NodeId> {
+    fn live_non_voters(&self, voters: &[NodeId]) -> Vec<NodeId> {
         let placement = self.view.placement();
         let nodes = placement.nodes().map(|(id, _)| id);
         nodes

@@ -133,7 +133,7 @@ impl Round {
 /// What a round needs to know about the round before it.
 #[derive(Clone, Copy)]
 struct Previous {
-    /// When it was proposed.
+    /// When the previous round was proposed.
     left: Instant,
     /// The number of callers whose commands it contained.
     calls: usize,
@@ -262,8 +262,11 @@ async fn propose_round(
     mut round: Vec<Waiting>,
     place: OwnedSemaphorePermit,
 ) {
-    for late in round.extract_if(.., |waiting| is_late(waiting.commands.ahead_of(wall_ms))) {
-        late.caller.refuse(drifted(late.commands.ahead_of(wall_ms)));
+    for late in round.extract_if(.., |waiting| {
+        exceeds_drift(waiting.commands.ahead_of(wall_ms))
+    }) {
+        late.caller
+            .refuse(drift_error(late.commands.ahead_of(wall_ms)));
     }
     if round.is_empty() {
         return;
@@ -288,13 +291,13 @@ async fn propose_round(
 }
 
 /// Whether a timestamp that is `ahead_ms` ahead of the leader's clock exceeds the allowed drift.
-fn is_late(ahead_ms: u64) -> bool {
+fn exceeds_drift(ahead_ms: u64) -> bool {
     safeguard!(DriftBound, ahead_ms > limits::HLC_DRIFT_MS)
 }
 
 /// The error for a message from an edge whose clock is too far ahead. Its stamp must not reach the
 /// log, because the time of the log never goes back.
-fn drifted(ahead_ms: u64) -> Fault {
+fn drift_error(ahead_ms: u64) -> Fault {
     let detail =
         format!("the clock of the edge is {ahead_ms} ms ahead of the clock of the shard leader");
     Fault::new(Code::ClockDrift, detail)

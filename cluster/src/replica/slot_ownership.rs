@@ -34,12 +34,14 @@ impl OwnedSlots {
 /// The slots of one replica. They change with its state.
 pub struct SlotOwnership {
     slots: AtomicU32,
+    /// Whether the replica has state, and so can answer reads.
     whole: AtomicBool,
     /// Whether the replica may have records of groups that moved.
     moves: AtomicBool,
     view: Arc<ClusterView>,
 }
 
+/// Packs the first and the last slot into one number, so that both change atomically.
 fn packed((first, last): Slots) -> u32 {
     u32::from(first.0) << 16 | u32::from(last.0)
 }

@@ -96,8 +96,8 @@ impl RpcServer {
         if !self.admits(from, &*connection).await {
             return refuse(from, &*connection);
         }
-        let mut distrusted = pin!(self.distrusted(from, &*connection));
-        let mut left = pin!(self.left(from));
+        let mut distrusted = pin!(self.wait_until_distrusted(from, &*connection));
+        let mut left = pin!(self.wait_until_left(from));
         loop {
             tokio::select! {
                 biased;
@@ -133,7 +133,7 @@ impl RpcServer {
     }
 
     /// Waits until the connection's key is no longer accepted for the node `from`.
-    async fn distrusted(&self, from: NodeId, connection: &dyn Connection) {
+    async fn wait_until_distrusted(&self, from: NodeId, connection: &dyn Connection) {
         let Some(key) = connection.peer_key() else {
             return std::future::pending().await;
         };
@@ -143,7 +143,7 @@ impl RpcServer {
 
     /// Waits until a node has left the cluster, and a moment longer, so that the node can
     /// learn this.
-    async fn left(&self, node: NodeId) {
+    async fn wait_until_left(&self, node: NodeId) {
         if !self.shared.view.has_left(node) {
             self.shared.view.wait_until_left(node).await;
             sleep(limits::LEFT_GRACE).await;
@@ -352,7 +352,9 @@ impl RpcServer {
                 Ok(node_reply::Reply::Done(Done {}))
             }
             node_request::Request::PeerState(asked) => Ok(node_reply::Reply::PeerState(
-                self.vote_eligibility.told(from, &asked).await?,
+                self.vote_eligibility
+                    .answer_peer_state(from, &asked)
+                    .await?,
             )),
             node_request::Request::ReadClock(_) => Ok(node_reply::Reply::Clock(Clock {
                 wall_ms: self.shared.stamps.wall_ms(),
@@ -388,7 +390,7 @@ impl RpcServer {
                 format!("this node has no replica of shard {shard}"),
             ));
         };
-        if !self.has_part(from, shard, &raft) {
+        if !self.has_replica(from, shard, &raft) {
             let detail = format!("node {from} has no replica of shard {shard}");
             return Err(Fault::new(Code::Unavailable, detail));
         }
@@ -398,7 +400,7 @@ impl RpcServer {
     /// Whether a node has a replica of a shard according to either the placement or the shard's
     /// Raft membership, since each can be outdated on this node. Also true if the placement does
     /// not know the node or the shard. The check is needed because Raft itself trusts every sender.
-    fn has_part(&self, node: NodeId, shard: ShardId, raft: &RaftShard) -> bool {
+    fn has_replica(&self, node: NodeId, shard: ShardId, raft: &RaftShard) -> bool {
         let placement = self.shared.view.placement();
         let placed = placement.shard(shard);
         let is_newer = placement.node(node).is_none();
@@ -437,6 +439,7 @@ impl RpcServer {
 
 type Reply = Result<node_reply::Reply, Fault>;
 
+/// The error for a request about a shard that is not in this node's placement.
 fn unknown() -> Fault {
     Fault::new(Code::Unavailable, "this node does not know the shard yet")
 }
@@ -499,7 +502,7 @@ impl RpcServer {
     /// Answers with the head, the read cursor and the mentions of one user in each of several
     /// groups, or with their newest messages.
     fn standings(&self, fetch: &FetchStandings) -> Reply {
-        if fetch.groups.len() > crate::cluster_port::read_states::at_once(fetch.inbox) {
+        if fetch.groups.len() > crate::cluster_port::read_states::groups_per_request(fetch.inbox) {
             return Err(Code::TooLarge.into());
         }
         let shard = self.shard(ShardId(fetch.shard))?;

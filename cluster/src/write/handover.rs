@@ -27,21 +27,21 @@ const GATHER: Duration = Duration::from_millis(10);
 const IDLE: Duration = Duration::from_secs(5);
 
 /// Identifies the groups that are handed over together. Their relay is chosen by the shard in which
-/// they were created (`born`), because all nodes agree on that. Nodes may disagree about `home`,
-/// and two nodes could then each take the other for the relay.
+/// they were created (`birth_shard`), because all nodes agree on that. Nodes may disagree about
+/// `home`, and two nodes could then each take the other for the relay.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Batch {
-    born: ShardId,
+    birth_shard: ShardId,
     home: ShardId,
 }
 
 /// When this node last resent the tentative messages of each batch.
 #[derive(Default)]
 struct Rounds {
-    /// When this node last gave the messages to the relay.
+    /// When this node last sent the messages to the relay.
     given: BTreeMap<Batch, Duration>,
     /// When this node, as the relay, last announced the messages to the other nodes of the region.
-    told: BTreeMap<Batch, Duration>,
+    announced: BTreeMap<Batch, Duration>,
 }
 
 impl Rounds {
@@ -49,7 +49,7 @@ impl Rounds {
     /// resends them to its region, and every other node to the relay.
     fn is_due(&mut self, batch: Batch, is_relay: bool, now: Duration) -> bool {
         let last = match is_relay {
-            true => &mut self.told,
+            true => &mut self.announced,
             false => &mut self.given,
         };
         let due = last
@@ -86,9 +86,9 @@ impl StoreAndForward {
             }
             for (batch, groups) in self.batches() {
                 if busy.insert(batch) {
-                    let relay = self.relay(batch.born);
+                    let relay = self.relay(batch.birth_shard);
                     let beat = rounds.is_due(batch, relay == self.me(), self.now());
-                    let work = self.pass_on(batch.home, groups, relay, beat);
+                    let work = self.run_round(batch.home, groups, relay, beat);
                     at_work.push(async move {
                         work.await;
                         batch
@@ -111,10 +111,13 @@ impl StoreAndForward {
         let view = &self.parts.read_router.view;
         let placement = view.placement();
         for group in self.known.lock().groups() {
-            let born = placement.birth_shard(&group).map(|shard| shard.id);
+            let birth_shard = placement.birth_shard(&group).map(|shard| shard.id);
             let home = view.home_of(&group).map(|shard| shard.id);
-            if let (Some(born), Some(home)) = (born, home) {
-                batches.entry(Batch { born, home }).or_default().push(group);
+            if let (Some(birth_shard), Some(home)) = (birth_shard, home) {
+                batches
+                    .entry(Batch { birth_shard, home })
+                    .or_default()
+                    .push(group);
             }
         }
         let homes: BTreeSet<ShardId> = batches.keys().map(|batch| batch.home).collect();
@@ -131,18 +134,18 @@ impl StoreAndForward {
         !placement.node(node).is_some_and(|node| node.no_votes)
     }
 
-    /// The relay for the groups that were created in the shard `born`: the node of this region that
-    /// hands their tentative messages over to the home.
-    fn relay(&self, born: ShardId) -> NodeId {
+    /// The relay for the groups that were created in the shard `birth_shard`: the node of this
+    /// region that hands their tentative messages over to the home.
+    fn relay(&self, birth_shard: ShardId) -> NodeId {
         let nodes = self.neighbours().into_iter().chain([self.me()]);
         let nodes = nodes.filter(|node| self.has_votes(*node));
-        rendezvous(&self.region(), born, nodes).unwrap_or_else(|| self.me())
+        rendezvous(&self.region(), birth_shard, nodes).unwrap_or_else(|| self.me())
     }
 
     /// Runs one round for a batch. The relay hands the messages over to `home`. If `beat` is set,
     /// the relay also announces them to its region again, and any other node resends them to the
     /// relay.
-    async fn pass_on(&self, home: ShardId, groups: Vec<GroupId>, relay: NodeId, beat: bool) {
+    async fn run_round(&self, home: ShardId, groups: Vec<GroupId>, relay: NodeId, beat: bool) {
         if relay != self.me() {
             if beat {
                 self.give_all(relay, &groups).await;
@@ -150,7 +153,7 @@ impl StoreAndForward {
             return;
         }
         if beat {
-            let kept = self.next(&groups);
+            let kept = self.oldest_page(&groups);
             let news = TentativeNews {
                 held: kept.iter().map(command_of).collect(),
                 ..TentativeNews::default()
@@ -161,7 +164,7 @@ impl StoreAndForward {
     }
 
     /// The oldest page of the tentative messages that this node stores for these groups.
-    pub(crate) fn next(&self, groups: &[GroupId]) -> Vec<Tentative> {
+    pub(crate) fn oldest_page(&self, groups: &[GroupId]) -> Vec<Tentative> {
         let known = self.known.lock();
         known.kept(|group| groups.contains(group), PAGE)
     }
@@ -172,7 +175,7 @@ impl StoreAndForward {
     async fn hand_over(&self, shard: ShardId, mut groups: Vec<GroupId>) {
         let mut moving = false;
         loop {
-            let kept = self.next(&groups);
+            let kept = self.oldest_page(&groups);
             let placement = self.parts.read_router.view.placement();
             let Some(home) = placement.shard(shard).filter(|_| !kept.is_empty()) else {
                 if moving {
@@ -191,7 +194,7 @@ impl StoreAndForward {
                             "the home is reachable again: handing over the messages accepted in the meantime"
                         );
                     }
-                    let on_their_way = self.answered(shard, &kept, outcomes).await;
+                    let on_their_way = self.handle_outcomes(shard, &kept, outcomes).await;
                     if on_their_way.is_empty() && !moving {
                         self.work.notify_one();
                         return;
@@ -216,7 +219,7 @@ impl StoreAndForward {
 
     /// Settles the tentative messages that have a final outcome, and tells the region. Returns the
     /// groups whose messages have none yet, because the groups are moving or may have another home.
-    async fn answered(
+    async fn handle_outcomes(
         &self,
         shard: ShardId,
         kept: &[Tentative],
@@ -289,7 +292,7 @@ impl StoreAndForward {
         messages: &[Tentative],
     ) -> Result<(), Fault> {
         let placement = self.parts.read_router.view.placement();
-        let born = placement.birth_shard(&group).ok_or(Code::NotFound)?.id;
+        let birth_shard = placement.birth_shard(&group).ok_or(Code::NotFound)?.id;
         let mut others = self.neighbours();
         others.retain(|node| self.has_votes(*node));
         let alone = || {
@@ -299,7 +302,7 @@ impl StoreAndForward {
             )
         };
         let mut last = (!self.has_votes(self.me())).then(alone);
-        while let Some(node) = rendezvous(&self.region(), born, others.iter().copied()) {
+        while let Some(node) = rendezvous(&self.region(), birth_shard, others.iter().copied()) {
             others.remove(&node);
             match self.give_with_earlier(node, group, messages).await {
                 Ok(()) => return Ok(()),
@@ -367,7 +370,7 @@ impl StoreAndForward {
     /// Gives the relay all messages of these groups. If the relay has already handed them over and
     /// its report got lost, this makes the home repeat the outcome.
     pub(crate) async fn give_all(&self, relay: NodeId, groups: &[GroupId]) {
-        let kept = self.next(groups);
+        let kept = self.oldest_page(groups);
         if let Err(fault) = self.give(relay, &kept, limits::RPC_DEADLINE).await {
             tracing::debug!(relay = relay.0, %fault, "could not give the accepted messages to the relay");
         }

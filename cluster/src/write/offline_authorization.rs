@@ -26,7 +26,7 @@ impl StoreAndForward {
         wall_ms: u64,
     ) -> Result<(), Fault> {
         let kind = message.append.kind();
-        let authority = match kind == Kind::Join || self.is_whole(message)? {
+        let authority = match kind == Kind::Join || self.has_rows(message)? {
             true => self.member(message)?.and_then(|member| member.authority),
             false => None,
         };
@@ -99,7 +99,7 @@ impl StoreAndForward {
         };
         if message.speaks()
             && !may_post(&group, authority.role, false)
-            && (message.append.also_in_group || !self.answers(message, authority)?)
+            && (message.append.also_in_group || !self.replies_to_thread(message, authority)?)
         {
             return Ok(true);
         }
@@ -122,7 +122,11 @@ impl StoreAndForward {
 
     /// Whether the message replies to a thread whose first message is in the local replica and is
     /// visible to the sender.
-    fn answers(&self, message: &Tentative, authority: &MemberAuthority) -> Result<bool, Fault> {
+    fn replies_to_thread(
+        &self,
+        message: &Tentative,
+        authority: &MemberAuthority,
+    ) -> Result<bool, Fault> {
         let fetch = FetchMessages {
             wanted: Some(GetMessages {
                 seqs: vec![message.append.thread],
@@ -164,7 +168,7 @@ impl StoreAndForward {
 
     /// Whether the local replica has the rows of the message's group. Without them it may not know
     /// that a user was removed.
-    fn is_whole(&self, message: &Tentative) -> Result<bool, Fault> {
+    fn has_rows(&self, message: &Tentative) -> Result<bool, Fault> {
         let place = self.parts.read_router.view.place_of(&message.group);
         let head = self.parts.read_router.reads.head(&place)?;
         Ok(head.is_some_and(|head| head.version > 0))

@@ -235,7 +235,7 @@ impl StoreAndForward {
                 "the home is unreachable: accepting messages in this region until it is reachable again"
             );
         }
-        let outcomes = self.keep(&messages).await?;
+        let outcomes = self.store_durably(&messages).await?;
         self.second_copy(group, &messages).await?;
         self.work.notify_one();
         let accepted = outcomes.len() as u64;
@@ -244,7 +244,7 @@ impl StoreAndForward {
     }
 
     /// Stores messages durably, shows the new ones, and returns an `Accepted` outcome for each.
-    async fn keep(&self, messages: &[Tentative]) -> Result<Vec<Outcome>, Fault> {
+    async fn store_durably(&self, messages: &[Tentative]) -> Result<Vec<Outcome>, Fault> {
         let mut batch = Batch::default();
         let mut outcomes = Vec::with_capacity(messages.len());
         let mut news = Vec::new();
@@ -330,7 +330,7 @@ impl StoreAndForward {
     pub async fn receive(&self, news: TentativeNews) -> Result<Held, Fault> {
         let messages: Vec<Tentative> = news.held.into_iter().filter_map(tentative_of).collect();
         if news.keep {
-            self.keep(&messages).await?;
+            self.store_durably(&messages).await?;
             self.work.notify_one();
         } else {
             self.show_others(messages);
@@ -407,6 +407,7 @@ fn tentative_of(command: Command) -> Option<Tentative> {
     }
 }
 
+/// The sender, device and client message id that identify the message of an outcome.
 fn attempt_of(settled: &Settled) -> Option<Attempt> {
     Attempt::of(&Append {
         sender: settled.sender.clone(),

@@ -98,7 +98,7 @@ pub async fn change(
         if is_undecided || is_marked == Some(true) || is_disabling(placement.state(), &mark.user) {
             // The home may have missed the disabling, and then still has the person's sessions.
             change_at_home(cluster_port, user, Change::Disable).await?;
-            settle(cluster_port, user).await?;
+            confirm_disabling(cluster_port, user).await?;
         }
         change_at_home(cluster_port, user, change).await?;
         return set_mark(cluster_port, mark).await;
@@ -117,21 +117,21 @@ pub async fn change(
     match change_at_home(cluster_port, user, change).await {
         Ok(()) if awaits_home && marked.is_ok() => {
             // If this fails, `complete_disablings` settles the disabling later.
-            let _ = settle(cluster_port, user).await;
+            let _ = confirm_disabling(cluster_port, user).await;
             Ok(())
         }
         Err(fault) if awaits_home && marked.is_ok() && fault.code.temporary() => {
-            Err(leave_to_meta(cluster_port, mark, fault).await)
+            Err(defer_disabling(cluster_port, mark, fault).await)
         }
         at_home => at_home
             .and(marked)
-            .map_err(|fault| unfinished(change, fault)),
+            .map_err(|fault| explain_failed_sign_out(change, fault)),
     }
 }
 
 /// Rewords a temporary failure of a sign-out, to tell the caller that the person may still be
 /// signed in. Returns other faults unchanged.
-pub(super) fn unfinished(change: Change, fault: Fault) -> Fault {
+pub(super) fn explain_failed_sign_out(change: Change, fault: Fault) -> Fault {
     if change != Change::SignOut || !fault.code.temporary() {
         return fault;
     }
@@ -143,11 +143,11 @@ pub(super) fn unfinished(change: Change, fault: Fault) -> Fault {
 }
 
 /// Lets the meta shard keep a disabling that the home has missed. Returns the error for the caller.
-async fn leave_to_meta(cluster_port: &dyn ClusterPort, mark: MarkPerson, missed: Fault) -> Fault {
+async fn defer_disabling(cluster_port: &dyn ClusterPort, mark: MarkPerson, missed: Fault) -> Fault {
     let user = mark.user.clone();
     let is_kept = || is_disabling(cluster_port.placement().state(), &user);
     if !is_kept() {
-        let _ = tell_meta(cluster_port, meta_command::Op::MarkPerson(mark)).await;
+        let _ = propose_to_meta(cluster_port, meta_command::Op::MarkPerson(mark)).await;
     }
     if !is_kept() {
         return missed;
@@ -158,12 +158,12 @@ async fn leave_to_meta(cluster_port: &dyn ClusterPort, mark: MarkPerson, missed:
 
 /// Tells the meta shard that the home has applied this person's disabling, if it is still pending
 /// there.
-async fn settle(cluster_port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
+async fn confirm_disabling(cluster_port: &dyn ClusterPort, user: UserId) -> Result<(), Fault> {
     let user = user.to_bytes();
     if !is_disabling(cluster_port.placement().state(), &user) {
         return Ok(());
     }
-    tell_meta(cluster_port, meta_command::Op::SettleDisabling(user)).await
+    propose_to_meta(cluster_port, meta_command::Op::SettleDisabling(user)).await
 }
 
 /// Applies the pending disablings at the homes that have missed them. Only the leader of the meta
@@ -198,7 +198,7 @@ async fn complete_disabling(cluster_port: &dyn ClusterPort, user: UserId) -> Res
         // `NotFound` also settles the disabling: its id was wrong, which nobody could tell while
         // the home did not answer.
         Err(fault) if fault.code != Code::NotFound => Err(fault),
-        _ => settle(cluster_port, user).await,
+        _ => confirm_disabling(cluster_port, user).await,
     }
 }
 
@@ -218,7 +218,7 @@ pub async fn mark_sessions_ended(
     }
     let ids = ids.iter().copied().take(limits::ACCOUNT_SESSIONS).collect();
     let mark = meta_command::Op::MarkSessions(MarkSessions { user, ids });
-    let marked = timeout(MARK_WAIT, tell_meta(cluster_port, mark)).await;
+    let marked = timeout(MARK_WAIT, propose_to_meta(cluster_port, mark)).await;
     marked.unwrap_or_else(|_| Err(Code::Unavailable.into()))
 }
 
@@ -339,12 +339,15 @@ async fn set_mark(cluster_port: &dyn ClusterPort, mark: MarkPerson) -> Result<()
     if !is_named_in_meta_state(cluster_port.placement().state(), &mark.user) {
         return Ok(());
     }
-    tell_meta(cluster_port, meta_command::Op::MarkPerson(mark)).await
+    propose_to_meta(cluster_port, meta_command::Op::MarkPerson(mark)).await
 }
 
 /// Proposes a change of the marks to the meta shard, and waits until this node's meta state
 /// includes it.
-async fn tell_meta(cluster_port: &dyn ClusterPort, op: meta_command::Op) -> Result<(), Fault> {
+async fn propose_to_meta(
+    cluster_port: &dyn ClusterPort,
+    op: meta_command::Op,
+) -> Result<(), Fault> {
     let marked = cluster_port.change_cluster(op);
     let outcome = marked.await.map_err(|fault| match fault.code.temporary() {
         true => {

@@ -47,7 +47,7 @@ pub async fn creator_may(
     let role = role_of_creator(placement.state(), creator, cluster_port.wall_ms());
     let may = link.is_open_to(role, placement.state());
     match UserId::from_slice(&creator.user) {
-        Ok(user) if may => super::outlasts(cluster_port, user, creator.at_ms, |_| may).await,
+        Ok(user) if may => super::is_link_valid(cluster_port, user, creator.at_ms, |_| may).await,
         _ => Ok(may),
     }
 }

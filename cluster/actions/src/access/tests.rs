@@ -323,7 +323,9 @@ fn the_password_link_of_an_operator_opens_no_account_with_a_role() {
 
 #[test]
 fn a_sign_out_that_an_outage_has_stopped_says_that_nothing_completes_it() {
-    let detail = |change, code| changes::unfinished(change, Fault::new(code, "try again")).detail;
+    let detail = |change, code| {
+        changes::explain_failed_sign_out(change, Fault::new(code, "try again")).detail
+    };
     let said = detail(Change::SignOut, Code::Unavailable);
     assert!(said.contains("does not complete by itself") && said.ends_with("try again"));
     assert_eq!(detail(Change::SignOut, Code::Forbidden), "try again");

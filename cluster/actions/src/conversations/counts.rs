@@ -12,7 +12,7 @@ use crate::blocks::hide_mentions;
 use crate::rows::for_each_row;
 
 /// Up to this many groups, the user's rows about them are read one by one.
-const FEW: usize = 16;
+const SINGLE_READS_MAX: usize = 16;
 
 /// The counts of `states`, in the same order: without the entries that the user has deleted, and
 /// without the mentions by users whom the user has blocked, which it also removes from `states`.
@@ -52,7 +52,7 @@ pub async fn hidden_in_groups(
     user: UserId,
     groups: &[GroupId],
 ) -> BTreeMap<GroupId, Vec<HiddenRange>> {
-    if groups.len() <= FEW {
+    if groups.len() <= SINGLE_READS_MAX {
         return hidden_in_each(cluster_port, user, groups).await;
     }
     let mut all = BTreeMap::new();
@@ -68,7 +68,7 @@ pub(super) async fn hidden_in_each(
     groups: &[GroupId],
 ) -> BTreeMap<GroupId, Vec<HiddenRange>> {
     let mut all = BTreeMap::new();
-    for part in groups.chunks(FEW) {
+    for part in groups.chunks(SINGLE_READS_MAX) {
         let mut reads = Vec::new();
         for group in part {
             reads.push(cluster_port.row(user.self_group(), RowKey::Own(*group)));

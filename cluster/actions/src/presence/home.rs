@@ -15,10 +15,10 @@ pub struct Home {
     bounds: Bounds,
     stamp: Stamp,
     people: BTreeMap<UserId, Person>,
-    /// The time of the next expiry for each user, at most one per user.
+    /// For each user, the time at which their next lease, watch or typing state expires.
     wakes: BTreeSet<(Duration, UserId)>,
-    /// When this leader first got a report or a question. Until some time after that, it has not
-    /// heard from all edges.
+    /// When this leader got its first report or query. For some time after that, not all edges have
+    /// reported yet.
     began: Option<Duration>,
     /// Users whose change must still be sent to each edge.
     unsent: BTreeMap<NodeId, BTreeSet<UserId>>,

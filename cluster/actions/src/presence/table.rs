@@ -43,7 +43,7 @@ pub struct PresenceChange {
 #[derive(Debug)]
 pub struct Table {
     bounds: Bounds,
-    /// The sessions of each user of this edge.
+    /// The numbers of sessions of each user who is connected to this edge.
     here: BTreeMap<UserId, SessionCounts>,
     /// The sessions that are away: connected, but not in use.
     away: BTreeSet<Session>,
@@ -328,7 +328,7 @@ impl Table {
             .by
             .iter()
             .filter(|(at, shows)| {
-                at.1 == group && seen(**at, user, **shows, watched.presence).online
+                at.1 == group && as_seen_by(**at, user, **shows, watched.presence).online
             })
             .map(|(at, _)| at.0)
             .collect();
@@ -527,7 +527,7 @@ impl Table {
         let at = (session, group);
         self.watched.get(&user).is_some_and(|watched| {
             let shows = watched.by.get(&at);
-            shows.is_some_and(|shows| seen(at, user, *shows, watched.presence).online)
+            shows.is_some_and(|shows| as_seen_by(at, user, *shows, watched.presence).online)
         })
     }
 
@@ -539,7 +539,7 @@ impl Table {
         let each = users.into_iter().flatten().filter_map(|user| {
             let watched = self.watched.get(user)?;
             let shows = *watched.by.get(&(session, group))?;
-            Some(seen((session, group), *user, shows, watched.presence))
+            Some(as_seen_by((session, group), *user, shows, watched.presence))
         });
         each.collect()
     }
@@ -547,7 +547,7 @@ impl Table {
 
 /// The presence of a user as a session sees it in a group. `shows` is whether the session may see
 /// that the user is online. A user who is typing in the group appears online there regardless.
-fn seen(
+fn as_seen_by(
     (session, group): (Session, GroupId),
     user: UserId,
     shows: bool,
@@ -571,6 +571,6 @@ fn visible_change(
     before: Presence,
     now: Presence,
 ) -> Option<PresenceChange> {
-    let now = seen(at, user, shows, now);
-    (seen(at, user, shows, before) != now).then_some(now)
+    let now = as_seen_by(at, user, shows, now);
+    (as_seen_by(at, user, shows, before) != now).then_some(now)
 }

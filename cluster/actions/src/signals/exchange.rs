@@ -208,7 +208,9 @@ impl Exchange {
                     }
                 }
             }
-            What::Report(report) => reply.viewers = self.audiences.hear(from, &report, now)?,
+            What::Report(report) => {
+                reply.viewers = self.audiences.handle_report(from, &report, now)?
+            }
             What::TextOf(wanted) => reply.text = self.text(group_id(&wanted.group)?, wanted.seq),
             What::ViewersOf(group) => {
                 let viewers = self.audiences.sum(group_id(&group)?);

@@ -159,16 +159,17 @@ pub(super) struct Audiences {
 
 #[derive(Default)]
 struct KnownEdge {
-    /// The number of the edge's latest report. `heard` is the time at which that report arrived.
+    /// The number of the edge's latest report. `reported_at` is the time at which that report
+    /// arrived.
     number: u64,
-    heard: Duration,
+    reported_at: Duration,
     /// The groups whose viewer totals the edge receives in the next response.
-    untold: BTreeSet<GroupId>,
+    changed_totals: BTreeSet<GroupId>,
 }
 
 impl Audiences {
     /// Handles an edge's report, and returns the viewer totals to send back to that edge.
-    pub(super) fn hear(
+    pub(super) fn handle_report(
         &mut self,
         from: NodeId,
         report: &ViewerReport,
@@ -180,25 +181,25 @@ impl Audiences {
             let detail = "the hub lacks the previous report: report all viewers again";
             return Err(Fault::new(Code::Conflict, detail));
         }
-        let mut untold = self.edges.remove(&from).unwrap_or_default().untold;
+        let mut changed_totals = self.edges.remove(&from).unwrap_or_default().changed_totals;
         for (group, viewers) in report.groups.iter().filter_map(decode) {
             let before = self.viewers.remove(&(group, from)).unwrap_or_default();
             if viewers.all > 0 && self.viewers.len() < VIEWED_GROUPS {
                 self.viewers.insert((group, from), viewers);
-                untold.insert(group);
+                changed_totals.insert(group);
             }
             if viewers.counted() != before.counted() {
                 self.sum_changed(group);
             }
         }
-        let sums = take_viewers(&mut untold, |group| Viewers {
+        let sums = take_viewers(&mut changed_totals, |group| Viewers {
             all: self.sum(group),
             hidden: 0,
         });
         let edge = KnownEdge {
             number: report.number,
-            heard: now,
-            untold,
+            reported_at: now,
+            changed_totals,
         };
         self.edges.insert(from, edge);
         Ok(sums)
@@ -221,7 +222,7 @@ impl Audiences {
     /// Forgets the edges that have been silent for too long.
     pub(super) fn expire(&mut self, now: Duration) {
         let edges = self.edges.iter();
-        let silent = edges.filter(|(_, edge)| now > edge.heard + VIEWERS_KEPT_FOR);
+        let silent = edges.filter(|(_, edge)| now > edge.reported_at + VIEWERS_KEPT_FOR);
         let silent: Vec<NodeId> = silent.map(|(node, _)| *node).collect();
         for node in silent {
             self.forget(node);
@@ -243,7 +244,7 @@ impl Audiences {
     fn sum_changed(&mut self, group: GroupId) {
         for (node, _) in self.edges_of(group) {
             if let Some(edge) = self.edges.get_mut(&node) {
-                edge.untold.insert(group);
+                edge.changed_totals.insert(group);
             }
         }
     }

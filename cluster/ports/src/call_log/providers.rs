@@ -16,9 +16,9 @@ const GROUP_BYTES_MAX: usize = 200;
 /// The groups that an identity provider reported for the last person whom it authenticated.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct LastGroups {
-    /// Milliseconds since 1970.
+    /// The time of the sign-in, in milliseconds since 1970.
     pub at_ms: u64,
-    /// `None`: the provider sent no list.
+    /// The names of the groups, or `None` if the provider sent no list.
     pub groups: Option<Vec<String>>,
     /// Number of consecutive sign-ins, up to this one, that were refused because no group allowed
     /// them. 0: this one was allowed.

@@ -39,7 +39,7 @@ fn a_thread_names_its_root_and_its_end_in_place_of_seqs() {
             before,
             ..GetMessages::default()
         };
-        assert_eq!(last_named(&wanted), last);
+        assert_eq!(highest_seq_in(&wanted), last);
     }
 }
 
@@ -53,7 +53,7 @@ fn replies_and_edits_are_remembered_up_to_a_limit() {
             target,
             ..Append::default()
         };
-        if RecentChanges::concerns(&command::Op::Append(append)) {
+        if RecentChanges::is_change(&command::Op::Append(append)) {
             changes.note(group, seq);
         }
         changes.newest(group)
@@ -62,7 +62,7 @@ fn replies_and_edits_are_remembered_up_to_a_limit() {
     assert_eq!(commit(group, 2, 0, 3), 3, "a reply");
     assert_eq!(commit(group, 0, 2, 5), 5, "an edit");
     assert_eq!(commit(group, 2, 0, 4), 5, "a late answer");
-    for seq in 1..=CHANGES as u64 {
+    for seq in 1..=CHANGES_MAX as u64 {
         assert_eq!(commit(other, 1, 0, seq), seq);
     }
     assert_eq!(changes.newest(group), 0);

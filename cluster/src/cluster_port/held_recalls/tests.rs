@@ -1,7 +1,7 @@
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{Append, ForApplication, HoldCheck, Kind, Reported};
 
-use super::{checked, is_unchecked};
+use super::{is_unchecked, with_hold_check};
 
 /// A recall that stayed unchecked would be checked again without end.
 #[test]
@@ -28,6 +28,6 @@ fn a_recall_gets_its_hold_check_in_every_wrapper() {
     ];
     for op in ops {
         assert!(is_unchecked(&op));
-        assert!(!is_unchecked(&checked(&op, &HoldCheck::default())));
+        assert!(!is_unchecked(&with_hold_check(&op, &HoldCheck::default())));
     }
 }

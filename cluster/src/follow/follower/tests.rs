@@ -5,9 +5,10 @@ use super::*;
 #[tokio::test(start_paused = true)]
 async fn who_does_not_answer_is_the_last_choice_for_a_while() {
     let voters = [1, 2, 3].map(NodeId);
-    let first =
-        |avoided: &Avoided| avoided.choose(|may| voters.into_iter().find(|voter| may(*voter)));
-    let mut avoided = Avoided::default();
+    let first = |avoided: &AvoidedUpstreams| {
+        avoided.choose(|may| voters.into_iter().find(|voter| may(*voter)))
+    };
+    let mut avoided = AvoidedUpstreams::default();
     avoided.add(voters[0]);
     assert_eq!(first(&avoided), Some(voters[1]));
     advance(AVOID_TIME / 2).await;
@@ -24,7 +25,7 @@ async fn who_does_not_answer_is_the_last_choice_for_a_while() {
 
 #[tokio::test(start_paused = true)]
 async fn the_count_shows_when_a_node_may_be_chosen_again() {
-    let mut avoided = Avoided::default();
+    let mut avoided = AvoidedUpstreams::default();
     avoided.add(NodeId(1));
     advance(AVOID_TIME / 2).await;
     avoided.add(NodeId(2));

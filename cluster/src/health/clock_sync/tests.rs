@@ -72,12 +72,12 @@ impl Node {
 
     /// Like `hear`, but with two errors for each peer: that of its time and of its system clock.
     fn hear_both(&self, off: &[(i64, i64)]) {
-        self.clocks.know(off.len());
+        self.clocks.set_peer_count(off.len());
         let at = |off: i64| self.system.right_ms().saturating_add_signed(off);
         for (n, (time, system)) in off.iter().enumerate() {
             let peer = NodeId(n as u32 + 2);
             self.clocks
-                .sampled(peer, at(*time), at(*system), Duration::ZERO);
+                .record_sample(peer, at(*time), at(*system), Duration::ZERO);
         }
     }
 
@@ -99,7 +99,7 @@ fn off(peers: &[i64]) -> Option<i64> {
 
 #[tokio::test(start_paused = true)]
 async fn a_clock_is_judged_by_the_majority_of_the_others() {
-    let is_off = |peers: &[i64]| off(peers).is_some_and(super::is_far);
+    let is_off = |peers: &[i64]| off(peers).is_some_and(super::is_too_far);
     assert_eq!(off(&[]), None);
     // Two clocks alone do not show which one is wrong.
     assert!(!is_off(&[-60_000]));
@@ -149,7 +149,7 @@ async fn a_wrong_step_of_the_system_clock_is_ignored() {
         node.set(step);
         advance(Duration::from_secs(7)).await;
         assert_eq!(node.ahead(), 0);
-        assert_eq!(node.clocks.settle(), None);
+        assert_eq!(node.clocks.correct_time(), None);
         let trouble = node.clocks.trouble(&node.stamps).expect("it is told");
         assert_matches!(trouble, ClockProblem::System(off) if (off - step).abs() < 10);
         assert!(!trouble.bars_from_leading());
@@ -163,12 +163,12 @@ async fn a_wrong_step_of_the_system_clock_is_ignored() {
 #[tokio::test(start_paused = true)]
 async fn a_partitioned_node_ignores_a_step_too() {
     let node = node(0, Hlc::ZERO);
-    node.clocks.know(2);
+    node.clocks.set_peer_count(2);
     node.set(60_000);
     advance(limits::CLOCK_SAMPLE_LIFE).await;
     assert_eq!(node.ahead(), 0);
     node.hear(&[60_000, 60_010]);
-    assert_eq!(node.clocks.settle(), Some(60_000));
+    assert_eq!(node.clocks.correct_time(), Some(60_000));
 }
 
 #[tokio::test(start_paused = true)]
@@ -181,7 +181,7 @@ async fn a_step_that_sets_the_clock_right_is_followed_and_stamps_do_not_go_back(
         node.clocks.trouble(&node.stamps),
         Some(ClockProblem::Off(60_000))
     );
-    assert_eq!(node.clocks.settle(), Some(-60_000));
+    assert_eq!(node.clocks.correct_time(), Some(-60_000));
     assert_eq!(node.ahead(), 0);
     assert!(node.stamps.tick().expect("a stamp") > before);
     let trouble = node.clocks.trouble(&node.stamps).expect("stamps are ahead");
@@ -197,7 +197,7 @@ async fn a_node_that_starts_with_a_wrong_clock_takes_its_peers_time() {
     for off in [60_000, -60_000] {
         let node = node(off, Hlc::ZERO);
         node.hear(&[10, -20, 30]);
-        assert_eq!(node.clocks.settle(), Some(10 - off));
+        assert_eq!(node.clocks.correct_time(), Some(10 - off));
         assert_eq!(node.ahead(), 10);
         let trouble = node.clocks.trouble(&node.stamps);
         assert_eq!(trouble, Some(ClockProblem::System(off - 10)));
@@ -234,7 +234,7 @@ async fn a_brief_step_forward_leaves_no_trace_on_a_lone_node() {
     let node = stepped(0, STEP).await;
     node.stamps.tick().expect("a stamp");
     advance(Duration::from_secs(10)).await;
-    assert_eq!((node.clocks.settle(), node.ahead()), (None, 0));
+    assert_eq!((node.clocks.correct_time(), node.ahead()), (None, 0));
     assert_eq!(node.clocks.trouble(&node.stamps), None, "it stays ready");
     let warning = node.clocks.warning().expect("a warning");
     assert!(warning.contains("stepped 2 h ahead"), "{warning}");
@@ -262,9 +262,12 @@ async fn a_lone_node_doubts_a_step_until_it_is_corrected_or_has_lasted() {
 async fn the_only_peer_can_confirm_a_step_forward() {
     let node = stepped(1, STEP).await;
     node.hear(&[0]);
-    assert_eq!((node.clocks.settle(), node.ahead()), (None, 0));
+    assert_eq!((node.clocks.correct_time(), node.ahead()), (None, 0));
     node.hear_both(&[(0, STEP)]);
-    assert_eq!((node.clocks.settle(), node.ahead()), (Some(STEP), STEP));
+    assert_eq!(
+        (node.clocks.correct_time(), node.ahead()),
+        (Some(STEP), STEP)
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -274,7 +277,7 @@ async fn a_clock_that_was_set_back_differs_from_reserved_stamps() {
     let set_back = node(0, bound(60_000));
     assert_eq!(set_back.ahead(), 60_000);
     set_back.hear(&[0, 0]);
-    assert_eq!(set_back.clocks.settle(), Some(-60_000));
+    assert_eq!(set_back.clocks.correct_time(), Some(-60_000));
 }
 
 #[tokio::test(start_paused = true)]
@@ -315,8 +318,8 @@ async fn a_step_of_most_system_clocks_is_followed() {
     ] {
         let node = stepped(2, STEP).await;
         node.hear_both(&peers);
-        assert_eq!(node.clocks.settle(), Some(STEP));
-        assert_eq!(node.clocks.settle(), None, "it does not go back");
+        assert_eq!(node.clocks.correct_time(), Some(STEP));
+        assert_eq!(node.clocks.correct_time(), None, "it does not go back");
         node.hear(&[STEP, STEP]);
         assert_eq!(node.ahead(), STEP);
         assert_eq!(node.clocks.trouble(&node.stamps), None);
@@ -331,7 +334,7 @@ async fn a_step_of_half_of_the_clocks_or_fewer_is_not_followed() {
             let mut heard = vec![(0, 0); peers];
             heard[0] = (0, by);
             node.hear_both(&heard);
-            assert_eq!((node.clocks.settle(), node.ahead()), (None, 0));
+            assert_eq!((node.clocks.correct_time(), node.ahead()), (None, 0));
             assert_eq!(
                 node.clocks.trouble(&node.stamps),
                 Some(ClockProblem::System(by))
@@ -340,8 +343,8 @@ async fn a_step_of_half_of_the_clocks_or_fewer_is_not_followed() {
             // Nor when the two are cut off from the others.
             advance(limits::CLOCK_SAMPLE_LIFE).await;
             node.hear_both(&heard[..1]);
-            node.clocks.know(peers);
-            assert_eq!((node.clocks.settle(), node.ahead()), (None, 0));
+            node.clocks.set_peer_count(peers);
+            assert_eq!((node.clocks.correct_time(), node.ahead()), (None, 0));
         }
     }
 }
@@ -365,7 +368,7 @@ async fn after_all_clocks_step_back_the_nodes_follow_slowly_and_keep_working() {
     for round in 0..100 {
         node.stamps.tick().expect("a stamp");
         node.hear_both(&[(node.ahead(), -10_000); 2]);
-        assert_eq!(node.clocks.settle(), None);
+        assert_eq!(node.clocks.correct_time(), None);
         assert_eq!(node.clocks.trouble(&node.stamps), None);
         assert_eq!(node.clocks.civil_ms(), node.system.wall_ms());
         assert_eq!(node.clocks.warning().is_some(), round < 49);

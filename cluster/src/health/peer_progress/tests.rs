@@ -23,18 +23,18 @@ async fn the_highest_start_and_mark_are_kept_over_a_power_cut() {
     for seen in [mark(2, 9), mark(3, 4), mark(2, 11), mark(3, 3)] {
         progress.saw(two, shard, seen);
     }
-    progress.write_down().unwrap();
-    assert_eq!(progress.started(two, 5, 0).await, Ok(0));
-    assert_eq!(progress.started(two, 4, 5).await, Ok(5));
+    progress.store_new_marks().unwrap();
+    assert_eq!(progress.record_start(two, 5, 0).await, Ok(0));
+    assert_eq!(progress.record_start(two, 4, 5).await, Ok(5));
     // A node that does not know its last recorded start receives it until it does.
     for _ in 0..2 {
-        assert_eq!(progress.started(two, 8, 4).await, Ok(5));
+        assert_eq!(progress.record_start(two, 8, 4).await, Ok(5));
     }
-    assert_eq!(progress.started(two, 8, 5).await, Ok(5));
+    assert_eq!(progress.record_start(two, 8, 5).await, Ok(5));
 
     let store = Arc::new(store.crash(Crash::LoseUnsynced));
     let progress = over(&store);
-    assert_eq!(progress.started(two, 1, 1).await, Ok(8));
+    assert_eq!(progress.record_start(two, 1, 1).await, Ok(8));
     let kept = proto::Mark {
         shard: 7,
         term: 3,

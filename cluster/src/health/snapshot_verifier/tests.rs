@@ -71,9 +71,9 @@ fn chains() -> SnapshotVerifier {
 }
 
 /// A replica with the slots up to this one, of a shard that was created with all slots.
-fn keeps(last: u16) -> Keeps {
+fn keeps(last: u16) -> ReplicaSlots {
     let view = Arc::new(ClusterView::new(MetaState::default()));
-    Keeps {
+    ReplicaSlots {
         shard: ShardId(3),
         made: (Slot(0), Slot(u16::MAX)),
         extent: Arc::new(SlotOwnership::new((Slot(0), Slot(last)), true, view)),

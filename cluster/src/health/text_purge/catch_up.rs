@@ -12,7 +12,7 @@ use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep};
 
-use super::{AT_ONCE, PURGE, PURGE_AGAIN, stop_following};
+use super::{AT_ONCE, PURGE_POLL, PURGE_TIMEOUT, stop_following};
 use crate::peers::rpc_client::Class;
 use crate::shared::Shared;
 
@@ -54,7 +54,7 @@ pub(super) async fn with_all_shards(shared: &Shared) -> Result<(), Fault> {
         let mut updates = Vec::new();
         for (place, _) in heads.map_err(|error| store_fault(&error))? {
             after = Some(place);
-            updates.push(update_copy(shared, &leaders, place));
+            updates.push(update_replica(shared, &leaders, place));
         }
         if updates.is_empty() {
             break;
@@ -73,12 +73,12 @@ pub(super) async fn with_all_shards(shared: &Shared) -> Result<(), Fault> {
 }
 
 async fn wait_until(what: &str, is_done: impl Fn() -> Result<bool, Fault>) -> Result<(), Fault> {
-    let end = Instant::now() + PURGE;
+    let end = Instant::now() + PURGE_TIMEOUT;
     while !is_done()? {
         if Instant::now() >= end {
             return Err(not_yet(format!("{what} is behind")));
         }
-        sleep(PURGE_AGAIN).await;
+        sleep(PURGE_POLL).await;
     }
     Ok(())
 }
@@ -96,7 +96,7 @@ async fn end_of_log(shared: &Shared, shard: &Shard) -> Result<(NodeId, u64), Fau
             if applied >= *wanted.get_or_insert(last_log) {
                 return Ok((node, applied));
             }
-            sleep(PURGE_AGAIN).await;
+            sleep(PURGE_POLL).await;
         }
     }
     Err(not_yet(format!("no leader of shard {} answers", shard.id)))
@@ -125,7 +125,7 @@ pub(super) fn has_reached(here: &Head, there: &Head) -> bool {
 }
 
 /// Waits until the local replica of one group has everything that its leader has now.
-async fn update_copy(shared: &Shared, leaders: &Leaders, place: Place) -> Result<(), Fault> {
+async fn update_replica(shared: &Shared, leaders: &Leaders, place: Place) -> Result<(), Fault> {
     let (placement, group) = (shared.view.placement(), place.group);
     let changing = || not_yet(format!("the shard of group {group} is changing"));
     let shard = placement.shard_of_slot(place.region, group.slot());

@@ -55,7 +55,7 @@ impl TextPurge {
         // The purges below also clear the list of recalls that were applied in the meantime. Record
         // the current Raft index, so that the next purge still removes their commands.
         for replica in self.shared.local_replicas.all() {
-            self.note_commands(&replica)?;
+            self.record_applied_index(&replica)?;
         }
         // Run these purges last: each rewrite also drops the keys of earlier rewrites from
         // RocksDB's manifest.

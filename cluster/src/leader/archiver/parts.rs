@@ -68,6 +68,7 @@ fn age_for_new_parts(setting: Option<ArchiveSetting>, view: &ClusterView) -> Opt
     (age_ms > 0 && !is_paused).then_some(age_ms)
 }
 
+/// Updates the archived parts of one group.
 pub(super) struct GroupParts<'a> {
     pub(super) cuts: &'a Cuts,
     pub(super) shared: &'a Shared,
@@ -121,8 +122,12 @@ impl GroupParts<'_> {
         if let Some(age_ms) = age_for_new_parts(retention.archive, &self.shared.view) {
             let (after, sizes) = (head.seq_before_stored(), self.shared.archive.sizes);
             let last = (after + sizes.most).min(head.seq.saturating_sub(sizes.newest));
-            let first_owed = || self.cuts.first_owed(&read, group, &head, home.as_ref());
-            let last = planner.end_of_next_part(after + sizes.least..=last, age_ms, first_owed)?;
+            let first_undelivered = || {
+                self.cuts
+                    .first_undelivered(&read, group, &head, home.as_ref())
+            };
+            let last =
+                planner.end_of_next_part(after + sizes.least..=last, age_ms, first_undelivered)?;
             due.next = last.map(|last| (after, last));
         }
         let pause_ms = self.cuts.progress.purge_every.as_millis() as u64;

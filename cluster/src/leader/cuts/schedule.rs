@@ -10,13 +10,13 @@ use folkmoot_wire::limits::retention::{DEADLINES, SCAN_EVERY_MS};
 /// because a scan of all groups finds them in time.
 #[derive(Debug, Default)]
 pub(super) struct Schedule {
-    groups: BTreeMap<GroupId, Look>,
+    groups: BTreeMap<GroupId, Check>,
     next_scan_ms: Option<u64>,
 }
 
 /// A scheduled check of one group.
 #[derive(Debug, Clone, Copy)]
-struct Look {
+struct Check {
     at_ms: u64,
     /// Since when the group has had expired data.
     overdue_ms: Option<u64>,
@@ -29,7 +29,7 @@ impl Schedule {
     }
 
     /// Schedules a check of a group at `at_ms`. If that is far away, schedules a scan instead.
-    pub(super) fn look_at(&mut self, group: GroupId, at_ms: u64, now_ms: u64) {
+    pub(super) fn check_at(&mut self, group: GroupId, at_ms: u64, now_ms: u64) {
         match at_ms >= now_ms.saturating_add(SCAN_EVERY_MS) {
             true => self.scan_at(now_ms.saturating_add(SCAN_EVERY_MS)),
             false => self.insert(group, at_ms, None),
@@ -46,7 +46,7 @@ impl Schedule {
         if self.groups.len() >= DEADLINES && !self.groups.contains_key(&group) {
             return self.scan_at(at_ms);
         }
-        self.groups.insert(group, Look { at_ms, overdue_ms });
+        self.groups.insert(group, Check { at_ms, overdue_ms });
     }
 
     /// Whether a scan is due. If so, clears the schedule, because the scan replaces all planned

@@ -25,8 +25,8 @@ const AT_ONCE: usize = 16;
 const RETRIES_AT_ONCE: usize = AT_ONCE / 2;
 /// When the deliveries of this many groups fail in a row, the consumer may be down, and retries run
 /// one at a time. Other groups do not wait, because the consumer may be refusing only these events.
-const DOWN: usize = 3;
-/// Maximum pause between retries while the consumer seems to be down (see [`DOWN`]).
+const FAILURES_UNTIL_DOWN: usize = 3;
+/// Maximum pause between retries while the consumer seems to be down (see [`FAILURES_UNTIL_DOWN`]).
 const DOWN_PAUSE: Duration = Duration::from_secs(4);
 /// Longest pause between two attempts.
 const PAUSE_MAX: Duration = Duration::from_mins(1);
@@ -47,7 +47,7 @@ pub(super) struct Failure {
     /// The event that the consumer did not accept. `None` if the store has failed.
     pub(super) event: Option<EventPlace>,
     pub(super) error: String,
-    /// The pause that the consumer has asked for.
+    /// The minimum pause before a retry that the consumer has requested.
     pub(super) asked: Duration,
 }
 
@@ -104,7 +104,7 @@ pub(super) struct Backlog {
     scan: Option<Scan>,
     /// New entries after this position were not recorded, so another scan has to find them.
     missed: Option<Position>,
-    /// The last batch whose new entries were noted.
+    /// The position of the last batch whose new entries were recorded.
     seen: Position,
     /// The last position that the shard was asked to store.
     kept: Position,
@@ -154,7 +154,7 @@ impl Backlog {
                 if waiting.marks.len() < MARKS {
                     waiting.marks.push_back((first, self.seen));
                 }
-            } else if self.missed.is_some() || self.is_ahead(group) {
+            } else if self.missed.is_some() || self.is_unscanned(group) {
                 // The scan finds these entries, and perhaps earlier ones.
             } else if self.due_groups() >= GROUPS_MAX {
                 self.missed = Some(self.seen);
@@ -166,7 +166,7 @@ impl Backlog {
     }
 
     /// Records that notifications about new entries were lost, so that a scan is needed.
-    pub(super) fn miss(&mut self) {
+    pub(super) fn record_lost_news(&mut self) {
         self.missed.get_or_insert(self.seen);
     }
 
@@ -181,7 +181,7 @@ impl Backlog {
     }
 
     /// Whether the scan has not reached this group yet.
-    fn is_ahead(&self, group: GroupId) -> bool {
+    fn is_unscanned(&self, group: GroupId) -> bool {
         let region = self.region;
         let key = || Place { region, group }.key();
         self.scan.as_ref().is_some_and(|scan| key() >= scan.next)
@@ -235,7 +235,7 @@ impl Backlog {
     }
 
     fn is_down(&self) -> bool {
-        self.failed.len() >= DOWN
+        self.failed.len() >= FAILURES_UNTIL_DOWN
     }
 
     /// When the next failed delivery may be retried. `None` if there is none, or the maximum number
@@ -397,7 +397,7 @@ impl Backlog {
     }
 
     /// The position up to which the consumer has everything.
-    fn has(&self) -> Position {
+    fn delivered_position(&self) -> Position {
         without!(EventsKept => { return self.seen; });
         let marks = self.groups.values().filter_map(|one| one.marks.front());
         let marks = marks.map(|(_, before)| *before);
@@ -413,11 +413,11 @@ impl Backlog {
     /// The position that the shard should store now, or `None` if no update is needed. It can be
     /// the same position as before: this leader may know no position after the entries that the
     /// scan has found, and gets one only when the shard applies another batch.
-    pub(super) fn next_kept(&mut self) -> Option<Position> {
+    pub(super) fn position_to_store(&mut self) -> Option<Position> {
         if !self.changed {
             return None;
         }
-        let has = self.has();
+        let has = self.delivered_position();
         if has > self.kept {
             self.changed = !self.is_empty();
             self.kept = has;
@@ -433,7 +433,7 @@ impl Backlog {
         let waiting = waiting.map(|one| (one.last + 1).saturating_sub(one.next));
         let behind = match self.is_empty() {
             true => 0,
-            false => self.has().hlc.millis(),
+            false => self.delivered_position().hlc.millis(),
         };
         (waiting.sum(), behind)
     }

@@ -7,14 +7,15 @@ use folkmoot_chat::events::Position;
 use tokio::time::Instant;
 
 /// Maximum number of positions that are held back. A further one replaces the newest.
-const MOST: usize = 64;
+const POSITIONS_MAX: usize = 64;
 
+/// The positions that a consumer has reached and that are not stored yet, each with its time.
 #[derive(Debug, Default)]
 pub(super) struct Reached(VecDeque<(Instant, Position)>);
 
 impl Reached {
     pub(super) fn add(&mut self, position: Position, now: Instant) {
-        self.0.truncate(MOST - 1);
+        self.0.truncate(POSITIONS_MAX - 1);
         self.0.push_back((now, position));
     }
 

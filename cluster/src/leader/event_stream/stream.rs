@@ -43,6 +43,7 @@ const ERROR_MAX: usize = 300;
 
 /// The deliveries to one consumer while this node leads the shard.
 pub(super) struct Stream {
+    /// The shard whose events are delivered.
     pub(super) of: Arc<EventStream>,
     pub(super) id: ConsumerId,
     pub(super) consumer: Arc<dyn Consumer>,
@@ -101,7 +102,7 @@ impl Stream {
         let first = self.progress.0.lock().keep;
         if let Some(position) = first {
             let positions = BTreeMap::from([(self.id, position)]);
-            if let Err(fault) = Box::pin(self.of.keep(&positions, &[])).await {
+            if let Err(fault) = Box::pin(self.of.store_positions(&positions, &[])).await {
                 tracing::debug!(shard = self.of.voter.id.0, consumer = self.id, %fault, "cannot keep the first position of a consumer now: trying again");
             }
         }
@@ -150,19 +151,19 @@ impl Stream {
                 biased;
                 new = news.recv() => match new {
                     Ok(new) => self.add(&mut backlog, &new),
-                    Err(RecvError::Lagged(_)) => backlog.miss(),
+                    Err(RecvError::Lagged(_)) => backlog.record_lost_news(),
                     Err(RecvError::Closed) => return,
                 },
                 Some(done) = deliveries.next(), if !deliveries.is_empty() => {
                     let group = done.group;
-                    error = self.ended(&mut backlog, done);
+                    error = self.record_result(&mut backlog, done);
                     self.rows.lock().forget_if_done(&backlog, &group);
                 }
                 _ = report.tick() => {
                     for event in self.skipped(|_| true) {
                         backlog.skipped(&event);
                     }
-                    if let Some(position) = backlog.next_kept() {
+                    if let Some(position) = backlog.position_to_store() {
                         reached.add(position, Instant::now());
                     }
                     let keep = reached.take_before(self.consumer.unfinished_since());
@@ -196,7 +197,7 @@ impl Stream {
     }
 
     /// Records the result of a delivery. Returns the error text, which is empty after a success.
-    fn ended(&self, backlog: &mut Backlog, done: Delivered) -> String {
+    fn record_result(&self, backlog: &mut Backlog, done: Delivered) -> String {
         let Delivered {
             group,
             next,

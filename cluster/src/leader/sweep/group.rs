@@ -21,12 +21,12 @@ use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use parking_lot::Mutex;
 
-use super::places::Place;
+use super::places::GroupWork;
 use super::{Sweeper, archive};
 
 /// Number of the oldest members of each role that are considered as the next owner. It is large
 /// because, in an old group, many of them are disabled.
-const HEIRS: usize = 1_000;
+const HEIR_CANDIDATES: usize = 1_000;
 
 /// What a sweep removes.
 pub(super) struct Scope<'a> {
@@ -59,6 +59,7 @@ pub(super) fn version_without_hold(node: &Sweeper, user: UserId) -> Result<u64, 
     }
 }
 
+/// Extracts the result of a sweep command from its outcome.
 pub(super) fn swept(outcome: Outcome) -> Result<Swept, Fault> {
     match outcome.result {
         Some(outcome::Result::Swept(swept)) => Ok(swept),
@@ -77,7 +78,7 @@ impl Scope<'_> {
     }
 
     /// Sweeps a group as far as is possible now. After an error, `place` says where to continue.
-    pub(super) async fn sweep(&self, group: GroupId, place: &mut Place) -> Result<(), Fault> {
+    pub(super) async fn sweep(&self, group: GroupId, place: &mut GroupWork) -> Result<(), Fault> {
         place.waits_for_archive = self.erases && group.self_user().is_none();
         let mut open = Vec::new();
         for seqs in place.packets.chunks(RECALLS) {
@@ -110,7 +111,7 @@ impl Scope<'_> {
 
     /// Begins the sweep of a group: removes the person's items, and in an erasure makes the group
     /// forget the person. Returns the seq of the last entry that can be theirs.
-    async fn enter(&self, group: GroupId, place: &Place) -> Result<u64, Fault> {
+    async fn enter(&self, group: GroupId, place: &GroupWork) -> Result<u64, Fault> {
         // Sweep the items first, so that no scheduled message is posted after the head that is read
         // below.
         self.sweep_items(group).await?;
@@ -149,7 +150,7 @@ impl Scope<'_> {
     async fn forget(
         &self,
         group: GroupId,
-        place: &Place,
+        place: &GroupWork,
         heir: Option<Bytes>,
     ) -> Result<Swept, Fault> {
         let forget = Op::ForgetUser(ForgetUser {
@@ -168,7 +169,7 @@ impl Scope<'_> {
     async fn heir(&self, group: GroupId) -> Result<Option<UserId>, Fault> {
         let mut unknown = None;
         for role in [Role::Admin, Role::Member] {
-            for user in self.oldest(group, role).await? {
+            for user in self.oldest_members(group, role).await? {
                 let row = match self.node.port.row(user.self_group(), RowKey::Person).await {
                     Err(fault) if fault.code == Code::NotFound => continue,
                     row => row?,
@@ -188,7 +189,7 @@ impl Scope<'_> {
     }
 
     /// The members who have had `role` for the longest time. Muted members come last.
-    async fn oldest(&self, group: GroupId, role: Role) -> Result<Vec<UserId>, Fault> {
+    async fn oldest_members(&self, group: GroupId, role: Role) -> Result<Vec<UserId>, Fault> {
         let mut wanted = MembersWanted {
             sorted: Sorted::Role(role as u8),
             after: Bytes::new(),
@@ -212,7 +213,7 @@ impl Scope<'_> {
                 }
             }
             oldest.sort_unstable();
-            oldest.truncate(HEIRS);
+            oldest.truncate(HEIR_CANDIDATES);
             if page.next.is_empty() {
                 return Ok(oldest.into_iter().map(|(.., user)| user).collect());
             }

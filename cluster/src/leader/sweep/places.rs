@@ -12,7 +12,7 @@ use folkmoot_wire::{Fault, GroupId, UserId, safeguard};
 
 /// What remains to do in one group.
 #[derive(Default)]
-pub(super) struct Place {
+pub(super) struct GroupWork {
     /// Whether the person is known to have been in the group.
     pub(super) is_certain: bool,
     /// In the self group of another user: the groups in which the person has sent them notices.
@@ -24,10 +24,11 @@ pub(super) struct Place {
     pub(super) packets: Vec<u64>,
     /// Whether the archive may still have entries of the person.
     pub(super) waits_for_archive: bool,
+    /// Number of failed attempts to sweep this group.
     pub(super) failures: u32,
 }
 
-impl Place {
+impl GroupWork {
     pub(super) fn is_done(&self) -> bool {
         self.unread == Some(0) && self.packets.is_empty() && !self.waits_for_archive
     }
@@ -35,13 +36,13 @@ impl Place {
 
 /// The groups to sweep according to the rows of the person's self group. An erasure (`erases`) also
 /// covers that self group, and those of other users that have data of the person.
-pub(super) async fn known(
+pub(super) async fn groups_to_sweep(
     port: &dyn ClusterPort,
     user: UserId,
     erases: bool,
-) -> Result<BTreeMap<GroupId, Place>, Fault> {
+) -> Result<BTreeMap<GroupId, GroupWork>, Fault> {
     let (own, placement) = (user.self_group(), port.placement());
-    let mut places: BTreeMap<GroupId, Place> = BTreeMap::new();
+    let mut places: BTreeMap<GroupId, GroupWork> = BTreeMap::new();
     let mut kinds = vec![RowKind::Listed, RowKind::Departure, RowKind::Trace];
     if erases {
         kinds.extend([RowKind::Own, RowKind::Contact]);

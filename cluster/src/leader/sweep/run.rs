@@ -26,7 +26,7 @@ use parking_lot::Mutex;
 use tokio::time::sleep;
 
 use super::group::{Scope, swept, version_without_hold};
-use super::places::{self, Place};
+use super::places::{self, GroupWork};
 use super::{Sweeper, requests};
 
 /// Maximum number of groups that one sweep processes concurrently.
@@ -36,7 +36,7 @@ const UNFINISHED_MAX: usize = 10_000;
 /// The first and the longest pause between two passes.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(8));
 /// Interval at which the progress is recorded.
-const NOTE_EVERY: Duration = Duration::from_secs(1);
+const RECORD_EVERY: Duration = Duration::from_secs(1);
 /// How long the sessions of a person can take to end after the person was disabled together with
 /// the sweep.
 const DISABLING_MS: u64 = 10_000;
@@ -69,6 +69,7 @@ pub(super) async fn complete(node: &Sweeper, shard: ShardId, due: Due) {
     }
 }
 
+/// One run of the sweep of `user`, started by the stored task `due` of `shard`.
 struct Run<'a> {
     node: &'a Sweeper,
     shard: ShardId,
@@ -77,8 +78,8 @@ struct Run<'a> {
 }
 
 /// The remaining work of a run.
-struct Left {
-    places: BTreeMap<GroupId, Place>,
+struct RemainingWork {
+    places: BTreeMap<GroupId, GroupWork>,
     /// The groups that the self group names.
     known: BTreeSet<GroupId>,
     /// Where the search through all groups continues. `None` if it is complete or not needed.
@@ -102,7 +103,7 @@ impl<'a> Run<'a> {
     /// backup has recorded the erasure.
     async fn attempt(
         &self,
-        work: &mut Option<(Scope<'a>, Left)>,
+        work: &mut Option<(Scope<'a>, RemainingWork)>,
         is_noted: &mut bool,
     ) -> Result<bool, Fault> {
         let (port, user) = (&*self.node.port, self.user);
@@ -152,7 +153,7 @@ impl<'a> Run<'a> {
     async fn work_on(
         &self,
         sweep: &SweepValue,
-        work: &mut Option<(Scope<'a>, Left)>,
+        work: &mut Option<(Scope<'a>, RemainingWork)>,
     ) -> Result<(), Fault> {
         let is_held = sweep.erases && version_without_hold(self.node, self.user).is_err();
         let erases = sweep.erases && !is_held;
@@ -162,7 +163,7 @@ impl<'a> Run<'a> {
         };
         let passed = tokio::select! {
             biased;
-            fault = self.keep_noting(scope) => return Err(fault),
+            fault = self.record_progress(scope) => return Err(fault),
             passed = self.pass(scope, left) => passed,
         };
         // A pass without errors has entered each group, unless a hold keeps its items.
@@ -199,7 +200,11 @@ impl<'a> Run<'a> {
 
     /// Determines what the run removes and the work that it starts with. For an erasure (`erases`),
     /// first deletes the person's profile and credentials.
-    async fn begin(&self, sweep: &SweepValue, erases: bool) -> Result<(Scope<'a>, Left), Fault> {
+    async fn begin(
+        &self,
+        sweep: &SweepValue,
+        erases: bool,
+    ) -> Result<(Scope<'a>, RemainingWork), Fault> {
         let (node, user) = (self.node, self.user);
         let person = node.port.row(user.self_group(), RowKey::Person).await?;
         if erases {
@@ -214,16 +219,16 @@ impl<'a> Run<'a> {
         let until_ms = last_ms(sweep, person_of(person).disabled);
         let places = match since_ms {
             u64::MAX => BTreeMap::new(),
-            _ => places::known(&*node.port, user, erases).await?,
+            _ => places::groups_to_sweep(&*node.port, user, erases).await?,
         };
         let progress = Mutex::new(SweepProgress {
-            groups: places.keys().map(counted).sum(),
+            groups: places.keys().map(progress_weight).sum(),
             recalled: sweep.progress.as_ref().map_or(0, |before| before.recalled),
             ..SweepProgress::default()
         });
         let may_miss_groups =
             sweep.all_groups || !group_lists::are_complete(node.port.placement().state());
-        let left = Left {
+        let left = RemainingWork {
             known: places.keys().copied().collect(),
             places,
             search: (erases && may_miss_groups).then(Bytes::new),
@@ -254,10 +259,10 @@ impl<'a> Run<'a> {
     }
 
     /// Records the progress periodically. Returns only when a newer run has replaced this one.
-    async fn keep_noting(&self, scope: &Scope<'_>) -> Fault {
+    async fn record_progress(&self, scope: &Scope<'_>) -> Fault {
         let mut noted = None;
         loop {
-            sleep(NOTE_EVERY).await;
+            sleep(RECORD_EVERY).await;
             let progress = scope.progress.lock().clone();
             if noted.as_ref() != Some(&progress) {
                 match self.advance(Step::Note(progress.clone()), 0).await {
@@ -270,7 +275,7 @@ impl<'a> Run<'a> {
     }
 
     /// Makes one pass over all remaining work. If several steps fail, returns one of the errors.
-    async fn pass(&self, scope: &Scope<'_>, left: &mut Left) -> Result<(), Fault> {
+    async fn pass(&self, scope: &Scope<'_>, left: &mut RemainingWork) -> Result<(), Fault> {
         let role = async {
             if left.has_role {
                 self.remove_role().await?;
@@ -363,7 +368,7 @@ impl<'a> Run<'a> {
 
 /// Fails with the id of a group that waits for its archive, if there is one. Unlike a failure in
 /// that group, the wait delays no other group.
-fn check_archives(places: &BTreeMap<GroupId, Place>) -> Result<(), Fault> {
+fn check_archives(places: &BTreeMap<GroupId, GroupWork>) -> Result<(), Fault> {
     let Some((group, _)) = places.iter().find(|(_, place)| place.waits_for_archive) else {
         return Ok(());
     };
@@ -384,16 +389,19 @@ fn last_ms(sweep: &SweepValue, is_disabled: bool) -> u64 {
 }
 
 /// How much a group counts in the progress: 0 for a self group, and 1 otherwise.
-fn counted(group: &GroupId) -> u64 {
+fn progress_weight(group: &GroupId) -> u64 {
     u64::from(group.self_user().is_none())
 }
 
 /// Sweeps the groups in `places`, and removes those that are done. After a failure, the other
 /// groups of the same shard are skipped, because each failure may take seconds.
-async fn sweep_all(scope: &Scope<'_>, places: &mut BTreeMap<GroupId, Place>) -> Result<(), Fault> {
+async fn sweep_all(
+    scope: &Scope<'_>,
+    places: &mut BTreeMap<GroupId, GroupWork>,
+) -> Result<(), Fault> {
     let home = |group: GroupId| scope.node.port.home_of(&group).map(|home| home.id);
     let (mut failed, mut result) = (BTreeSet::new(), Ok(()));
-    let mut queue: Vec<(&GroupId, &mut Place)> = places.iter_mut().collect();
+    let mut queue: Vec<(&GroupId, &mut GroupWork)> = places.iter_mut().collect();
     // Try the groups with the fewest failures first, so that one that always fails does not block
     // the others of its shard.
     queue.sort_by_key(|(_, place)| std::cmp::Reverse(place.failures));
@@ -408,7 +416,7 @@ async fn sweep_all(scope: &Scope<'_>, places: &mut BTreeMap<GroupId, Place>) -> 
         }
         match running.next().await {
             Some((Ok(()), group, place)) if place.is_done() => {
-                scope.progress.lock().groups_done += counted(&group);
+                scope.progress.lock().groups_done += progress_weight(&group);
             }
             Some((Ok(()), ..)) => {}
             Some((Err(fault), group, place)) => {
@@ -426,7 +434,7 @@ async fn sweep_all(scope: &Scope<'_>, places: &mut BTreeMap<GroupId, Place>) -> 
 }
 
 /// Sweeps the groups of the person that the self group did not name when the run began.
-async fn sweep_late_joins(scope: &Scope<'_>, left: &mut Left) -> Result<(), Fault> {
+async fn sweep_late_joins(scope: &Scope<'_>, left: &mut RemainingWork) -> Result<(), Fault> {
     if !left.has_late_joins {
         return Ok(());
     }
@@ -434,7 +442,7 @@ async fn sweep_late_joins(scope: &Scope<'_>, left: &mut Left) -> Result<(), Faul
     let mut found = BTreeMap::new();
     for group in all {
         if group.self_user().is_none() && left.known.insert(group) {
-            found.insert(group, Place::default());
+            found.insert(group, GroupWork::default());
         }
     }
     left.has_late_joins = false;
@@ -445,7 +453,7 @@ async fn sweep_late_joins(scope: &Scope<'_>, left: &mut Left) -> Result<(), Faul
 }
 
 /// Sweeps the groups of the cluster that the self group does not name.
-async fn search(scope: &Scope<'_>, left: &mut Left) -> Result<(), Fault> {
+async fn search(scope: &Scope<'_>, left: &mut RemainingWork) -> Result<(), Fault> {
     let mut result = Ok(());
     while let Some(from) = left.search.clone()
         && left.places.len() < UNFINISHED_MAX
@@ -455,10 +463,10 @@ async fn search(scope: &Scope<'_>, left: &mut Left) -> Result<(), Fault> {
             ..GroupsWanted::first_page(false)
         };
         let page = scope.node.port.scan_groups(&wanted).await?;
-        let mut found: BTreeMap<GroupId, Place> = (page.groups.iter())
+        let mut found: BTreeMap<GroupId, GroupWork> = (page.groups.iter())
             .filter_map(|one| GroupId::from_slice(&one.group).ok())
             .filter(|group| !left.known.contains(group))
-            .map(|group| (group, Place::default()))
+            .map(|group| (group, GroupWork::default()))
             .collect();
         scope.progress.lock().groups += found.len() as u64;
         result = result.and(sweep_all(scope, &mut found).await);

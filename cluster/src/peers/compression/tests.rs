@@ -7,16 +7,16 @@ use folkmoot_transport::TransportError;
 use folkmoot_wire::limits;
 use proptest::prelude::*;
 
-use crate::peers::compression::{Packer, STEP, Unpacker};
+use crate::peers::compression::{Compressor, Decompressor, STEP};
 
-fn unpacker() -> Unpacker {
-    Unpacker::new(limits::NODE_FRAME_MAX).expect("an unpacker")
+fn decompressor() -> Decompressor {
+    Decompressor::new(limits::NODE_FRAME_MAX).expect("a decompressor")
 }
 
-fn all(unpacker: &mut Unpacker, packed: Bytes) -> Vec<Bytes> {
-    unpacker.push(packed);
+fn all(decompressor: &mut Decompressor, packed: Bytes) -> Vec<Bytes> {
+    decompressor.push(packed);
     let mut frames = Vec::new();
-    while let Some(frame) = unpacker.next().expect("frames") {
+    while let Some(frame) = decompressor.next().expect("frames") {
         frames.push(frame);
     }
     frames
@@ -34,17 +34,17 @@ proptest! {
         sends in sends(),
         cut in 1..2_000usize,
     ) {
-        let mut packer = Packer::new().expect("a packer");
-        let mut unpacker = unpacker();
+        let mut compressor = Compressor::new().expect("a compressor");
+        let mut decompressor = decompressor();
         for frames in sends {
-            let packed = packer.pack(&frames).expect("packs");
+            let packed = compressor.pack(&frames).expect("packs");
             let mut got = Vec::new();
             for piece in packed.chunks(cut) {
-                got.extend(all(&mut unpacker, Bytes::copy_from_slice(piece)));
+                got.extend(all(&mut decompressor, Bytes::copy_from_slice(piece)));
             }
             // Nothing is left after a complete send.
             prop_assert_eq!(got, frames);
-            prop_assert!(unpacker.between_frames());
+            prop_assert!(decompressor.between_frames());
         }
     }
 
@@ -53,18 +53,18 @@ proptest! {
         pieces in proptest::collection::vec(proptest::collection::vec(any::<u8>(), 0..200), 0..6),
         honest in any::<bool>(),
     ) {
-        let mut unpacker = unpacker();
+        let mut decompressor = decompressor();
         if honest {
             // Random bytes follow a valid start: otherwise the decoder would refuse all of them
             // because of the magic number.
-            let mut packer = Packer::new().expect("a packer");
-            let start = packer.pack(&[Bytes::from_static(b"hello")]).expect("packs");
-            prop_assert_eq!(all(&mut unpacker, start), [Bytes::from_static(b"hello")]);
+            let mut compressor = Compressor::new().expect("a compressor");
+            let start = compressor.pack(&[Bytes::from_static(b"hello")]).expect("packs");
+            prop_assert_eq!(all(&mut decompressor, start), [Bytes::from_static(b"hello")]);
         }
         'stream: for piece in pieces {
-            unpacker.push(piece.into());
+            decompressor.push(piece.into());
             loop {
-                match unpacker.next() {
+                match decompressor.next() {
                     Ok(Some(frame)) => prop_assert!(frame.len() <= limits::NODE_FRAME_MAX),
                     Ok(None) => break,
                     Err(_) => break 'stream,
@@ -76,10 +76,14 @@ proptest! {
 
 #[test]
 fn what_repeats_costs_little() {
-    let mut packer = Packer::new().expect("a packer");
+    let mut compressor = Compressor::new().expect("a compressor");
     let frame: Bytes = (0..200u8).map(|n| n.wrapping_mul(167) ^ 0x5a).collect();
-    let first = packer.pack(std::slice::from_ref(&frame)).expect("packs");
-    let again = packer.pack(std::slice::from_ref(&frame)).expect("packs");
+    let first = compressor
+        .pack(std::slice::from_ref(&frame))
+        .expect("packs");
+    let again = compressor
+        .pack(std::slice::from_ref(&frame))
+        .expect("packs");
     assert!(first.len() >= 200, "{}", first.len());
     assert!(again.len() < 20, "{}", again.len());
 }
@@ -88,23 +92,23 @@ fn what_repeats_costs_little() {
 /// only the length of a frame that is too long.
 #[test]
 fn a_bomb_is_unpacked_no_further_than_it_is_asked_for() {
-    let mut packer = Packer::new().expect("a packer");
+    let mut compressor = Compressor::new().expect("a compressor");
     let zeros = Bytes::from(vec![0; 1024 * 1024]);
-    let bomb = packer.pack(&vec![zeros; 64]).expect("packs");
+    let bomb = compressor.pack(&vec![zeros; 64]).expect("packs");
     assert!(bomb.len() < 64 * 1024, "{}", bomb.len());
-    let mut unpacker = unpacker();
-    unpacker.push(bomb);
+    let mut decompressor = decompressor();
+    decompressor.push(bomb);
     for _ in 0..64 {
-        let frame = unpacker.next().expect("unpacks").expect("a frame");
+        let frame = decompressor.next().expect("unpacks").expect("a frame");
         assert_eq!(frame.len(), 1024 * 1024);
-        assert!(unpacker.plain.len() <= STEP);
+        assert!(decompressor.plain.len() <= STEP);
     }
-    assert_eq!(unpacker.next(), Ok(None));
+    assert_eq!(decompressor.next(), Ok(None));
 
-    let mut packer = Packer::new().expect("a packer");
+    let mut compressor = Compressor::new().expect("a compressor");
     let long = Bytes::from(vec![0; 64 * 1024]);
-    let packed = packer.pack(&[long]).expect("packs");
-    let mut small = Unpacker::new(1_000).expect("an unpacker");
+    let packed = compressor.pack(&[long]).expect("packs");
+    let mut small = Decompressor::new(1_000).expect("a decompressor");
     small.push(packed);
     assert_eq!(
         small.next(),
@@ -132,7 +136,7 @@ fn a_window_larger_than_agreed_is_refused() {
     context
         .compress_stream2(&mut output, &mut input, flush)
         .expect("packs");
-    let mut unpacker = unpacker();
-    unpacker.push(packed.into());
-    assert_matches!(unpacker.next(), Err(TransportError::Protocol { .. }));
+    let mut decompressor = decompressor();
+    decompressor.push(packed.into());
+    assert_matches!(decompressor.next(), Err(TransportError::Protocol { .. }));
 }

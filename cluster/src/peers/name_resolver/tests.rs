@@ -47,7 +47,7 @@ async fn a_node_is_reached_at_any_address_of_its_name() {
 #[tokio::test(start_paused = true)]
 async fn the_new_address_of_an_unreachable_node_is_found_before_the_next_round() {
     let cached = Duration::from_secs(7);
-    reach_after(cached, cached + super::SOON).await;
+    reach_after(cached, cached + super::RETRY_EVERY).await;
 }
 
 async fn reach_after(cached: Duration, wait: Duration) {

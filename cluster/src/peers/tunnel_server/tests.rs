@@ -106,7 +106,7 @@ impl Node {
         let listener = host.listen(PORT).expect("the port is free");
         let view = Arc::new(ClusterView::new(state));
         let peers = RpcClient::new(me, region.to_owned(), Arc::new(host), Arc::clone(&view));
-        let tunnels = TunnelServer::new(me, Arc::clone(&view), peers.ways());
+        let tunnels = TunnelServer::new(me, Arc::clone(&view), peers.paths());
         let node = Arc::new(Self {
             me,
             view,
@@ -266,7 +266,7 @@ async fn calls_under_way_are_answered_when_the_direct_way_returns() {
     net.heal(W, X);
     sleep(LATENCY * 5).await;
     assert_eq!(w.calls(X, DEADLINE).await, Ok((W, X)));
-    assert!(w.peers.ways().direct.is_up(NodeId(X)));
+    assert!(w.peers.paths().direct.is_up(NodeId(X)));
     let answer = slow.await.expect("it ends");
     assert_matches!(answer, Ok(node_reply::Reply::Status(_)));
     sleep(Duration::from_secs(1)).await;

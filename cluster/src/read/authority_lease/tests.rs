@@ -108,10 +108,10 @@ async fn after_a_long_stop_homes_are_asked_again_soon() {
     let leases = lasting(day, &store, Machine::new(2 * 86_400_000));
     leases.check(SHARD).unwrap_err();
     let (began, view) = (Instant::now(), ClusterView::new(MetaState::default()));
-    leases.rest(&view, || vec![SHARD]).await;
+    leases.wait_for_next_renewal(&view, || vec![SHARD]).await;
     assert!(began.elapsed() < RECHECK * 2);
     leases.renew(SHARD, leases.now());
-    leases.rest(&view, || vec![SHARD]).await;
+    leases.wait_for_next_renewal(&view, || vec![SHARD]).await;
     assert!(began.elapsed() >= LONGEST_PAUSE);
 }
 
@@ -141,7 +141,7 @@ async fn homes_are_asked_as_soon_as_the_machine_wakes_up() {
         pass(5).await;
         machine.sleep(3 * 86_400);
     };
-    tokio::join!(leases.rest(&view, || vec![SHARD]), sleeps);
+    tokio::join!(leases.wait_for_next_renewal(&view, || vec![SHARD]), sleeps);
     assert!(began.elapsed() < RECHECK);
 }
 

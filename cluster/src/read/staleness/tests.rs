@@ -32,7 +32,7 @@ fn member(seq: u64, quiet: u64) -> Row {
 #[test]
 fn who_lies_behind_what_is_known_here_does_not_count() {
     let counts = |known: StalenessBound, seq: u64, row: Option<Row>| {
-        known.is_in(&RowPage {
+        known.is_met_by(&RowPage {
             head: Some(head(seq)),
             rows: row.into_iter().collect(),
             ..RowPage::default()

@@ -47,16 +47,16 @@ fn a_position_waits_for_all_entries_before_it() {
     assert_eq!(backlog.next(now), Some((group(2), (11, 14))));
     assert_eq!(backlog.next(now), None, "one delivery for each group");
     backlog.delivered(group(1), 15, now);
-    assert_eq!(backlog.next_kept(), None);
+    assert_eq!(backlog.position_to_store(), None);
     backlog.delivered(group(2), 13, now);
-    assert_eq!(backlog.next_kept(), Some(at(12)));
+    assert_eq!(backlog.position_to_store(), Some(at(12)));
     assert_eq!(backlog.status(), (2, 12));
     assert_eq!(backlog.next(now), Some((group(2), (13, 14))));
     backlog.delivered(group(2), 15, now);
-    assert_eq!(backlog.next_kept(), Some(at(14)));
+    assert_eq!(backlog.position_to_store(), Some(at(14)));
     // The batch that keeps the position has no entries, and changes nothing.
     backlog.add(&news(15, &[]));
-    assert_eq!(backlog.next_kept(), None);
+    assert_eq!(backlog.position_to_store(), None);
     assert_eq!(backlog.status(), (0, 0));
 }
 
@@ -73,10 +73,10 @@ fn a_postponed_group_holds_back_the_position_and_no_other_group() {
     backlog.delivered(group(2), 2, now);
     assert_eq!(backlog.next(now), None);
     assert_eq!(backlog.wakes_at(), Some(later));
-    assert_eq!(backlog.next_kept(), None);
+    assert_eq!(backlog.position_to_store(), None);
     assert_eq!(backlog.next(later), Some((group(1), (5, 6))));
     backlog.delivered(group(1), 7, later);
-    assert_eq!(backlog.next_kept(), Some(at(12)));
+    assert_eq!(backlog.position_to_store(), Some(at(12)));
 }
 
 #[test]
@@ -86,28 +86,28 @@ fn the_position_follows_a_head_that_changes_without_an_entry() {
         changes_heads: true,
         ..news(11, &[])
     });
-    assert_eq!(backlog.next_kept(), Some(at(11)));
-    assert_eq!(backlog.next_kept(), None);
+    assert_eq!(backlog.position_to_store(), Some(at(11)));
+    assert_eq!(backlog.position_to_store(), None);
 }
 
 #[test]
 fn a_scan_finds_what_the_news_did_not_say() {
     let (mut backlog, now) = (caught_up(), Instant::now());
     backlog.add(&news(11, &[(1, 5)]));
-    backlog.miss();
+    backlog.record_lost_news();
     // An earlier entry of the group may be among the lost news.
     backlog.add(&news(13, &[(2, 8)]));
     assert_eq!(backlog.next(now), Some((group(1), (5, 5))));
     backlog.delivered(group(1), 6, now);
     assert_eq!(backlog.next(now), None);
-    assert_eq!(backlog.next_kept(), Some(at(11)));
+    assert_eq!(backlog.position_to_store(), Some(at(11)));
     let scan = backlog.scan().expect("is necessary");
     assert_eq!(scan.start, Start::After(at(11)));
     backlog.found(group(2), (7, 8));
     backlog.scanned(None);
     assert_eq!(backlog.next(now), Some((group(2), (7, 8))));
     backlog.delivered(group(2), 9, now);
-    assert_eq!(backlog.next_kept(), Some(at(13)));
+    assert_eq!(backlog.position_to_store(), Some(at(13)));
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn during_a_scan_only_groups_behind_it_use_the_news() {
     assert_eq!(backlog.next(now), Some((group(1), (3, 5))));
     assert_eq!(backlog.next(now), None);
     backlog.delivered(group(1), 6, now);
-    assert_eq!(backlog.next_kept(), None, "the scan has not ended");
+    assert_eq!(backlog.position_to_store(), None, "the scan has not ended");
     backlog.found(group(2), (8, 9));
     backlog.scanned(None);
     assert_eq!(backlog.next(now), Some((group(2), (8, 9))));
@@ -172,7 +172,10 @@ fn a_dead_consumer_gets_few_repetitions_and_all_events_when_it_is_back() {
     backlog.delivered(back, 3, now);
     let others = std::iter::from_fn(|| backlog.next(now)).count();
     assert_eq!(others, 4, "all others follow at once");
-    assert!(backlog.next_kept() < Some(at(12)), "they are not delivered");
+    assert!(
+        backlog.position_to_store() < Some(at(12)),
+        "they are not delivered"
+    );
 }
 
 #[test]
@@ -240,12 +243,12 @@ fn unwanted_entries_do_not_show_that_a_consumer_is_back() {
 #[test]
 fn a_new_consumer_gets_a_position_although_nothing_happens() {
     let mut backlog = Backlog::new(REGION, Start::Since(1));
-    assert_eq!(backlog.next_kept(), None, "the scan has not ended");
+    assert_eq!(backlog.position_to_store(), None, "the scan has not ended");
     backlog.scanned(None);
-    assert_eq!(backlog.next_kept(), Some(Position::default()));
+    assert_eq!(backlog.position_to_store(), Some(Position::default()));
     backlog.add(&news(11, &[]));
-    assert_eq!(backlog.next_kept(), Some(at(11)));
-    assert_eq!(backlog.next_kept(), None);
+    assert_eq!(backlog.position_to_store(), Some(at(11)));
+    assert_eq!(backlog.position_to_store(), None);
 }
 
 #[test]

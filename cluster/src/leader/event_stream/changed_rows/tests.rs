@@ -45,7 +45,7 @@ fn changes_of_one_row_merge_and_the_position_waits_for_them() {
     assert_eq!(backlog.next(now), Some((group(), (1, 2))));
     let taken = rows.take(&group());
     assert_eq!((taken.since_ms, taken.keys.len()), (12, 1));
-    assert_eq!(backlog.next_kept(), Some(at(11)));
+    assert_eq!(backlog.position_to_store(), Some(at(11)));
 
     // A change during the delivery needs another one.
     change(&mut rows, &mut backlog, 14, RowKey::Person);
@@ -56,7 +56,7 @@ fn changes_of_one_row_merge_and_the_position_waits_for_them() {
     backlog.delivered(group(), 4, now);
     rows.forget_if_done(&backlog, &group());
     assert!(rows.0.is_empty());
-    assert_eq!(backlog.next_kept(), Some(at(14)));
+    assert_eq!(backlog.position_to_store(), Some(at(14)));
 }
 
 #[test]
@@ -89,7 +89,7 @@ fn the_rows_of_a_group_that_has_moved_here_are_searched() {
     rows.add(&mut backlog, &news, |_, _| true);
     assert_eq!(backlog.next(Instant::now()), Some((group(), (1, 1))));
     assert!(rows.take(&group()).needs_search);
-    assert_eq!(backlog.next_kept(), None);
+    assert_eq!(backlog.position_to_store(), None);
 }
 
 #[test]

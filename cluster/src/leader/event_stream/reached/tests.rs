@@ -13,7 +13,7 @@ fn no_position_passes_an_unfinished_event() {
         };
         reached.add(position, at(index));
     }
-    assert_eq!(reached.0.len(), MOST);
+    assert_eq!(reached.0.len(), POSITIONS_MAX);
     let mut kept = |since: Option<u64>| Some(reached.take_before(since.map(at))?.index);
     assert_eq!(kept(Some(1)), None);
     assert_eq!(kept(Some(5)), Some(4));

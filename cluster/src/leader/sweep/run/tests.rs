@@ -1,15 +1,15 @@
 use folkmoot_wire::{GroupId, RegionId, Slot};
 
-use super::{Place, SweepValue, check_archives, last_ms};
+use super::{GroupWork, SweepValue, check_archives, last_ms};
 
 #[test]
 fn a_swept_group_waits_for_its_archive() {
     let group = GroupId::new(RegionId(1), Slot(2), [3; 11]);
     for waits_for_archive in [false, true] {
-        let place = Place {
+        let place = GroupWork {
             unread: Some(0),
             waits_for_archive,
-            ..Place::default()
+            ..GroupWork::default()
         };
         assert_eq!(place.is_done(), !waits_for_archive);
         let checked = check_archives(&[(group, place)].into());

@@ -18,7 +18,7 @@ fn open(what: What) -> bytes::Bytes {
 /// Opens a stream with these opening frames, one inside the other. Returns who answered, and
 /// the error.
 async fn asked(from: &Node, at: u32, frames: &[What]) -> (u32, Option<Code>) {
-    let connection = from.peers.ways().direct.get(NodeId(at)).await;
+    let connection = from.peers.paths().direct.get(NodeId(at)).await;
     let mut stream = connection.expect("dialled").open().await.expect("opened");
     for what in frames {
         let frame = open(*what);
