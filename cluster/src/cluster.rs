@@ -122,8 +122,6 @@ impl Cluster {
         joining: Joining,
     ) -> Result<Arc<RpcServer>, StartError> {
         let _ = self.status.edge_port.set(Weak::clone(&edge_port));
-        let sweeper = &self.reconciler.sweeper;
-        let _ = sweeper.edge_port.set(Weak::clone(&edge_port));
         let _ = self.cluster_port.edge_port.set(Weak::clone(&edge_port));
         self.cluster_port
             .serve(&self.questions, &self.store, &edge_port);

@@ -18,7 +18,7 @@ use crate::read::archive::Archive;
 use crate::read::authority_lease::AuthorityLeases;
 use crate::read::local_reads::LocalReads;
 use crate::read::log_pages::range_of;
-use crate::read::read_router::{HistoryFetches, ReadRouter};
+use crate::read::read_router::ReadRouter;
 use crate::replica::change_feed::{ChangeFeeds, Publisher};
 use crate::replica::local_replica::LocalReplicas;
 use crate::replica::meta_shard::MetaShard;
@@ -133,7 +133,7 @@ impl Shared {
             reads: Arc::clone(&reads),
             leases: Arc::clone(&leases),
             memory: Arc::clone(&parts.memory),
-            history_fetches: HistoryFetches::default(),
+            history_fetches: Default::default(),
         });
         Ok(Arc::new(Self {
             archive: Arc::new(Archive::new(

@@ -11,6 +11,7 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId, bans};
 
 use crate::access;
 use crate::kinds::{self, UserRight};
+use crate::rows::authority_of;
 
 /// What a user sees of a group that they may join, or may ask to join.
 #[derive(Debug, Clone)]
@@ -48,13 +49,7 @@ pub async fn entrance(
     let invites = invites_of(invites);
     let mut invite = invitation(&invites, secret, &user, cluster_port.wall_ms());
     let asked = applicant.and_then(applicant_of).is_some();
-    let is_banned = match member.as_ref().and_then(|row| row.value.as_ref()) {
-        Some(row::Value::Member(value)) => {
-            let authority = value.authority.unwrap_or_default();
-            bans::status_at(&authority, cluster_port.wall_ms()) == MemberStatus::Banned
-        }
-        _ => false,
-    };
+    let status = bans::status_at(&authority_of(member.as_ref()), cluster_port.wall_ms());
     let member = member_of(member);
     if let Some(found) = invite.filter(|_| member.is_err() && !value.open)
         && !invite_holds(cluster_port, group, &value, found).await?
@@ -65,7 +60,7 @@ pub async fn entrance(
     if value.kind() != GroupKind::Group || !may_know {
         return Err(Code::NotFound.into());
     }
-    if is_banned {
+    if status == MemberStatus::Banned {
         return Err(Code::Banned.into());
     }
     if value.dissolved {

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use folkmoot_ports::ReadPort;
-use folkmoot_wire::proto::Row;
+use folkmoot_wire::proto::{MemberAuthority, Row, row};
 use folkmoot_wire::row::RowKind;
 use folkmoot_wire::{Code, Fault, GroupId, limits};
 
@@ -27,6 +27,14 @@ pub async fn for_each_row(
         after = next;
         // A local read never suspends, so yield to the node's other tasks.
         tokio::task::yield_now().await;
+    }
+}
+
+/// The role and status in a member row, or the default if there is no such row.
+pub(crate) fn authority_of(member: Option<&Row>) -> MemberAuthority {
+    match member.and_then(|row| row.value.as_ref()) {
+        Some(row::Value::Member(member)) => member.authority.unwrap_or_default(),
+        _ => MemberAuthority::default(),
     }
 }
 

@@ -7,8 +7,8 @@ use folkmoot_ports::{ClusterPort, LogRange};
 pub use folkmoot_replication::meta::{NEARBY, PACKETS};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{
-    Append, CollectRows, ForApplication, JoinBody, Kind, MemberAuthority, MemberStatus, MetaState,
-    PersonValue, Role, Row, Team, TeamInfo, command, row,
+    Append, CollectRows, ForApplication, JoinBody, Kind, MemberStatus, MetaState, PersonValue,
+    Role, Row, Team, TeamInfo, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{
@@ -18,7 +18,7 @@ use prost::Message;
 
 use crate::access::person_of;
 use crate::kinds::{self, UserRight};
-use crate::rows::missing_as_none;
+use crate::rows::{authority_of, missing_as_none};
 
 /// The name under which members see what an operator did in the console.
 pub const OPERATOR: &str = "Operator";
@@ -165,13 +165,6 @@ fn may_return(cluster_port: &dyn ClusterPort, member: Option<&Row>) -> bool {
     let authority = authority_of(member);
     (authority.banned_as_member || authority.removed_by_team)
         && bans::status_at(&authority, cluster_port.wall_ms()) == MemberStatus::Left
-}
-
-fn authority_of(member: Option<&Row>) -> MemberAuthority {
-    match member.and_then(|row| row.value.as_ref()) {
-        Some(row::Value::Member(member)) => member.authority.unwrap_or_default(),
-        _ => MemberAuthority::default(),
-    }
 }
 
 /// Removes a user from each group of the team that is linked to an identity provider's group which

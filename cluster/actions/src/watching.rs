@@ -3,12 +3,13 @@
 
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::media::WatcherId;
-use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberStatus, PersonValue, Row, row};
+use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberStatus, PersonValue, Row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, bans};
 
 use crate::access::{Credential, judge};
 use crate::kinds::{self, UserRight};
+use crate::rows::authority_of;
 
 /// An anonymous reader, whose token names groups to watch but no user.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -154,9 +155,7 @@ pub async fn watching(
         return Ok(found);
     };
     let own = cluster_port.row(group, RowKey::Member(user)).await?;
-    if let Some(row::Value::Member(member)) = own.and_then(|row| row.value) {
-        found.authority = member.authority.unwrap_or_default();
-    }
+    found.authority = authority_of(own.as_ref());
     if bans::status_at(&found.authority, cluster_port.wall_ms()) == MemberStatus::Banned {
         return Err(Code::Banned.into());
     }

@@ -46,19 +46,14 @@ async fn fall_back_to_rows<F: Future<Output = Result<(Vec<Row>, Bytes), Fault>>>
 }
 
 impl NodePort {
-    /// Reads one row. With `at_home`, the home has to answer: an old replica cannot prove that a
-    /// user is no member. Never returns an older row than the local replica has.
+    /// Reads one row from the nearest replica. Never returns an older row than the local one.
     pub(crate) async fn row_of(
         &self,
         shard: &Shard,
         group: &GroupId,
         key: RowKey,
-        at_home: bool,
     ) -> Result<Option<Row>, Fault> {
         let read_router = &self.read_router;
-        if at_home {
-            return read_router.home_row(shard, group, &key).await;
-        }
         let here =
             || read_router.read_locally(shard, group, |place| read_router.reads.row(place, &key));
         if read_router.is_up_to_date(shard, group)? {
@@ -259,7 +254,7 @@ impl NodePort {
             (Code::NotHere, _) => Ok(true),
             (Code::NotFound | Code::Banned, Some(reader)) => {
                 let key = RowKey::Member(reader);
-                let row = self.row_of(shard, group, key, true).await?;
+                let row = self.read_router.home_row(shard, group, &key).await?;
                 let member = row.and_then(Row::content);
                 Ok(member.is_some_and(|member| is_member(&member)))
             }

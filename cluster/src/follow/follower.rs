@@ -86,14 +86,16 @@ pub fn start(parts: FollowParts) -> FollowHandle {
         true,
         Arc::clone(&parts.view),
     ));
-    let handle = FollowHandle::new(
+    let handle = FollowHandle {
         change_queue,
-        watch,
-        Arc::clone(&upstream_slots),
-        parts.all_groups,
-        stop.clone(),
-        tasks.clone(),
-    );
+        status: watch,
+        slots: parts.shard.slots,
+        upstream_slots: Arc::clone(&upstream_slots),
+        all_groups: parts.all_groups,
+        wanted: Arc::default(),
+        stop: stop.clone(),
+        tasks: tasks.clone(),
+    };
     let (answers, answered) = mpsc::channel(QUEUE);
     let fatal = parts.fatal.clone();
     let task = FollowTask {

@@ -28,23 +28,23 @@ pub(crate) enum FollowChange {
 /// A handle on one follower.
 #[derive(Clone)]
 pub struct FollowHandle {
-    change_queue: mpsc::Sender<FollowChange>,
-    status: watch::Receiver<FollowStatus>,
+    pub(super) change_queue: mpsc::Sender<FollowChange>,
+    pub(super) status: watch::Receiver<FollowStatus>,
     /// The slots that the follower follows.
     pub slots: Slots,
     /// The part of `slots` that the upstream has. When it shrinks, the follower has to restart.
-    upstream_slots: Arc<SlotOwnership>,
+    pub(super) upstream_slots: Arc<SlotOwnership>,
     /// Whether the follower follows every group in full, and so needs no [`FollowChange::Want`].
-    all_groups: bool,
+    pub(super) all_groups: bool,
     /// The groups that the follower follows in full.
-    wanted: Arc<Mutex<BTreeMap<GroupId, MinReadVersion>>>,
-    stop: CancellationToken,
-    tasks: TaskTracker,
+    pub(super) wanted: Arc<Mutex<BTreeMap<GroupId, MinReadVersion>>>,
+    pub(super) stop: CancellationToken,
+    pub(super) tasks: TaskTracker,
 }
 
 /// The minimum version that the replica of a group needs before it may answer reads.
 #[derive(Debug, Clone, Copy, Default)]
-struct MinReadVersion {
+pub(super) struct MinReadVersion {
     /// The version of the head at the home when this node began to follow the group. `None`:
     /// not known yet.
     from: Option<u64>,
@@ -98,26 +98,6 @@ impl RowSessions {
 }
 
 impl FollowHandle {
-    pub(crate) fn new(
-        change_queue: mpsc::Sender<FollowChange>,
-        status: watch::Receiver<FollowStatus>,
-        upstream_slots: Arc<SlotOwnership>,
-        all_groups: bool,
-        stop: CancellationToken,
-        tasks: TaskTracker,
-    ) -> Self {
-        Self {
-            change_queue,
-            status,
-            slots: upstream_slots.slots(),
-            upstream_slots,
-            all_groups,
-            wanted: Arc::default(),
-            stop,
-            tasks,
-        }
-    }
-
     /// Follows a group in full.
     pub async fn want(&self, group: GroupId) {
         if !self.all_groups {

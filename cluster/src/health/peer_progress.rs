@@ -106,13 +106,8 @@ impl PeerProgress {
         let value = Bytes::copy_from_slice(&start.to_be_bytes());
         batch.put(Table::Node, keys::start_of(node), value);
         let (done, written) = oneshot::channel();
-        self.commit.submit(
-            batch,
-            Box::new(move |result| {
-                // The caller may have stopped waiting.
-                let _ = done.send(result);
-            }),
-        );
+        let done = Box::new(move |result| drop(done.send(result)));
+        self.commit.submit(batch, done);
         written.await.unwrap_or(Err(StoreError::Closed))?;
         let mut all = self.known.lock();
         let last = all.starts.entry(node).or_default();

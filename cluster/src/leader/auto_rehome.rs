@@ -9,7 +9,7 @@ use folkmoot_consensus::Sequencer;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{Keyspace, Read, StoreError, Table, keys, log, value};
-use folkmoot_wire::proto::{Head, Kind, Row, row};
+use folkmoot_wire::proto::{GroupValue, Head, Kind, Row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, MessageId, RegionId, UserId, limits};
 use tokio::task::yield_now;
@@ -126,11 +126,7 @@ impl AutoRehome {
         }
         let stored = keyspace.get(Table::Rows, &keys::rows::key(group, &RowKey::Group))?;
         let found: Option<Row> = stored.map(value::decode_value).transpose()?;
-        Ok(match found.and_then(|found| found.value) {
-            Some(row::Value::Group(value)) => {
-                senders.better_home(shard.region, value.member_count as usize)
-            }
-            _ => None,
-        })
+        let value = found.and_then(Row::content::<GroupValue>);
+        Ok(value.and_then(|value| senders.better_home(shard.region, value.member_count as usize)))
     }
 }

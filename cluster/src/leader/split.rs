@@ -139,8 +139,8 @@ impl Splitter {
         for child in &waiting {
             let up_to = applied.outbox_acked;
             let begin = command::Op::BeginOutbox(BeginOutbox { up_to });
-            match self.propose(child, begin).await {
-                Ok(()) => drop(done.released.insert(child.id)),
+            match self.shared.router.propose_to_shard(child.id, begin).await {
+                Ok(_) => drop(done.released.insert(child.id)),
                 Err(fault) => {
                     tracing::debug!(shard = child.id.0, %fault, "the new shard cannot deliver its outbox yet: trying again");
                 }
@@ -189,7 +189,7 @@ impl Splitter {
             shard: child.id.0,
         });
         if self.voter.extent.slots().1 >= child.slots.0
-            && let Err(fault) = self.propose(shard, split).await
+            && let Err(fault) = self.shared.router.propose_to_shard(shard.id, split).await
         {
             tracing::info!(shard = shard.id.0, child = child.id.0, %fault, "cannot split the shard now: trying again");
             return false;
@@ -203,11 +203,6 @@ impl Splitter {
             let _ = born.raft.start_election().await;
         }
         false
-    }
-
-    async fn propose(&self, shard: &Shard, op: command::Op) -> Result<(), Fault> {
-        let outcome = self.shared.router.propose_to_shard(shard.id, op);
-        outcome.await.map(drop)
     }
 }
 

@@ -11,12 +11,11 @@ mod run;
 pub(crate) mod wake;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, OnceLock, Weak};
+use std::sync::Arc;
 use std::time::Duration;
 
 use folkmoot_chat::{SWEEPS_MS, dues};
 use folkmoot_consensus::Sequencer;
-use folkmoot_ports::EdgePort;
 use folkmoot_wire::ObjectId;
 use folkmoot_wire::limits::erasure::SWEEPS;
 use futures_util::future::{AbortHandle, abortable};
@@ -41,7 +40,6 @@ const READ_AGAIN: (Duration, Duration) = (Duration::from_secs(1), Duration::from
 pub(crate) struct Sweeper {
     shared: Arc<Shared>,
     pub(crate) port: Arc<NodePort>,
-    pub(crate) edge_port: OnceLock<Weak<dyn EdgePort>>,
     steps: Semaphore,
     /// Allows only one command at a time on this node that removes a person from the user
     /// directory, because each keeps its shard busy for a moment.
@@ -53,7 +51,6 @@ impl Sweeper {
         Arc::new(Self {
             shared,
             port,
-            edge_port: OnceLock::new(),
             steps: Semaphore::new(STEPS_AT_ONCE),
             directory_step: Semaphore::new(1),
         })
@@ -110,8 +107,7 @@ impl Sweeper {
     /// Notifies the nodes that own these files that the entries `seqs` no longer refer to them. If
     /// the notification is lost, those nodes find the unused files later by themselves.
     fn release_files(&self, seqs: Vec<u64>, files: Vec<ObjectId>) {
-        let edge_port = self.edge_port.get().and_then(Weak::upgrade);
-        if let Some(media) = edge_port.and_then(|edge_port| edge_port.media())
+        if let Ok(Some(media)) = self.port.media_service()
             && !files.is_empty()
         {
             media.recalled(seqs, files);

@@ -47,7 +47,7 @@ impl ReadRouter {
     async fn await_block(self: &Arc<Self>, shard: &Shard, group: &GroupId, piece: MissingBlock) {
         let key = (*group, piece.number);
         let mut fetched = {
-            let mut history_fetches = self.history_fetches.0.lock();
+            let mut history_fetches = self.history_fetches.lock();
             let begin = || {
                 let (done, fetched) = watch::channel(());
                 let (read_router, shard) = (Arc::clone(self), shard.clone());
@@ -55,7 +55,7 @@ impl ReadRouter {
                 // up.
                 tokio::spawn(async move {
                     read_router.fetch_block(&shard, &key.0, &piece).await;
-                    read_router.history_fetches.0.lock().remove(&key);
+                    read_router.history_fetches.lock().remove(&key);
                     drop(done);
                 });
                 fetched

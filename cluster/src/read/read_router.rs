@@ -33,8 +33,9 @@ pub struct ReadRouter {
     pub reads: Arc<LocalReads>,
     pub leases: Arc<AuthorityLeases>,
     pub memory: Arc<MemoryRegions>,
-    /// The blocks that are being fetched from the home.
-    pub history_fetches: HistoryFetches,
+    /// The blocks that are being fetched from the home, by group and block number. Dropping the
+    /// sender wakes all who wait for a block.
+    pub history_fetches: Mutex<HashMap<(GroupId, u64), watch::Receiver<()>>>,
 }
 
 impl ReadRouter {
@@ -679,7 +680,3 @@ impl ReadRouter {
         }
     }
 }
-
-/// The blocks that are being fetched. Dropping the sender wakes all who wait for a block.
-#[derive(Default)]
-pub struct HistoryFetches(pub(super) Mutex<HashMap<(GroupId, u64), watch::Receiver<()>>>);

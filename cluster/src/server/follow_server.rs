@@ -3,12 +3,13 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::task::{Context, Poll};
+use std::task::Poll;
 
 use bytes::Bytes;
 use folkmoot_transport::{FrameSend, FramedStream};
 use folkmoot_wire::proto::{FollowPush, FollowRequest, follow_request};
 use folkmoot_wire::{ShardId, limits};
+use futures_util::FutureExt;
 use prost::Message;
 use tokio::time::{MissedTickBehavior, interval, sleep};
 
@@ -110,16 +111,15 @@ fn ended(subscription: u64) -> FollowPush {
 /// Waits for the next push of any subscription. Lower ids have priority: a subscription is served
 /// only when the queues of all lower ids are empty.
 async fn next(subscriptions: &mut Subscriptions) -> NextPush {
-    std::future::poll_fn(|context| poll(subscriptions, context)).await
-}
-
-fn poll(subscriptions: &mut Subscriptions, context: &mut Context<'_>) -> Poll<NextPush> {
-    for (id, subscription) in subscriptions {
-        if let Poll::Ready(push) = subscription.pushes.poll_recv(context) {
-            return Poll::Ready((*id, push));
+    std::future::poll_fn(|context| {
+        for (id, subscription) in subscriptions.iter_mut() {
+            if let Poll::Ready(push) = subscription.pushes.poll_recv(context) {
+                return Poll::Ready((*id, push));
+            }
         }
-    }
-    Poll::Pending
+        Poll::Pending
+    })
+    .await
 }
 
 /// Writes the push `first`, and the pushes that have arrived since. Returns `None` if the stream
@@ -152,10 +152,8 @@ async fn write(
         let frame = Bytes::from(push.encode_to_vec());
         bytes += frame.len();
         frames.push(frame);
-        if bytes < WRITE_BYTES
-            && let Poll::Ready(more) = poll_now(subscriptions)
-        {
-            news = Some(more);
+        if bytes < WRITE_BYTES {
+            news = next(subscriptions).now_or_never();
         }
     }
     tx.send_many(&frames).await.ok()?;
@@ -165,11 +163,4 @@ async fn write(
         }
     }
     Some(())
-}
-
-fn poll_now(subscriptions: &mut Subscriptions) -> Poll<NextPush> {
-    poll(
-        subscriptions,
-        &mut Context::from_waker(std::task::Waker::noop()),
-    )
 }

@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 use std::sync::Arc;
 
-use bytes::Bytes;
 use folkmoot_ports::Progress;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{Command, CursorBatch, command};
@@ -166,15 +165,11 @@ impl CursorBatcher {
     }
 }
 
-/// Combines the changes of one group.
+/// Combines the changes of one group, of which there must be at least one.
 fn command_of(changes: &[Change]) -> Command {
     let change = |(_, user, progress): &Change| progress.change_of(*user);
-    Command {
-        group: changes
-            .first()
-            .map_or_else(Bytes::new, |one| one.0.to_bytes()),
-        op: Some(command::Op::Cursors(CursorBatch {
-            changes: changes.iter().map(change).collect(),
-        })),
-    }
+    let batch = CursorBatch {
+        changes: changes.iter().map(change).collect(),
+    };
+    Command::for_group(&changes[0].0, command::Op::Cursors(batch))
 }

@@ -20,7 +20,7 @@ use super::*;
 use crate::environment::SystemClock;
 use crate::read::authority_lease::AuthorityLeases;
 use crate::read::local_reads::LocalReads;
-use crate::read::read_router::{HistoryFetches, ReadRouter};
+use crate::read::read_router::ReadRouter;
 use crate::replica::change_feed::ChangeFeeds;
 
 pub(crate) const REGION: &str = "here";
@@ -212,7 +212,7 @@ pub(crate) fn reader_with(
         reads: Arc::new(LocalReads::new(Arc::clone(&store), sums, [0; 16])),
         leases: Arc::new(leases.unwrap()),
         memory,
-        history_fetches: HistoryFetches::default(),
+        history_fetches: Default::default(),
     });
     (reader, store, commit)
 }
