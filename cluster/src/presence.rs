@@ -140,7 +140,10 @@ impl PresenceTracker {
         match call.await.map_err(NotDone::Fault)? {
             node_reply::Reply::Presence(answer) => decode_answer(&answer).map_err(NotDone::Fault),
             node_reply::Reply::NotLeader(hint) => Err(NotDone::NotLeader(hint)),
-            _ => Err(NotDone::Fault(Code::Internal.into())),
+            _ => {
+                let detail = "unexpected kind of answer";
+                Err(NotDone::Fault(Fault::new(Code::Internal, detail)))
+            }
         }
     }
 
