@@ -16,7 +16,7 @@ use crate::cluster_port::doubted_clock::clock_is_doubted;
 use crate::shared::Shared;
 use crate::write::outcome::judged;
 
-/// Runs all timed tasks of a shard except moderation reports.
+/// Runs all timed tasks of a shard except moderation reports and sweeps.
 pub(crate) struct LedgerTasks {
     pub shared: Arc<Shared>,
     pub ledger: Arc<dyn Ledger>,
