@@ -18,12 +18,11 @@ use crate::read::archive::Archive;
 use crate::read::authority_lease::AuthorityLeases;
 use crate::read::local_reads::LocalReads;
 use crate::read::log_pages::range_of;
-use crate::read::read_router::{HistoryFetches, ReadRouter};
+use crate::read::read_router::ReadRouter;
 use crate::replica::change_feed::{ChangeFeeds, Publisher};
 use crate::replica::local_replica::LocalReplicas;
 use crate::replica::meta_shard::MetaShard;
 use crate::view::ClusterView;
-use crate::write::apply_version::ApplyVersions;
 use crate::write::router::Router;
 
 /// What this node knows and stores, and how it reads from and writes to the other nodes.
@@ -134,7 +133,7 @@ impl Shared {
             reads: Arc::clone(&reads),
             leases: Arc::clone(&leases),
             memory: Arc::clone(&parts.memory),
-            history_fetches: HistoryFetches::default(),
+            history_fetches: Default::default(),
         });
         Ok(Arc::new(Self {
             archive: Arc::new(Archive::new(
@@ -176,12 +175,6 @@ impl Shared {
         match shard {
             ShardId::META => self.meta.raft(),
             shard => self.local_replicas.get(shard).map(|voter| voter.raft),
-        }
-    }
-
-    pub(crate) fn versions(&self) -> ApplyVersions {
-        ApplyVersions {
-            peers: Arc::clone(&self.peers),
         }
     }
 }

@@ -7,8 +7,8 @@ use folkmoot_ports::{ClusterPort, LogRange};
 pub use folkmoot_replication::meta::{NEARBY, PACKETS};
 use folkmoot_wire::entry::SALT_LEN;
 use folkmoot_wire::proto::{
-    Append, CollectRows, ForApplication, JoinBody, Kind, MemberAuthority, MemberStatus, MetaState,
-    PersonValue, Role, Row, Team, TeamInfo, command, row,
+    Append, CollectRows, ForApplication, JoinBody, Kind, MemberStatus, MetaState, PersonValue,
+    Role, Row, Team, TeamInfo, command, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{
@@ -18,6 +18,7 @@ use prost::Message;
 
 use crate::access::person_of;
 use crate::kinds::{self, UserRight};
+use crate::rows::{authority_of, missing_as_none};
 
 /// The name under which members see what an operator did in the console.
 pub const OPERATOR: &str = "Operator";
@@ -126,10 +127,7 @@ async fn join(
         cluster_port.row_at_home(group, RowKey::Member(user)),
         cluster_port.row_at_home(group, RowKey::Group),
     );
-    let person = match person {
-        Err(fault) if fault.code == Code::NotFound => PersonValue::default(),
-        row => person_of(row?),
-    };
+    let person = person_of(missing_as_none(person)?);
     let has_room = match value?.and_then(|row| row.value) {
         Some(row::Value::Group(value)) => !value.dissolved && value.member_count < value.member_cap,
         _ => false,
@@ -167,13 +165,6 @@ fn may_return(cluster_port: &dyn ClusterPort, member: Option<&Row>) -> bool {
     let authority = authority_of(member);
     (authority.banned_as_member || authority.removed_by_team)
         && bans::status_at(&authority, cluster_port.wall_ms()) == MemberStatus::Left
-}
-
-fn authority_of(member: Option<&Row>) -> MemberAuthority {
-    match member.and_then(|row| row.value.as_ref()) {
-        Some(row::Value::Member(member)) => member.authority.unwrap_or_default(),
-        _ => MemberAuthority::default(),
-    }
 }
 
 /// Removes a user from each group of the team that is linked to an identity provider's group which
@@ -258,12 +249,8 @@ async fn joined_without_team(
     seq: u64,
 ) -> Result<bool, Fault> {
     let range = LogRange {
-        after: seq.saturating_sub(1),
-        before: seq + 1,
         limit: 1,
-        max_bytes: limits::PAGE_BYTES,
-        backward: false,
-        reader: None,
+        ..LogRange::between(seq.saturating_sub(1), seq + 1)
     };
     let page = cluster_port.stored_log(group, range).await?;
     if page.slice.head.as_ref().is_some_and(|head| head.seq < seq) {
@@ -319,12 +306,8 @@ pub async fn note_former_members(
             return Ok(false);
         }
         let range = LogRange {
-            after,
-            before: 0,
             limit: limits::PAGE_ROWS,
-            max_bytes: limits::PAGE_BYTES,
-            backward: false,
-            reader: None,
+            ..LogRange::between(after, 0)
         };
         let page = cluster_port.stored_log(group, range).await?;
         let headers: Vec<_> = page

@@ -13,7 +13,6 @@ use folkmoot_wire::{NodeId, ShardId, limits, proto};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tokio::time::sleep_until;
-use tokio_util::sync::CancellationToken;
 
 use crate::view::ClusterView;
 
@@ -21,7 +20,7 @@ use crate::view::ClusterView;
 const PAGE: usize = 1_024;
 
 #[derive(Default)]
-struct Known {
+struct Records {
     starts: BTreeMap<NodeId, u64>,
     marks: BTreeMap<(ShardId, NodeId), Mark>,
     /// Changed marks that are not in the store yet.
@@ -32,7 +31,7 @@ struct Known {
 pub struct PeerProgress {
     store: Arc<dyn Store>,
     commit: Arc<dyn Commit>,
-    known: Mutex<Known>,
+    known: Mutex<Records>,
 }
 
 fn number(bytes: &[u8]) -> Option<u64> {
@@ -53,7 +52,7 @@ impl PeerProgress {
     /// # Errors
     /// When the store fails.
     pub fn open(store: Arc<dyn Store>, commit: Arc<dyn Commit>) -> Result<Self, StoreError> {
-        let mut known = Known::default();
+        let mut known = Records::default();
         for page in scan_pages(&*store, Table::Node, keys::starts(), PAGE) {
             for (key, value) in &page? {
                 let start = number(value).unwrap_or(0);
@@ -93,7 +92,12 @@ impl PeerProgress {
     ///
     /// # Errors
     /// When the store fails.
-    pub async fn started(&self, node: NodeId, start: u64, before: u64) -> Result<u64, StoreError> {
+    pub async fn record_start(
+        &self,
+        node: NodeId,
+        start: u64,
+        before: u64,
+    ) -> Result<u64, StoreError> {
         let known = self.known.lock().starts.get(&node).copied().unwrap_or(0);
         if start <= known || before < known {
             return Ok(known);
@@ -102,13 +106,8 @@ impl PeerProgress {
         let value = Bytes::copy_from_slice(&start.to_be_bytes());
         batch.put(Table::Node, keys::start_of(node), value);
         let (done, written) = oneshot::channel();
-        self.commit.submit(
-            batch,
-            Box::new(move |result| {
-                // The caller may have stopped waiting.
-                let _ = done.send(result);
-            }),
-        );
+        let done = Box::new(move |result| drop(done.send(result)));
+        self.commit.submit(batch, done);
         written.await.unwrap_or(Err(StoreError::Closed))?;
         let mut all = self.known.lock();
         let last = all.starts.entry(node).or_default();
@@ -132,21 +131,17 @@ impl PeerProgress {
 
     /// Periodically stores new marks until the node stops. A crash loses only the marks of the last
     /// interval, which do not matter because a restored folder is older than that.
-    pub async fn run(self: Arc<Self>, view: Arc<ClusterView>, stop: CancellationToken) {
+    pub async fn run(self: Arc<Self>, view: Arc<ClusterView>) {
         loop {
-            tokio::select! {
-                biased;
-                () = stop.cancelled() => return,
-                () = sleep_until(view.next_beat(limits::MARKS_EVERY)) => {}
-            }
-            if let Err(error) = self.write_down() {
+            sleep_until(view.next_beat(limits::MARKS_EVERY)).await;
+            if let Err(error) = self.store_new_marks() {
                 tracing::error!(%error, "cannot store the progress of other nodes: they may not notice an old data folder");
                 return;
             }
         }
     }
 
-    fn write_down(&self) -> Result<(), StoreError> {
+    fn store_new_marks(&self) -> Result<(), StoreError> {
         let mut batch = Batch::new();
         {
             let mut known = self.known.lock();

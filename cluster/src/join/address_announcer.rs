@@ -10,17 +10,16 @@ use folkmoot_wire::proto::{NodeRecord, UpdateNode, meta_command};
 use folkmoot_wire::version;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout};
-use tokio_util::sync::CancellationToken;
 
 use super::ca_key;
 use super::join_server::Authority;
 use crate::shared::Shared;
 
 /// The pause after a failed attempt.
-const AGAIN: Duration = Duration::from_secs(5);
+const RETRY_PAUSE: Duration = Duration::from_secs(5);
 /// Maximum time to wait for a committed record to arrive at this node. It may never match, because
 /// a leader that runs an older version drops the fields that it does not know.
-const RECORDED: Duration = Duration::from_secs(60);
+const RECORD_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Announces the address of this node.
 pub struct AddressAnnouncer {
@@ -32,18 +31,18 @@ pub struct AddressAnnouncer {
 impl AddressAnnouncer {
     /// Keeps the record up to date until the node stops. Also fetches the key of the CA whenever
     /// this node should have it.
-    pub async fn run(self, ca: Option<Arc<dyn Authority>>, stop: CancellationToken) {
+    pub async fn run(self, ca: Option<Arc<dyn Authority>>) {
         let (ca, obtained) = (ca.as_deref(), Notify::new());
         let obtain = async {
             let Some(ca) = ca else { return };
             loop {
                 ca_key::obtain(&self.shared, ca).await;
                 obtained.notify_one();
-                ca_key::lost(&self.shared, ca).await;
+                // A change of the CA can leave this node without the new key.
+                self.shared.view.wait_until(|| !ca.has_key()).await;
             }
         };
-        let work = async { tokio::join!(obtain, self.announce(ca, &obtained)) };
-        let _ = stop.run_until_cancelled(work).await;
+        tokio::join!(obtain, self.announce(ca, &obtained));
     }
 
     async fn announce(&self, ca: Option<&dyn Authority>, obtained: &Notify) {
@@ -60,7 +59,10 @@ impl AddressAnnouncer {
             };
             let is_outdated =
                 |held: &NodeRecord| held.has_ca != has_ca || held.apply_version < apply_version;
-            if let Some(record) = held.as_ref().and_then(|held| moved(held, &self.record)) {
+            if let Some(record) = held
+                .as_ref()
+                .and_then(|held| with_new_addresses(held, &self.record))
+            {
                 self.record(record).await;
             } else if (held.as_ref()).is_some_and(|held| lacks_keys_or_site(held, &self.record)) {
                 self.announce_keys_and_site().await;
@@ -97,16 +99,14 @@ impl AddressAnnouncer {
 
     /// Proposes a record, and pauses until this node's replica has it.
     async fn record(&self, record: NodeRecord) {
-        let mut changed = self.shared.view.watch();
         let op = meta_command::Op::UpdateNode(UpdateNode {
             node: Some(record.clone()),
         });
         if self.shared.change_meta(op).await.is_err() {
-            return sleep(AGAIN).await;
+            return sleep(RETRY_PAUSE).await;
         }
         let has_arrived = || self.shared.view.placement().node(self.shared.me) == Some(&record);
-        let arrives = async { while !has_arrived() && changed.changed().await.is_ok() {} };
-        let _ = timeout(RECORDED, arrives).await;
+        let _ = timeout(RECORD_TIMEOUT, self.shared.view.wait_until(has_arrived)).await;
     }
 }
 
@@ -120,7 +120,7 @@ fn lacks_keys_or_site(held: &NodeRecord, now: &NodeRecord) -> bool {
 
 /// The stored record `held`, updated with the current addresses and `follows_all`. `None` if
 /// nothing has changed.
-fn moved(held: &NodeRecord, now: &NodeRecord) -> Option<NodeRecord> {
+fn with_new_addresses(held: &NodeRecord, now: &NodeRecord) -> Option<NodeRecord> {
     let record = NodeRecord {
         quic_addr: now.quic_addr.clone(),
         gossip_addr: now.gossip_addr.clone(),

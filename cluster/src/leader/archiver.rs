@@ -26,6 +26,7 @@ const GROUPS: usize = 4;
 /// Maximum pause after a failure if an erasure is waiting for the archiver.
 const PAUSE_FOR_ERASURE: Duration = Duration::from_mins(5);
 
+/// Moves the old entries of one shard into the archive while this node leads the shard.
 pub(crate) struct Archiver {
     cuts: Cuts,
     shared: Arc<Shared>,
@@ -87,9 +88,8 @@ impl Archiver {
     }
 
     async fn wait_for_other_setting(&self, known: Option<ArchiveSetting>) {
-        let mut view = self.shared.view.watch();
-        // `changed` cannot fail, because this task keeps the sender alive.
-        while self.setting() == known && view.changed().await.is_ok() {}
+        let has_changed = || self.setting() != known;
+        self.shared.view.wait_until(has_changed).await;
     }
 
     /// Updates the archive for all groups of the shard. Returns whether another scan should follow

@@ -9,7 +9,7 @@ use folkmoot_consensus::Sequencer;
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{Keyspace, Read, StoreError, Table, keys, log, value};
-use folkmoot_wire::proto::{Head, Kind, Row, row};
+use folkmoot_wire::proto::{GroupValue, Head, Kind, Row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{GroupId, MessageId, RegionId, UserId, limits};
 use tokio::task::yield_now;
@@ -33,24 +33,24 @@ impl AutoRehome {
     pub async fn run(self) {
         loop {
             sleep(limits::FOLLOW_PEOPLE_EVERY).await;
-            self.look().await;
+            self.scan_led_shards().await;
         }
     }
 
     /// Starts a move for each group that has a better home, in the shards that this node leads.
-    async fn look(&self) {
+    async fn scan_led_shards(&self) {
         let placement = self.shared.view.placement();
         for shard in placement.shards() {
             let led = self.shared.local_replicas.get(shard.id);
             if led.is_some_and(|voter| voter.raft.status().is_leader)
-                && let Err(error) = self.look_at(&placement, shard).await
+                && let Err(error) = self.scan_shard(&placement, shard).await
             {
                 tracing::error!(shard = shard.id.0, %error, "cannot read the groups of this shard: they stay in this region");
             }
         }
     }
 
-    async fn look_at(&self, placement: &Placement, shard: &Shard) -> Result<(), StoreError> {
+    async fn scan_shard(&self, placement: &Placement, shard: &Shard) -> Result<(), StoreError> {
         let (mut from, to) = keys::slots::range(shard.region, shard.slots.0, shard.slots.1);
         loop {
             let page = {
@@ -126,11 +126,7 @@ impl AutoRehome {
         }
         let stored = keyspace.get(Table::Rows, &keys::rows::key(group, &RowKey::Group))?;
         let found: Option<Row> = stored.map(value::decode_value).transpose()?;
-        Ok(match found.and_then(|found| found.value) {
-            Some(row::Value::Group(value)) => {
-                senders.better_home(shard.region, value.member_count as usize)
-            }
-            _ => None,
-        })
+        let value = found.and_then(Row::content::<GroupValue>);
+        Ok(value.and_then(|value| senders.better_home(shard.region, value.member_count as usize)))
     }
 }

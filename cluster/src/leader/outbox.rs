@@ -9,7 +9,6 @@ use std::time::Duration;
 use folkmoot_chat::{Pending, pending};
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
-use folkmoot_storage::Store;
 use folkmoot_wire::proto::{Command, OutboxAck, command};
 use folkmoot_wire::{Code, Fault, GroupId, RegionId, ShardId};
 use futures_util::future::{FutureExt, join_all, try_join_all};
@@ -17,12 +16,10 @@ use parking_lot::Mutex;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
-use tokio_util::sync::CancellationToken;
 
-use crate::read::read_router::ReadRouter;
 use crate::replica::local_replica::LocalReplica;
+use crate::shared::Shared;
 use crate::write::home_search::final_results;
-use crate::write::router::Router;
 
 /// Maximum number of deliveries in one round: as many as a payload can hold.
 const ROUND: usize = 1_024;
@@ -40,27 +37,19 @@ pub struct Outbox {
     pub added: watch::Receiver<(u64, u64)>,
     /// Notified when a move or a split waits for the deliveries to be acknowledged.
     pub awaited: Arc<Notify>,
-    pub store: Arc<dyn Store>,
-    /// Sends commands to other shards.
-    pub router: Arc<Router>,
-    /// Used to find the shard of each target group.
-    pub reader: Arc<ReadRouter>,
+    pub(crate) shared: Arc<Shared>,
 }
 
 impl Outbox {
     /// Delivers until the node stops.
-    pub async fn run(self, stop: CancellationToken) {
+    pub async fn run(self) {
         loop {
-            tokio::select! {
-                biased;
-                () = stop.cancelled() => return,
-                () = self.voter.raft.wait_until_leading() => {}
-            }
+            self.voter.raft.wait_until_leading().await;
             let leader = Arc::new(Leader {
                 outbox: self.clone(),
                 progress: Mutex::default(),
             });
-            let _ = stop.run_until_cancelled(leader.run()).await;
+            leader.run().await;
         }
     }
 
@@ -75,7 +64,7 @@ impl Outbox {
             target, command, ..
         } in waiting
         {
-            let shard = self.reader.view.home_of(&target).ok_or_else(|| {
+            let shard = self.shared.view.home_of(&target).ok_or_else(|| {
                 Fault::new(Code::Unavailable, format!("no shard holds {target} yet"))
             })?;
             by_shard
@@ -83,7 +72,7 @@ impl Outbox {
                 .or_default()
                 .push((target, command));
         }
-        let placement = self.reader.view.placement();
+        let placement = self.shared.view.placement();
         let shards = by_shard.into_iter().filter_map(|(id, deliveries)| {
             let shard = placement.shard(id)?;
             Some(self.deliver_to(shard, deliveries))
@@ -100,9 +89,10 @@ impl Outbox {
         deliveries: Vec<(GroupId, Command)>,
     ) -> Result<(), Fault> {
         let (targets, commands): (Vec<_>, Vec<_>) = deliveries.into_iter().unzip();
-        let outcomes = self.router.propose(shard, commands).await?;
+        let outcomes = self.shared.router.propose(shard, commands).await?;
         let outcomes = targets.into_iter().zip(outcomes);
-        let results = final_results(&self.router, &self.reader, shard.id, outcomes).await;
+        let (router, read_router) = (&self.shared.router, &self.shared.read_router);
+        let results = final_results(router, read_router, shard.id, outcomes).await;
         let is_accepted = |result: &Option<Result<_, Fault>>| match result {
             Some(Ok(_)) => true,
             // An older node does not know this kind of effect yet. Other refusals are final.
@@ -114,9 +104,10 @@ impl Outbox {
 
     async fn acknowledge(&self, up_to: u64) -> Result<(), Fault> {
         let ack = Command::for_shard(command::Op::OutboxAck(OutboxAck { up_to }));
-        let placement = self.reader.view.placement();
+        let placement = self.shared.view.placement();
         let shard = placement.shard(self.voter.id).ok_or(Code::Unavailable)?;
-        self.router.propose(shard, vec![ack]).await.map(|_| ())
+        self.shared.router.propose(shard, vec![ack]).await?;
+        Ok(())
     }
 }
 
@@ -177,7 +168,7 @@ impl Leader {
         if let Some(last) = waiting.last() {
             let up_to = last.number;
             let refused = self.deliver(waiting).await;
-            let behind = self.progress.lock().read_on(up_to, refused);
+            let behind = self.progress.lock().record_page(up_to, refused);
             for part in behind {
                 late.spawn(Arc::clone(self).catch_up(part));
             }
@@ -186,7 +177,7 @@ impl Leader {
     }
 
     fn page(&self, after: u64) -> Result<Vec<Pending>, Fault> {
-        let (store, shard) = (&*self.outbox.store, self.outbox.voter.id);
+        let (store, shard) = (&*self.outbox.shared.store, self.outbox.voter.id);
         pending(store, shard, after, ROUND).map_err(crate::read::local_reads::storage)
     }
 
@@ -226,7 +217,7 @@ impl Leader {
             let Some(from) = self.progress.lock().behind(part) else {
                 return;
             };
-            match self.next_for(part, from).await {
+            match self.deliver_page_to(part, from).await {
                 Ok(to) => self.progress.lock().catch_up(part, to),
                 Err(_) => sleep(PAUSE).await,
             }
@@ -234,7 +225,7 @@ impl Leader {
     }
 
     /// Delivers one page to a part, and returns the number of the page's last delivery.
-    async fn next_for(&self, part: Part, from: u64) -> Result<u64, Fault> {
+    async fn deliver_page_to(&self, part: Part, from: u64) -> Result<u64, Fault> {
         let mut waiting = self.page(from)?;
         let to = waiting.last().ok_or(Code::Unavailable)?.number;
         waiting.retain(|delivery| part_of(&delivery.target) == part);
@@ -319,7 +310,7 @@ impl Progress {
 
     /// Records that everything up to `to` was delivered, except to the parts in `refused`. Returns
     /// the parts that have newly fallen behind.
-    pub(crate) fn read_on(&mut self, to: u64, refused: BTreeSet<Part>) -> Vec<Part> {
+    pub(crate) fn record_page(&mut self, to: u64, refused: BTreeSet<Part>) -> Vec<Part> {
         let from = std::mem::replace(&mut self.read, to);
         let mut fallen = Vec::new();
         for part in refused {

@@ -11,7 +11,7 @@ use folkmoot_chat::{HomeRecord, home_record, home_records};
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::Shard;
 use folkmoot_replication::rehome::{At, Next, Rehoming, announcement, leftovers};
-use folkmoot_storage::{Keyspace, Store, StoreError};
+use folkmoot_storage::{Keyspace, StoreError};
 use folkmoot_wire::proto::{Command, HomePhase, HomeState, StoredHome, outcome};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, limits};
 use futures_util::stream::{FuturesUnordered, StreamExt};
@@ -20,14 +20,12 @@ use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::replica::local_replica::LocalReplica;
-use crate::view::ClusterView;
-use crate::write::outcome::judged;
-use crate::write::router::Router;
+use crate::shared::Shared;
 
 /// Number of records that are read at once.
 const PAGE: usize = 256;
 /// After this many unanswered steps in a row, other moves take their turn.
-const UNANSWERED: u32 = 3;
+const UNANSWERED_MAX: u32 = 3;
 
 /// Moves groups out of one shard.
 pub struct Rehomer {
@@ -36,9 +34,7 @@ pub struct Rehomer {
     pub has_moves: watch::Receiver<bool>,
     /// Asks the shard's outbox to acknowledge its deliveries at once.
     pub outbox_awaited: Arc<Notify>,
-    pub store: Arc<dyn Store>,
-    pub router: Arc<Router>,
-    pub view: Arc<ClusterView>,
+    pub(crate) shared: Arc<Shared>,
     /// The groups that this replica has announced to their birth shards, each with the lost shard
     /// that made it necessary.
     pub announced: Mutex<BTreeMap<GroupId, ShardId>>,
@@ -50,18 +46,18 @@ impl Rehomer {
         let mut after = None;
         let mut moving = BTreeSet::new();
         let mut moves = FuturesUnordered::new();
-        let mut left: BTreeMap<GroupId, Patience> = BTreeMap::new();
+        let mut left: BTreeMap<GroupId, MoveTimers> = BTreeMap::new();
         loop {
             tokio::select! {
                 biased;
-                Some((group, patience)) = moves.next() => {
+                Some((group, timers)) = moves.next() => {
                     moving.remove(&group);
-                    if let Some(patience) = patience {
-                        left.insert(group, patience);
+                    if let Some(timers) = timers {
+                        left.insert(group, timers);
                     }
                 }
-                () = self.next_look() => {
-                    let page = match home_records(&*self.store, self.voter.id, after.as_ref(), PAGE) {
+                () = self.wait_for_next_scan() => {
+                    let page = match home_records(&*self.shared.store, self.voter.id, after.as_ref(), PAGE) {
                         Ok(page) => page,
                         Err(error) => {
                             tracing::error!(shard = self.voter.id.0, %error, "cannot read the records of moves: no group moves");
@@ -69,11 +65,11 @@ impl Rehomer {
                         }
                     };
                     after = page.last().filter(|_| page.len() == PAGE).map(|last| last.group);
-                    for record in self.to_do(page, &left) {
+                    for record in self.unfinished_moves(page, &left) {
                         let room = moves.len() < limits::REHOMES_AT_ONCE;
                         if room && moving.insert(record.group) {
-                            let patience = left.remove(&record.group);
-                            moves.push(self.one(record, patience));
+                            let timers = left.remove(&record.group);
+                            moves.push(self.process_record(record, timers));
                         }
                     }
                 }
@@ -82,18 +78,22 @@ impl Rehomer {
     }
 
     /// Waits until this node leads a shard with records of moves, and it is time to read them.
-    async fn next_look(&self) {
+    async fn wait_for_next_scan(&self) {
         // This fails only when the replica ends.
         let _ = self.has_moves.clone().wait_for(|has| *has).await;
-        sleep_until(self.view.next_beat(limits::REHOME_EVERY)).await;
+        sleep_until(self.shared.view.next_beat(limits::REHOME_EVERY)).await;
         self.voter.raft.wait_until_leading().await;
     }
 
     /// The unfinished moves in `page`. Moves whose other shard did not answer come last, so that
     /// they do not block the others.
-    fn to_do(&self, page: Vec<HomeRecord>, left: &BTreeMap<GroupId, Patience>) -> Vec<HomeRecord> {
+    fn unfinished_moves(
+        &self,
+        page: Vec<HomeRecord>,
+        left: &BTreeMap<GroupId, MoveTimers>,
+    ) -> Vec<HomeRecord> {
         let mut to_do = page;
-        to_do.retain(|record| self.is_to_do(record));
+        to_do.retain(|record| self.is_unfinished(record));
         to_do.sort_by_key(|record| left.contains_key(&record.group));
         to_do
     }
@@ -104,11 +104,11 @@ impl Rehomer {
 
     /// Drives one move, or cleans up after a finished one. Returns the group and, if the move was
     /// paused because a shard does not answer, the timers with which it continues later.
-    async fn one(
+    async fn process_record(
         &self,
         record: HomeRecord,
-        patience: Option<Patience>,
-    ) -> (GroupId, Option<Patience>) {
+        timers: Option<MoveTimers>,
+    ) -> (GroupId, Option<MoveTimers>) {
         let group = record.group;
         let left = self.leftovers(&record);
         if !left.is_empty() {
@@ -119,16 +119,16 @@ impl Rehomer {
             self.announce(&record).await;
             return (group, None);
         }
-        let patience = patience.filter(|patience| patience.epoch == record.home.epoch);
-        let patience = patience.unwrap_or_else(|| Patience::new(&record.home));
-        let left = self.drive(&record, patience).await.unwrap_or_else(|error| {
+        let timers = timers.filter(|timers| timers.epoch == record.home.epoch);
+        let timers = timers.unwrap_or_else(|| MoveTimers::new(&record.home));
+        let left = self.drive(&record, timers).await.unwrap_or_else(|error| {
             tracing::error!(shard = self.voter.id.0, %group, %error, "cannot read the group: its move waits");
             None
         });
         (group, left)
     }
 
-    fn is_to_do(&self, record: &HomeRecord) -> bool {
+    fn is_unfinished(&self, record: &HomeRecord) -> bool {
         is_leaving(record)
             || !self.leftovers(record).is_empty()
             || self.due_announcement(record).is_some()
@@ -137,7 +137,7 @@ impl Rehomer {
     /// The command that tells the birth shard of a group's home, and the lost shard that makes it
     /// necessary: that shard may have been the birth shard, or a former home that had yet to tell it.
     fn due_announcement(&self, record: &HomeRecord) -> Option<(Command, ShardId)> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let lost = placement.last_loss_for(&record.group)?;
         let birth = placement.birth_shard(&record.group)?.id;
         let command = announcement(record, self.voter.id, birth)?;
@@ -161,7 +161,7 @@ impl Rehomer {
 
     /// The commands that clean up after a finished move, each with the shard that must apply it.
     fn leftovers(&self, record: &HomeRecord) -> Vec<(At, Command)> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let birth = placement.birth_shard(&record.group);
         birth.map_or_else(Vec::new, |birth| leftovers(record, self.voter.id, birth.id))
     }
@@ -183,22 +183,22 @@ impl Rehomer {
     async fn drive(
         &self,
         record: &HomeRecord,
-        mut patience: Patience,
-    ) -> Result<Option<Patience>, StoreError> {
+        mut timers: MoveTimers,
+    ) -> Result<Option<MoveTimers>, StoreError> {
         let (group, own) = (record.group, self.voter.id);
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let Some(shard) = placement.shard(own) else {
             return Ok(None);
         };
-        let keyspace = Keyspace::new(&*self.store, shard.region);
+        let keyspace = Keyspace::new(&*self.shared.store, shard.region);
         let mut rehoming = Rehoming::new(own, record);
         let mut unanswered = 0;
         tracing::info!(shard = own.0, %group, to = rehoming.to().0, "moving the group to another shard");
         while self.leads() {
-            let Some(home) = home_record(&*self.store, own, &group)? else {
+            let Some(home) = home_record(&*self.shared.store, own, &group)? else {
                 return Ok(None); // A split gave the group to another shard, which continues.
             };
-            if !rehoming.is_given_up() && patience.is_over(&home) {
+            if !rehoming.is_given_up() && timers.has_timed_out(&home) {
                 tracing::warn!(shard = own.0, %group, to = rehoming.to().0, "the move takes too long: cancelling it");
                 rehoming.give_up();
             }
@@ -213,7 +213,7 @@ impl Rehomer {
                     sleep(limits::HOME_HOP_PAUSE).await;
                 }
                 Next::Done => {
-                    self.ended(&group, &home);
+                    self.record_end(&group, &home);
                     return Ok(None);
                 }
                 Next::Propose(at, command) => {
@@ -228,8 +228,8 @@ impl Rehomer {
                         sleep(limits::HOME_HOP_PAUSE).await;
                     }
                     rehoming.answered(at, &command, answer);
-                    if unanswered == UNANSWERED {
-                        return Ok(Some(patience));
+                    if unanswered == UNANSWERED_MAX {
+                        return Ok(Some(timers));
                     }
                 }
             }
@@ -239,13 +239,13 @@ impl Rehomer {
 
     /// Whether a move crosses a border. A jurisdiction may have been set after the move began.
     fn crosses_border(&self, from: &Shard, group: &GroupId, to: ShardId) -> bool {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let to = placement.shard_since(to, group);
         to.is_some_and(|to| placement.crosses_border(from.region, to.region))
     }
 
     /// Counts and logs a move that has completed or was cancelled.
-    fn ended(&self, group: &GroupId, home: &StoredHome) {
+    fn record_end(&self, group: &GroupId, home: &StoredHome) {
         let (shard, counts) = (self.voter.id.0, &self.voter.moves);
         if home.phase() == HomePhase::Gone {
             counts.moved.fetch_add(1, Ordering::Relaxed);
@@ -257,7 +257,7 @@ impl Rehomer {
     }
 
     fn shard_at(&self, at: At, group: &GroupId, target: ShardId) -> Option<Shard> {
-        let placement = self.view.placement();
+        let placement = self.shared.view.placement();
         let shard = match at {
             At::Source => placement.shard(self.voter.id),
             At::Target => placement.shard_since(target, group),
@@ -269,7 +269,7 @@ impl Rehomer {
     async fn propose(&self, shard: Option<&Shard>, command: &Command) -> Result<HomeState, Fault> {
         let gone = || Fault::new(Code::Unavailable, "the shard is not placed");
         let shard = shard.ok_or_else(gone)?;
-        propose_step(&self.router, &self.view, shard, command.clone()).await
+        propose_step(&self.shared, shard, command.clone()).await
     }
 }
 
@@ -279,21 +279,19 @@ fn is_leaving(record: &HomeRecord) -> bool {
 
 /// Proposes one step of a move. Returns the shard's new record of the group.
 pub(crate) async fn propose_step(
-    router: &Router,
-    view: &ClusterView,
+    shared: &Shared,
     shard: &Shard,
     command: Command,
 ) -> Result<HomeState, Fault> {
     let mut shard = shard.clone();
     for _ in 0..2 {
-        let outcomes = router.propose(&shard, vec![command.clone()]).await?;
-        let outcome = outcomes.into_iter().next().map(judged).transpose()?;
-        match outcome.and_then(|outcome| outcome.result) {
+        let outcome = shared.router.propose_one(&shard, command.clone()).await?;
+        match outcome.result {
             Some(outcome::Result::HomeState(state)) => return Ok(state),
             // A split gave the group's slot to another shard, which this node does not
             // know yet.
             Some(outcome::Result::Moved(moved)) => {
-                let there = view.placement().shard(ShardId(moved.shard)).cloned();
+                let there = shared.view.placement().shard(ShardId(moved.shard)).cloned();
                 shard = there.ok_or(Code::Unavailable)?;
             }
             _ => return Err(Code::Internal.into()),
@@ -303,14 +301,14 @@ pub(crate) async fn propose_step(
 }
 
 /// Tracks how long a move has taken, to enforce its timeouts.
-struct Patience {
+struct MoveTimers {
     epoch: u64,
     began: Instant,
     /// When this node first saw the move in the phase `Fenced`, which has its own timeout.
     fenced: Option<Instant>,
 }
 
-impl Patience {
+impl MoveTimers {
     fn new(home: &StoredHome) -> Self {
         let now = Instant::now();
         Self {
@@ -321,7 +319,7 @@ impl Patience {
     }
 
     /// Whether the move has timed out in its current phase.
-    fn is_over(&mut self, home: &StoredHome) -> bool {
+    fn has_timed_out(&mut self, home: &StoredHome) -> bool {
         if home.phase() == HomePhase::Fenced {
             let fenced = self.fenced.get_or_insert_with(Instant::now);
             return fenced.elapsed() > limits::REHOME_FENCED;

@@ -17,9 +17,9 @@ use crate::shared::Shared;
 /// A move that has started.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Begun {
-    /// The old shard, and its region.
+    /// The id of the old shard, and the name of its region.
     pub from: (u32, String),
-    /// The new shard, and its region.
+    /// The id of the new shard, and the name of its region.
     pub to: (u32, String),
     /// The epoch of the group's move.
     pub epoch: u64,
@@ -46,7 +46,7 @@ impl RehomeRequests {
             to_shard: to.id.0,
         });
         let command = Command::for_group(&group, op);
-        let state = propose_step(&self.shared.router, &self.shared.view, &from, command).await?;
+        let state = propose_step(&self.shared, &from, command).await?;
         let name = |shard: &Shard| {
             let name = placement.region_name(shard.region).unwrap_or_default();
             (shard.id.0, name.to_owned())

@@ -10,38 +10,31 @@ use std::time::Duration;
 use folkmoot_chat::applied;
 use folkmoot_consensus::Sequencer;
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_storage::Store;
 use folkmoot_wire::proto::{
-    BeginOutbox, Command, MetaCommand, SettleSplit, SplitOff, SplitShard, StoredApplied, command,
-    meta_command,
+    BeginOutbox, SettleSplit, SplitOff, SplitShard, StoredApplied, command, meta_command,
 };
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot};
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep, timeout_at};
 
-use crate::environment::Stamps;
-use crate::replica::local_replica::{LocalReplica, LocalReplicas};
-use crate::replica::meta_shard::MetaShard;
+use crate::replica::local_replica::LocalReplica;
 use crate::shared::Shared;
-use crate::view::ClusterView;
-use crate::write::outcome::judged;
-use crate::write::router::Router;
 
 /// Interval between checks during a split.
-const LOOK: Duration = Duration::from_millis(100);
+const ACTIVE_INTERVAL: Duration = Duration::from_millis(100);
 /// Interval between checks after a split, until the log is purged and the new outboxes are
 /// released.
-const SELDOM: Duration = Duration::from_secs(2);
+const CLEANUP_INTERVAL: Duration = Duration::from_secs(2);
 /// Interval between checks while there is no split.
-const IDLE: Duration = Duration::from_secs(10);
+const IDLE_INTERVAL: Duration = Duration::from_secs(10);
 /// The leader waits this long for voters that have not applied the split.
-const PATIENCE: Duration = Duration::from_secs(60);
+const VOTER_WAIT: Duration = Duration::from_secs(60);
 /// How long the purge after a split waits for the backup.
-const BACKUP_PATIENCE: Duration = Duration::from_secs(30);
+const BACKUP_WAIT: Duration = Duration::from_secs(30);
 
 /// The progress after a split, so that steps are not repeated.
 #[derive(Default)]
-struct Done {
+struct Cleanup {
     /// The index up to which the log must be purged, and when the first attempt was made.
     purging: Option<(u64, Instant)>,
     /// New shards that may deliver their outboxes.
@@ -53,25 +46,22 @@ pub struct Splitter {
     pub voter: LocalReplica,
     /// Asks the shard's outbox to acknowledge its deliveries at once.
     pub outbox_awaited: Arc<Notify>,
-    pub local_replicas: Arc<LocalReplicas>,
-    pub store: Arc<dyn Store>,
-    pub router: Arc<Router>,
-    pub meta: Arc<MetaShard>,
-    pub view: Arc<ClusterView>,
-    pub stamps: Arc<Stamps>,
+    pub(crate) shared: Arc<Shared>,
 }
 
 impl Splitter {
     /// Runs until the replica ends.
     pub async fn run(self) {
-        let mut changed = self.view.watch();
-        let mut done = Done::default();
+        let mut changed = self.shared.view.watch();
+        let mut done = Cleanup::default();
         loop {
             changed.mark_unchanged();
-            match self.look(&mut done).await {
+            match self.advance(&mut done).await {
                 Some(pause) => sleep(pause).await,
                 // The leader can change without a change of the view.
-                None => drop(timeout_at(self.view.next_beat(IDLE), changed.changed()).await),
+                None => drop(
+                    timeout_at(self.shared.view.next_beat(IDLE_INTERVAL), changed.changed()).await,
+                ),
             }
         }
     }
@@ -82,26 +72,26 @@ impl Splitter {
 
     /// Takes the next steps. Returns the pause before the next check, if the split is not
     /// complete.
-    async fn look(&self, done: &mut Done) -> Option<Duration> {
-        let placement = self.view.placement();
+    async fn advance(&self, done: &mut Cleanup) -> Option<Duration> {
+        let placement = self.shared.view.placement();
         let shard = placement.shard(self.voter.id)?;
-        let applied = match applied(&*self.store, shard.id) {
+        let applied = match applied(&*self.shared.store, shard.id) {
             Ok(applied) => applied.unwrap_or_default(),
             Err(error) => {
                 tracing::error!(shard = shard.id.0, %error, "cannot read the applied state: splits of this shard wait");
                 return None;
             }
         };
-        let settled = !shard.unborn || (self.leads() && self.settle(shard).await);
+        let settled = !shard.unborn || (self.leads() && self.report_completion(shard).await);
         let split = match child_of(&placement, shard.id) {
             Some(child) => self.split_off(shard, child).await,
             None => true,
         };
         let purged = self.purge(shard, applied.split_at, done).await;
-        let released = self.release(&placement, &applied, done).await;
+        let released = self.release_outboxes(&placement, &applied, done).await;
         match settled && split {
-            false => Some(LOOK),
-            true => (!purged || !released).then_some(SELDOM),
+            false => Some(ACTIVE_INTERVAL),
+            true => (!purged || !released).then_some(CLEANUP_INTERVAL),
         }
     }
 
@@ -110,7 +100,7 @@ impl Splitter {
     /// A later replica must not replay older entries: they change slots that now belong to the new
     /// shard. The leader first waits a while for its voters, because a voter that lacks purged
     /// entries needs a whole snapshot.
-    async fn purge(&self, shard: &Shard, at: u64, done: &mut Done) -> bool {
+    async fn purge(&self, shard: &Shard, at: u64, done: &mut Cleanup) -> bool {
         if at == 0 {
             return true;
         }
@@ -120,11 +110,11 @@ impl Splitter {
         };
         let matched = self.voter.raft.membership().matched;
         let has = |node: &NodeId| matched.get(node).is_none_or(|matched| *matched >= at);
-        if self.leads() && !shard.voters.iter().all(has) && since.elapsed() < PATIENCE {
+        if self.leads() && !shard.voters.iter().all(has) && since.elapsed() < VOTER_WAIT {
             return false;
         }
         // Stop waiting for the backup: a gap in a backup that is failing is the smaller harm.
-        if since.elapsed() >= BACKUP_PATIENCE && self.voter.raft.is_purge_waiting() {
+        if since.elapsed() >= BACKUP_WAIT && self.voter.raft.is_purge_waiting() {
             self.voter.raft.keep_log_after(Some(at));
         }
         self.voter.raft.purge(at).await.unwrap_or(true)
@@ -132,11 +122,11 @@ impl Splitter {
 
     /// Lets the new shards deliver their outboxes, once this shard has delivered everything from
     /// before the split. Returns whether no new shard is still waiting for that.
-    async fn release(
+    async fn release_outboxes(
         &self,
         placement: &Placement,
         applied: &StoredApplied,
-        done: &mut Done,
+        done: &mut Cleanup,
     ) -> bool {
         let children = placement.shards().filter(|shard| {
             let born = shard.parent == Some(self.voter.id) && !shard.unborn;
@@ -149,8 +139,8 @@ impl Splitter {
         for child in &waiting {
             let up_to = applied.outbox_acked;
             let begin = command::Op::BeginOutbox(BeginOutbox { up_to });
-            match self.propose(child, begin).await {
-                Ok(()) => drop(done.released.insert(child.id)),
+            match self.shared.router.propose_to_shard(child.id, begin).await {
+                Ok(_) => drop(done.released.insert(child.id)),
                 Err(fault) => {
                     tracing::debug!(shard = child.id.0, %fault, "the new shard cannot deliver its outbox yet: trying again");
                 }
@@ -162,16 +152,13 @@ impl Splitter {
     }
 
     /// Reports to the meta shard that the new shard exists. Returns whether the report has arrived.
-    async fn settle(&self, shard: &Shard) -> bool {
+    async fn report_completion(&self, shard: &Shard) -> bool {
         let settled = SettleSplit {
             shard: shard.id.0,
             change: shard.change,
         };
-        let command = MetaCommand {
-            now_ms: self.stamps.wall_ms(),
-            op: Some(meta_command::Op::SettleSplit(settled)),
-        };
-        match self.router.meta(&self.meta, command).await {
+        let op = meta_command::Op::SettleSplit(settled);
+        match self.shared.change_meta(op).await {
             Ok(_) => {
                 let parent = shard.parent.map_or(0, |parent| parent.0);
                 tracing::info!(
@@ -202,27 +189,20 @@ impl Splitter {
             shard: child.id.0,
         });
         if self.voter.extent.slots().1 >= child.slots.0
-            && let Err(fault) = self.propose(shard, split).await
+            && let Err(fault) = self.shared.router.propose_to_shard(shard.id, split).await
         {
             tracing::info!(shard = shard.id.0, child = child.id.0, %fault, "cannot split the shard now: trying again");
             return false;
         }
         // The outbox of the new shard waits for that of this shard.
         self.outbox_awaited.notify_one();
-        if let Some(born) = self.local_replicas.get(child.id)
+        if let Some(born) = self.shared.local_replicas.get(child.id)
             && born.raft.status().leader.is_none()
         {
             // If this election fails, the voters start another one soon.
             let _ = born.raft.start_election().await;
         }
         false
-    }
-
-    async fn propose(&self, shard: &Shard, op: command::Op) -> Result<(), Fault> {
-        let command = Command::for_shard(op);
-        let outcomes = self.router.propose(shard, vec![command]).await?;
-        let outcome = outcomes.into_iter().next().ok_or(Code::Internal)?;
-        judged(outcome).map(drop)
     }
 }
 

@@ -6,17 +6,15 @@ use std::time::Duration;
 
 use folkmoot_chat::{Due, dues};
 use folkmoot_consensus::Sequencer;
-use folkmoot_storage::Store;
 use folkmoot_wire::proto::{Command, StoredDue, command};
 use folkmoot_wire::{Code, Fault, retry};
 use futures_util::future::join_all;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use crate::environment::Stamps;
+use crate::read::local_reads::storage;
 use crate::replica::local_replica::LocalReplica;
-use crate::view::ClusterView;
-use crate::write::router::Router;
+use crate::shared::Shared;
 
 /// Maximum number of tasks in one round. They run concurrently.
 const ROUND: usize = 64;
@@ -26,13 +24,13 @@ const GATHER: Duration = Duration::from_millis(20);
 /// Interval at which the wall clock is read again, because it can jump.
 const CHECK_CLOCK: Duration = Duration::from_secs(1);
 /// The first and the maximum delay before a failed task is retried.
-const AGAIN_MS: (u64, u64) = (500, 30_000);
+const RETRY_MS: (u64, u64) = (500, 30_000);
 /// How far back a normal read looks for due tasks. A new task is rarely due longer ago than this.
 const LATE_MS: u64 = 60_000;
 /// Interval at which all tasks are read, including those that were due more than [`LATE_MS`] ago.
-const READ_ALL: Duration = Duration::from_mins(1);
+const READ_ALL_EVERY: Duration = Duration::from_mins(1);
 /// The pause after a failure that [stops all tasks](Work::stops_all).
-const STOPPED: Duration = Duration::from_secs(5);
+const STOPPED_PAUSE: Duration = Duration::from_secs(5);
 
 /// A kind of task. Each kind is stored in its own range of due times, so that no kind waits for
 /// another.
@@ -58,17 +56,14 @@ pub(crate) struct Tasks<W> {
     pub voter: LocalReplica,
     /// Changes when the shard may have new tasks.
     pub added: watch::Receiver<u64>,
-    pub store: Arc<dyn Store>,
-    pub router: Arc<Router>,
-    pub view: Arc<ClusterView>,
-    pub stamps: Arc<Stamps>,
+    pub(crate) shared: Arc<Shared>,
     pub work: W,
 }
 
 impl<W: Work> Tasks<W> {
     /// The current time on the scale of the stored tasks, which includes [`Work::FIRST_MS`].
     fn now_ms(&self) -> u64 {
-        W::FIRST_MS + self.stamps.wall_ms()
+        W::FIRST_MS + self.shared.stamps.wall_ms()
     }
 
     /// Runs until the replica ends.
@@ -79,7 +74,7 @@ impl<W: Work> Tasks<W> {
         }
     }
 
-    /// Runs tasks as they become due while this node leads. Returns after [`READ_ALL`] at the
+    /// Runs tasks as they become due while this node leads. Returns after [`READ_ALL_EVERY`] at the
     /// latest, so that the next call reads all tasks again: a task can be committed long after it
     /// was due.
     async fn lead(&mut self) {
@@ -89,7 +84,7 @@ impl<W: Work> Tasks<W> {
         // When the tasks must be read again.
         let mut due_ms = 0;
         let began = Instant::now();
-        while self.voter.raft.status().is_leader && began.elapsed() < READ_ALL {
+        while self.voter.raft.status().is_leader && began.elapsed() < READ_ALL_EVERY {
             if due_ms <= self.now_ms() {
                 due_ms = self.rounds(&mut none_before).await.unwrap_or_else(|fault| {
                     tracing::debug!(shard = self.voter.id.0, %fault, "cannot do the tasks of a shard now: trying again");
@@ -103,18 +98,18 @@ impl<W: Work> Tasks<W> {
                     self.added.mark_unchanged();
                     due_ms = 0;
                 }
-                () = sleep_until(self.view.next_beat(CHECK_CLOCK)) => {}
+                () = sleep_until(self.shared.view.next_beat(CHECK_CLOCK)) => {}
             }
         }
     }
 
     /// Does all tasks that are due. Returns when to read the tasks again: the due time of the next
-    /// one, but at most [`READ_ALL`] from now.
+    /// one, but at most [`READ_ALL_EVERY`] from now.
     async fn rounds(&self, none_before: &mut u64) -> Result<u64, Fault> {
         while self.round(none_before).await? {}
-        let until = self.now_ms() + READ_ALL.as_millis() as u64;
-        let next = dues(&*self.store, self.voter.id, (*none_before, until), 1)
-            .map_err(crate::read::local_reads::storage)?;
+        let until = self.now_ms() + READ_ALL_EVERY.as_millis() as u64;
+        let next =
+            dues(&*self.shared.store, self.voter.id, (*none_before, until), 1).map_err(storage)?;
         Ok(next.first().map_or(until, |due| due.ms))
     }
 
@@ -122,8 +117,8 @@ impl<W: Work> Tasks<W> {
     /// once. If there are none, advances `none_before`, the time at which reads of tasks begin.
     async fn round(&self, none_before: &mut u64) -> Result<bool, Fault> {
         let now = self.now_ms();
-        let found = dues(&*self.store, self.voter.id, (*none_before, now), ROUND)
-            .map_err(crate::read::local_reads::storage)?;
+        let due_times = (*none_before, now);
+        let found = dues(&*self.shared.store, self.voter.id, due_times, ROUND).map_err(storage)?;
         if found.is_empty() {
             *none_before = now.saturating_sub(LATE_MS).max(W::FIRST_MS);
             return Ok(false);
@@ -133,12 +128,12 @@ impl<W: Work> Tasks<W> {
         let done: Vec<Command> = done.into_iter().flatten().collect();
         let is_stopped = done.len() < count;
         if !done.is_empty() {
-            let placement = self.view.placement();
+            let placement = self.shared.view.placement();
             let shard = placement.shard(self.voter.id).ok_or(Code::Unavailable)?;
-            self.router.propose(shard, done).await?;
+            self.shared.router.propose(shard, done).await?;
         }
         if is_stopped {
-            sleep(STOPPED).await;
+            sleep(STOPPED_PAUSE).await;
         }
         Ok(!is_stopped)
     }
@@ -150,11 +145,11 @@ impl<W: Work> Tasks<W> {
             Ok(()) => 0,
             Err(fault) if W::stops_all(&fault) => return None,
             Err(fault) => {
-                let backoff_ms = AGAIN_MS.0 << due.task.attempts.min(20);
+                let backoff_ms = RETRY_MS.0 << due.task.attempts.min(20);
                 let pause = retry::pause(
-                    Duration::from_millis(backoff_ms.min(AGAIN_MS.1)),
+                    Duration::from_millis(backoff_ms.min(RETRY_MS.1)),
                     Duration::from_millis(fault.retry_after_ms),
-                    self.router.random.number(),
+                    self.shared.random.number(),
                 );
                 let what = W::describe(&due.task);
                 tracing::warn!(

@@ -5,14 +5,17 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use folkmoot_transport::{Connection, Dial, TransportError};
-use folkmoot_wire::{Code, Fault, NodeId, limits};
+use folkmoot_transport::{Connection, Dial, FramedStream, TransportError};
+use folkmoot_wire::proto::{StreamOpen, stream_open};
+use folkmoot_wire::{Code, Fault, NodeId, limits, version};
 use futures_util::FutureExt;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use parking_lot::Mutex;
+use prost::Message;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout_at};
 
+use crate::peers::compression::packed;
 use crate::view::ClusterView;
 
 /// Delay before the next address of a node is dialled in parallel.
@@ -20,6 +23,7 @@ const NEXT_ADDRESS: Duration = Duration::from_millis(250);
 /// Pause between a failed dial and the next one.
 pub(crate) const REDIAL_PAUSE: Duration = Duration::from_millis(300);
 
+/// The state of the direct connection to one node.
 #[derive(Clone)]
 enum State {
     Idle,
@@ -77,7 +81,7 @@ impl Dialer {
     #[must_use]
     pub fn is_up(&self, to: NodeId) -> bool {
         let slot = self.slots.lock().get(&to).cloned();
-        slot.is_some_and(|slot| matches!(&*slot.borrow(), State::Up(held) if lives(held)))
+        slot.is_some_and(|slot| matches!(&*slot.borrow(), State::Up(held) if is_open(held)))
     }
 
     /// Closes every connection.
@@ -98,7 +102,7 @@ impl Dialer {
             let stays = match state {
                 State::Idle => false,
                 State::Dialling(_) => true,
-                State::Up(connection) => lives(connection),
+                State::Up(connection) => is_open(connection),
                 State::Failed(at, _) => at.elapsed() < REDIAL_PAUSE,
             };
             if !stays {
@@ -206,7 +210,28 @@ async fn dialled(to: NodeId, slot: &Slot) -> Result<Arc<dyn Connection>, Fault> 
     }
 }
 
-fn lives(connection: &Arc<dyn Connection>) -> bool {
+/// Opens a stream and sends its opening frame. With `far`, the rest of the stream is compressed.
+/// With `is_busy`, it is opened with [`Connection::open_busy`].
+pub(crate) async fn open_on(
+    connection: &dyn Connection,
+    what: stream_open::What,
+    far: bool,
+    is_busy: bool,
+) -> Result<FramedStream, TransportError> {
+    let mut stream = match is_busy {
+        true => connection.open_busy().await?,
+        false => connection.open().await?,
+    };
+    let open = StreamOpen {
+        version: version::NODE,
+        what: Some(what),
+        packed: far,
+    };
+    stream.tx.send(open.encode_to_vec().into()).await?;
+    if far { packed(stream) } else { Ok(stream) }
+}
+
+fn is_open(connection: &Arc<dyn Connection>) -> bool {
     connection.closed().now_or_never().is_none()
 }
 

@@ -12,12 +12,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use folkmoot_transport::{Connection, Dial, FrameRecv, FramedStream, PeerKind};
+use folkmoot_transport::{Connection, Dial, FrameRecv, FrameSend, FramedStream, PeerKind};
 use folkmoot_wire::proto::{
-    NodeReply, NodeRequest, NodeStatus, NodeStatusRequest, RpcOpen, StreamOpen, node_reply,
-    node_request, stream_open,
+    NodeReply, NodeRequest, NodeStatus, NodeStatusRequest, RpcOpen, node_reply, node_request,
+    stream_open,
 };
-use folkmoot_wire::{Code, Fault, NodeId, limits, version};
+use folkmoot_wire::{Code, Fault, NodeId, limits};
 use parking_lot::Mutex;
 use prost::Message;
 use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard, mpsc, oneshot};
@@ -25,9 +25,8 @@ use tokio::task::yield_now;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::opaque::Opaque;
-use crate::peers::compression::packed;
-use crate::peers::dialer::{REDIAL_PAUSE, unreachable};
-use crate::peers::path::{Path, PathFinder};
+use crate::peers::dialer::{REDIAL_PAUSE, open_on, unreachable};
+use crate::peers::path::{Path, PathFinder, direct};
 use crate::peers::tunnel_stats::TunnelStats;
 use crate::view::ClusterView;
 
@@ -76,7 +75,7 @@ type Slot = Arc<AsyncMutex<Peer>>;
 pub struct RpcClient {
     me: NodeId,
     region: String,
-    ways: Opaque<Arc<PathFinder>>,
+    paths: Opaque<Arc<PathFinder>>,
     view: Arc<ClusterView>,
     peers: Opaque<Mutex<BTreeMap<NodeId, Slot>>>,
 }
@@ -87,7 +86,7 @@ impl RpcClient {
         Self {
             me,
             region,
-            ways: Opaque::new(Arc::new(PathFinder::new(me, dial, Arc::clone(&view)))),
+            paths: Opaque::new(Arc::new(PathFinder::new(me, dial, Arc::clone(&view)))),
             view,
             peers: Opaque::default(),
         }
@@ -101,14 +100,14 @@ impl RpcClient {
 
     /// Finds the paths to other nodes.
     #[must_use]
-    pub fn ways(&self) -> &PathFinder {
-        &self.ways
+    pub fn paths(&self) -> &PathFinder {
+        &self.paths
     }
 
     /// Statistics of the tunnels of this node.
     #[must_use]
     pub fn tunnels(&self) -> &TunnelStats {
-        &self.ways.counts
+        &self.paths.counts
     }
 
     /// The round-trip time to a node, or `None` if there is no direct connection right now.
@@ -137,22 +136,16 @@ impl RpcClient {
             let id = calls.next.fetch_add(1, Ordering::Relaxed);
             let (tx, rx) = oneshot::channel();
             calls.pending.lock().insert(id, tx);
-            let _forget = Forget(&calls.pending, id);
+            let _forget = PendingGuard(&calls.pending, id);
             let frame = NodeRequest {
                 id,
                 deadline_ms: deadline.as_millis() as u32,
                 request: Some(request),
             };
-            if calls
-                .frames
-                .send(frame.encode_to_vec().into())
-                .await
-                .is_err()
-            {
-                return Err(unreachable(to, "the connection ended"));
-            }
-            rx.await
-                .unwrap_or_else(|_| Err(unreachable(to, "the connection ended")))
+            let ended = || unreachable(to, "the connection ended");
+            let sent = calls.frames.send(frame.encode_to_vec().into()).await;
+            sent.map_err(|_| ended())?;
+            rx.await.map_err(|_| ended())?
         };
         match timeout(deadline, work).await {
             Ok(reply) => reply,
@@ -174,13 +167,9 @@ impl RpcClient {
         deadline: Duration,
     ) -> Reply {
         let died = async {
-            let mut members = self.view.watch();
-            let mut can_die = self.view.alive(to);
-            while can_die && self.view.alive(to) {
-                can_die = members.changed().await.is_ok();
-            }
-            if !can_die {
-                std::future::pending::<()>().await;
+            match self.view.alive(to) {
+                true => self.view.wait_until(|| !self.view.alive(to)).await,
+                false => std::future::pending().await,
             }
         };
         tokio::select! {
@@ -256,10 +245,10 @@ impl RpcClient {
         }
         // The search runs in its own task. Otherwise a call with a short deadline would abort
         // it, and calls with short deadlines would never succeed.
-        let ways = Arc::clone(&self.ways);
+        let paths = Arc::clone(&self.paths);
         let search = tokio::spawn(async move {
-            let way = ways.find(to).await;
-            let connection = way.map(|way| take(way, to, &mut peer, &ways));
+            let way = paths.find(to).await;
+            let connection = way.map(|way| adopt_path(way, to, &mut peer, &paths));
             if connection.is_err() {
                 peer.failed_at = Some(Instant::now());
             }
@@ -312,37 +301,37 @@ impl RpcClient {
                 connection.close(Code::Draining as u32, "the node is stopping");
             }
         }
-        self.ways.direct.close();
+        self.paths.direct.close();
     }
 }
 
 /// Makes `way` the peer's current path, and returns its connection. If it is a tunnel, starts a
 /// task that replaces it with a direct connection.
-fn take(
+fn adopt_path(
     way: Path,
     to: NodeId,
     peer: &mut OwnedMutexGuard<Peer>,
-    ways: &Arc<PathFinder>,
+    paths: &Arc<PathFinder>,
 ) -> Arc<dyn Connection> {
     let slot = Arc::clone(OwnedMutexGuard::mutex(peer));
     let connection = way.connection;
     peer.failed_at = None;
     peer.calls.clear();
     peer.connection = Some(Arc::clone(&connection));
-    watch(Arc::clone(&slot), Arc::clone(&connection));
+    forget_when_closed(Arc::clone(&slot), Arc::clone(&connection));
     if way.through.is_some() {
         tokio::spawn(return_to_direct(
             to,
             slot,
             Arc::clone(&connection),
-            Arc::clone(ways),
+            Arc::clone(paths),
         ));
     }
     connection
 }
 
 /// Forgets the connection when it ends, so that the next call searches for a path.
-fn watch(slot: Slot, connection: Arc<dyn Connection>) {
+fn forget_when_closed(slot: Slot, connection: Arc<dyn Connection>) {
     tokio::spawn(async move {
         connection.closed().await;
         let mut peer = slot.lock().await;
@@ -359,11 +348,11 @@ async fn return_to_direct(
     to: NodeId,
     slot: Slot,
     tunnel: Arc<dyn Connection>,
-    ways: Arc<PathFinder>,
+    paths: Arc<PathFinder>,
 ) {
     let back = async {
         loop {
-            if let Ok(connection) = ways.direct.get(to).await {
+            if let Ok(connection) = paths.direct.get(to).await {
                 return connection;
             }
             sleep(limits::VIA_AGAIN).await;
@@ -379,11 +368,7 @@ async fn return_to_direct(
         return;
     }
     let calls = std::mem::take(&mut peer.calls);
-    let way = Path {
-        connection,
-        through: None,
-    };
-    take(way, to, &mut peer, &ways);
+    adopt_path(direct(connection), to, &mut peer, &paths);
     drop(peer);
     tracing::info!(
         node = to.0,
@@ -399,9 +384,9 @@ async fn return_to_direct(
 }
 
 /// A guard that removes the call with this id from the pending calls when it is dropped.
-struct Forget<'a>(&'a Pending, u64);
+struct PendingGuard<'a>(&'a Pending, u64);
 
-impl Drop for Forget<'_> {
+impl Drop for PendingGuard<'_> {
     fn drop(&mut self) {
         self.0.lock().remove(&self.1);
     }
@@ -421,35 +406,22 @@ pub(crate) struct Calls {
     pub(crate) next: Arc<AtomicU64>,
 }
 
-/// Opens a stream and sends its opening frame. With `far`, the rest of the stream is compressed.
-/// With `is_busy`, it is opened with [`Connection::open_busy`].
-pub(crate) async fn open_on(
-    connection: &dyn Connection,
-    what: stream_open::What,
+/// Writes the frames of `queue` in batches, until the queue is closed or the stream breaks.
+pub(crate) async fn write_frames(
+    mut queue: mpsc::Receiver<Bytes>,
+    mut tx: Box<dyn FrameSend>,
     far: bool,
-    is_busy: bool,
-) -> Result<FramedStream, folkmoot_transport::TransportError> {
-    let mut stream = match is_busy {
-        true => connection.open_busy().await?,
-        false => connection.open().await?,
-    };
-    let open = StreamOpen {
-        version: version::NODE,
-        what: Some(what),
-        packed: far,
-    };
-    stream.tx.send(open.encode_to_vec().into()).await?;
-    if far { packed(stream) } else { Ok(stream) }
+) {
+    let mut waiting = Vec::new();
+    while gather(&mut queue, far, &mut waiting).await && tx.send_many(&waiting).await.is_ok() {
+        waiting.clear();
+    }
 }
 
 /// Collects a batch of frames from `queue` into `waiting`. After the first frame it waits briefly
 /// for frames of other callers, longer between regions (`far`), because a packet costs more than a
 /// frame. Returns false when the queue is closed.
-pub(crate) async fn gather(
-    queue: &mut mpsc::Receiver<Bytes>,
-    far: bool,
-    waiting: &mut Vec<Bytes>,
-) -> bool {
+async fn gather(queue: &mut mpsc::Receiver<Bytes>, far: bool, waiting: &mut Vec<Bytes>) -> bool {
     if queue.recv_many(waiting, CALL_QUEUE).await == 0 {
         return false;
     }
@@ -468,18 +440,10 @@ pub(crate) async fn gather(
 /// Runs a stream of calls. When the stream ends, all open calls fail, and the next call opens
 /// another stream.
 pub(crate) fn run(stream: FramedStream, far: bool) -> Calls {
-    let (frames, mut queue) = mpsc::channel::<Bytes>(CALL_QUEUE);
+    let (frames, queue) = mpsc::channel::<Bytes>(CALL_QUEUE);
     let pending: Pending = Arc::default();
-    let FramedStream { mut tx, rx } = stream;
-    let mut writer = tokio::spawn(async move {
-        let mut waiting = Vec::new();
-        while gather(&mut queue, far, &mut waiting).await {
-            if tx.send_many(&waiting).await.is_err() {
-                break;
-            }
-            waiting.clear();
-        }
-    });
+    let FramedStream { tx, rx } = stream;
+    let mut writer = tokio::spawn(write_frames(queue, tx, far));
     let answers = Arc::clone(&pending);
     let closer = frames.clone();
     tokio::spawn(async move {

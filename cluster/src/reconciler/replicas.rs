@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::Reconciler;
 use crate::deps::{StartError, node_number};
-use crate::health::snapshot_verifier::{Keeps, SnapshotVerifier};
+use crate::health::snapshot_verifier::{ReplicaSlots, SnapshotVerifier};
 use crate::leader::archiver::Archiver;
 use crate::leader::cuts::Cuts;
 use crate::leader::event_stream::EventStream;
@@ -39,19 +39,19 @@ use crate::replica::state_machine::ShardMachine;
 impl Reconciler {
     /// Whether this node should keep a replica of the shard. An existing replica is also kept if
     /// this node's placement is outdated and predates that replica.
-    pub(super) fn has_part_in(&self, shard: &Shard) -> Result<bool, StartError> {
+    pub(super) fn should_have_replica(&self, shard: &Shard) -> Result<bool, StartError> {
         if shard.replicas.contains(&self.shared.me) {
             return Ok(true);
         }
         if self.shared.followers.get(shard.id).is_some() {
             return Ok(false);
         }
-        let late = shard.change <= self.part_since(shard)?;
+        let late = shard.change <= self.change_that_added_replica(shard)?;
         Ok(late && has_replica(shard.id, self.stores.stored())?)
     }
 
     /// The number of the voter change (`Shard::change`) that created this node's replica.
-    fn part_since(&self, shard: &Shard) -> Result<u64, StoreError> {
+    fn change_that_added_replica(&self, shard: &Shard) -> Result<u64, StoreError> {
         node_number(&*self.shared.store, &keys::node::replica(shard.id))
     }
 
@@ -89,7 +89,7 @@ impl Reconciler {
         if may_have_copy && !has_replica(shard.id, self.stores.stored())? {
             // A follower's copy differs from the state that the log builds. Apply must
             // start from an empty state or from a snapshot.
-            let mut batch = self.deletion(shard, self.slots_at_first(shard)?);
+            let mut batch = self.deletion(shard, self.initial_slots(shard)?);
             let since = shard.change.to_be_bytes().to_vec();
             batch.put(Table::Node, keys::node::replica(shard.id), since);
             self.write_durably(batch)?;
@@ -115,7 +115,7 @@ impl Reconciler {
     /// Restarts replicas whose election timeouts no longer suit their voters, for example because
     /// those are now in other regions. The replicas keep their data. Leaders restart last, and hand
     /// their leadership over first.
-    pub(super) async fn retime(&self, placement: &Placement) -> Result<(), StartError> {
+    pub(super) async fn restart_mistimed(&self, placement: &Placement) -> Result<(), StartError> {
         let mut late = self.shared.local_replicas.all();
         late.retain(|voter| self.is_mistimed(&voter.raft, voter.id));
         late.sort_by_key(|voter| voter.raft.status().is_leader);
@@ -150,14 +150,20 @@ impl Reconciler {
         self.ending.run_until_cancelled(handed).await;
     }
 
-    /// Runs a task of a replica until `stop` ends the replica.
-    fn spawn_until(
+    /// Spawns a task that is dropped, without another poll, when `stop` is cancelled.
+    pub(crate) fn spawn_until(
         &self,
         stop: &CancellationToken,
         task: impl Future<Output = ()> + Send + 'static,
     ) {
-        self.tasks
-            .spawn(stop.clone().run_until_cancelled_owned(task));
+        let stop = stop.clone();
+        self.tasks.spawn(async move {
+            tokio::select! {
+                biased;
+                () = stop.cancelled() => {}
+                () = task => {}
+            }
+        });
     }
 
     pub(super) fn write_durably(&self, batch: Batch) -> Result<(), StoreError> {
@@ -170,7 +176,6 @@ impl Reconciler {
     pub(super) async fn restart_feed(&self, shard: &Shard, version: u64) {
         if let Some(feed) = self.shared.feeds.get(shard.id) {
             let replaced = Applied {
-                pushes: Vec::new(),
                 version,
                 replaced: true,
                 ..Applied::default()
@@ -186,7 +191,7 @@ impl Reconciler {
         let held = self.slots_on_disk(shard)?;
         let slots = match held {
             Some(slots) => slots,
-            None => self.slots_at_first(shard)?,
+            None => self.initial_slots(shard)?,
         };
         let apply = ChatMachine::open(
             ShardConfig {
@@ -219,7 +224,7 @@ impl Reconciler {
         let chains = Arc::new(SnapshotVerifier {
             cluster: self.shared.cluster,
             damaged: Arc::clone(&self.shared.reads.damaged),
-            keeps: Keeps {
+            keeps: ReplicaSlots {
                 shard: shard.id,
                 made: shard.made,
                 extent: Arc::clone(&extent),
@@ -254,7 +259,7 @@ impl Reconciler {
         let leadership = self.watch_replica(&raft, stop.clone());
         let stamps = Arc::clone(&self.shared.stamps);
         let (reads, view) = (
-            Arc::clone(&self.shared.read_router.reads),
+            Arc::clone(&self.shared.reads),
             Arc::clone(&self.shared.view),
         );
         let keys = Box::new(move |group: &_| reads.group_keys(&view.place_of(group)));
@@ -271,14 +276,10 @@ impl Reconciler {
             voter: voter.clone(),
             added: work.outbox.subscribe(),
             awaited: Arc::default(),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            reader: Arc::clone(&self.shared.read_router),
+            shared: Arc::clone(&self.shared),
         };
         let ledger_tasks = LedgerTasks {
-            read_router: Arc::clone(&self.shared.read_router),
-            router: Arc::clone(&self.shared.router),
-            stamps: Arc::clone(&self.shared.stamps),
+            shared: Arc::clone(&self.shared),
             ledger: Arc::clone(&self.ledger),
             port: Arc::clone(&self.sweeper.port),
         };
@@ -291,55 +292,38 @@ impl Reconciler {
             voter: voter.clone(),
             region: shard.region,
             feed: feed.clone(),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            view: Arc::clone(&self.shared.view),
+            shared: Arc::clone(&self.shared),
             consumers: Arc::clone(&self.consumers),
             progress: Arc::clone(&self.events),
         };
-        let mover = self.mover(shard.id, &voter.raft);
+        let mover = self.voter_change(shard.id, &voter.raft);
         let collector = TombstoneGc {
             voter: voter.clone(),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            peers: Arc::clone(&self.shared.peers),
-            view: Arc::clone(&self.shared.view),
+            shared: Arc::clone(&self.shared),
         };
         let cuts = Cuts {
             voter: voter.clone(),
             deadlines: work.deadlines.clone(),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            view: Arc::clone(&self.shared.view),
-            stamps: Arc::clone(&self.shared.stamps),
+            shared: Arc::clone(&self.shared),
             consumers: Arc::clone(&self.consumers),
             progress: Arc::clone(&self.cuts),
             blocking: Arc::clone(&self.blocking),
         };
         let raiser = VersionRaiser {
             voter: voter.clone(),
-            store: Arc::clone(&self.shared.store),
-            versions: self.shared.versions(),
-            view: Arc::clone(&self.shared.view),
+            shared: Arc::clone(&self.shared),
         };
         let rehomer = Rehomer {
             voter: voter.clone(),
             has_moves: work.has_moves.subscribe(),
             outbox_awaited: Arc::clone(&outbox.awaited),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            view: Arc::clone(&self.shared.view),
+            shared: Arc::clone(&self.shared),
             announced: Default::default(),
         };
         let splitter = Splitter {
             voter: voter.clone(),
             outbox_awaited: Arc::clone(&outbox.awaited),
-            local_replicas: Arc::clone(&self.shared.local_replicas),
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            meta: Arc::clone(&self.shared.meta),
-            view: Arc::clone(&self.shared.view),
-            stamps: Arc::clone(&self.shared.stamps),
+            shared: Arc::clone(&self.shared),
         };
         self.shared.local_replicas.insert(voter);
         self.spawn_until(&stop, splitter.run());
@@ -348,15 +332,15 @@ impl Reconciler {
         self.tasks.spawn(cuts.run(stop.clone()));
         self.spawn_until(&stop, raiser.run());
         self.spawn_until(&stop, rehomer.run());
-        self.tasks.spawn(outbox.run(stop.clone()));
+        self.spawn_until(&stop, outbox.run());
         self.spawn_until(&stop, ledger_tasks.run());
         self.spawn_until(&stop, reports.run());
         self.spawn_until(&stop, sweeps);
-        self.tasks.spawn(events.run(stop.clone()));
+        self.spawn_until(&stop, Arc::new(events).run());
         match is_upgraded {
-            true => self.tasks.spawn(mover.run_after_upgrade(stop)),
-            false => self.tasks.spawn(mover.run(stop)),
-        };
+            true => self.spawn_until(&stop, mover.run_after_upgrade()),
+            false => self.spawn_until(&stop, mover.run()),
+        }
         Ok(())
     }
 
@@ -366,10 +350,7 @@ impl Reconciler {
         Tasks {
             voter: voter.clone(),
             added,
-            store: Arc::clone(&self.shared.store),
-            router: Arc::clone(&self.shared.router),
-            view: Arc::clone(&self.shared.view),
-            stamps: Arc::clone(&self.shared.stamps),
+            shared: Arc::clone(&self.shared),
             work,
         }
     }
@@ -377,7 +358,7 @@ impl Reconciler {
     /// The initial slots of an empty replica. During a split, the replica may have to apply the
     /// split itself, so it starts with the slots from before the split. If the new shard is already
     /// on this node, it starts with the slots from after the split.
-    fn slots_at_first(&self, shard: &Shard) -> Result<Slots, StartError> {
+    fn initial_slots(&self, shard: &Shard) -> Result<Slots, StartError> {
         let child = shard
             .child
             .map(|child| has_replica(child, self.stores.stored()));
@@ -406,7 +387,7 @@ impl Reconciler {
     /// replica or follower of another shard still holds some of the shard's slots.
     ///
     /// A follower holds the slots that its upstream reported, or else those of the placement.
-    pub(super) fn is_free(&self, shard: &Shard) -> Result<bool, StartError> {
+    pub(super) fn has_free_slots(&self, shard: &Shard) -> Result<bool, StartError> {
         // Only a split causes overlaps, and a stored replica already holds its slots.
         if !shard.was_split() || has_replica(shard.id, self.stores.stored())? {
             return Ok(true);

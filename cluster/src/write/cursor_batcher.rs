@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::pin::pin;
 use std::sync::Arc;
 
-use bytes::Bytes;
 use folkmoot_ports::Progress;
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::proto::{Command, CursorBatch, command};
@@ -19,7 +18,6 @@ use futures_util::stream::{FuturesUnordered, StreamExt};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use tokio::time::{sleep, timeout, timeout_at};
-use tokio_util::sync::CancellationToken;
 
 use crate::read::read_router::ReadRouter;
 use crate::view::ClusterView;
@@ -71,12 +69,7 @@ impl CursorBatcher {
 
     /// Sends the changes until the node stops. A home that does not answer delays only its own
     /// changes.
-    pub async fn run(
-        self: Arc<Self>,
-        router: Arc<Router>,
-        reader: Arc<ReadRouter>,
-        stop: CancellationToken,
-    ) {
+    pub async fn run(self: Arc<Self>, router: Arc<Router>, reader: Arc<ReadRouter>) {
         let view = &*reader.view;
         let mut sending = FuturesUnordered::new();
         let mut busy = BTreeSet::new();
@@ -84,7 +77,6 @@ impl CursorBatcher {
         loop {
             tokio::select! {
                 biased;
-                () = stop.cancelled() => return,
                 Some(shard) = sending.next() => {
                     busy.remove(&shard);
                 }
@@ -173,15 +165,11 @@ impl CursorBatcher {
     }
 }
 
-/// Combines the changes of one group.
+/// Combines the changes of one group, of which there must be at least one.
 fn command_of(changes: &[Change]) -> Command {
     let change = |(_, user, progress): &Change| progress.change_of(*user);
-    Command {
-        group: changes
-            .first()
-            .map_or_else(Bytes::new, |one| one.0.to_bytes()),
-        op: Some(command::Op::Cursors(CursorBatch {
-            changes: changes.iter().map(change).collect(),
-        })),
-    }
+    let batch = CursorBatch {
+        changes: changes.iter().map(change).collect(),
+    };
+    Command::for_group(&changes[0].0, command::Op::Cursors(batch))
 }

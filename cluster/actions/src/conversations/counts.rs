@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use bytes::Bytes;
 use folkmoot_ports::{ClusterPort, HeadCounters, ReadState};
 use folkmoot_wire::proto::{HiddenRange, OwnValue, Row, UnreadCount};
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{GroupId, UserId, limits};
+use folkmoot_wire::{GroupId, UserId};
 use futures_util::future::join_all;
 
 use crate::blocks::hide_mentions;
+use crate::rows::for_each_row;
 
 /// Up to this many groups, the user's rows about them are read one by one.
-const FEW: usize = 16;
+const SINGLE_READS_MAX: usize = 16;
 
 /// The counts of `states`, in the same order: without the entries that the user has deleted, and
 /// without the mentions by users whom the user has blocked, which it also removes from `states`.
@@ -52,18 +52,12 @@ pub async fn hidden_in_groups(
     user: UserId,
     groups: &[GroupId],
 ) -> BTreeMap<GroupId, Vec<HiddenRange>> {
-    if groups.len() <= FEW {
+    if groups.len() <= SINGLE_READS_MAX {
         return hidden_in_each(cluster_port, user, groups).await;
     }
-    let (own, kind) = (user.self_group(), Some(RowKind::Own));
-    let (mut all, mut after) = (BTreeMap::new(), Bytes::new());
-    while let Ok((rows, next)) = cluster_port.rows(own, kind, after, limits::PAGE_ROWS).await {
-        all.extend(rows.into_iter().filter_map(hidden_of));
-        if next.is_empty() {
-            break;
-        }
-        after = next;
-    }
+    let mut all = BTreeMap::new();
+    let add = |row: Row| all.extend(hidden_of(row));
+    let _ = for_each_row(cluster_port, user.self_group(), RowKind::Own, add).await;
     all
 }
 
@@ -74,7 +68,7 @@ pub(super) async fn hidden_in_each(
     groups: &[GroupId],
 ) -> BTreeMap<GroupId, Vec<HiddenRange>> {
     let mut all = BTreeMap::new();
-    for part in groups.chunks(FEW) {
+    for part in groups.chunks(SINGLE_READS_MAX) {
         let mut reads = Vec::new();
         for group in part {
             reads.push(cluster_port.row(user.self_group(), RowKey::Own(*group)));

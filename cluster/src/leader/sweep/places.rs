@@ -3,14 +3,16 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use folkmoot_actions::rows::for_each_row;
 use folkmoot_ports::ClusterPort;
+use folkmoot_wire::proto::Row;
 use folkmoot_wire::proto::row::Value;
 use folkmoot_wire::row::{RowKey, RowKind};
-use folkmoot_wire::{Fault, GroupId, UserId, limits, safeguard};
+use folkmoot_wire::{Fault, GroupId, UserId, safeguard};
 
 /// What remains to do in one group.
 #[derive(Default)]
-pub(super) struct Place {
+pub(super) struct GroupWork {
     /// Whether the person is known to have been in the group.
     pub(super) is_certain: bool,
     /// In the self group of another user: the groups in which the person has sent them notices.
@@ -22,10 +24,11 @@ pub(super) struct Place {
     pub(super) packets: Vec<u64>,
     /// Whether the archive may still have entries of the person.
     pub(super) waits_for_archive: bool,
+    /// Number of failed attempts to sweep this group.
     pub(super) failures: u32,
 }
 
-impl Place {
+impl GroupWork {
     pub(super) fn is_done(&self) -> bool {
         self.unread == Some(0) && self.packets.is_empty() && !self.waits_for_archive
     }
@@ -33,13 +36,13 @@ impl Place {
 
 /// The groups to sweep according to the rows of the person's self group. An erasure (`erases`) also
 /// covers that self group, and those of other users that have data of the person.
-pub(super) async fn known(
+pub(super) async fn groups_to_sweep(
     port: &dyn ClusterPort,
     user: UserId,
     erases: bool,
-) -> Result<BTreeMap<GroupId, Place>, Fault> {
+) -> Result<BTreeMap<GroupId, GroupWork>, Fault> {
     let (own, placement) = (user.self_group(), port.placement());
-    let mut places: BTreeMap<GroupId, Place> = BTreeMap::new();
+    let mut places: BTreeMap<GroupId, GroupWork> = BTreeMap::new();
     let mut kinds = vec![RowKind::Listed, RowKind::Departure, RowKind::Trace];
     if erases {
         kinds.extend([RowKind::Own, RowKind::Contact]);
@@ -50,38 +53,29 @@ pub(super) async fn known(
     let can_exist = |group: GroupId| !group.is_record() && placement.birth_shard(&group).is_some();
     let sweeps_departed = safeguard!(SweepsDeparted, true);
     for kind in kinds {
-        let mut after = Bytes::new();
-        loop {
-            let (rows, next) = port.rows(own, Some(kind), after, limits::PAGE_ROWS).await?;
-            for row in rows {
-                let is_listed = matches!(&row.value, Some(Value::Listed(value)) if value.listed);
-                let (group, notice_in) = match RowKey::from_slice(&row.key) {
-                    Ok(RowKey::Listed(group) | RowKey::Departure(group))
-                        if is_listed || sweeps_departed =>
-                    {
-                        (group, None)
-                    }
-                    Ok(RowKey::Own(group)) if can_exist(group) => (group, None),
-                    Ok(RowKey::Contact(other)) if can_exist(other.self_group()) => {
-                        (other.self_group(), None)
-                    }
-                    Ok(RowKey::Trace(group, holder)) if holder == user => (group, None),
-                    Ok(RowKey::Trace(group, holder))
-                        if erases && can_exist(holder.self_group()) =>
-                    {
-                        (holder.self_group(), Some(group.to_bytes()))
-                    }
-                    _ => continue,
-                };
-                let place = places.entry(group).or_default();
-                place.is_certain |= kind != RowKind::Own;
-                place.notices_in.extend(notice_in);
-            }
-            if next.is_empty() {
-                break;
-            }
-            after = next;
-        }
+        let add = |row: Row| {
+            let is_listed = matches!(&row.value, Some(Value::Listed(value)) if value.listed);
+            let (group, notice_in) = match RowKey::from_slice(&row.key) {
+                Ok(RowKey::Listed(group) | RowKey::Departure(group))
+                    if is_listed || sweeps_departed =>
+                {
+                    (group, None)
+                }
+                Ok(RowKey::Own(group)) if can_exist(group) => (group, None),
+                Ok(RowKey::Contact(other)) if can_exist(other.self_group()) => {
+                    (other.self_group(), None)
+                }
+                Ok(RowKey::Trace(group, holder)) if holder == user => (group, None),
+                Ok(RowKey::Trace(group, holder)) if erases && can_exist(holder.self_group()) => {
+                    (holder.self_group(), Some(group.to_bytes()))
+                }
+                _ => return,
+            };
+            let place = places.entry(group).or_default();
+            place.is_certain |= kind != RowKind::Own;
+            place.notices_in.extend(notice_in);
+        };
+        for_each_row(port, own, kind, add).await?;
     }
     Ok(places)
 }
