@@ -8,6 +8,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use axum::extract::{Extension, FromRequestParts};
 use folkmoot_actions::access::{By, complete_disablings, mark_disabled_roles, mark_if_disabled};
 use folkmoot_actions::kinds;
 use folkmoot_audit::{Entry, Way};
@@ -49,8 +50,9 @@ const MARKS_PAUSE: Duration = Duration::from_secs(60);
 /// homes have missed it.
 const DISABLING_PAUSE: Duration = Duration::from_secs(2);
 
-/// The sender of a request to the admin API.
-#[derive(Debug, Clone)]
+/// The sender of a request to the admin API. The gate passes it to handlers as an extension.
+#[derive(Debug, Clone, FromRequestParts)]
+#[from_request(via(Extension))]
 pub struct Caller {
     /// The caller's current role.
     pub role: Role,

@@ -1,16 +1,13 @@
 //! Checks the archive, accepts the loss of missing objects, and deletes objects that it no longer
 //! uses.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::State;
 use folkmoot_archive::{losses, purge};
 use folkmoot_node_core::node::REPLACED;
 use folkmoot_ops::api::backup::{ArchiveCheck, ArchivePurge, PurgedObjects};
 use folkmoot_wire::{Code, Fault};
 
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 
 /// Fails if a restored cluster has replaced this one, because the bucket may now belong to that
 /// cluster.
@@ -36,21 +33,19 @@ async fn run_check(admin: &Admin, accepts_loss: bool) -> Result<ArchiveCheck, Fa
     })
 }
 
-pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<ArchiveCheck>, Refusal> {
+pub(super) async fn check(admin: AdminState) -> Answer<ArchiveCheck> {
     Ok(Json(run_check(&admin, false).await?))
 }
 
-pub(super) async fn accept_loss(
-    State(admin): State<Arc<Admin>>,
-) -> Result<Json<ArchiveCheck>, Refusal> {
+pub(super) async fn accept_loss(admin: AdminState) -> Answer<ArchiveCheck> {
     check_not_replaced(&admin)?;
     Ok(Json(run_check(&admin, true).await?))
 }
 
 pub(super) async fn delete_former(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Json(request): Json<ArchivePurge>,
-) -> Result<Json<PurgedObjects>, Refusal> {
+) -> Answer<PurgedObjects> {
     check_not_replaced(&admin)?;
     let (cluster, bucket) = (
         &admin.running.node.cluster,

@@ -2,10 +2,8 @@
 
 mod names;
 
-use std::sync::Arc;
-
-use axum::extract::{Query, State};
-use axum::{Extension, Json};
+use axum::Json;
+use axum::extract::Query;
 use folkmoot_audit::export::Line;
 use folkmoot_audit::redact_webhook_path;
 use folkmoot_ops::api::audit::{AuditExport, AuditExportQuery, AuditFilter, AuditPage};
@@ -14,14 +12,14 @@ use folkmoot_wire::proto::LogSlice;
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use super::roles::{find_person, name_of};
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::access::{Caller, Right};
 
 pub(super) async fn list(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Query(mut filter): Query<AuditFilter>,
-) -> Result<Json<AuditPage>, Refusal> {
+) -> Answer<AuditPage> {
     let running = &admin.running;
     // An id needs no search, which could fail while a region is cut off.
     if !filter.person.is_empty() && filter.person.parse::<UserId>().is_err() {
@@ -53,9 +51,9 @@ pub(super) async fn list(
 }
 
 pub(super) async fn export(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Query(query): Query<AuditExportQuery>,
-) -> Result<Json<AuditExport>, Refusal> {
+) -> Answer<AuditExport> {
     let running = &admin.running;
     let placement = running.node.cluster.view.placement();
     let region = placement.region_id(&query.region);

@@ -1,11 +1,9 @@
 //! Sets up, shows and checks the backup, and lets a restored cluster go live.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::State;
-use axum::{Extension, Json};
+use axum::Json;
 use folkmoot_backup::backups::{PROGRESS, Progress, Request, TRY_OUT, original};
 use folkmoot_backup::calendar::format_rfc3339;
 use folkmoot_backup::catalog::Catalog;
@@ -27,7 +25,7 @@ use futures_util::future::join_all;
 
 use super::contract::OptionalJson;
 use super::outside_storage::check_new_place;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 use crate::access::Caller;
 
 /// Timeout for a node's test write and read of an object in the backup.
@@ -82,10 +80,10 @@ fn chosen_key(
 /// Begins a backup, or changes its location or its access key, after checking that all live nodes
 /// can use it. The caller is recorded as the backup's creator.
 pub(super) async fn set(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Json(request): Json<NewBackup>,
-) -> Result<Json<BackupPlace>, Refusal> {
+) -> Answer<BackupPlace> {
     let cluster = &admin.running.node.cluster;
     let mut location = Location {
         url: request.url,
@@ -212,9 +210,7 @@ async fn try_out_everywhere(cluster: &Cluster, settings: &Settings) -> Result<()
 
 /// Turns the backup off. Its location and key stay in the settings, so that setting the same URL
 /// continues the backup.
-pub(super) async fn turn_off(
-    State(admin): State<Arc<Admin>>,
-) -> Result<Json<StoppedBackup>, Refusal> {
+pub(super) async fn turn_off(admin: AdminState) -> Answer<StoppedBackup> {
     let cluster = &admin.running.node.cluster;
     let settings = Settings {
         series: None,
@@ -227,33 +223,27 @@ pub(super) async fn turn_off(
     }))
 }
 
-pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Json<BackupStatus> {
+pub(super) async fn show(admin: AdminState) -> Json<BackupStatus> {
     Json(progress(&admin.running.node.cluster, None).await)
 }
 
 /// Starts a backup round on all nodes, and does not wait for it.
 pub(super) async fn now(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Json(BackupRound { state }): Json<BackupRound>,
-) -> Result<Json<BackupStatus>, Refusal> {
+) -> Answer<BackupStatus> {
     start_round(&admin.running.node.cluster, state, false).await
 }
 
 /// Makes the nodes accept the loss of uploaded files that they cannot find. Also starts a backup
 /// round if there is a backup.
-pub(super) async fn accept_loss(
-    State(admin): State<Arc<Admin>>,
-) -> Result<Json<BackupStatus>, Refusal> {
+pub(super) async fn accept_loss(admin: AdminState) -> Answer<BackupStatus> {
     start_round(&admin.running.node.cluster, false, true).await
 }
 
 /// Asks all nodes to start a backup round. With `state`, they also save the shards' states, even if
 /// those are not due. With `accepts_loss`, they give up the uploaded files that are missing.
-async fn start_round(
-    cluster: &Cluster,
-    state: bool,
-    accepts_loss: bool,
-) -> Result<Json<BackupStatus>, Refusal> {
+async fn start_round(cluster: &Cluster, state: bool, accepts_loss: bool) -> Answer<BackupStatus> {
     check_not_paused(cluster)?;
     if !accepts_loss && current(cluster)?.series.is_none() {
         return Err(conflict("backups are off: turn them on with `folkmoot backup URL`").into());
@@ -303,9 +293,7 @@ async fn progress(cluster: &Cluster, request: Option<Request>) -> BackupStatus {
     }
 }
 
-pub(super) async fn periods(
-    State(admin): State<Arc<Admin>>,
-) -> Result<Json<BackupPeriods>, Refusal> {
+pub(super) async fn periods(admin: AdminState) -> Answer<BackupPeriods> {
     let settings = current(&admin.running.node.cluster)?;
     let repository = settings.open().await.map_err(refused)?;
     let storage = &repository.storage;
@@ -319,7 +307,7 @@ pub(super) async fn periods(
 }
 
 /// Checks the backup for damage. Damage is returned as an error, so that the audit log shows it.
-pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<BackupCheck>, Refusal> {
+pub(super) async fn check(admin: AdminState) -> Answer<BackupCheck> {
     let cluster = &admin.running.node.cluster;
     let repository = current(cluster)?.open().await.map_err(refused)?;
     let report = check::check(&repository, cluster.wall_ms()).await;
@@ -332,9 +320,9 @@ pub(super) async fn check(State(admin): State<Arc<Admin>>) -> Result<Json<Backup
 }
 
 pub(super) async fn checked(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     _: OptionalJson<RecoveryKeyCheck>,
-) -> Result<Json<NotedBackupCheck>, Refusal> {
+) -> Answer<NotedBackupCheck> {
     note_check(&admin.running.node.cluster).await?;
     Ok(Json(NotedBackupCheck { checked: true }))
 }
@@ -431,9 +419,9 @@ async fn take_over(admin: &Admin, accepts_loss: bool) -> Result<(u64, Option<u64
 }
 
 pub(super) async fn go_live(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     OptionalJson(request): OptionalJson<GoLiveRequest>,
-) -> Result<Json<LiveCluster>, Refusal> {
+) -> Answer<LiveCluster> {
     let cluster = &admin.running.node.cluster;
     let _alone =
         (GOING_LIVE.try_lock()).map_err(|_| conflict("this cluster is going live already"))?;

@@ -1,9 +1,6 @@
 //! Shows and replaces the cluster's CA.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::State;
 use folkmoot_ops::api::nodes::{CaChangeStep, CaState, RotateCa};
 use folkmoot_replication::meta::ca_change::{awaited, unfinished};
 use folkmoot_wire::proto::CaStep;
@@ -11,17 +8,14 @@ use folkmoot_wire::proto::meta_command::Op;
 use folkmoot_wire::{Code, Fault, limits};
 use tokio::time::timeout;
 
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 
-pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Result<Json<CaState>, Refusal> {
+pub(super) async fn show(admin: AdminState) -> Answer<CaState> {
     Ok(Json(state_of(&admin)?))
 }
 
 /// Begins to replace the CA. The nodes complete the change without further requests.
-pub(super) async fn rotate(
-    State(admin): State<Arc<Admin>>,
-    Json(request): Json<RotateCa>,
-) -> Result<Json<CaState>, Refusal> {
+pub(super) async fn rotate(admin: AdminState, Json(request): Json<RotateCa>) -> Answer<CaState> {
     check_all_answer(&admin)?;
     let cluster = &admin.running.node.cluster;
     let outcome = cluster

@@ -2,11 +2,10 @@
 //! have been approved through an owner's link or by another approved passkey.
 
 use std::net::IpAddr;
-use std::sync::Arc;
 
-use axum::extract::{Path, State};
+use axum::Json;
+use axum::extract::Path;
 use axum::http::HeaderMap;
-use axum::{Extension, Json};
 use bytes::Bytes;
 use folkmoot_actions::access::{IssuedLink, creator_may, judge_by_role};
 use folkmoot_audit::{Entry, Way};
@@ -21,7 +20,7 @@ use prost::Message;
 use serde_json::Value;
 
 use super::roles::find_only_person;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use super::ticket::{Ticket, no_role};
 use crate::access::{self, Caller};
 
@@ -171,10 +170,10 @@ fn check_possible(running: &Running) -> Result<(), Fault> {
 }
 
 pub(super) async fn make_link(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(name): Path<String>,
-) -> Result<Json<PasskeyLink>, Refusal> {
+) -> Answer<PasskeyLink> {
     let running = &admin.running;
     let user = find_only_person(running, &name).await?;
     check_possible(running)?;
@@ -201,10 +200,10 @@ pub(super) async fn make_link(
 }
 
 pub(super) async fn require(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Json(PasskeyRule { required }): Json<PasskeyRule>,
-) -> Result<Json<ChangedPasskeyRule>, Refusal> {
+) -> Answer<ChangedPasskeyRule> {
     let running = &admin.running;
     let placement = running.node.cluster.view.placement();
     let state = placement.state();
@@ -232,11 +231,11 @@ pub(super) async fn require(
 /// Approves another passkey of the same person for the console, on the strength of the passkey of
 /// this sign-in.
 pub(super) async fn allow_another(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     headers: HeaderMap,
     Json(another): Json<FurtherPasskey>,
-) -> Result<Json<AllowedPasskey>, Refusal> {
+) -> Answer<AllowedPasskey> {
     let running = &admin.running;
     let is_recent = |ticket: &Ticket| ticket.issued_ms + RECENT_MS > running.node.cluster.wall_ms();
     let ticket = Ticket::of_request(running, &headers).filter(is_recent);

@@ -13,6 +13,7 @@ use utoipa::ToSchema;
 use utoipa::openapi::{RefOr, Schema};
 
 use super::state::Refusal;
+use crate::access::Caller;
 
 /// Schemas with their names.
 pub(super) type Schemas = Vec<(String, RefOr<Schema>)>;
@@ -70,6 +71,7 @@ pub(super) trait Part {
 impl<T> Part for State<T> {}
 impl<T> Part for Extension<T> {}
 impl<T> Part for Path<T> {}
+impl Part for Caller {}
 impl Part for HeaderMap {}
 impl Part for Parts {}
 
@@ -98,24 +100,24 @@ impl Part for Body {
 }
 
 /// The return type of a handler, which provides the schemas of the response.
-pub(super) trait Answer {
+pub(super) trait ResponseSchemas {
     const SCHEMAS: Option<AddSchemas>;
 }
 
-impl<T: ToSchema> Answer for Json<T> {
+impl<T: ToSchema> ResponseSchemas for Json<T> {
     const SCHEMAS: Option<AddSchemas> = Some(add_schemas::<T>);
 }
 
-impl Answer for Download {
+impl ResponseSchemas for Download {
     const SCHEMAS: Option<AddSchemas> = None;
 }
 
 /// A response with a status or headers has the schemas of its body.
-impl<H, A: Answer> Answer for (H, A) {
+impl<H, A: ResponseSchemas> ResponseSchemas for (H, A) {
     const SCHEMAS: Option<AddSchemas> = A::SCHEMAS;
 }
 
-impl<A: Answer, E> Answer for Result<A, E> {
+impl<A: ResponseSchemas, E> ResponseSchemas for Result<A, E> {
     const SCHEMAS: Option<AddSchemas> = A::SCHEMAS;
 }
 
@@ -130,13 +132,13 @@ macro_rules! typed {
         impl<F, R, M, $($parameter: Part),*> Typed<(M, $($parameter,)*)> for F
         where
             F: FnOnce($($parameter),*) -> R,
-            R: Future<Output: Answer>,
+            R: Future<Output: ResponseSchemas>,
         {
             fn contract() -> Contract {
                 let mut contract = Contract::default();
                 let parts: &[fn(&mut Contract)] = &[$($parameter::describe),*];
                 parts.iter().for_each(|describe| describe(&mut contract));
-                let answer = <R::Output as Answer>::SCHEMAS;
+                let answer = <R::Output as ResponseSchemas>::SCHEMAS;
                 Contract { answer, ..contract }
             }
         }

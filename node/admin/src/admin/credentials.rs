@@ -1,10 +1,8 @@
 //! Adopts credentials, which makes the caller their creator, and predicts which credentials a
 //! change would pause.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_actions::access::sessions_of;
 use folkmoot_audit::Notes;
@@ -21,7 +19,7 @@ use folkmoot_wire::{Code, Fault, UserId, version};
 use tokio::time::timeout;
 
 use super::hooks::shown_url;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::access::{self, Caller, Right};
 use crate::findings::{all_credentials, backup_in_doubt, credential_names, paused_credentials};
 
@@ -97,11 +95,11 @@ pub(super) fn check_nothing_pauses(op: &Op, state: &MetaState, now_ms: u64) -> R
 }
 
 pub(super) async fn adopt(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(wanted): Json<Adoption>,
-) -> Result<Json<CredentialNames>, Refusal> {
+) -> Answer<CredentialNames> {
     let cluster = &admin.running.node.cluster;
     let mut names = match wanted.all_paused {
         true => paused_credentials(cluster.view.placement().state(), cluster.wall_ms()),

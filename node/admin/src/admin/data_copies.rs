@@ -1,10 +1,8 @@
 //! The routes behind `folkmoot where`. Each node reports what it really has of a group, and the
 //! node that asks compares that with the group's jurisdiction.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::residency::{CopyContent, CopyMedium, DataCopies, DataCopy};
 use folkmoot_ports::ReadPort;
@@ -18,19 +16,13 @@ use super::node_copies::{self, NodeCopies};
 use super::nodes::named;
 use super::outside_storage::{self, OutsideStorage};
 use super::roles::find_person;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 
-pub(super) async fn of_group(
-    State(admin): State<Arc<Admin>>,
-    Path(group): Path<String>,
-) -> Result<Json<DataCopies>, Refusal> {
+pub(super) async fn of_group(admin: AdminState, Path(group): Path<String>) -> Answer<DataCopies> {
     Ok(Json(list(&admin.running, parse(&group)?).await?))
 }
 
-pub(super) async fn of_person(
-    State(admin): State<Arc<Admin>>,
-    Path(person): Path<String>,
-) -> Result<Json<DataCopies>, Refusal> {
+pub(super) async fn of_person(admin: AdminState, Path(person): Path<String>) -> Answer<DataCopies> {
     let user = match person.parse::<UserId>() {
         Ok(user) => user,
         Err(_) => find_person(&admin.running, &person).await?,

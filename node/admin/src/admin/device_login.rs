@@ -1,9 +1,7 @@
 //! `folkmoot login`: a laptop generates a secret, and a person confirms its code in the console.
 //! The secret then becomes an API key with that person's role. No node ever sends the secret.
 
-use std::sync::Arc;
-
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::{Extension, Json};
 use bytes::Bytes;
 use folkmoot_audit::{Notes, Way};
@@ -17,7 +15,7 @@ use folkmoot_wire::{Code, Fault, UserId};
 use super::callers::Address;
 use super::console_host::ConsoleHost;
 use super::providers;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 use crate::access::{self, Caller};
 
 /// How long the key of a laptop lasts, in milliseconds.
@@ -27,10 +25,10 @@ const LAPTOPS_MAX: usize = 5;
 const DEVICE_MAX: usize = 64;
 
 pub(super) async fn ask(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(Address(address)): Extension<Address>,
     Json(asking): Json<NewLogin>,
-) -> Result<Json<LoginCode>, Refusal> {
+) -> Answer<LoginCode> {
     if admin.console == ConsoleHost::Off {
         let detail = "the console is off, so nobody can confirm a code: use a key of `folkmoot key create --role`";
         return Err(Fault::new(Code::Invalid, detail).into());
@@ -92,10 +90,10 @@ async fn find(admin: &Admin, caller: &Caller, typed: &str) -> Result<(Laptop, Ap
 }
 
 pub(super) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(code): Path<String>,
-) -> Result<Json<LoginRequest>, Refusal> {
+) -> Answer<LoginRequest> {
     let (laptop, key) = find(&admin, &caller, &code).await?;
     let address = laptop.address.map(|address| address.to_string());
     Ok(Json(LoginRequest {
@@ -109,11 +107,11 @@ pub(super) async fn show(
 }
 
 pub(super) async fn confirm(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Path(code): Path<String>,
-) -> Result<Json<LaptopKey>, Refusal> {
+) -> Answer<LaptopKey> {
     let running = &admin.running;
     let (laptop, mut key) = find(&admin, &caller, &code).await?;
     notes.target(key.name.clone());
@@ -151,10 +149,7 @@ pub(super) async fn confirm(
     Ok(Json(answer))
 }
 
-pub(super) async fn log_out(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
-) -> Result<Json<RevokedKey>, Refusal> {
+pub(super) async fn log_out(admin: AdminState, caller: Caller) -> Answer<RevokedKey> {
     let (Way::Laptop, Some(name)) = (caller.way, caller.key) else {
         let detail = "this request does not have the key of a laptop";
         return Err(Fault::new(Code::Invalid, detail).into());

@@ -1,14 +1,11 @@
 //! The route behind `folkmoot doctor`.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::State;
 use folkmoot_ops::api::status::DoctorReport;
 
-use super::state::Admin;
+use super::state::AdminState;
 
-pub(super) async fn examine(State(admin): State<Arc<Admin>>) -> Json<DoctorReport> {
+pub(super) async fn examine(admin: AdminState) -> Json<DoctorReport> {
     // One at a time: the checks write to the disk, and probe all nodes.
     let _turn = admin.doctor_turn.lock().await;
     let has_login = admin.login.is_some();

@@ -1,9 +1,7 @@
 //! Shows the progress of an erasure, and its certificate.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use folkmoot_actions::erasure::progress;
 use folkmoot_audit::export::Line;
 use folkmoot_erasure::{Purged, Status};
@@ -15,12 +13,9 @@ use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use serde_json::Value;
 
 use super::roles::find_person;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 
-pub(super) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Path(person): Path<String>,
-) -> Result<Json<Erasure>, Refusal> {
+pub(super) async fn show(admin: AdminState, Path(person): Path<String>) -> Answer<Erasure> {
     let running = &admin.running;
     let user = match person.parse() {
         Ok(user) => user,

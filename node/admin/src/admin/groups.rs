@@ -1,8 +1,6 @@
 //! Lists, shows and creates groups.
 
-use std::sync::Arc;
-
-use axum::extract::{Path, Query, State};
+use axum::extract::{Path, Query};
 use axum::{Extension, Json};
 use bytes::Bytes;
 use folkmoot_actions::commands::{self, NewGroup};
@@ -25,16 +23,16 @@ use folkmoot_wire::{ClientMsgId, Code, Fault, GroupId, MessageId, Slot, UserId, 
 use super::copies;
 use super::nodes::find_node;
 use super::roles::{find_person, name_of};
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 use crate::access::Caller;
 
 /// The realm of the users that represent operators.
 const OPERATORS: &str = "folkmoot-operators";
 
 pub(super) async fn list(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Query(query): Query<GroupPageQuery>,
-) -> Result<Json<GroupPage>, Refusal> {
+) -> Answer<GroupPage> {
     let node = &admin.running.node;
     let limit = if query.limit == 0 {
         limits::PAGE_ROWS
@@ -81,10 +79,10 @@ pub(super) async fn list(
 }
 
 pub(super) async fn show(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(group): Path<String>,
     Query(query): Query<GroupCopyQuery>,
-) -> Result<Json<GroupOrCopy>, Refusal> {
+) -> Answer<GroupOrCopy> {
     let group = parse(&group)?;
     if !query.node.is_empty() {
         let at = find_node(&admin, &query.node)?;
@@ -136,10 +134,10 @@ fn summary(admin: &Admin, group: GroupId, value: GroupValue, head: &Head) -> Gro
 }
 
 pub(super) async fn create(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Json(request): Json<GroupCreation>,
-) -> Result<Json<CreatedGroup>, Refusal> {
+) -> Answer<CreatedGroup> {
     commands::require_name(&request.name)?;
     let running = &admin.running;
     let cluster_port = &running.node.cluster.cluster_port;
@@ -233,11 +231,11 @@ async fn find_owner(running: &Running, text: &str) -> Result<UserId, Fault> {
 /// Returns a page of a group's log as the clients of this node read it, or from the replica on the
 /// node that the query names.
 pub(super) async fn log(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(group): Path<String>,
     Query(query): Query<GroupLogQuery>,
-) -> Result<Json<GroupLog>, Refusal> {
+) -> Answer<GroupLog> {
     let group = parse(&group)?;
     check_may_read(&caller, group, &query.reason)?;
     let slice = read_log(&admin, group, &query).await?;

@@ -1,9 +1,7 @@
 //! Shows one shard on all nodes: the role of each node, and how far it is behind.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use folkmoot_node_core::node::Node;
 use folkmoot_ops::api::nodes::{HolderPart, ShardHolder, ShardHolders};
 use folkmoot_wire::proto::ShardStatus;
@@ -11,12 +9,9 @@ use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 use futures_util::future::join_all;
 
 use super::nodes::named;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 
-pub(super) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Path(shard): Path<String>,
-) -> Result<Json<ShardHolders>, Refusal> {
+pub(super) async fn show(admin: AdminState, Path(shard): Path<String>) -> Answer<ShardHolders> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let number = shard.parse().ok().map(ShardId);

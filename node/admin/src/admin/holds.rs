@@ -1,9 +1,7 @@
 //! Legal holds on groups and people. A hold stops deletion by retention and erasures, and keeps
 //! recalled messages.
 
-use std::sync::Arc;
-
-use axum::extract::{Path, Query, State};
+use axum::extract::{Path, Query};
 use axum::{Extension, Json};
 use folkmoot_api::zip_response;
 use folkmoot_audit::{Notes, Way};
@@ -20,10 +18,10 @@ use folkmoot_wire::{Code, Fault, GroupId};
 use super::contract::Download;
 use super::retention::{commit, current, fence};
 use super::roles::find_only_person;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer, Refusal};
 use crate::access::Caller;
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<HoldList> {
+pub(super) async fn list(admin: AdminState) -> Json<HoldList> {
     let describe = |hold: &RetentionHold| {
         let groups = hold
             .groups
@@ -43,10 +41,10 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<HoldList> {
 }
 
 pub(super) async fn add(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Json(new): Json<NewHold>,
-) -> Result<Json<AddedHold>, Refusal> {
+) -> Answer<AddedHold> {
     let cluster = &admin.running.node.cluster;
     let mut hold = resolve(&admin, &new).await?;
     let version = commit(cluster, Change::AddHold(hold.clone())).await?;
@@ -135,10 +133,7 @@ fn named(cluster: &Cluster, name: &str) -> Result<RetentionHold, Fault> {
     })
 }
 
-pub(super) async fn end(
-    State(admin): State<Arc<Admin>>,
-    Path(name): Path<String>,
-) -> Result<Json<EndedHold>, Refusal> {
+pub(super) async fn end(admin: AdminState, Path(name): Path<String>) -> Answer<EndedHold> {
     let cluster = &admin.running.node.cluster;
     commit(cluster, Change::EndHold(named(cluster, &name)?.name)).await?;
     Ok(Json(EndedHold {
@@ -148,8 +143,8 @@ pub(super) async fn end(
 }
 
 pub(super) async fn export(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(name): Path<String>,
     _: Query<ExportReason>,
 ) -> Result<Download, Refusal> {

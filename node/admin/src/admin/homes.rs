@@ -1,21 +1,19 @@
 //! Shows and moves the home of a group.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use folkmoot_ops::api::groups::{BegunMove, GroupHome, MovePhase, Rehome};
 use folkmoot_wire::proto::HomePhase;
 
 use super::groups::parse;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 
 /// Starts to move a group to another home region. The leader of its home shard completes the move.
 pub(super) async fn rehome(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(group): Path<String>,
     Json(request): Json<Rehome>,
-) -> Result<Json<BegunMove>, Refusal> {
+) -> Answer<BegunMove> {
     let group = parse(&group)?;
     // Refuse to start while a node is down, because the move would wait for it.
     let cluster = &admin.running.node.cluster;
@@ -35,10 +33,7 @@ pub(super) async fn rehome(
 }
 
 /// Shows the home of a group, and the state of a move.
-pub(super) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Path(group): Path<String>,
-) -> Result<Json<GroupHome>, Refusal> {
+pub(super) async fn show(admin: AdminState, Path(group): Path<String>) -> Answer<GroupHome> {
     let group = parse(&group)?;
     let node = &admin.running.node;
     let (shard, state) = node.cluster.rehome_requests.home_state(group).await?;

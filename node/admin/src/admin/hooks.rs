@@ -1,9 +1,8 @@
 //! Adds, lists and removes hooks: other systems that receive the events of groups.
 
 use std::cmp::Reverse;
-use std::sync::Arc;
 
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::{Extension, Json};
 use folkmoot_audit::{Notes, without_path, without_secrets};
 use folkmoot_node_core::node::Node;
@@ -25,16 +24,16 @@ use folkmoot_wire::{Code, Fault, GroupId, limits};
 use futures_util::future::join_all;
 
 use super::nodes::run;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::access::{Caller, Right, creator_name};
 
 /// Adds a hook. The secret that signs the hook's requests appears only in this response.
 pub(super) async fn add(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(request): Json<NewHook>,
-) -> Result<Json<AddedHook>, Refusal> {
+) -> Answer<AddedHook> {
     let NewHook {
         url,
         kinds,
@@ -128,10 +127,10 @@ pub(super) fn shown_url(caller: &Caller, url: &str) -> String {
 }
 
 pub(super) async fn remove(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(hook): Path<String>,
-) -> Result<Json<RemovedHook>, Refusal> {
+) -> Answer<RemovedHook> {
     // An owner can also remove a hook that this node does not know yet.
     if !caller.may(Right::ManageAccess) {
         let placement = admin.running.node.cluster.view.placement();
@@ -154,11 +153,11 @@ fn no_hook(hook: &str) -> Fault {
 /// Skips an event whose delivery is stuck. The request names the event's seq, so a retry cannot
 /// skip another event.
 pub(super) async fn skip(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
     Json(EventToSkip { group, seq }): Json<EventToSkip>,
-) -> Result<Json<SkippedEvent>, Refusal> {
+) -> Answer<SkippedEvent> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let hook = managed(placement.state(), &caller, &id)?;
@@ -184,10 +183,7 @@ pub(super) async fn skip(
     }))
 }
 
-pub(super) async fn list(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
-) -> Json<HookList> {
+pub(super) async fn list(admin: AdminState, caller: Caller) -> Json<HookList> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let progress = Progress::of_cluster(node).await;

@@ -4,10 +4,8 @@
 mod tests;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::State;
 use folkmoot_ops::api::nodes::{Jurisdiction, JurisdictionRequest};
 use folkmoot_replication::meta;
 use folkmoot_replication::placement::Placement;
@@ -18,7 +16,7 @@ use folkmoot_wire::{Code, Fault, NodeId, RegionId, version};
 use super::outside_storage::{self, OutsideStorage, check_new_jurisdiction};
 use super::region_removal::{simulate_command, weakened};
 use super::regions::{shards_of, unsettled_nodes};
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::access;
 use crate::words::{counted, listed};
 
@@ -30,9 +28,9 @@ const STAYS_ABROAD: &str = "Some data stays abroad afterwards, such as ids and a
 /// Sets the jurisdiction. No node has to answer: a node abroad that is down stays unsettled until
 /// it has deleted its copies.
 pub(super) async fn set(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Json(request): Json<JurisdictionRequest>,
-) -> Result<Json<Jurisdiction>, Refusal> {
+) -> Answer<Jurisdiction> {
     let before = admin.running.node.cluster.view.placement();
     let after = check(&before, &outside_storage::all(&admin.running), &request)?;
     // This waits for the new placement, against which the next request is checked.

@@ -1,9 +1,7 @@
 //! Creates, lists and revokes keys: with scopes for the HTTP API, or with a role for the admin API.
 
-use std::sync::Arc;
 use std::time::{Duration, UNIX_EPOCH};
 
-use axum::extract::State;
 use axum::{Extension, Json};
 use bytes::Bytes;
 use folkmoot_api::Scope;
@@ -15,7 +13,7 @@ use folkmoot_wire::proto::{AddApiKey, ApiKey, MetaState, RevokeApiKey, meta_comm
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 
 use super::credentials::Effect;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use super::{device_login, groups};
 use crate::access::{self, Caller, Role, creator_name, role_of};
 use crate::api_keys::{self, METRICS};
@@ -23,7 +21,7 @@ use crate::api_keys::{self, METRICS};
 /// Maximum lifetime of an API key that expires: 10 years, in seconds.
 const SECONDS_MAX: u64 = 3_650 * 24 * 3600;
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<KeyList> {
+pub(super) async fn list(admin: AdminState) -> Json<KeyList> {
     let cluster = &admin.running.node.cluster;
     let (placement, now_ms) = (cluster.view.placement(), cluster.wall_ms());
     let state = placement.state();
@@ -92,11 +90,11 @@ fn problem_of(new: &NewKey) -> Option<String> {
 }
 
 pub(super) async fn create(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(new): Json<NewKey>,
-) -> Result<Json<CreatedKey>, Refusal> {
+) -> Answer<CreatedKey> {
     notes.target(new.name.clone());
     if let Some(problem) = problem_of(&new) {
         return Err(Fault::new(Code::Invalid, problem).into());
@@ -139,10 +137,10 @@ pub(super) async fn create(
 }
 
 pub(super) async fn revoke(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Json(key): Json<KeyName>,
-) -> Result<Json<RevokedKey>, Refusal> {
+) -> Answer<RevokedKey> {
     notes.target(key.name.clone());
     let (cluster, name) = (&admin.running.node.cluster, key.name.clone());
     let op = Op::RevokeApiKey(RevokeApiKey { name });

@@ -1,11 +1,10 @@
 //! Lists, drains and removes nodes.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use folkmoot_gossip::MemberState;
 use folkmoot_node_core::edge_directory::Published;
 use folkmoot_ops::api::common::NodeName;
@@ -19,7 +18,7 @@ use folkmoot_wire::{Code, Fault, NodeId};
 use futures_util::future::join_all;
 
 use super::node_files;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 
 pub(super) use crate::words::node_name as name;
 
@@ -64,7 +63,7 @@ pub(super) fn find_node(admin: &Admin, text: &str) -> Result<NodeId, Fault> {
     Err(Fault::new(Code::Invalid, why))
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<NodeList> {
+pub(super) async fn list(admin: AdminState) -> Json<NodeList> {
     let node = &admin.running.node;
     let members = node.cluster.view.members();
     let placement = node.cluster.view.placement();
@@ -134,10 +133,10 @@ fn replicas(admin: &Admin, node: NodeId) -> usize {
 /// Starts to move all shards away from a node, or cancels that. The cluster continues without
 /// further requests.
 pub(super) async fn drain(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(name): Path<String>,
     Json(request): Json<DrainRequest>,
-) -> Result<Json<NodeDrain>, Refusal> {
+) -> Answer<NodeDrain> {
     let node = find_node(&admin, &name)?;
     let draining = !request.undo;
     let known = admin.running.node.cluster.view.placement();
@@ -172,10 +171,10 @@ pub(super) fn ca_warning(admin: &Admin, node: NodeId) -> Option<&'static str> {
 
 /// Removes a node for ever.
 pub(super) async fn remove(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(name): Path<String>,
     accept_loss: bool,
-) -> Result<Json<RemovedNode>, Refusal> {
+) -> Answer<RemovedNode> {
     let node = find_node(&admin, &name)?;
     check_survival(&admin, node)?;
     let handed_over = hand_over_revocations(&admin.running.node.cluster, node).await;

@@ -1,19 +1,13 @@
 //! Makes the link with which somebody becomes an owner. This also confirms a new cluster.
 
-use std::sync::Arc;
-
-use axum::extract::State;
-use axum::{Extension, Json};
+use axum::Json;
 use folkmoot_ops::api::roles::OwnerLink;
 use folkmoot_wire::{Code, Fault};
 
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::access::Caller;
 
-pub(super) async fn create(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
-) -> Result<Json<OwnerLink>, Refusal> {
+pub(super) async fn create(admin: AdminState, caller: Caller) -> Answer<OwnerLink> {
     let by = caller.as_creator(&admin.running);
     let link = admin.running.sign_in.owner_link(by).await?;
     let confirmed = admin.running.confirm_new_cluster();

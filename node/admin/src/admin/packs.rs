@@ -1,10 +1,8 @@
 //! Exports groups and people, and imports packs.
 
-use std::sync::Arc;
-
 use axum::Json;
 use axum::body::Body;
-use axum::extract::{Extension, Path, Query, State};
+use axum::extract::{Extension, Path, Query};
 use axum::http::{HeaderMap, header};
 use folkmoot_api::zip_response;
 use folkmoot_audit::{Notes, Way};
@@ -17,7 +15,7 @@ use futures_util::{StreamExt, TryStreamExt};
 use super::contract::Download;
 use super::groups::check_may_read;
 use super::roles::find_person;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer, Refusal};
 use crate::access::Caller;
 
 /// Maximum number of groups that the audit log entry of an import names.
@@ -28,8 +26,8 @@ fn invalid(error: impl ToString) -> Fault {
 }
 
 pub(super) async fn export_group(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(group): Path<String>,
     Query(query): Query<ExportReason>,
 ) -> Result<Download, Refusal> {
@@ -40,8 +38,8 @@ pub(super) async fn export_group(
 }
 
 pub(super) async fn export_person(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
     Query(query): Query<PersonExportQuery>,
@@ -59,26 +57,26 @@ pub(super) async fn export_person(
     Ok(Download(zip_response(&user.to_string(), zip)))
 }
 
-pub(super) async fn status(State(admin): State<Arc<Admin>>) -> Json<ImportStatus> {
+pub(super) async fn status(admin: AdminState) -> Json<ImportStatus> {
     Json(admin.running.packs.import_status())
 }
 
 pub(super) async fn try_people(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     headers: HeaderMap,
     body: Body,
-) -> Result<Json<Report>, Refusal> {
+) -> Answer<Report> {
     let pack = pack(&admin, &headers, body)?;
     let report = admin.running.packs.import(pack, true).await?;
     Ok(Json(report))
 }
 
 pub(super) async fn import(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     headers: HeaderMap,
     body: Body,
-) -> Result<Json<Report>, Refusal> {
+) -> Answer<Report> {
     let pack = pack(&admin, &headers, body)?;
     let report = admin.running.packs.import(pack, false).await?;
     let groups = report.groups.iter().take(NAMED_GROUPS);

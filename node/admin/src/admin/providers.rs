@@ -3,9 +3,7 @@
 
 mod change;
 
-use std::sync::Arc;
-
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::{Extension, Json};
 use folkmoot_actions::provider_people;
 use folkmoot_audit::{Entry, Notes, Way};
@@ -25,14 +23,14 @@ use serde_json::json;
 
 use super::contract::OptionalJson;
 use super::roles::find_only_person;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 use super::ticket::Ticket;
 use crate::access::{self, Caller, role_of};
 use change::apply;
 
 const EVERYBODY: &str = "everybody";
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<ProviderList> {
+pub(super) async fn list(admin: AdminState) -> Json<ProviderList> {
     let placement = admin.running.node.cluster.view.placement();
     let state = placement.state();
     let all = state.providers.iter().map(|held| describe(&admin, held));
@@ -96,11 +94,11 @@ fn held(admin: &Admin, name: &str) -> Option<Provider> {
 }
 
 pub(super) async fn set(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(change): Json<ProviderChange>,
-) -> Result<Json<ProviderSettings>, Refusal> {
+) -> Answer<ProviderSettings> {
     if admin.running.sign_in.url().is_none() {
         let detail =
             "a provider needs an address to which people return: start the nodes with `url`";
@@ -137,11 +135,11 @@ pub(super) async fn set(
 }
 
 pub(super) async fn remove(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
     OptionalJson(ProviderRemoval { accept_loss }): OptionalJson<ProviderRemoval>,
-) -> Result<Json<RemovedProvider>, Refusal> {
+) -> Answer<RemovedProvider> {
     if let Some(old) = held(&admin, &name) {
         notes.old(json!(describe(&admin, &old)));
     }
@@ -172,11 +170,11 @@ async fn named(admin: &Admin, name: &str, person: &str) -> Result<(Provider, Use
 }
 
 pub(super) async fn attach(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
     Json(ProviderAttachment { user, sub, take }): Json<ProviderAttachment>,
-) -> Result<Json<AttachedProvider>, Refusal> {
+) -> Answer<AttachedProvider> {
     let running = &admin.running;
     let (provider, user) = named(&admin, &name, &user).await?;
     notes.target(user.to_string());
@@ -216,11 +214,11 @@ pub(super) async fn attach(
 }
 
 pub(super) async fn detach(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
     Json(ProviderDetachment { user }): Json<ProviderDetachment>,
-) -> Result<Json<DetachedProvider>, Refusal> {
+) -> Answer<DetachedProvider> {
     let (provider, user) = named(&admin, &name, &user).await?;
     notes.target(user.to_string());
     notes.old(json!({ "provider": name }));
@@ -255,10 +253,10 @@ async fn forget_groups(running: &Running, user: UserId, provider: &Provider) -> 
 }
 
 pub(super) async fn set_passwords(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Json(PasswordRule { people }): Json<PasswordRule>,
-) -> Result<Json<PasswordRule>, Refusal> {
+) -> Answer<PasswordRule> {
     let (cluster, old) = (&admin.running.node.cluster, passwords(&admin));
     notes.old(json!({ "for": old }));
     let set = |key: &str, value| access::change(&admin.running, Op::set_setting(key, value));

@@ -1,9 +1,7 @@
 //! The templates for the texts of push notifications.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Extension, Path, State};
+use axum::extract::{Extension, Path};
 use folkmoot_audit::Notes;
 use folkmoot_ops::api::push_templates::{NewPushTemplates, PushLanguages, PushTemplates};
 use folkmoot_push::templates::{Sources, Templates};
@@ -12,9 +10,7 @@ use folkmoot_wire::limits::push_templates::SETTING_BYTES;
 use serde_json::json;
 
 use super::settings;
-use super::state::{Admin, Refusal};
-
-type Answer<T> = Result<Json<T>, Refusal>;
+use super::state::{Admin, AdminState, Answer};
 
 fn current(admin: &Admin) -> Result<Templates, Fault> {
     Templates::of(admin.running.node.cluster.view.placement().state())
@@ -50,20 +46,17 @@ async fn change(
     Ok(Json(shown))
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Answer<PushLanguages> {
+pub(super) async fn list(admin: AdminState) -> Answer<PushLanguages> {
     let languages = current(&admin)?.languages();
     Ok(Json(PushLanguages { languages }))
 }
 
-pub(super) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Path(language): Path<String>,
-) -> Answer<PushTemplates> {
+pub(super) async fn show(admin: AdminState, Path(language): Path<String>) -> Answer<PushTemplates> {
     Ok(Json(view(&current(&admin)?, &language)?))
 }
 
 pub(super) async fn set(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Path(language): Path<String>,
     Json(new): Json<NewPushTemplates>,
@@ -82,7 +75,7 @@ pub(super) async fn set(
 }
 
 pub(super) async fn remove(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Path(language): Path<String>,
 ) -> Answer<PushTemplates> {

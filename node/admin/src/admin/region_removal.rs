@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use folkmoot_cluster::Cluster;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::nodes::{RegionAdmission, RegionRemoval, RegionRemovalRequest};
@@ -18,7 +18,7 @@ use futures_util::future::join_all;
 
 use super::node_files;
 use super::nodes::ca_warning;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::words::{counted, listed};
 
 fn invalid(why: String) -> Fault {
@@ -27,10 +27,10 @@ fn invalid(why: String) -> Fault {
 
 /// Gives the shards of a region to its heir, and drains its nodes. The cluster then moves the voters.
 pub(super) async fn remove(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(name): Path<String>,
     Json(request): Json<RegionRemovalRequest>,
-) -> Result<Json<RegionRemoval>, Refusal> {
+) -> Answer<RegionRemoval> {
     let running: &Running = &admin.running;
     let cluster: &Cluster = &running.node.cluster;
     let placement = cluster.view.placement();
@@ -95,10 +95,7 @@ pub(super) async fn remove(
 }
 
 /// Admits again all users whose shards were lost when a region was removed.
-pub(super) async fn admit(
-    State(admin): State<Arc<Admin>>,
-    Path(name): Path<String>,
-) -> Result<Json<RegionAdmission>, Refusal> {
+pub(super) async fn admit(admin: AdminState, Path(name): Path<String>) -> Answer<RegionAdmission> {
     let cluster = &admin.running.node.cluster;
     let placement = cluster.view.placement();
     let unknown = || Fault::new(Code::UnknownRegion, format!("there is no region {name}"));

@@ -1,10 +1,9 @@
 //! Lists the regions, and sets their survival goals.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use folkmoot_cluster::Cluster;
 use folkmoot_media::FilesAtRisk;
 use folkmoot_node_core::boot::Running;
@@ -20,7 +19,7 @@ use folkmoot_wire::{Code, Fault, RegionId, ShardId};
 
 use super::node_files;
 use super::nodes::run;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::words::counted;
 
 /// The shards of a region, including those that it has taken over from removed regions.
@@ -205,7 +204,7 @@ fn view(
     }
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<RegionList> {
+pub(super) async fn list(admin: AdminState) -> Json<RegionList> {
     let cluster = &admin.running.node.cluster;
     let files = node_files::at_risk(&admin.running).await;
     let (placement, outage) = (cluster.view.placement(), cluster.outage());
@@ -219,10 +218,10 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<RegionList> {
 /// Sets the survival goal of a region. The cluster then moves the voters of one shard after the
 /// other.
 pub(super) async fn set_goal(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(name): Path<String>,
     Json(request): Json<GoalRequest>,
-) -> Result<Json<GoalAnswer>, Refusal> {
+) -> Answer<GoalAnswer> {
     let goal = survival::named(&request.survival_goal).ok_or_else(|| {
         let detail = format!("survival_goal: must be {}", survival::EXPECTED);
         Fault::new(Code::Invalid, detail)

@@ -2,14 +2,13 @@
 
 use std::sync::Arc;
 
-use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::routing::get;
 use axum::{Json, Router};
 use folkmoot_wire::{Code, Fault};
 use serde::Serialize;
 
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer, Refusal};
 use super::{callers, nodes};
 use crate::access::Right;
 use crate::api_keys::METRICS;
@@ -40,7 +39,7 @@ async fn check(admin: &Admin, headers: &HeaderMap) -> Result<(), Fault> {
     caller.require(Right::SeeCluster)
 }
 
-async fn metrics(State(admin): State<Arc<Admin>>, headers: HeaderMap) -> Result<String, Refusal> {
+async fn metrics(admin: AdminState, headers: HeaderMap) -> Result<String, Refusal> {
     check(&admin, &headers).await?;
     Ok(crate::metrics::render(&admin.running).await)
 }
@@ -60,10 +59,7 @@ struct Labels {
 
 /// Lists all nodes as Prometheus targets. Nodes that do not answer are included, so that they raise
 /// an alert.
-async fn targets(
-    State(admin): State<Arc<Admin>>,
-    headers: HeaderMap,
-) -> Result<Json<Vec<Target>>, Refusal> {
+async fn targets(admin: AdminState, headers: HeaderMap) -> Answer<Vec<Target>> {
     check(&admin, &headers).await?;
     let placement = admin.running.node.cluster.view.placement();
     let targets = placement.nodes().map(|(id, record)| {

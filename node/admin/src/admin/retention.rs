@@ -2,11 +2,9 @@
 //! response says what they would delete. The age at which messages move to the archive deletes
 //! nothing, so it takes effect at once.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Json;
-use axum::extract::State;
 use folkmoot_archive::same_bucket;
 use folkmoot_cluster::Cluster;
 use folkmoot_ops::api::retention::{
@@ -22,7 +20,7 @@ use folkmoot_wire::{Code, Fault, expiry, limits};
 use futures_util::future::join_all;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::expired_report;
 
 pub(super) fn current(cluster: &Cluster) -> Retention {
@@ -45,7 +43,7 @@ fn describe(retention: &Retention) -> RetentionSettings {
     }
 }
 
-pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Json<RetentionReport> {
+pub(super) async fn show(admin: AdminState) -> Json<RetentionReport> {
     let cluster = &admin.running.node.cluster;
     let retention = current(cluster);
     let expired = expired_report::of_cluster(cluster, next_limits(&retention)).await;
@@ -54,9 +52,9 @@ pub(super) async fn show(State(admin): State<Arc<Admin>>) -> Json<RetentionRepor
 }
 
 pub(super) async fn propose(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Json(proposal): Json<AgeProposal>,
-) -> Result<Json<RetentionReport>, Refusal> {
+) -> Answer<RetentionReport> {
     let cluster = &admin.running.node.cluster;
     let before = next_limits(&current(cluster));
     let limits = AgeLimits {
@@ -67,15 +65,15 @@ pub(super) async fn propose(
             .unwrap_or(before.dissolved_seconds),
     };
     commit(cluster, Change::Propose(limits.into())).await?;
-    Ok(show(State(Arc::clone(&admin))).await)
+    Ok(show(admin.clone()).await)
 }
 
 /// Enforces the proposed limits. The request repeats them, so that nobody enforces limits that they
 /// have not seen, and so that the audit log records them.
 pub(super) async fn enforce(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Json(confirmed): Json<ConfirmedLimits>,
-) -> Result<Json<RetentionSettings>, Refusal> {
+) -> Answer<RetentionSettings> {
     let limits = AgeLimits {
         keep_seconds: confirmed.keep_seconds,
         at_least_seconds: confirmed.at_least_seconds,
@@ -92,9 +90,9 @@ pub(super) async fn enforce(
 }
 
 pub(super) async fn archive(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Json(age): Json<ArchiveAge>,
-) -> Result<Json<RetentionSettings>, Refusal> {
+) -> Answer<RetentionSettings> {
     let cluster = &admin.running.node.cluster;
     let after_ms = age.archive_seconds.saturating_mul(1_000);
     expiry::check_length("the age for the archive", after_ms)?;

@@ -1,10 +1,8 @@
 //! Lists and sets the roles of people.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_actions::people::{self, Asker};
 use folkmoot_audit::Notes;
@@ -21,7 +19,7 @@ use serde_json::json;
 use tokio::time::timeout;
 
 use super::credentials::{Effect, adopt_as, adopt_own_provider, check_nothing_pauses};
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::access::{self, Caller, Role, role_of};
 
 /// Timeout for reading a person's name for a list.
@@ -73,7 +71,7 @@ async fn namesakes(running: &Running, text: &str, user: UserId) -> Option<Vec<St
     Some(found.iter().map(UserId::to_string).collect())
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<RoleList> {
+pub(super) async fn list(admin: AdminState) -> Json<RoleList> {
     let placement = admin.running.node.cluster.view.placement();
     let mut records = Vec::new();
     for record in &placement.state().roles {
@@ -119,11 +117,11 @@ fn returning_role(state: &MetaState, user: UserId, new: Option<Role>) -> Option<
 }
 
 pub(super) async fn set(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(new): Json<NewRole>,
-) -> Result<Json<ChangedRole>, Refusal> {
+) -> Answer<ChangedRole> {
     let running = &admin.running;
     let role = Role::named(&new.role);
     if role.is_none() && new.role != "none" {

@@ -1,20 +1,17 @@
 //! The routes behind `folkmoot search`.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::State;
 use folkmoot_cluster::questions::ask_all;
 use folkmoot_ops::api::nodes::{IndexList, NodeIndex, NodeIndexState};
 use folkmoot_search::{INDEX, IndexRequest, IndexState, IndexStatus};
 
-use super::state::Admin;
+use super::state::{Admin, AdminState};
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<IndexList> {
+pub(super) async fn list(admin: AdminState) -> Json<IndexList> {
     of_all_nodes(&admin, &IndexRequest { rebuild: false }).await
 }
 
-pub(super) async fn rebuild(State(admin): State<Arc<Admin>>) -> Json<IndexList> {
+pub(super) async fn rebuild(admin: AdminState) -> Json<IndexList> {
     of_all_nodes(&admin, &IndexRequest { rebuild: true }).await
 }
 

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{Query, State};
+use axum::extract::Query;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderName, header};
 use axum::{Extension, Json};
@@ -23,7 +23,7 @@ use tokio::time::{Instant, sleep};
 use super::callers::{self, Address};
 use super::console_host::ConsoleHost;
 use super::roles::name_of;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer, Refusal};
 use super::ticket::{Ticket, set_cookie};
 use super::{console_passkeys, providers};
 use crate::access::{Caller, Right};
@@ -42,10 +42,7 @@ fn check_console(admin: &Admin, parts: &Parts) -> Result<(), Fault> {
     }
 }
 
-pub(super) async fn methods(
-    State(admin): State<Arc<Admin>>,
-    parts: Parts,
-) -> Result<Json<SignInMethods>, Refusal> {
+pub(super) async fn methods(admin: AdminState, parts: Parts) -> Answer<SignInMethods> {
     check_console(&admin, &parts)?;
     let signed = accounts::signed_in_user(&admin.running, &parts.headers).await;
     Ok(Json(SignInMethods {
@@ -56,7 +53,7 @@ pub(super) async fn methods(
 }
 
 pub(super) async fn sign_in(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(Address(address)): Extension<Address>,
     parts: Parts,
     Json(proof): Json<SignInProof>,
@@ -176,7 +173,7 @@ async fn check_password(
 }
 
 pub(super) async fn sign_out(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Query(SignOutQuery { unless }): Query<SignOutQuery>,
     headers: HeaderMap,
 ) -> (Option<Cookie>, Result<Json<SignedOut>, Refusal>) {
@@ -203,10 +200,7 @@ pub(super) async fn sign_out(
     )
 }
 
-pub(super) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
-) -> Json<Session> {
+pub(super) async fn show(admin: AdminState, caller: Caller) -> Json<Session> {
     Json(view(&admin.running, &caller).await)
 }
 
@@ -230,7 +224,7 @@ async fn view(running: &Running, caller: &Caller) -> Session {
     }
 }
 
-pub(super) async fn link(State(admin): State<Arc<Admin>>) -> Result<Json<ConsoleLink>, Refusal> {
+pub(super) async fn link(admin: AdminState) -> Answer<ConsoleLink> {
     let link = development_link(&admin).await?;
     Ok(Json(ConsoleLink { link }))
 }

@@ -1,18 +1,16 @@
 //! Lists and splits shards.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use folkmoot_ops::api::nodes::{
     ListedShard, ListedShardState, ShardList, ShardSplit, SplitRequest,
 };
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot};
 
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<ShardList> {
+pub(super) async fn list(admin: AdminState) -> Json<ShardList> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let (status, outage) = (node.cluster.status(), node.cluster.outage());
@@ -87,10 +85,10 @@ fn split(shard: &Shard) -> String {
 
 /// Starts to split a shard. Returns when the cluster has accepted the split.
 pub(super) async fn split_shard(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(shard): Path<String>,
     Json(request): Json<SplitRequest>,
-) -> Result<Json<ShardSplit>, Refusal> {
+) -> Answer<ShardSplit> {
     let number = shard.parse().map_err(|_| {
         let detail = format!("shard: must be a number, not {shard:?}");
         Fault::new(Code::Invalid, detail)

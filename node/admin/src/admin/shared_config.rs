@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_audit::{Notes, without_secrets};
 use folkmoot_node_core::boot::shared_config::{
@@ -20,7 +19,7 @@ use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::outside_storage::check_new_place;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 use crate::access::{self, Caller};
 
 /// Maximum number of retries after a conflict with a concurrent change of the cluster, and the
@@ -38,7 +37,7 @@ fn shown(name: &str, value: &str) -> String {
     }
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<SharedConfig> {
+pub(super) async fn list(admin: AdminState) -> Json<SharedConfig> {
     let cluster = &admin.running.node.cluster;
     let state = Arc::clone(cluster.view.placement().state());
     let (mut answers, mut unanswered) = (BTreeMap::new(), Vec::new());
@@ -121,11 +120,11 @@ async fn check_bucket(
 }
 
 pub(super) async fn set(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(changes): Json<SharedConfigChange>,
-) -> Result<Json<SharedConfig>, Refusal> {
+) -> Answer<SharedConfig> {
     let view = &admin.running.node.cluster.view;
     if names_bucket(&changes) {
         let (placement, stated) = (view.placement(), changes.jurisdiction.as_deref());
@@ -148,7 +147,7 @@ pub(super) async fn set(
         }
     }
     let moves_archive = moves_bucket(&changes) && setting_of(view.placement().state()).is_some();
-    let Json(mut answer) = list(State(admin)).await;
+    let Json(mut answer) = list(admin).await;
     answer.warning = failure.or_else(|| moves_archive.then(|| ARCHIVE_STAYS.to_owned()));
     Ok(Json(answer))
 }

@@ -3,6 +3,8 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use axum::Json;
+use axum::extract::State;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use folkmoot_cluster::Opaque;
@@ -15,6 +17,11 @@ use serde_json::json;
 use super::console_host::ConsoleHost;
 use super::login::Login;
 use super::{node_copies, node_files};
+
+/// The parameter with which a handler receives the shared [`Admin`].
+pub(super) type AdminState = State<Arc<Admin>>;
+/// The result of a handler that responds with JSON.
+pub(super) type Answer<T> = Result<Json<T>, Refusal>;
 
 /// The state that the handlers share.
 pub struct Admin {
@@ -127,7 +134,7 @@ impl IntoResponse for Refusal {
         if let Some(file) = &self.key_file {
             body["key_file"] = file.as_str().into();
         }
-        let mut response = (status, axum::Json(body)).into_response();
+        let mut response = (status, Json(body)).into_response();
         if status == StatusCode::UNAUTHORIZED {
             let challenge = HeaderValue::from_static("Bearer");
             response

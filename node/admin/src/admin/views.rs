@@ -1,9 +1,8 @@
 //! Shows the state and the metrics of the node, and creates tokens.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{Query, State};
+use axum::extract::Query;
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use axum::{Extension, Json};
@@ -21,7 +20,7 @@ use folkmoot_ports::DirectoryPort;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 
 use super::regions;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::access::Caller;
 use crate::findings;
 use crate::health::Health;
@@ -31,7 +30,7 @@ const CLIENT_TOKEN_SECONDS: u64 = 24 * 3600;
 /// Timeout for looking up the id of a token's user.
 const FIND_WAIT: Duration = Duration::from_millis(500);
 
-pub(super) async fn ready(State(admin): State<Arc<Admin>>) -> impl IntoResponse {
+pub(super) async fn ready(admin: AdminState) -> impl IntoResponse {
     let health = Health::of(&admin.running);
     let (status, mut lines) = match health.is_ready() {
         true => (StatusCode::OK, vec!["ready".to_owned()]),
@@ -43,12 +42,12 @@ pub(super) async fn ready(State(admin): State<Arc<Admin>>) -> impl IntoResponse 
     (status, lines.join("\n"))
 }
 
-pub(super) async fn metrics(State(admin): State<Arc<Admin>>) -> String {
+pub(super) async fn metrics(admin: AdminState) -> String {
     crate::metrics::render(&admin.running).await
 }
 
 pub(super) async fn status(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Query(query): Query<StatusQuery>,
 ) -> Json<NodeStatus> {
     let running = &admin.running;
@@ -116,10 +115,10 @@ fn reached_through(reached: &[(NodeId, NodeId)]) -> Vec<String> {
 }
 
 pub(super) async fn join_token(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Json(request): Json<JoinTokenRequest>,
-) -> Result<Json<NewJoinToken>, Refusal> {
+) -> Answer<NewJoinToken> {
     let running = &admin.running;
     if running.identity.kind == Kind::Development {
         return Err(Code::JoinRefused.into());
@@ -158,11 +157,11 @@ pub(super) async fn join_token(
 /// Creates a client token, signed with the cluster's secret. The token is valid only while the
 /// caller remains an owner.
 pub(super) async fn client_token(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(request): Json<ClientTokenRequest>,
-) -> Result<Json<NewClientToken>, Refusal> {
+) -> Answer<NewClientToken> {
     let running = &admin.running;
     let Some(secret) = running.jwt_secret() else {
         return Err(Fault::new(

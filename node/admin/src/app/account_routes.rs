@@ -3,11 +3,11 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use axum::Router;
 use axum::extract::{ConnectInfo, DefaultBodyLimit, Request, State};
 use axum::http::{HeaderMap, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
-use axum::{Json, Router};
 use folkmoot_actions::access::By;
 use folkmoot_actions::erasure;
 use folkmoot_audit::Entry;
@@ -21,7 +21,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::accounts::{
-    Body, Leaving, NO_STORE, Refused, begin, check_origin, client_address, signed_in,
+    Answer, Body, Leaving, Refused, answer, begin, check_origin, client_address, signed_in,
     signed_in_user,
 };
 use crate::access::{change, set_role};
@@ -33,7 +33,6 @@ const REQUEST_MAX: usize = 16 * 1024;
 
 type Node = State<Arc<Running>>;
 type Peer = ConnectInfo<SocketAddr>;
-type Answer = Result<Response, Refused>;
 
 pub(super) fn routes(running: &Arc<Running>) -> Router {
     Router::new()
@@ -58,10 +57,6 @@ pub(super) fn routes(running: &Arc<Running>) -> Router {
 async fn guard(State(running): Node, request: Request, next: Next) -> Answer {
     check_origin(&running, request.headers())?;
     Ok(next.run(request).await)
-}
-
-fn answer(body: Value) -> Response {
-    ([NO_STORE], Json(body)).into_response()
 }
 
 /// Writes an entry to the audit log, and only warns if that fails: the action has already happened,

@@ -22,6 +22,14 @@ const FORWARDED_FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
 /// The header that forbids caching, for responses with tokens or personal data.
 pub(super) const NO_STORE: (HeaderName, &str) = (header::CACHE_CONTROL, "no-store");
 
+/// The result of a handler of the sign-in routes.
+pub(super) type Answer = Result<Response, Refused>;
+
+/// Responds with JSON that nobody may cache.
+pub(super) fn answer(body: Value) -> Response {
+    ([NO_STORE], Json(body)).into_response()
+}
+
 /// A sign-in [`Refusal`] as an HTTP response.
 #[derive(Debug)]
 pub struct Refused(pub Refusal);

@@ -3,11 +3,9 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use axum::Json;
 use axum::Router;
 use axum::extract::{ConnectInfo, DefaultBodyLimit, State};
 use axum::http::HeaderMap;
-use axum::response::{IntoResponse, Response};
 use folkmoot_sign_in::{Proof, PublicUrl, Refusal, SignedInUser};
 use folkmoot_wire::proto::Passkey;
 use folkmoot_wire::proto::change_sign_in::Change;
@@ -16,15 +14,13 @@ use serde_json::{Value, json};
 
 use super::App;
 use super::accounts::{
-    Body, NO_STORE, Refused, begin, check_origin, client_address, signed_in_user,
+    Answer, Body, Refused, answer, begin, check_origin, client_address, signed_in_user,
 };
 use crate::routing::{get, post};
 
 /// Maximum size of a request, in bytes. Some devices send certificates even though none are
 /// requested.
 const REQUEST_MAX: usize = 32 * 1024;
-
-type Answer = Result<Response, Refused>;
 
 pub(super) fn routes(app: &Arc<App>) -> Router {
     Router::new()
@@ -35,10 +31,6 @@ pub(super) fn routes(app: &Arc<App>) -> Router {
         .route("/v1/sign-in/passkeys/finish", post(finish))
         .route_layer(DefaultBodyLimit::max(REQUEST_MAX))
         .with_state(Arc::clone(app))
-}
-
-fn answer(body: Value) -> Response {
-    ([NO_STORE], Json(body)).into_response()
 }
 
 fn origin(app: &App) -> &str {

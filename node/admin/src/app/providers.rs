@@ -18,7 +18,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::accounts::{
-    Body, NO_STORE, Refused, begin, check_origin, client_address, signed_in_user,
+    Answer, Body, NO_STORE, answer, begin, check_origin, client_address, signed_in_user,
 };
 use crate::routing::{get, post};
 
@@ -30,7 +30,6 @@ const REQUEST_MAX: usize = 32 * 1024;
 const LOCATION_MAX: usize = 3 * 1024;
 
 type Node = State<Arc<Running>>;
-type Answer = Result<Response, Refused>;
 
 pub(super) fn routes(running: &Arc<Running>) -> Router {
     Router::new()
@@ -148,7 +147,7 @@ async fn attached(State(running): Node, headers: HeaderMap) -> Answer {
         json!({ "name": provider.name, "label": provider.label, "attachedAs": known_as })
     });
     let all: Vec<_> = all.collect();
-    Ok(([NO_STORE], Json(json!({ "providers": all }))).into_response())
+    Ok(answer(json!({ "providers": all })))
 }
 
 async fn attach(
@@ -165,7 +164,7 @@ async fn attach(
     entry.new = json!({ "provider": name });
     let client = client_address(&running, peer, &headers);
     running.providers.record(entry.from(client)).await;
-    Ok(([NO_STORE], Json(json!({ "provider": name }))).into_response())
+    Ok(answer(json!({ "provider": name })))
 }
 
 async fn finish(
@@ -210,7 +209,7 @@ async fn finish(
         extra["group"] = joined.group.to_string().into();
         extra["asked"] = joined.asked.into();
     }
-    let answer = begin(&running, &headers, user, vouched.proof(), extra).await?;
+    let response = begin(&running, &headers, user, vouched.proof(), extra).await?;
     tokio::spawn(async move {
         if let Some(groups) = vouched.person.groups.known().filter(|all| !all.is_empty()) {
             running.providers.join_team_groups(user, groups).await;
@@ -223,7 +222,7 @@ async fn finish(
             tracing::info!(%user, why, "cannot copy a person's picture from the provider");
         }
     });
-    Ok(answer)
+    Ok(response)
 }
 
 #[derive(Deserialize)]

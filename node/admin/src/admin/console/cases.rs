@@ -3,10 +3,9 @@
 mod shown;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Extension, Path, Query, State};
+use axum::extract::{Extension, Path, Query};
 use folkmoot_actions::evidence;
 use folkmoot_audit::Notes;
 use folkmoot_moderation::cases::Moderator;
@@ -24,7 +23,7 @@ use serde_json::json;
 use super::lookup::{Lookup, bad_page, next_page, page_start};
 use crate::access::{Caller, Right};
 use crate::admin::contract::Download;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{Admin, AdminState, Answer, Refusal};
 
 fn as_moderator(caller: &Caller) -> Moderator {
     let name = caller.user.map(|user| user.to_string());
@@ -54,10 +53,10 @@ fn media_service(admin: &Admin) -> Option<&dyn MediaService> {
 }
 
 pub(in crate::admin) async fn list(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Query(query): Query<CaseQuery>,
-) -> Result<Json<CaseList>, Refusal> {
+) -> Answer<CaseList> {
     let (lookup, moderator) = (Lookup::new(&admin), as_moderator(&caller));
     let (mut found, open, records, next) = match query.author.as_str() {
         "" => {
@@ -94,10 +93,10 @@ pub(in crate::admin) async fn list(
 }
 
 pub(in crate::admin) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path((group, seq)): Path<(String, String)>,
-) -> Result<Json<CaseDetails>, Refusal> {
+) -> Answer<CaseDetails> {
     let lookup = Lookup::new(&admin);
     let case = Case::find(&lookup, &as_moderator(&caller), &group, &seq).await?;
     let earlier = match case.author() {
@@ -139,8 +138,8 @@ pub(in crate::admin) async fn show(
 /// Serves the evidence copy of a reported file. If the file could not be copied, serves the
 /// original while it exists.
 pub(in crate::admin) async fn file(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path((group, seq, file)): Path<(String, String, String)>,
 ) -> Result<Download, Refusal> {
     let missing = || Fault::new(Code::NotFound, "the case has no such file");
@@ -166,12 +165,12 @@ pub(in crate::admin) async fn file(
 }
 
 pub(in crate::admin) async fn decide(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Path((group, seq)): Path<(String, String)>,
     Json(wanted): Json<NewDecision>,
-) -> Result<Json<DecidedCase>, Refusal> {
+) -> Answer<DecidedCase> {
     let (lookup, moderator) = (Lookup::new(&admin), as_moderator(&caller));
     let case = Case::find(&lookup, &moderator, &group, &seq).await?;
     if let Some(author) = case.author() {

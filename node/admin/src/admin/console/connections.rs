@@ -1,10 +1,8 @@
 //! The other systems that the cluster calls, or that call it: providers, hooks, push services, bots
 //! and keys.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Extension, Path, State};
+use axum::extract::Path;
 use folkmoot_moderation::settings::{Check, Settings};
 use folkmoot_ops::api::connections::{
     BotConnection, CheckConnection, Connections, HookConnection, KeyConnection, LastSignInGroups,
@@ -19,15 +17,12 @@ use super::lookup::Lookup;
 use super::words;
 use crate::access::Caller;
 use crate::admin::hooks;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{AdminState, Answer};
 use crate::findings::paused_credentials;
 use crate::report::answers::{Calls, Wanted};
 use crate::survey::Survey;
 
-pub(in crate::admin) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
-) -> Json<Connections> {
+pub(in crate::admin) async fn show(admin: AdminState, caller: Caller) -> Json<Connections> {
     let lookup = Lookup::new(&admin);
     let survey = lookup.survey(Wanted::default()).await;
     let (state, now_ms) = (survey.placement.state(), lookup.cluster.wall_ms());
@@ -147,10 +142,10 @@ fn of_bot(caller: &Caller, survey: &Survey, record: &BotRecord) -> Option<BotCon
 }
 
 pub(in crate::admin) async fn test_hook(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
-) -> Result<Json<TestResult>, Refusal> {
+) -> Answer<TestResult> {
     let placement = admin.running.node.cluster.view.placement();
     let hook = hooks::managed(placement.state(), &caller, &id)?;
     let error = admin.running.hooks.test(hook).await.err();
@@ -158,9 +153,9 @@ pub(in crate::admin) async fn test_hook(
 }
 
 pub(in crate::admin) async fn test_bot(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(name): Path<String>,
-) -> Result<Json<TestResult>, Refusal> {
+) -> Answer<TestResult> {
     let cluster = &admin.running.node.cluster;
     let placement = cluster.view.placement();
     let bot = bot_named(placement.state(), &name);
@@ -170,9 +165,7 @@ pub(in crate::admin) async fn test_bot(
     Ok(tested(called.await.err()))
 }
 
-pub(in crate::admin) async fn test_check(
-    State(admin): State<Arc<Admin>>,
-) -> Result<Json<TestResult>, Refusal> {
+pub(in crate::admin) async fn test_check(admin: AdminState) -> Answer<TestResult> {
     let detail = "there is no check: set one with `folkmoot check set --url URL`";
     let check = words::settings_of(&admin)?
         .check

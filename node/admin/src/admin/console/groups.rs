@@ -1,9 +1,7 @@
 //! Finds and shows groups without their messages, gives them a new owner, freezes and dissolves them.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Extension, Path, Query, State};
+use axum::extract::{Extension, Path, Query};
 use folkmoot_actions::access::{Credential, judge};
 use folkmoot_actions::{kinds, team};
 use folkmoot_audit::Notes;
@@ -26,14 +24,14 @@ use futures_util::future::join_all;
 use super::lookup::{Lookup, next_page};
 use super::search::{self, PAGE};
 use crate::admin::groups::parse;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{AdminState, Answer};
 use crate::report::answers::{self, GroupReport};
 use crate::words::rounded;
 
 pub(in crate::admin) async fn search(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Query(query): Query<NameSearch>,
-) -> Result<Json<FoundGroups>, Refusal> {
+) -> Answer<FoundGroups> {
     let lookup = Lookup::new(&admin);
     let (mut found, next) = search::find(&lookup, &query, false).await?;
     found.sort_by_cached_key(|(_, group)| Some(group.value.as_ref()?.name.to_lowercase()));
@@ -58,9 +56,9 @@ pub(super) fn parse_ordinary_group_id(text: &str) -> Result<GroupId, Fault> {
 }
 
 pub(in crate::admin) async fn details(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(group): Path<String>,
-) -> Result<Json<GroupDetails>, Refusal> {
+) -> Answer<GroupDetails> {
     let (group, lookup) = (parse_ordinary_group_id(&group)?, Lookup::new(&admin));
     let value = lookup.group(group).await?;
     let home_state = lookup.cluster.rehome_requests.home_state(group);
@@ -139,10 +137,10 @@ async fn traffic_of(lookup: &Lookup<'_>, group: GroupId) -> GroupTraffic {
 }
 
 pub(in crate::admin) async fn members(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(group): Path<String>,
     Query(query): Query<NameSearch>,
-) -> Result<Json<GroupMemberList>, Refusal> {
+) -> Answer<GroupMemberList> {
     let (group, lookup) = (parse_ordinary_group_id(&group)?, Lookup::new(&admin));
     let (nick, after) = search::read(&query)?;
     lookup.group(group).await?;
@@ -201,11 +199,11 @@ pub(super) fn group_role(member: &MemberValue) -> GroupRole {
 
 /// Makes a member or a colleague the owner. The former owner becomes an admin.
 pub(in crate::admin) async fn set_owner(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Path(group): Path<String>,
     Json(request): Json<NewGroupOwner>,
-) -> Result<Json<GroupOwner>, Refusal> {
+) -> Answer<GroupOwner> {
     let (group, lookup) = (parse_ordinary_group_id(&group)?, Lookup::new(&admin));
     lookup.group(group).await?;
     let no_member = || {
@@ -254,9 +252,9 @@ pub(in crate::admin) async fn set_owner(
 }
 
 pub(in crate::admin) async fn dissolve(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(group): Path<String>,
-) -> Result<Json<DissolvedGroup>, Refusal> {
+) -> Answer<DissolvedGroup> {
     let (group, lookup) = (parse_ordinary_group_id(&group)?, Lookup::new(&admin));
     lookup.group(group).await?;
     take_down(&lookup, group).await?;
@@ -267,10 +265,10 @@ pub(in crate::admin) async fn dissolve(
 }
 
 pub(in crate::admin) async fn freeze(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(group): Path<String>,
     Json(GroupFreeze { frozen }): Json<GroupFreeze>,
-) -> Result<Json<GroupFreeze>, Refusal> {
+) -> Answer<GroupFreeze> {
     let (group, lookup) = (parse_ordinary_group_id(&group)?, Lookup::new(&admin));
     let hlc = lookup.cluster.cluster_port.stamp()?.as_u64();
     let op = command::Op::Freeze(Freeze { frozen, hlc });

@@ -1,10 +1,9 @@
 //! The regions with their nodes and shards, and the busiest groups of a shard.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use folkmoot_node_core::edge_directory::Published;
 use folkmoot_node_core::node::Node;
 use folkmoot_ops::api::overviews::{
@@ -20,13 +19,13 @@ use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 use futures_util::future::join_all;
 
 use super::lookup::Lookup;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{AdminState, Answer};
 use crate::findings::{self, Severity};
 use crate::report::answers::{self, Wanted};
 use crate::survey::Survey;
 use crate::words::rounded;
 
-pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<ClusterMap> {
+pub(in crate::admin) async fn show(admin: AdminState) -> Json<ClusterMap> {
     let lookup = Lookup::new(&admin);
     let wanted = Wanted {
         shard_bytes: true,
@@ -163,9 +162,9 @@ fn round_trips(survey: &Survey) -> Vec<RegionRoundTrip> {
 }
 
 pub(in crate::admin) async fn busiest_groups(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(shard): Path<String>,
-) -> Result<Json<BusiestGroups>, Refusal> {
+) -> Answer<BusiestGroups> {
     let lookup = Lookup::new(&admin);
     let number = shard.parse().ok().map(ShardId);
     let number = number.filter(|number| *number != ShardId::META);

@@ -2,10 +2,8 @@
 //! figures of the last day.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::State;
 use folkmoot_ops::api::common::NodeName;
 use folkmoot_ops::api::overviews::{CaKeyCopied, ClusterNow, DayFigures, Figure};
 use folkmoot_ops::api::status::Problem;
@@ -14,7 +12,7 @@ use serde_json::Number;
 
 use super::lookup::Lookup;
 use crate::admin::nodes::run;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{AdminState, Answer};
 use crate::findings::{self, Severity};
 use crate::report::answers::Wanted;
 use crate::report::day::{STEP_MS, STEPS, Step};
@@ -24,7 +22,7 @@ use crate::words::rounded;
 /// The key of the setting in which an operator confirms that the CA's key has been copied.
 const CA_KEY_COPIED: &str = "ca_key_copied";
 
-pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<ClusterNow> {
+pub(in crate::admin) async fn show(admin: AdminState) -> Json<ClusterNow> {
     let lookup = Lookup::new(&admin);
     let wanted = Wanted {
         day: true,
@@ -50,9 +48,7 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<Clus
 
 /// Records that the operator has copied the CA's key. Only the console pages of older nodes read
 /// this setting.
-pub(in crate::admin) async fn ca_key_copied(
-    State(admin): State<Arc<Admin>>,
-) -> Result<Json<CaKeyCopied>, Refusal> {
+pub(in crate::admin) async fn ca_key_copied(admin: AdminState) -> Answer<CaKeyCopied> {
     run(&admin, Op::set_setting(CA_KEY_COPIED, "yes".to_owned())).await?;
     Ok(Json(CaKeyCopied {
         ca_key_copied: true,

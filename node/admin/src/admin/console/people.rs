@@ -1,10 +1,9 @@
 //! Finds and shows people.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Extension, Path, Query, State};
+use axum::extract::{Path, Query};
 use bytes::Bytes;
 use folkmoot_actions::access::notified_devices;
 use folkmoot_actions::kinds;
@@ -33,16 +32,16 @@ use super::notifications::{self, Conversation, Device, Facts};
 use super::search::{self, PAGE};
 use crate::access::{self, Caller};
 use crate::admin::credentials::leaves_behind;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{AdminState, Answer};
 use crate::report::answers::{self, Calls, PersonReport};
 
 /// Maximum number of conversations whose settings are read to explain a person's notifications.
 const CONVERSATIONS_READ: u32 = 200;
 
 pub(in crate::admin) async fn search(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Query(query): Query<NameSearch>,
-) -> Result<Json<PersonList>, Refusal> {
+) -> Answer<PersonList> {
     let lookup = Lookup::new(&admin);
     let (found, next) = search::find(&lookup, &query, true).await?;
     let mut reads = Vec::new();
@@ -149,10 +148,10 @@ pub(super) async fn find(lookup: &Lookup<'_>, id: &str) -> Result<(UserId, Perso
 }
 
 pub(in crate::admin) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
-) -> Result<Json<PersonDetails>, Refusal> {
+) -> Answer<PersonDetails> {
     let lookup = Lookup::new(&admin);
     let (user, person) = find(&lookup, &id).await?;
     let own = user.self_group();
@@ -352,10 +351,10 @@ async fn conversation(lookup: &Lookup<'_>, user: UserId, id: GroupId) -> Option<
 }
 
 pub(in crate::admin) async fn groups(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(id): Path<String>,
     Query(query): Query<MembershipQuery>,
-) -> Result<Json<MembershipList>, Refusal> {
+) -> Answer<MembershipList> {
     let lookup = Lookup::new(&admin);
     let after = page_start(&query.page)?;
     if !after.is_empty() && !matches!(RowKey::from_slice(&after), Ok(RowKey::Listed(_))) {
@@ -399,9 +398,9 @@ async fn shown_membership(lookup: &Lookup<'_>, user: UserId, id: GroupId) -> Mem
 }
 
 pub(in crate::admin) async fn test_push(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(id): Path<String>,
-) -> Result<Json<PushTest>, Refusal> {
+) -> Answer<PushTest> {
     let (user, _) = find(&Lookup::new(&admin), &id).await?;
     let push = admin.running.node.push.as_ref().ok_or(Code::Unavailable)?;
     let devices = push

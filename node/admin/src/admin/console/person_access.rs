@@ -1,10 +1,8 @@
 //! Disables and enables a person, ends their sessions, makes their password links, and changes
 //! their address and their kind.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Extension, Path, State};
+use axum::extract::Path;
 use folkmoot_actions::access::{Change, change, is_lost};
 use folkmoot_actions::kinds;
 use folkmoot_actions::people::check_only;
@@ -19,7 +17,7 @@ use super::lookup::Lookup;
 use super::people::find;
 use crate::access::{Caller, Right, is_cut_off, role_of};
 use crate::admin::credentials::{Effect, adopt_as, adopt_own_provider, leaves_behind};
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{Admin, AdminState, Answer};
 
 /// Finds the person whom `text` names. Fails if the name is ambiguous, or the caller may not act on
 /// that person.
@@ -42,10 +40,10 @@ pub(super) async fn target(admin: &Admin, caller: &Caller, text: &str) -> Result
 }
 
 pub(in crate::admin) async fn sign_out(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
-) -> Result<Json<SignedOutPerson>, Refusal> {
+) -> Answer<SignedOutPerson> {
     let user = target(&admin, &caller, &id).await?;
     let cluster_port = &*admin.running.node.cluster.cluster_port;
     let ended = change(cluster_port, user, Change::SignOut, caller.by()).await;
@@ -67,11 +65,11 @@ pub(in crate::admin) async fn sign_out(
 }
 
 pub(in crate::admin) async fn disable(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
     Json(DisabledChange { disabled, adopt }): Json<DisabledChange>,
-) -> Result<Json<DisabledPerson>, Refusal> {
+) -> Answer<DisabledPerson> {
     let user = target(&admin, &caller, &id).await?;
     if disabled && caller.user == Some(user) {
         let detail = "you cannot disable yourself, because you could not undo it";
@@ -111,11 +109,11 @@ pub(in crate::admin) async fn disable(
 }
 
 pub(in crate::admin) async fn set_kind(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
     Json(PersonKindChange { kind, seconds }): Json<PersonKindChange>,
-) -> Result<Json<PersonKind>, Refusal> {
+) -> Answer<PersonKind> {
     let (user, lookup) = (target(&admin, &caller, &id).await?, Lookup::new(&admin));
     let now_ms = lookup.cluster.wall_ms();
     let until_ms = seconds.map(|seconds| now_ms.saturating_add(seconds.saturating_mul(1_000)));
@@ -131,10 +129,10 @@ pub(in crate::admin) async fn set_kind(
 }
 
 pub(in crate::admin) async fn password_link(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
-) -> Result<Json<PasswordLink>, Refusal> {
+) -> Answer<PasswordLink> {
     let user = target(&admin, &caller, &id).await?;
     let by = caller.as_creator(&admin.running);
     let link = admin.running.sign_in.password_link(user, by).await?;
@@ -145,11 +143,11 @@ pub(in crate::admin) async fn password_link(
 }
 
 pub(in crate::admin) async fn set_email(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
     Json(EmailChange { email }): Json<EmailChange>,
-) -> Result<Json<ChangedPerson>, Refusal> {
+) -> Answer<ChangedPerson> {
     let user = target(&admin, &caller, &id).await?;
     admin.running.sign_in.set_email(user, &email).await?;
     Ok(Json(ChangedPerson {

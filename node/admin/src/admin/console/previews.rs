@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Path, Query, State};
+use axum::extract::{Path, Query};
 use folkmoot_cluster::leader::split::split_command;
 use folkmoot_node_core::survival;
 use folkmoot_ops::api::groups::{BegunMove, Rehome};
@@ -29,7 +29,7 @@ use utoipa::{PartialSchema, ToSchema};
 use super::lookup::Lookup;
 use super::plans::Plan;
 use crate::admin::contract::Schemas;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{Admin, AdminState, Answer};
 use crate::admin::{groups, homes, node_files, nodes, regions, shards};
 use crate::report::answers::{self, GroupReport, Wanted};
 use crate::report::blocking;
@@ -114,9 +114,9 @@ fn confirmation(command: &PlannedChange, plan: &Plan) -> Option<PlanConfirmation
 }
 
 pub(in crate::admin) async fn show(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Json(UnreadChange(fields)): Json<UnreadChange>,
-) -> Result<Json<Preview>, Refusal> {
+) -> Answer<Preview> {
     let command: PlannedChange = serde_json::from_value(fields)
         .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
     let lookup = Lookup::new(&admin);
@@ -329,11 +329,11 @@ async fn check(admin: &Admin, seen: Option<String>, command: PlannedChange) -> R
 }
 
 pub(in crate::admin) async fn drain(
-    admin: State<Arc<Admin>>,
+    admin: AdminState,
     name: Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
     request: Json<DrainRequest>,
-) -> Result<Json<NodeDrain>, Refusal> {
+) -> Answer<NodeDrain> {
     let command = PlannedChange::Drain {
         node: name.0.clone(),
         keep_files: false,
@@ -343,21 +343,21 @@ pub(in crate::admin) async fn drain(
 }
 
 pub(in crate::admin) async fn remove(
-    admin: State<Arc<Admin>>,
+    admin: AdminState,
     name: Path<String>,
     Query(query): Query<PreviewedRemoval>,
-) -> Result<Json<RemovedNode>, Refusal> {
+) -> Answer<RemovedNode> {
     let node = name.0.clone();
     check(&admin, query.previewed, PlannedChange::Remove { node }).await?;
     nodes::remove(admin, name, query.accept_loss).await
 }
 
 pub(in crate::admin) async fn set_goal(
-    admin: State<Arc<Admin>>,
+    admin: AdminState,
     name: Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
     request: Json<GoalRequest>,
-) -> Result<Json<GoalAnswer>, Refusal> {
+) -> Answer<GoalAnswer> {
     let command = PlannedChange::Goal {
         region: name.0.clone(),
         survival_goal: request.survival_goal.clone(),
@@ -368,11 +368,11 @@ pub(in crate::admin) async fn set_goal(
 }
 
 pub(in crate::admin) async fn rehome(
-    admin: State<Arc<Admin>>,
+    admin: AdminState,
     group: Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
     request: Json<Rehome>,
-) -> Result<Json<BegunMove>, Refusal> {
+) -> Answer<BegunMove> {
     let command = PlannedChange::Move {
         group: group.0.clone(),
         region: request.region.clone(),
@@ -382,11 +382,11 @@ pub(in crate::admin) async fn rehome(
 }
 
 pub(in crate::admin) async fn split(
-    admin: State<Arc<Admin>>,
+    admin: AdminState,
     number: Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
     request: Json<SplitRequest>,
-) -> Result<Json<ShardSplit>, Refusal> {
+) -> Answer<ShardSplit> {
     // If the shard is not a number, `split_shard` refuses the request.
     if let Ok(shard) = number.0.parse() {
         let at = request.at;

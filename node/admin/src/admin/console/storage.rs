@@ -2,16 +2,14 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::State;
 use folkmoot_ops::api::overviews::{ClusterStorage, NodeStorage, SizedGroup};
 use folkmoot_wire::NodeId;
 use futures_util::future::join_all;
 
 use super::lookup::Lookup;
-use crate::admin::state::Admin;
+use crate::admin::state::AdminState;
 use crate::report::TOP_GROUPS;
 use crate::report::answers::{LargeGroup, NodeReport, Wanted};
 use crate::report::day::{STEP_MS, STEPS};
@@ -21,7 +19,7 @@ use crate::survey::Survey;
 /// no date.
 const HORIZON_MS: u64 = 3_650 * 86_400_000;
 
-pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Json<ClusterStorage> {
+pub(in crate::admin) async fn show(admin: AdminState) -> Json<ClusterStorage> {
     let lookup = Lookup::new(&admin);
     let wanted = Wanted {
         day: true,

@@ -1,9 +1,7 @@
 //! Recalls the messages of a person, erases a person, and shows the progress of either.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Extension, Path, State};
+use axum::extract::Path;
 use folkmoot_actions::erasure::{self, Stage};
 use folkmoot_ops::api::people::{
     NewErasure, NewSweep, PersonSweep, Sweep, SweepObstacle, SweepState,
@@ -15,7 +13,7 @@ use super::cases::close_swept_cases;
 use super::lookup::Lookup;
 use super::person_access::target;
 use crate::access::Caller;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{Admin, AdminState, Answer};
 
 fn answer(user: UserId, sweep: Option<SweepValue>) -> Json<PersonSweep> {
     let sweep = sweep.map(|sweep| {
@@ -51,20 +49,20 @@ fn answer(user: UserId, sweep: Option<SweepValue>) -> Json<PersonSweep> {
 }
 
 pub(in crate::admin) async fn show(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(id): Path<String>,
-) -> Result<Json<PersonSweep>, Refusal> {
+) -> Answer<PersonSweep> {
     let user = Lookup::new(&admin).person(&id).await?;
     let port = &*admin.running.node.cluster.cluster_port;
     Ok(answer(user, erasure::progress(port, user).await?))
 }
 
 pub(in crate::admin) async fn begin(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
     Json(NewSweep { seconds }): Json<NewSweep>,
-) -> Result<Json<PersonSweep>, Refusal> {
+) -> Answer<PersonSweep> {
     let user = target(&admin, &caller, &id).await?;
     let cluster = &admin.running.node.cluster;
     let back_ms = seconds.unwrap_or(u64::MAX).saturating_mul(1_000);
@@ -78,21 +76,21 @@ pub(in crate::admin) async fn begin(
 }
 
 pub(in crate::admin) async fn erase(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
     Json(_): Json<NewErasure>,
-) -> Result<Json<PersonSweep>, Refusal> {
+) -> Answer<PersonSweep> {
     begin_erasure(&admin, &caller, &id, false).await
 }
 
 /// Erases a person, but keeps their messages. This is no field of [`erase`], because an older node
 /// would ignore the field and delete the messages.
 pub(in crate::admin) async fn anonymize(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
-) -> Result<Json<PersonSweep>, Refusal> {
+) -> Answer<PersonSweep> {
     begin_erasure(&admin, &caller, &id, true).await
 }
 
@@ -101,7 +99,7 @@ async fn begin_erasure(
     caller: &Caller,
     id: &str,
     keeps_messages: bool,
-) -> Result<Json<PersonSweep>, Refusal> {
+) -> Answer<PersonSweep> {
     let user = target(admin, caller, id).await?;
     if caller.user == Some(user) {
         let detail = "you cannot erase yourself here: use \"Delete my account\" in the app";

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Extension, Path, State};
+use axum::extract::{Extension, Path};
 use folkmoot_actions::{kinds, team};
 use folkmoot_audit::Notes;
 use folkmoot_ops::api::team::{
@@ -20,13 +20,11 @@ use folkmoot_wire::{Code, Fault, GroupId, text};
 use super::groups::parse_ordinary_group_id;
 use super::lookup::Lookup;
 use crate::access;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{Admin, AdminState, Answer};
 
 /// Limits of a preview: the maximum number of open groups that it lists, and the maximum number of
 /// pages of groups that it scans.
 const PREVIEW: (usize, usize) = (200, 400);
-
-type Answer<T> = Result<Json<T>, Refusal>;
 
 /// This node's current replica of the meta state.
 fn state_of(admin: &Admin) -> Arc<MetaState> {
@@ -39,7 +37,7 @@ fn require_team(admin: &Admin) -> Result<Team, Fault> {
     held.ok_or_else(|| Fault::new(Code::Invalid, detail))
 }
 
-pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Answer<TeamDetails> {
+pub(in crate::admin) async fn show(admin: AdminState) -> Answer<TeamDetails> {
     let (lookup, state) = (Lookup::new(&admin), state_of(&admin));
     let held = state.team.clone().unwrap_or_default();
     let mut groups = Vec::new();
@@ -62,7 +60,7 @@ pub(in crate::admin) async fn show(State(admin): State<Arc<Admin>>) -> Answer<Te
 }
 
 /// Lists the open groups, which a team shows to all colleagues.
-pub(in crate::admin) async fn preview(State(admin): State<Arc<Admin>>) -> Answer<TeamPreview> {
+pub(in crate::admin) async fn preview(admin: AdminState) -> Answer<TeamPreview> {
     let lookup = Lookup::new(&admin);
     let mut wanted = GroupsWanted::first_page(false);
     let mut open = Vec::new();
@@ -89,7 +87,7 @@ pub(in crate::admin) async fn preview(State(admin): State<Arc<Admin>>) -> Answer
 }
 
 pub(in crate::admin) async fn set(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Json(wanted): Json<TeamChange>,
 ) -> Answer<TeamDetails> {
     let mut held = state_of(&admin).team.clone().unwrap_or_default();
@@ -99,21 +97,21 @@ pub(in crate::admin) async fn set(
         return Err(Fault::new(Code::Invalid, "name: a team needs one").into());
     }
     access::change(&admin.running, Op::SetTeam(held)).await?;
-    show(State(admin)).await
+    show(admin).await
 }
 
 /// Turns the team off by clearing its name. Its other settings are kept for when it is turned on
 /// again, and guests stay guests.
-pub(in crate::admin) async fn turn_off(State(admin): State<Arc<Admin>>) -> Answer<TeamDetails> {
+pub(in crate::admin) async fn turn_off(admin: AdminState) -> Answer<TeamDetails> {
     if let Some(mut held) = team::of(&state_of(&admin)).cloned() {
         held.name.clear();
         access::change(&admin.running, Op::SetTeam(held)).await?;
     }
-    show(State(admin)).await
+    show(admin).await
 }
 
 pub(in crate::admin) async fn add_group(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Json(new): Json<NewTeamGroup>,
 ) -> Answer<TeamDetails> {
@@ -146,12 +144,12 @@ pub(in crate::admin) async fn add_group(
         let append = Append::of_settings(change);
         lookup.append_as_operator(group, append).await?;
     }
-    show(State(Arc::clone(&admin))).await
+    show(admin.clone()).await
 }
 
 /// Removes a group from those that colleagues join by themselves. The group keeps its members.
 pub(in crate::admin) async fn remove_group(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(group): Path<String>,
 ) -> Answer<TeamDetails> {
     let group = parse_ordinary_group_id(&group)?.to_bytes();
@@ -162,10 +160,10 @@ pub(in crate::admin) async fn remove_group(
     };
     held.groups.remove(at);
     access::change(&admin.running, Op::SetTeam(held)).await?;
-    show(State(admin)).await
+    show(admin).await
 }
 
-pub(in crate::admin) async fn list_kinds(State(admin): State<Arc<Admin>>) -> Answer<KindList> {
+pub(in crate::admin) async fn list_kinds(admin: AdminState) -> Answer<KindList> {
     let state = state_of(&admin);
     let nobody = Default::default();
     let default = kinds::kind_of(&state, &nobody);
@@ -186,7 +184,7 @@ pub(in crate::admin) async fn list_kinds(State(admin): State<Arc<Admin>>) -> Ans
 }
 
 pub(in crate::admin) async fn set_kind(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(name): Path<String>,
     Json(wanted): Json<KindChange>,
 ) -> Answer<KindList> {
@@ -203,7 +201,7 @@ pub(in crate::admin) async fn set_kind(
 }
 
 pub(in crate::admin) async fn set_default_kind(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(name): Path<String>,
 ) -> Answer<KindList> {
     change_kinds(admin, |all| all.default = name).await
@@ -212,7 +210,7 @@ pub(in crate::admin) async fn set_default_kind(
 /// Removes a kind, whose users may then do nothing. A built-in kind is instead reset to its default
 /// rights.
 pub(in crate::admin) async fn remove_kind(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(name): Path<String>,
 ) -> Answer<KindList> {
     let state = state_of(&admin);
@@ -246,9 +244,9 @@ fn use_of(all: &UserKinds, name: &str) -> Option<String> {
     ))
 }
 
-async fn change_kinds(admin: Arc<Admin>, change: impl FnOnce(&mut UserKinds)) -> Answer<KindList> {
+async fn change_kinds(admin: AdminState, change: impl FnOnce(&mut UserKinds)) -> Answer<KindList> {
     let mut all = state_of(&admin).kinds.clone().unwrap_or_default();
     change(&mut all);
     access::change(&admin.running, Op::SetKinds(all)).await?;
-    list_kinds(State(admin)).await
+    list_kinds(admin).await
 }

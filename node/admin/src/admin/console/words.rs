@@ -1,10 +1,8 @@
 //! Moderation rules: word lists, the check (the moderation webhook), and the time for which people
 //! count as new.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Extension, Path, State};
+use axum::extract::Path;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use folkmoot_moderation::settings::{Action, Check, OnFailure, Settings, WordList};
 use folkmoot_moderation::{Words, spreadsheet};
@@ -24,13 +22,11 @@ use super::lookup::Lookup;
 use crate::access::{Caller, Right};
 use crate::admin::hooks;
 use crate::admin::settings::replace;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{Admin, AdminState, Answer};
 use crate::report::answers::Wanted;
 
 /// Maximum size of a request with a word list, or with a file in base64, in bytes.
 pub(in crate::admin) const BODY_MAX: usize = limits::FILE_BYTES * 3 / 2;
-
-type Answer<T> = Result<Json<T>, Refusal>;
 
 pub(super) fn settings_of(admin: &Admin) -> Result<Settings, Fault> {
     Settings::of(admin.running.node.cluster.view.placement().state())
@@ -91,10 +87,7 @@ fn action_view(action: Action) -> WordAction {
     }
 }
 
-pub(in crate::admin) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
-) -> Answer<ModerationRules> {
+pub(in crate::admin) async fn show(admin: AdminState, caller: Caller) -> Answer<ModerationRules> {
     let (lookup, settings) = (Lookup::new(&admin), settings_of(&admin)?);
     let survey = lookup.survey(Wanted::default()).await;
     let lists = settings.lists.iter().map(|list| {
@@ -119,8 +112,8 @@ pub(in crate::admin) async fn show(
 }
 
 pub(in crate::admin) async fn set_list(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Json(wanted): Json<WordListChange>,
 ) -> Answer<api::WordList> {
     let edit = |settings: &mut Settings| {
@@ -193,8 +186,8 @@ fn take_list(settings: &mut Settings, name: &str) -> Option<WordList> {
 }
 
 pub(in crate::admin) async fn remove_list(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(name): Path<String>,
 ) -> Answer<RuleRemoved> {
     let missing = || {
@@ -222,7 +215,7 @@ pub(in crate::admin) async fn read_file(Json(saved): Json<WordFile>) -> Answer<W
 
 /// Tests a sample text against the word lists. If the request names no group, all lists apply.
 pub(in crate::admin) async fn test_text(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Json(sample): Json<SampleText>,
 ) -> Answer<WordTest> {
     let group = sample.group.map(|id| id.parse::<GroupId>()).transpose();
@@ -251,7 +244,7 @@ pub(in crate::admin) async fn test_text(
 }
 
 pub(in crate::admin) async fn set_new_people(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Json(wanted): Json<NewPeopleChange>,
 ) -> Answer<NewPeopleRule> {
     let edit = |settings: &mut Settings| {
@@ -264,8 +257,8 @@ pub(in crate::admin) async fn set_new_people(
 }
 
 pub(in crate::admin) async fn set_check(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Json(wanted): Json<CheckChange>,
 ) -> Answer<ChangedCheck> {
     let (node, mut random) = (&admin.running.node, [0; 32]);
@@ -301,9 +294,7 @@ pub(in crate::admin) async fn set_check(
     Ok(Json(change_with_creator(&admin, check_by, edit).await?))
 }
 
-pub(in crate::admin) async fn turn_check_off(
-    State(admin): State<Arc<Admin>>,
-) -> Answer<RuleRemoved> {
+pub(in crate::admin) async fn turn_check_off(admin: AdminState) -> Answer<RuleRemoved> {
     change(&admin, |settings| Ok(settings.check.take())).await?;
     Ok(Json(RuleRemoved {}))
 }
