@@ -153,7 +153,7 @@ impl Caller {
     /// # Errors
     /// `forbidden` if the person has a role, and the caller is no owner.
     pub fn check_acts_on(&self, running: &Running, user: UserId) -> Result<(), Fault> {
-        let placement = running.node.cluster.view.placement();
+        let placement = running.placement();
         if self.role == Role::Owner || role_of(placement.state(), user).is_none() {
             return Ok(());
         }

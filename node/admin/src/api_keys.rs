@@ -2,6 +2,7 @@
 
 use std::time::{Duration, UNIX_EPOCH};
 
+use axum::http::{HeaderMap, header};
 use bytes::Bytes;
 use folkmoot_api::Scope;
 use folkmoot_cluster::environment::Random;
@@ -13,6 +14,13 @@ use folkmoot_wire::{Code, Fault};
 pub(crate) const PREFIX: &str = "fmk_";
 /// The scope that reads the metrics on the clients' port.
 pub(crate) const METRICS: &str = "metrics";
+
+/// The API key or client token in the header `Authorization: Bearer`.
+pub(crate) fn bearer(headers: &HeaderMap) -> Option<&str> {
+    let header = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
+    let (scheme, secret) = header.split_once(' ')?;
+    scheme.eq_ignore_ascii_case("bearer").then(|| secret.trim())
+}
 
 /// Creates a secret.
 pub fn generate(random: &dyn Random) -> String {

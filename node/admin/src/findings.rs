@@ -84,7 +84,7 @@ pub(crate) fn known_here(running: &Running) -> Vec<Finding> {
 
 /// Returns the findings based on the reports of all nodes.
 pub(crate) async fn known_anywhere(running: &Running) -> Vec<Finding> {
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     of_cluster(&Survey::of_all(running, placement, Wanted::default()).await)
 }
 

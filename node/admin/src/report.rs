@@ -101,7 +101,7 @@ pub fn start(running: &Arc<Running>) -> AbortOnDropHandle<()> {
 
 /// Registers `answer` as the handler of `topic`. It runs on a blocking thread, so it may wait for
 /// the disk.
-fn serve<Q, A>(
+pub(crate) fn serve<Q, A>(
     running: &Arc<Running>,
     topic: &'static str,
     answer: fn(&Running, Q) -> Result<A, Fault>,

@@ -61,6 +61,7 @@ use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::ledger::Ledger;
 use folkmoot_ports::previews::PreviewService;
 use folkmoot_previews::Previews;
+use folkmoot_replication::placement::Placement;
 use folkmoot_replication::reconcile::RowSums;
 use folkmoot_sign_in::{Providers, ReplicatedRevocations, SignIn, StoredRevocations};
 use folkmoot_steering::Steering;
@@ -664,6 +665,12 @@ impl Running {
     #[must_use]
     pub fn challenge_answers(&self) -> Arc<dyn rustls::server::ResolvesServerCert> {
         Arc::new(certificates::Answers(Arc::clone(&self.node.cluster)))
+    }
+
+    /// This node's current view of the cluster: its nodes, its shards and the meta state.
+    #[must_use]
+    pub fn placement(&self) -> Arc<Placement> {
+        self.node.cluster.view.placement()
     }
 
     /// The path of the data folder.

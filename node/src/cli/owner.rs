@@ -34,7 +34,7 @@ pub(super) async fn run(api: &AdminClient) -> anyhow::Result<()> {
 
 /// Prints a link if this node has founded a cluster with accounts, and nobody is its owner.
 pub(super) async fn print_first_link(running: Arc<Running>) {
-    let lacks_owner = || !has_owner(running.node.cluster.view.placement().state());
+    let lacks_owner = || !has_owner(running.placement().state());
     if running.sign_in.url().is_none() || !running.identity.founder || !lacks_owner() {
         return;
     }

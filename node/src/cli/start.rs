@@ -25,6 +25,7 @@ use super::owner;
 use super::signals::StopSignals;
 use crate::pages;
 use crate::traces::{self, Sampler};
+use folkmoot_edge::{SigningKey, issue};
 use folkmoot_ops::Kind;
 
 /// How long a node keeps running after its removal from the cluster. The command that removed it
@@ -273,19 +274,10 @@ async fn print_console_link(admin: Arc<Admin>) {
 }
 
 fn development_token(running: &boot::Running) {
-    use folkmoot_cluster::environment::{Clock, SystemClock};
-    use folkmoot_edge::{Grant, SigningKey, issue};
     let Some(secret) = running.jwt_secret() else {
         return;
     };
-    let grant = Grant {
-        subject: "developer",
-        issuer: &running.issuer,
-        audience: &running.audience,
-        issued_ms: Some(SystemClock.wall_ms()),
-        expires_ms: SystemClock.wall_ms() + 24 * 3_600_000,
-        ..Grant::default()
-    };
+    let grant = running.grant("developer", 24 * 3_600_000);
     let key = SigningKey::Hs256(secret.as_bytes().to_vec());
     if let Ok(token) = issue(&key, boot::CLUSTER_KEY, &grant) {
         print_without_waiting(

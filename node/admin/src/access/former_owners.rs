@@ -67,7 +67,7 @@ async fn has_former_owner(running: &Running) -> bool {
     };
     loop {
         let page = running.audit.search(&filter).await.ok();
-        let placement = running.node.cluster.view.placement();
+        let placement = running.placement();
         for one in page.as_ref().map_or(&[][..], |page| &page.entries) {
             if shows_former_owner(&one.entry, placement.state()) {
                 return true;

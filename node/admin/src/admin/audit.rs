@@ -55,7 +55,7 @@ pub(super) async fn export(
     Query(query): Query<AuditExportQuery>,
 ) -> Answer<AuditExport> {
     let running = &admin.running;
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let region = placement.region_id(&query.region);
     let record = GroupId::audit_log(region.ok_or(Code::UnknownRegion)?);
     let range = LogRange::between(query.after, 0);

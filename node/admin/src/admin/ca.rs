@@ -46,7 +46,7 @@ fn check_all_answer(admin: &Admin) -> Result<(), Fault> {
 }
 
 fn state_of(admin: &Admin) -> Result<CaState, Fault> {
-    let placement = admin.running.node.cluster.view.placement();
+    let placement = admin.running.placement();
     let change = placement.state().ca_change.as_ref();
     let step = match change.map(|change| change.step()) {
         None | Some(CaStep::Done) => None,

@@ -18,7 +18,7 @@ use super::console_passkeys;
 use super::state::{Admin, Refusal};
 use super::ticket::{Ticket, no_role};
 use crate::access::{Caller, Role, is_cut_off, role_of};
-use crate::api_keys;
+use crate::api_keys::{self, bearer};
 
 /// Timeout for reading a person's data from a replica while their home region is unreachable.
 const COPY_WAIT: Duration = Duration::from_millis(500);
@@ -78,13 +78,6 @@ fn is_from_another_site(parts: &Parts, own_origin: Option<&str>) -> bool {
     let host = origin.split_once("://").map(|(_, host)| host);
     let is_own = host.is_some_and(|host| host.eq_ignore_ascii_case(authority(parts)));
     !is_own && own_origin != Some(origin)
-}
-
-/// The secret in the header `Authorization`.
-pub(super) fn bearer(headers: &HeaderMap) -> Option<&str> {
-    let header = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
-    let (scheme, secret) = header.split_once(' ')?;
-    scheme.eq_ignore_ascii_case("bearer").then(|| secret.trim())
 }
 
 /// Authenticates a request, and returns its caller. On the admin port, a request without an API key
@@ -205,7 +198,7 @@ type SignedIn = (u64, Option<SessionClaim>);
 /// Returns the caller for a signed-in person, with the role that they have now.
 async fn of_person(running: &Running, user: UserId, sign_in: SignedIn) -> Result<Caller, Fault> {
     let is_checked = check_sign_in(running, user, sign_in).await?;
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let role = role_of(placement.state(), user).ok_or_else(no_role)?;
     Ok(Caller {
         role,
@@ -228,7 +221,7 @@ async fn check_sign_in(running: &Running, user: UserId, sign_in: SignedIn) -> Re
         };
         Fault::new(Code::TokenExpired, detail)
     };
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     judge_by_role(placement.state(), user, sign_in).map_err(ended)?;
     if !is_cut_off(running, user) {
         match running.sign_in.judge_sign_in(user, sign_in, true).await {

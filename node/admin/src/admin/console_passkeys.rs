@@ -55,13 +55,13 @@ fn hash_of(passkey: &Passkey) -> Bytes {
 }
 
 fn is_allowed(running: &Running, user: UserId, hash: &[u8]) -> bool {
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let mut allowed = console_passkeys(placement.state(), user.as_bytes()).iter();
     allowed.any(|held| held == hash)
 }
 
 pub(super) fn is_required(running: &Running) -> bool {
-    running.node.cluster.view.placement().state().role_passkey
+    running.placement().state().role_passkey
 }
 
 /// Refuses a sign-in if the console requires a passkey and this one is not approved. `passkey` is
@@ -177,7 +177,7 @@ pub(super) async fn make_link(
     let running = &admin.running;
     let user = find_only_person(running, &name).await?;
     check_possible(running)?;
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let record = role_record(placement.state(), &user.to_bytes()).ok_or_else(|| {
         Fault::new(
             Code::Invalid,
@@ -205,7 +205,7 @@ pub(super) async fn require(
     Json(PasskeyRule { required }): Json<PasskeyRule>,
 ) -> Answer<ChangedPasskeyRule> {
     let running = &admin.running;
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let state = placement.state();
     let lacks = |user: &UserId| console_passkeys(state, user.as_bytes()).is_empty();
     if required {

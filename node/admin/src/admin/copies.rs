@@ -9,6 +9,7 @@ use tokio::time::timeout;
 
 use super::state::Admin;
 use folkmoot_actions::row_digests::RowDigests;
+use folkmoot_cluster::Cluster;
 use folkmoot_cluster::peers::rpc_client::Class;
 use folkmoot_ops::api::groups::{GroupCopy, GroupHead};
 use folkmoot_ports::ReadPort;
@@ -18,12 +19,13 @@ use folkmoot_ports::ReadPort;
 /// # Errors
 /// `not_here` if the node has no copy, or the error of a node that is unreachable.
 pub(super) async fn show(admin: &Admin, group: GroupId, at: NodeId) -> Result<GroupCopy, Fault> {
-    find_home(admin, group).await;
-    let head = head(admin, group, at).await?.ok_or(Code::NotHere)?;
+    let cluster: &Cluster = &admin.running.node.cluster;
+    find_home(cluster, group).await;
+    let head = head(cluster, group, at).await?.ok_or(Code::NotHere)?;
     let mut digests = RowDigests::new(&admin.running.identity.cluster, group);
     let mut after = Bytes::new();
     loop {
-        let page = rows(admin, group, at, after).await?;
+        let page = rows(cluster, group, at, after).await?;
         for row in &page.rows {
             digests.add(row)?;
         }
@@ -57,43 +59,38 @@ pub(super) fn describe_head(head: &Head) -> GroupHead {
 /// Makes this node learn the group's current home, which determines where a node keeps its replica.
 /// The group may have moved without this node learning of it since its start. An unreachable home
 /// is no error, because operators compare replicas during outages.
-async fn find_home(admin: &Admin, group: GroupId) {
-    let head = admin.running.node.cluster.cluster_port.head(group);
+async fn find_home(cluster: &Cluster, group: GroupId) {
+    let head = cluster.cluster_port.head(group);
     let _ = timeout(limits::RPC_DEADLINE, head).await;
 }
 
-fn is_here(admin: &Admin, at: NodeId) -> bool {
-    at.0 == admin.running.identity.node
-}
-
 /// The home shard of the group.
-fn shard(admin: &Admin, group: &GroupId) -> u32 {
-    let home = admin.running.node.cluster.view.home_of(group);
+fn shard(cluster: &Cluster, group: &GroupId) -> u32 {
+    let home = cluster.view.home_of(group);
     home.map_or(0, |shard| shard.id.0)
 }
 
 async fn ask(
-    admin: &Admin,
+    cluster: &Cluster,
     at: NodeId,
     request: node_request::Request,
 ) -> Result<node_reply::Reply, Fault> {
-    let peers = &admin.running.node.cluster.peers;
+    let peers = &cluster.peers;
     peers
         .call(at, Class::Bulk, request, limits::RPC_DEADLINE)
         .await
 }
 
-async fn head(admin: &Admin, group: GroupId, at: NodeId) -> Result<Option<Head>, Fault> {
-    if is_here(admin, at) {
-        let node = &admin.running.node;
-        return node.cluster.reads.head(&node.cluster.view.place_of(&group));
+async fn head(cluster: &Cluster, group: GroupId, at: NodeId) -> Result<Option<Head>, Fault> {
+    if at == cluster.me() {
+        return cluster.reads.head(&cluster.view.place_of(&group));
     }
     let request = node_request::Request::FetchHead(FetchHead {
         group: group.to_bytes(),
-        shard: shard(admin, &group),
+        shard: shard(cluster, &group),
         as_voter: false,
     });
-    match ask(admin, at, request).await? {
+    match ask(cluster, at, request).await? {
         node_reply::Reply::Head(head) => Ok(head.head),
         _ => Err(Code::Internal.into()),
     }
@@ -102,49 +99,51 @@ async fn head(admin: &Admin, group: GroupId, at: NodeId) -> Result<Option<Head>,
 /// Reads a page of the group's log from the replica on node `at`. That replica holds only the
 /// entries after the archived ones.
 pub(super) async fn log(
-    admin: &Admin,
+    cluster: &Cluster,
     group: GroupId,
     at: NodeId,
     after: u64,
     limit: u32,
 ) -> Result<LogSlice, Fault> {
-    find_home(admin, group).await;
+    find_home(cluster, group).await;
     let fetch = FetchLog {
         group: group.to_bytes(),
         after,
         limit,
         max_bytes: limits::PAGE_BYTES as u32,
-        shard: shard(admin, &group),
+        shard: shard(cluster, &group),
         ..FetchLog::default()
     };
-    if is_here(admin, at) {
-        let cluster = &admin.running.node.cluster;
+    if at == cluster.me() {
         return cluster
             .reads
             .fetch_log(&cluster.view.place_of(&group), &fetch);
     }
-    match ask(admin, at, node_request::Request::FetchLog(fetch)).await? {
+    match ask(cluster, at, node_request::Request::FetchLog(fetch)).await? {
         node_reply::Reply::Log(slice) => Ok(slice),
         _ => Err(Code::Internal.into()),
     }
 }
 
-async fn rows(admin: &Admin, group: GroupId, at: NodeId, after: Bytes) -> Result<RowPage, Fault> {
+async fn rows(
+    cluster: &Cluster,
+    group: GroupId,
+    at: NodeId,
+    after: Bytes,
+) -> Result<RowPage, Fault> {
     let fetch = FetchRows {
         group: group.to_bytes(),
         after_key: after,
         limit: limits::PAGE_ROWS,
-        shard: shard(admin, &group),
+        shard: shard(cluster, &group),
         ..FetchRows::default()
     };
-    if is_here(admin, at) {
-        let node = &admin.running.node;
-        return node
-            .cluster
+    if at == cluster.me() {
+        return cluster
             .reads
-            .fetch_rows(&node.cluster.view.place_of(&group), &fetch);
+            .fetch_rows(&cluster.view.place_of(&group), &fetch);
     }
-    match ask(admin, at, node_request::Request::FetchRows(fetch)).await? {
+    match ask(cluster, at, node_request::Request::FetchRows(fetch)).await? {
         node_reply::Reply::Rows(page) => Ok(page),
         _ => Err(Code::Internal.into()),
     }

@@ -7,7 +7,7 @@ use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::residency::{CopyContent, CopyMedium, DataCopies, DataCopy};
 use folkmoot_ports::ReadPort;
 use folkmoot_replication::placement::Placement;
-use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, limits};
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
@@ -15,7 +15,7 @@ use super::groups::parse;
 use super::node_copies::{self, NodeCopies};
 use super::nodes::named;
 use super::outside_storage::{self, OutsideStorage};
-use super::roles::find_person;
+use super::roles::resolve_person;
 use super::state::{AdminState, Answer};
 
 pub(super) async fn of_group(admin: AdminState, Path(group): Path<String>) -> Answer<DataCopies> {
@@ -23,10 +23,7 @@ pub(super) async fn of_group(admin: AdminState, Path(group): Path<String>) -> An
 }
 
 pub(super) async fn of_person(admin: AdminState, Path(person): Path<String>) -> Answer<DataCopies> {
-    let user = match person.parse::<UserId>() {
-        Ok(user) => user,
-        Err(_) => find_person(&admin.running, &person).await?,
-    };
+    let user = resolve_person(&admin.running, &person).await?;
     Ok(Json(list(&admin.running, user.self_group()).await?))
 }
 

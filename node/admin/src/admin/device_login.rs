@@ -115,7 +115,7 @@ pub(super) async fn confirm(
     let running = &admin.running;
     let (laptop, mut key) = find(&admin, &caller, &code).await?;
     notes.target(key.name.clone());
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let keys = &placement.state().api_keys;
     if keys
         .iter()
@@ -165,7 +165,7 @@ pub(super) async fn log_out(admin: AdminState, caller: Caller) -> Answer<Revoked
 /// Revokes an API key. For a laptop's key, also ends its session, which removes the laptop from the
 /// person's devices.
 pub(super) async fn revoke(running: &Running, name: &str) -> Result<(), Fault> {
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let key = placement
         .state()
         .api_keys

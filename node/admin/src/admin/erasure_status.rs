@@ -12,15 +12,12 @@ use folkmoot_wire::proto::{SweepProgress, SweepWait};
 use folkmoot_wire::{Code, Fault, GroupId, UserId};
 use serde_json::Value;
 
-use super::roles::find_person;
+use super::roles::resolve_person;
 use super::state::{AdminState, Answer};
 
 pub(super) async fn show(admin: AdminState, Path(person): Path<String>) -> Answer<Erasure> {
     let running = &admin.running;
-    let user = match person.parse() {
-        Ok(user) => user,
-        Err(_) => find_person(running, &person).await?,
-    };
+    let user = resolve_person(running, &person).await?;
     let sweep = progress(&*running.node.cluster.cluster_port, user).await?;
     let Some(sweep) = sweep.filter(|sweep| sweep.erases) else {
         let detail = "nobody has erased this person. After an erasure, give the id: the name may belong to a new user";

@@ -282,7 +282,7 @@ async fn read_log(admin: &Admin, group: GroupId, query: &GroupLogQuery) -> Resul
         let page = node.cluster.cluster_port.stored_log(group, range).await;
         return page.map(LogSlice::from);
     }
-    copies::log(admin, group, at, query.after, query.limit.max(1)).await
+    copies::log(&node.cluster, group, at, query.after, query.limit.max(1)).await
 }
 
 /// Decodes the start of a page: a group, or the `next` value of the previous page.

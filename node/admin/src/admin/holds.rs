@@ -16,6 +16,7 @@ use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use super::contract::Download;
+use super::groups;
 use super::retention::{commit, current, fence};
 use super::roles::find_only_person;
 use super::state::{Admin, AdminState, Answer, Refusal};
@@ -97,8 +98,7 @@ async fn resolve(admin: &Admin, new: &NewHold) -> Result<RetentionHold, Fault> {
     };
     // Keep one group more than the limit, so that the meta shard refuses a list that is too long.
     for text in new.groups.iter().take(HOLD_GROUPS + 1) {
-        let group = text.parse::<GroupId>();
-        let group = group.map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
+        let group = groups::parse(text)?;
         // Refuse a mistyped id, which would protect nothing. Ignore errors, because an unreachable
         // home must not prevent a hold.
         if matches!(cluster_port.head(group).await, Ok(None)) {

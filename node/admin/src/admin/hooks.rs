@@ -133,7 +133,7 @@ pub(super) async fn remove(
 ) -> Answer<RemovedHook> {
     // An owner can also remove a hook that this node does not know yet.
     if !caller.may(Right::ManageAccess) {
-        let placement = admin.running.node.cluster.view.placement();
+        let placement = admin.running.placement();
         managed(placement.state(), &caller, &hook)?;
     }
     let id = hook.parse().map_err(|_| no_hook(&hook))?;

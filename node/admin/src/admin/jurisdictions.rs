@@ -31,7 +31,7 @@ pub(super) async fn set(
     admin: AdminState,
     Json(request): Json<JurisdictionRequest>,
 ) -> Answer<Jurisdiction> {
-    let before = admin.running.node.cluster.view.placement();
+    let before = admin.running.placement();
     let after = check(&before, &outside_storage::all(&admin.running), &request)?;
     // This waits for the new placement, against which the next request is checked.
     access::change(&admin.running, command(&request)).await?;

@@ -8,6 +8,7 @@ use folkmoot_media::{FilesAtRisk, Media};
 use folkmoot_node_core::boot::Running;
 use folkmoot_wire::{Code, Fault, NodeId};
 
+use crate::report;
 use crate::words::counted;
 
 const OWN_FILES: &str = "own_files";
@@ -21,17 +22,12 @@ fn media(running: &Running) -> Option<&Media> {
 
 /// Registers the handlers that answer other nodes' requests about this node's files.
 pub(super) fn serve(running: &Arc<Running>) {
-    let weak = Arc::downgrade(running);
-    questions::serve(&running.node.cluster, OWN_FILES, move |(): ()| {
-        let count =
-            |running: Arc<Running>| media(&running).map_or(Some(0), Media::files_to_hand_over);
-        let count = weak.upgrade().and_then(count);
-        std::future::ready(count.ok_or_else(|| Fault::from(Code::Unavailable)))
+    report::serve(running, OWN_FILES, |running, (): ()| {
+        let count = media(running).map_or(Some(0), Media::files_to_hand_over);
+        count.ok_or_else(|| Fault::from(Code::Unavailable))
     });
-    let weak = Arc::downgrade(running);
-    questions::serve(&running.node.cluster, AT_RISK, move |(): ()| {
-        let files = weak.upgrade().map(|running| at_risk_here(&running));
-        std::future::ready(files.ok_or_else(|| Fault::from(Code::Unavailable)))
+    report::serve(running, AT_RISK, |running, (): ()| {
+        Ok(at_risk_here(running))
     });
 }
 
@@ -69,7 +65,7 @@ pub(super) fn is_handover_supported(running: &Running) -> bool {
 /// Describes the files that removing `node` now would lose, given its `answer` to [`ask`]. Returns
 /// `None` if no file would be lost.
 fn loss(running: &Running, node: NodeId, answer: &Result<usize, Fault>) -> Option<String> {
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     // A non-voting node must use a bucket from the start, so it has no files of its own.
     let has_no_files = placement.node(node).is_some_and(|record| record.no_votes)
         || media(running).is_none_or(|media| media.moved_nodes().contains(&node));

@@ -48,7 +48,7 @@ pub(super) fn find_node(admin: &Admin, text: &str) -> Result<NodeId, Fault> {
     if text.is_empty() {
         return Ok(NodeId(admin.running.identity.node));
     }
-    let placement = admin.running.node.cluster.view.placement();
+    let placement = admin.running.placement();
     if let Some((id, _)) = placement.nodes().find(|(id, _)| id.to_string() == text) {
         return Ok(id);
     }
@@ -123,7 +123,7 @@ fn ago(ms: u64) -> String {
 
 /// Number of shards of which the node has a replica, including the meta shard.
 fn replicas(admin: &Admin, node: NodeId) -> usize {
-    let placement = admin.running.node.cluster.view.placement();
+    let placement = admin.running.placement();
     let shards = placement.all_shards();
     shards
         .filter(|shard| shard.replicas.contains(&node))
@@ -139,7 +139,7 @@ pub(super) async fn drain(
 ) -> Answer<NodeDrain> {
     let node = find_node(&admin, &name)?;
     let draining = !request.undo;
-    let known = admin.running.node.cluster.view.placement();
+    let known = admin.running.placement();
     let before = known.node(node).is_some_and(|record| record.draining);
     if draining && !before {
         check_survival(&admin, node)?;
@@ -210,14 +210,15 @@ async fn remove_this_node(admin: &Admin, op: Op) -> Result<(), Fault> {
     }
 }
 
+/// Describes the failures that the cluster survives with `node`, but not without it.
+pub(super) fn lost_without(admin: &Admin, node: NodeId) -> Vec<String> {
+    let cluster = &admin.running.node.cluster;
+    cluster.placement_driver.lost_without(node)
+}
+
 /// Refuses if, without `node`, the cluster would no longer survive a failure that it survives now.
 fn check_survival(admin: &Admin, node: NodeId) -> Result<(), Fault> {
-    let lost = admin
-        .running
-        .node
-        .cluster
-        .placement_driver
-        .lost_without(node);
+    let lost = lost_without(admin, node);
     if lost.is_empty() {
         return Ok(());
     }

@@ -28,7 +28,7 @@ impl OutsideStorage {
 /// The bucket that this node uses, the one that the nodes use after their next start, and the
 /// backup unless it is turned off.
 pub(super) fn all(running: &Running) -> Vec<OutsideStorage> {
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let own = running.config.optional("s3_bucket").map(str::to_owned);
     let shared = values(placement.state()).remove("s3_bucket");
     let buckets: BTreeSet<String> = own.into_iter().chain(shared).collect();

@@ -9,11 +9,11 @@ use folkmoot_audit::{Notes, Way};
 use folkmoot_ops::api::groups::{ExportReason, PersonExportQuery};
 use folkmoot_packs::{ImportStatus, PersonOptions, Report};
 use folkmoot_ports::media::FileBytes;
-use folkmoot_wire::{Code, Fault, GroupId};
+use folkmoot_wire::{Code, Fault};
 use futures_util::{StreamExt, TryStreamExt};
 
 use super::contract::Download;
-use super::groups::check_may_read;
+use super::groups::{check_may_read, parse};
 use super::roles::find_person;
 use super::state::{Admin, AdminState, Answer, Refusal};
 use crate::access::Caller;
@@ -31,7 +31,7 @@ pub(super) async fn export_group(
     Path(group): Path<String>,
     Query(query): Query<ExportReason>,
 ) -> Result<Download, Refusal> {
-    let group: GroupId = group.parse().map_err(invalid)?;
+    let group = parse(&group)?;
     check_may_read(&caller, group, &query.reason)?;
     let pack = admin.running.packs.export_group(group).await?;
     Ok(Download(zip_response(&group.to_string(), pack)))

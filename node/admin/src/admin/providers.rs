@@ -31,7 +31,7 @@ use change::apply;
 const EVERYBODY: &str = "everybody";
 
 pub(super) async fn list(admin: AdminState) -> Json<ProviderList> {
-    let placement = admin.running.node.cluster.view.placement();
+    let placement = admin.running.placement();
     let state = placement.state();
     let all = state.providers.iter().map(|held| describe(&admin, held));
     let former = state.former_providers.iter().rev();
@@ -50,7 +50,7 @@ pub(super) async fn list(admin: AdminState) -> Json<ProviderList> {
 
 /// The value of the setting `passwords`.
 fn passwords(admin: &Admin) -> PasswordUsers {
-    match providers::passwords_are_open(admin.running.node.cluster.view.placement().state()) {
+    match providers::passwords_are_open(admin.running.placement().state()) {
         true => PasswordUsers::Everybody,
         false => PasswordUsers::Owners,
     }
@@ -90,7 +90,7 @@ fn describe(admin: &Admin, provider: &Provider) -> ProviderSettings {
 
 /// The stored settings of the provider with this name.
 fn held(admin: &Admin, name: &str) -> Option<Provider> {
-    providers::named(admin.running.node.cluster.view.placement().state(), name).cloned()
+    providers::named(admin.running.placement().state(), name).cloned()
 }
 
 pub(super) async fn set(
@@ -240,7 +240,7 @@ async fn take_away(running: &Running, user: UserId, provider: &Provider) -> Resu
 /// Clears the person's stored groups at all providers that share this provider's realm (its set of
 /// accounts). This ends a role that came from such a group.
 async fn forget_groups(running: &Running, user: UserId, provider: &Provider) -> Result<(), Fault> {
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     for other in &placement.state().providers {
         if providers::realm(other) == providers::realm(provider) {
             let stored = running
@@ -281,7 +281,7 @@ pub(super) async fn set_passwords(
 
 /// Whether the person has their role from a group at a provider.
 pub(super) fn is_source_of_role(running: &Running, user: UserId) -> bool {
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let record = role_record(placement.state(), &user.to_bytes());
     record.and_then(providers::source_of_role).is_some()
 }
@@ -302,7 +302,7 @@ pub(super) async fn ticket(running: &Running, arrival: &Arrival) -> Result<Ticke
     if let Some(groups) = vouched.person.groups.known() {
         running.providers.leave_team_groups(user, groups).await;
     }
-    if role_of(running.node.cluster.view.placement().state(), user).is_none() {
+    if role_of(running.placement().state(), user).is_none() {
         let unknown = vouched.person.unknown_groups(provider);
         let why = unknown.filter(|_| !provider.roles.is_empty());
         let why = why.unwrap_or_else(|| "ask an owner for one".to_owned());

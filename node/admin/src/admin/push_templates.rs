@@ -13,7 +13,7 @@ use super::settings;
 use super::state::{Admin, AdminState, Answer};
 
 fn current(admin: &Admin) -> Result<Templates, Fault> {
-    Templates::of(admin.running.node.cluster.view.placement().state())
+    Templates::of(admin.running.placement().state())
 }
 
 fn view(templates: &Templates, language: &str) -> Result<PushTemplates, Fault> {

@@ -14,7 +14,7 @@ use folkmoot_ops::api::nodes::{
 use folkmoot_replication::placement::outage::Outage;
 use folkmoot_replication::placement::plan::{Survives, fatal_site, survives, survives_with_goal};
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_wire::proto::{RegionRecord, SetGoal, meta_command::Op};
+use folkmoot_wire::proto::{RegionRecord, SetGoal, SurvivalGoal, meta_command::Op};
 use folkmoot_wire::{Code, Fault, RegionId, ShardId};
 
 use super::node_files;
@@ -215,6 +215,11 @@ pub(super) async fn list(admin: AdminState) -> Json<RegionList> {
     })
 }
 
+pub(super) fn parse_goal(name: &str) -> Result<SurvivalGoal, Fault> {
+    let detail = format!("survival_goal: must be {}", survival::EXPECTED);
+    survival::named(name).ok_or_else(|| Fault::new(Code::Invalid, detail))
+}
+
 /// Sets the survival goal of a region. The cluster then moves the voters of one shard after the
 /// other.
 pub(super) async fn set_goal(
@@ -222,10 +227,7 @@ pub(super) async fn set_goal(
     Path(name): Path<String>,
     Json(request): Json<GoalRequest>,
 ) -> Answer<GoalAnswer> {
-    let goal = survival::named(&request.survival_goal).ok_or_else(|| {
-        let detail = format!("survival_goal: must be {}", survival::EXPECTED);
-        Fault::new(Code::Invalid, detail)
-    })?;
+    let goal = parse_goal(&request.survival_goal)?;
     let cluster = &admin.running.node.cluster;
     let placement = cluster.view.placement();
     placement.check_not_removed(&name)?;

@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::state::{Admin, AdminState, Answer, Refusal};
 use super::{callers, nodes};
 use crate::access::Right;
-use crate::api_keys::METRICS;
+use crate::api_keys::{METRICS, bearer};
 
 pub(super) fn routes() -> Router<Arc<Admin>> {
     Router::new()
@@ -23,7 +23,7 @@ pub(super) fn routes() -> Router<Arc<Admin>> {
 /// cluster.
 async fn check(admin: &Admin, headers: &HeaderMap) -> Result<(), Fault> {
     let advice = "create one with `folkmoot key create --name prometheus --scope metrics`";
-    let Some(secret) = callers::bearer(headers) else {
+    let Some(secret) = bearer(headers) else {
         let detail = format!("the metrics need a key at this address: {advice}");
         return Err(Fault::new(Code::TokenMissing, detail));
     };
@@ -61,7 +61,7 @@ struct Labels {
 /// an alert.
 async fn targets(admin: AdminState, headers: HeaderMap) -> Answer<Vec<Target>> {
     check(&admin, &headers).await?;
-    let placement = admin.running.node.cluster.view.placement();
+    let placement = admin.running.placement();
     let targets = placement.nodes().map(|(id, record)| {
         let address = match record.quic_name.as_str() {
             "" => record.quic_addr.as_str(),

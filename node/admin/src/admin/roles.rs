@@ -55,6 +55,14 @@ pub(super) async fn find_person(running: &Running, text: &str) -> Result<UserId,
     people::find_person(cluster_port, Asker::Operator(&running.issuer), text).await
 }
 
+/// Like [`find_person`], but returns a user id without a lookup, which could fail in an outage.
+pub(super) async fn resolve_person(running: &Running, text: &str) -> Result<UserId, Fault> {
+    match text.parse() {
+        Ok(user) => Ok(user),
+        Err(_) => find_person(running, text).await,
+    }
+}
+
 /// Like [`find_person`], but fails if somebody else has the same name. Used when an operator
 /// changes a person's access.
 pub(super) async fn find_only_person(running: &Running, text: &str) -> Result<UserId, Fault> {
@@ -72,7 +80,7 @@ async fn namesakes(running: &Running, text: &str, user: UserId) -> Option<Vec<St
 }
 
 pub(super) async fn list(admin: AdminState) -> Json<RoleList> {
-    let placement = admin.running.node.cluster.view.placement();
+    let placement = admin.running.placement();
     let mut records = Vec::new();
     for record in &placement.state().roles {
         if let Ok(user) = UserId::from_slice(&record.user) {
@@ -129,8 +137,8 @@ pub(super) async fn set(
         return Err(Fault::new(Code::Invalid, detail).into());
     }
     let user = find_person(running, &new.user).await?;
-    let old = role_of(running.node.cluster.view.placement().state(), user);
-    let returns = returning_role(running.node.cluster.view.placement().state(), user, role);
+    let old = role_of(running.placement().state(), user);
+    let returns = returning_role(running.placement().state(), user, role);
     notes.target(user.to_string());
     notes.old(json!({ "role": old.map_or("none", Role::name) }));
     let cluster = &running.node.cluster;

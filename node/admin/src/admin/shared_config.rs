@@ -99,7 +99,7 @@ async fn check_bucket(
     if changes.no_trial || !changes.values.keys().any(|key| key.starts_with("s3_")) {
         return Ok(None);
     }
-    let state = Arc::clone(admin.running.node.cluster.view.placement().state());
+    let state = Arc::clone(admin.running.placement().state());
     let change = command(&state, changes, None)?;
     let (old, new) = (values(&state), values_after(&state, &change.values));
     if (new.get("s3_bucket")).is_some_and(|name| name.contains("://")) {

@@ -7,9 +7,9 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use axum::{Extension, Json};
 use folkmoot_audit::Notes;
-use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom};
+use folkmoot_cluster::environment::SystemRandom;
 use folkmoot_cluster::join::JoinToken;
-use folkmoot_edge::{Grant, SigningKey, issue_with_creator};
+use folkmoot_edge::{SigningKey, issue_with_creator};
 use folkmoot_node_core::boot::CLUSTER_KEY;
 use folkmoot_ops::Kind;
 use folkmoot_ops::api::status::{
@@ -57,7 +57,7 @@ pub(super) async fn status(
     };
     let not_survived = regions::not_survived(running, query.all_nodes).await;
     let status = running.node.cluster.status();
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let led = status
         .shards
         .iter()
@@ -174,15 +174,8 @@ pub(super) async fn client_token(
         None | Some(0) => CLIENT_TOKEN_SECONDS,
         Some(seconds) => seconds,
     };
-    let now = SystemClock.wall_ms();
-    let grant = Grant {
-        subject: request.subject.as_deref().unwrap_or_default(),
-        issuer: &running.issuer,
-        audience: &running.audience,
-        issued_ms: Some(now),
-        expires_ms: now.saturating_add(seconds.saturating_mul(1_000)),
-        ..Grant::default()
-    };
+    let subject = request.subject.as_deref().unwrap_or_default();
+    let grant = running.grant(subject, seconds.saturating_mul(1_000));
     let key = SigningKey::Hs256(secret.as_bytes().to_vec());
     if request.subject.is_some() == request.watch.is_some() {
         return Err(Fault::new(Code::Invalid, "use either `subject` or `watch`").into());

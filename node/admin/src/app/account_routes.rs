@@ -228,7 +228,7 @@ impl AccountForm {
 
 async fn check_owner_link(State(running): Node, Body(form): Body<OnlyLink>) -> Answer {
     running.sign_in.check_owner_link(&form.link).await?;
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     Ok(answer(json!({ "first": !has_owner(placement.state()) })))
 }
 

@@ -47,7 +47,7 @@ pub(super) fn routes(running: &Arc<Running>) -> Router {
 /// Lists the available sign-in methods. The field `passwords` says whether everybody may use a
 /// password.
 async fn methods(State(running): Node) -> impl IntoResponse {
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let all = placement.state().providers.iter();
     let all: Vec<_> = all
         .filter(|_| running.sign_in.url().is_some())
@@ -134,7 +134,7 @@ async fn attached(State(running): Node, headers: HeaderMap) -> Answer {
     let own = signed_in_user(&running, &headers).await?;
     let credentials = running.sign_in.credentials(own.user).await?;
     let credentials = credentials.unwrap_or_default();
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let all = placement.state().providers.iter().map(|provider| {
         let identity = identity_at(&credentials, provider);
         let known_as = identity.map(|held| {

@@ -12,8 +12,8 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::{Json, Router};
 use folkmoot_actions::team;
-use folkmoot_cluster::environment::{Clock, Random, SystemClock, SystemRandom};
-use folkmoot_edge::{Grant, SigningKey, issue};
+use folkmoot_cluster::environment::{Random, SystemRandom};
+use folkmoot_edge::{SigningKey, issue};
 use folkmoot_node_core::boot::{CLUSTER_KEY, Running};
 use folkmoot_ops::Folder;
 use folkmoot_ops::data_folder::APP_KEY;
@@ -113,7 +113,7 @@ async fn settings(State((app, reach)): State<(Arc<App>, Reach)>) -> impl IntoRes
         Some(url) => json!({ "by": "url", "url": url }),
         None => Value::Null,
     };
-    let placement = app.running.node.cluster.view.placement();
+    let placement = app.running.placement();
     let team =
         team::of(placement.state()).map(|team| json!({ "name": team.name, "off": team.off }));
     let cluster = &app.running.identity.cluster;
@@ -153,21 +153,12 @@ async fn token(
     if let Err(why) = check(&request.name) {
         return refuse(StatusCode::BAD_REQUEST, &why);
     }
-    let now = SystemClock.wall_ms();
-    let expires_ms = now + TOKEN_LIFE_MS;
-    let grant = Grant {
-        subject: &request.name,
-        nick: Some(&request.name),
-        issuer: &app.running.issuer,
-        audience: &app.running.audience,
-        issued_ms: Some(now),
-        expires_ms,
-        ..Grant::default()
-    };
+    let mut grant = app.running.grant(&request.name, TOKEN_LIFE_MS);
+    grant.nick = Some(&request.name);
     let key = SigningKey::Hs256(secret.as_bytes().to_vec());
     match issue(&key, CLUSTER_KEY, &grant) {
         Ok(token) => {
-            let answer = json!({ "token": token, "expiresAt": expires_ms });
+            let answer = json!({ "token": token, "expiresAt": grant.expires_ms });
             ([(header::CACHE_CONTROL, "no-store")], Json(answer)).into_response()
         }
         Err(fault) => refuse(StatusCode::INTERNAL_SERVER_ERROR, &fault.to_string()),

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{Extension, Query, Request, State};
+use axum::http::Method;
 use axum::http::request::Parts;
-use axum::http::{Method, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse, Response};
 use folkmoot_api::{Application, Failure, LiveSignals, PersonExports, Scope};
@@ -205,18 +205,11 @@ fn secret_of(request: &Parts) -> Result<&str, Failure> {
                        new one, and send it in the header `Authorization: Bearer fmk_…`";
         return Err(Failure::new(Code::TokenMalformed, message));
     }
-    let given = request.headers.get(header::AUTHORIZATION);
-    let given = given.and_then(|header| header.to_str().ok());
-    let (scheme, secret) = given
-        .unwrap_or_default()
-        .split_once(' ')
-        .unwrap_or_default();
-    if !scheme.eq_ignore_ascii_case("bearer") {
+    api_keys::bearer(&request.headers).ok_or_else(|| {
         let message = "the key is missing: create one with `folkmoot key create`, and send it in \
                        the header `Authorization: Bearer fmk_…`";
-        return Err(Failure::new(Code::TokenMissing, message));
-    }
-    Ok(secret.trim())
+        Failure::new(Code::TokenMissing, message)
+    })
 }
 
 /// Returns the application whose API key has this secret, if the key may be used for `group`, the

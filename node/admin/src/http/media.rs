@@ -21,6 +21,7 @@ use folkmoot_replication::meta::supports;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, version};
 
 use super::own_export;
+use crate::api_keys::bearer;
 
 /// Length of the signature in a URL key, in hexadecimal digits.
 const PROOF: usize = 32;
@@ -90,16 +91,11 @@ async fn holder_of(
     node: &Node,
     request: &Parts,
 ) -> Result<(TokenHolder, Option<SessionClaim>, String), Fault> {
-    let header = request.headers.get(header::AUTHORIZATION);
-    if let Some(header) = header {
+    if request.headers.contains_key(header::AUTHORIZATION) {
         // With any `Authorization` header, only the token counts and a key in the URL is ignored.
         // Routes that refuse URL keys rely on this.
-        let header = header.to_str().unwrap_or_default();
-        let (scheme, token) = header.split_once(' ').unwrap_or_default();
-        return match scheme.eq_ignore_ascii_case("bearer") {
-            true => node.edge.authenticate(token.trim()).await,
-            false => Err(Code::TokenMissing.into()),
-        };
+        let token = bearer(&request.headers).ok_or(Code::TokenMissing)?;
+        return node.edge.authenticate(token).await;
     }
     let reads = matches!(request.method, Method::GET | Method::HEAD);
     let query = request.uri.query().unwrap_or_default();

@@ -5,7 +5,8 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use folkmoot_edge::{Auth, Key, KeySource, public_keys};
+use folkmoot_cluster::environment::{Clock, SystemClock};
+use folkmoot_edge::{Auth, Grant, Key, KeySource, public_keys};
 use folkmoot_ops::Identity;
 use folkmoot_wire::proto::MetaState;
 use parking_lot::Mutex;
@@ -32,6 +33,20 @@ impl Running {
     #[must_use]
     pub fn jwt_secret(&self) -> Option<String> {
         self.client_keys.secret.lock().clone()
+    }
+
+    /// The claims of a client token for `subject` that is valid for `life_ms` from now on.
+    #[must_use]
+    pub fn grant<'a>(&'a self, subject: &'a str, life_ms: u64) -> Grant<'a> {
+        let now_ms = SystemClock.wall_ms();
+        Grant {
+            subject,
+            issuer: &self.issuer,
+            audience: &self.audience,
+            issued_ms: Some(now_ms),
+            expires_ms: now_ms.saturating_add(life_ms),
+            ..Grant::default()
+        }
     }
 }
 
@@ -278,7 +293,7 @@ async fn fetch(http: &reqwest::Client, url: &reqwest::Url) -> anyhow::Result<Str
 
 #[cfg(test)]
 mod tests {
-    use folkmoot_edge::{Grant, SigningKey, issue};
+    use folkmoot_edge::{SigningKey, issue};
     use folkmoot_wire::Code;
 
     use super::*;

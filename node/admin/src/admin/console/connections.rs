@@ -146,7 +146,7 @@ pub(in crate::admin) async fn test_hook(
     caller: Caller,
     Path(id): Path<String>,
 ) -> Answer<TestResult> {
-    let placement = admin.running.node.cluster.view.placement();
+    let placement = admin.running.placement();
     let hook = hooks::managed(placement.state(), &caller, &id)?;
     let error = admin.running.hooks.test(hook).await.err();
     Ok(tested(error.map(|fault| fault.to_string())))

@@ -6,7 +6,6 @@ use std::ops::Deref;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use folkmoot_actions::people::{Asker, find_person};
 use folkmoot_cluster::lookup::GroupLookup;
 use folkmoot_cluster::questions::{self, WAIT};
 use folkmoot_node_core::boot::Running;
@@ -20,6 +19,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::admin::nodes;
+use crate::admin::roles::resolve_person;
 use crate::admin::state::Admin;
 use crate::report::answers::Wanted;
 use crate::survey::Survey;
@@ -28,8 +28,6 @@ use crate::survey::Survey;
 pub(super) struct Lookup<'a> {
     groups: GroupLookup<'a>,
     running: &'a Running,
-    /// The realm of the application's users.
-    realm: &'a str,
     silent_nodes: Mutex<BTreeSet<NodeId>>,
 }
 
@@ -46,7 +44,6 @@ impl<'a> Lookup<'a> {
         Self {
             groups: GroupLookup::new(&admin.running.node.cluster),
             running: &admin.running,
-            realm: &admin.running.issuer,
             silent_nodes: Mutex::default(),
         }
     }
@@ -69,17 +66,7 @@ impl<'a> Lookup<'a> {
 
     /// Finds the person with this name. If `name` is a user id, returns it without a lookup.
     pub(super) async fn person(&self, name: &str) -> Result<UserId, Fault> {
-        match name.parse() {
-            Ok(user) => Ok(user),
-            Err(_) => {
-                find_person(
-                    &*self.cluster.cluster_port,
-                    Asker::Operator(self.realm),
-                    name,
-                )
-                .await
-            }
-        }
+        resolve_person(self.running, name).await
     }
 
     pub(super) fn group_name(&self, group: GroupId, value: Option<&GroupValue>) -> GroupName {

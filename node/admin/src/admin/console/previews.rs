@@ -159,13 +159,9 @@ async fn plan(admin: &Admin, lookup: &Lookup<'_>, command: &PlannedChange) -> Re
             survival_goal,
             voters,
         } => {
-            let goal = survival::named(survival_goal).ok_or_else(|| {
-                let detail = format!("survival_goal: must be {}", survival::EXPECTED);
-                Fault::new(Code::Invalid, detail)
-            })?;
             let set = SetGoal {
                 region: region.clone(),
-                goal: goal.into(),
+                goal: regions::parse_goal(survival_goal)?.into(),
                 voters: *voters,
             };
             plan_goal(admin, &survey, set).await?
@@ -202,14 +198,9 @@ async fn settle(
     )
 }
 
-fn lost_without(admin: &Admin, node: NodeId) -> Vec<String> {
-    let cluster = &admin.running.node.cluster;
-    cluster.placement_driver.lost_without(node)
-}
-
 async fn plan_drain(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Plan, Fault> {
     let record = survey.placement.node(node);
-    let lost = lost_without(admin, node);
+    let lost = nodes::lost_without(admin, node);
     if !lost.is_empty() && !record.is_some_and(|record| record.draining) {
         return Ok(Plan::refused(lost));
     }
@@ -234,7 +225,7 @@ async fn plan_drain(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Plan
 }
 
 async fn plan_removal(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Plan, Fault> {
-    let lost = lost_without(admin, node);
+    let lost = nodes::lost_without(admin, node);
     if !lost.is_empty() {
         return Ok(Plan::refused(lost));
     }

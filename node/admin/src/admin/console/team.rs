@@ -28,7 +28,7 @@ const PREVIEW: (usize, usize) = (200, 400);
 
 /// This node's current replica of the meta state.
 fn state_of(admin: &Admin) -> Arc<MetaState> {
-    Arc::clone(admin.running.node.cluster.view.placement().state())
+    Arc::clone(admin.running.placement().state())
 }
 
 fn require_team(admin: &Admin) -> Result<Team, Fault> {

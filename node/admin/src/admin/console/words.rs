@@ -29,7 +29,7 @@ use crate::report::answers::Wanted;
 pub(in crate::admin) const BODY_MAX: usize = limits::FILE_BYTES * 3 / 2;
 
 pub(super) fn settings_of(admin: &Admin) -> Result<Settings, Fault> {
-    Settings::of(admin.running.node.cluster.view.placement().state())
+    Settings::of(admin.running.placement().state())
 }
 
 /// Changes the rules, without undoing what somebody else changes at the same time.
