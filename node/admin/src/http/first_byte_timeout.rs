@@ -72,11 +72,10 @@ impl<S> FirstByteTimeout<S> {
         Ok(())
     }
 
-    /// Counts the connection as a session, and returns the inner stream without these limits, for a
-    /// protocol that has its own.
-    pub(super) fn into_inner(mut self) -> io::Result<(S, Option<FilePermit>)> {
-        self.begin_session()?;
-        Ok((self.inner, self.file))
+    /// Counts the connection as a session, and lifts the deadline, because a call has its own.
+    pub(super) fn begin_call(&mut self) -> io::Result<()> {
+        self.deadline = None;
+        self.begin_session()
     }
 
     /// Notices the response that turns this connection into a WebSocket.

@@ -172,8 +172,8 @@ async fn sessions_leave_files_for_the_store_and_for_new_connections() {
         let accepted = gate.accept(server, 0).await;
         accepted.map(|(server, _)| (client, server))
     };
-    let (_caller, call) = connect().await.unwrap();
-    let call = call.into_inner().unwrap();
+    let (_caller, mut call) = connect().await.unwrap();
+    call.begin_call().unwrap();
     let mut sessions = Vec::new();
     for _ in 0..5 {
         let (client, mut server) = connect().await.unwrap();
