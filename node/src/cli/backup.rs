@@ -18,7 +18,7 @@ use serde_json::json;
 
 use super::backup_check::{self, location, recovery_key};
 use super::backup_round::save_now;
-use super::output::{json_lines, note, out};
+use super::output::{json_lines, json_or_text, note, out};
 use super::table::{self, Column};
 
 const PERIODS: &[Column<Period>] = &[
@@ -102,24 +102,20 @@ pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
                 }
             }
             let saved_ms = save_now(api, state).await?;
-            match api.json {
-                true => json_lines(&json!({ "saved_ms": saved_ms })),
-                false => out!(
-                    "The backup has everything up to {}",
-                    format_rfc3339(saved_ms)
-                ),
-            }
+            let line = format!(
+                "The backup has everything up to {}",
+                format_rfc3339(saved_ms)
+            );
+            json_or_text(api.json, &json!({ "saved_ms": saved_ms }), &line)
         }
         Some(Action::Check(flags)) => backup_check::run(api, flags).await,
         Some(Action::Off) => {
             let reply = api.submit::<StoppedBackup>("/v1/backup/off", &()).await?;
-            match api.json {
-                true => json_lines(&reply.json),
-                false => out!(
-                    "The cluster writes no more backups, and deletes none in {}",
-                    table::text(&reply.body.url)
-                ),
-            }
+            let line = format!(
+                "The cluster writes no more backups, and deletes none in {}",
+                table::text(&reply.body.url)
+            );
+            json_or_text(api.json, &reply.json, &line)
         }
     }
 }

@@ -7,7 +7,7 @@ use folkmoot_ops::api::connections::{CheckConnection, Connections, TestResult};
 use folkmoot_ops::api::words::{ChangedCheck, CheckChange, CheckSettings, RuleRemoved};
 use serde_json::Value;
 
-use super::output::{json_lines, out};
+use super::output::{json_lines, json_or_text, out};
 use super::table::{self, Column, text};
 
 const SETTINGS: &[Column<CheckSettings>] = &[
@@ -59,10 +59,7 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
         }
         Action::Off => {
             api.submit::<RuleRemoved>("/v1/check/off", &()).await?;
-            match api.json {
-                true => json_lines(&Value::Null),
-                false => out!("{OFF}"),
-            }
+            json_or_text(api.json, &Value::Null, OFF)
         }
     }
 }

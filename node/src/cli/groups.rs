@@ -8,7 +8,7 @@ use folkmoot_actions::people::PersonName;
 use folkmoot_packs::convert::Origin;
 use folkmoot_wire::{GroupId, limits};
 
-use super::output::{json_lines, note, out};
+use super::output::{json_lines, json_or_text, note, out};
 use super::table::{self, Column};
 use super::{dry_run, export, import};
 use folkmoot_ops::api::groups::{
@@ -17,7 +17,7 @@ use folkmoot_ops::api::groups::{
 };
 use folkmoot_ops::api::plans::PlannedChange;
 use folkmoot_ops::api::team::GroupFreeze;
-use folkmoot_ops::{AdminClient, Reply, each_group, find_group};
+use folkmoot_ops::{AdminClient, each_group, find_group};
 
 const GROUPS: &[Column<GroupSummary>] = &[
     ("group", |row| table::text(&row.group)),
@@ -188,10 +188,7 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
                 member_cap: 0,
             };
             let reply = api.submit::<CreatedGroup>("/v1/groups", &new).await?;
-            if api.json {
-                return json_lines(&reply.json);
-            }
-            out!("{}", reply.body.group)
+            json_or_text(api.json, &reply.json, &reply.body.group)
         }
         Action::Rehome {
             group,
@@ -227,10 +224,8 @@ async fn rehome(api: &AdminClient, group: GroupId, region: &str) -> anyhow::Resu
     // Repeating a finished move is not an error.
     let now = api.read::<GroupHome>(&path, &[]).await?;
     if now.body.home == region && now.body.state == MovePhase::Here {
-        if api.json {
-            return json_lines(&now.json);
-        }
-        return out!("group {group} already has its home in {region}");
+        let line = format!("group {group} already has its home in {region}");
+        return json_or_text(api.json, &now.json, &line);
     }
     let region = region.to_owned();
     let reply = api.submit::<BegunMove>(&path, &Rehome { region }).await?;
@@ -251,7 +246,9 @@ async fn rehome(api: &AdminClient, group: GroupId, region: &str) -> anyhow::Resu
         };
         failures = 0;
         if now.shard == begun.to_shard {
-            return moved(api, &reply);
+            let (to, from) = (&begun.to, &begun.from);
+            let line = format!("group {group} has moved to {to} (from {from})");
+            return json_or_text(api.json, &reply.json, &line);
         }
         let ended = now.state == MovePhase::Here && now.shard == begun.from_shard;
         if ended && now.epoch >= begun.epoch {
@@ -267,14 +264,4 @@ async fn rehome(api: &AdminClient, group: GroupId, region: &str) -> anyhow::Resu
         }
         tokio::time::sleep(POLL).await;
     }
-}
-
-fn moved(api: &AdminClient, begun: &Reply<BegunMove>) -> anyhow::Result<()> {
-    if api.json {
-        return json_lines(&begun.json);
-    }
-    let BegunMove {
-        group, to, from, ..
-    } = &begun.body;
-    out!("group {group} has moved to {to} (from {from})")
 }

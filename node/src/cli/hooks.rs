@@ -2,7 +2,7 @@
 
 use clap::Subcommand;
 
-use super::output::{json_lines, note, out};
+use super::output::{json_lines, json_or_text, note, out};
 use super::table::{self, Column};
 use folkmoot_ops::AdminClient;
 use folkmoot_ops::api::connections::{
@@ -82,10 +82,8 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
         Action::Rm { hook } => {
             let path = format!("/v1/hooks/{hook}/remove");
             let reply = api.submit::<RemovedHook>(&path, &()).await?;
-            match api.json {
-                true => json_lines(&reply.json),
-                false => out!("removed hook {hook}"),
-            }
+            let line = format!("removed hook {hook}");
+            json_or_text(api.json, &reply.json, &line)
         }
     }
 }
@@ -113,10 +111,8 @@ async fn skip(api: &AdminClient, hook: &str, event: &EventToSkip) -> anyhow::Res
     let group = &event.group;
     let path = format!("/v1/hooks/{hook}/skip");
     let reply = api.submit::<SkippedEvent>(&path, event).await?;
-    match api.json {
-        true => json_lines(&reply.json),
-        false => out!("hook {hook} skips event {} of {group}", reply.body.seq),
-    }
+    let line = format!("hook {hook} skips event {} of {group}", reply.body.seq);
+    json_or_text(api.json, &reply.json, &line)
 }
 
 async fn add(api: &AdminClient, request: NewHook) -> anyhow::Result<()> {

@@ -5,7 +5,7 @@ use clap::{Args, Subcommand};
 use folkmoot_node_admin::access::Role;
 use folkmoot_node_admin::api_keys;
 use folkmoot_ops::api::keys::{KeyDetails, KeyList, KeyName, NewKey, RevokedKey};
-use folkmoot_ops::{AdminClient, Reply, find_group};
+use folkmoot_ops::{AdminClient, find_group};
 use serde::Deserialize;
 
 use super::output::{json_lines, note, out};
@@ -72,7 +72,10 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
         Action::Ls => views::list(api, "/v1/keys", "keys", |list: KeyList| list.keys, KEYS).await,
         Action::Create(flags) => create(api, flags).await,
         Action::Revoke { name } => {
-            let reply = revoke(api, &name).await?;
+            let request = KeyName { name: name.clone() };
+            let reply = api
+                .submit::<RevokedKey>("/v1/keys/revoke", &request)
+                .await?;
             if api.json {
                 return json_lines(&reply.json);
             }
@@ -80,11 +83,6 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
             adopt::print_paused(reply.body.paused.as_ref())
         }
     }
-}
-
-async fn revoke(api: &AdminClient, name: &str) -> anyhow::Result<Reply<RevokedKey>> {
-    let name = name.to_owned();
-    api.submit("/v1/keys/revoke", &KeyName { name }).await
 }
 
 /// Only the secret of a `CreatedKey`. The secret is shown only once, so a change in any other field

@@ -6,7 +6,7 @@ use anyhow::bail;
 use clap::Subcommand;
 use serde_json::Value;
 
-use super::output::{json_lines, note, out};
+use super::output::{json_or_text, note, out};
 use super::{dry_run, offline, views};
 use folkmoot_ops::api::nodes::{DrainRequest, ListedNode, NodeDrain, NodeList, RemovedNode};
 use folkmoot_ops::api::plans::PlannedChange;
@@ -209,8 +209,6 @@ async fn wait_for_files(api: &AdminClient, number: u32) -> anyhow::Result<()> {
 }
 
 fn tell(api: &AdminClient, json: &Value, node: u32, what: &str) -> anyhow::Result<()> {
-    if api.json {
-        return json_lines(json);
-    }
-    out!("node {node} {what}")
+    let line = format!("node {node} {what}");
+    json_or_text(api.json, json, &line)
 }

@@ -15,7 +15,7 @@ use folkmoot_ops::{AdminClient, Folder};
 use folkmoot_transport::Trust;
 use serde::{Deserialize, Serialize};
 
-use super::output::{json_lines, note, out};
+use super::output::{json_or_text, note, out};
 use super::table;
 
 const FILE: &str = "login.json";
@@ -153,13 +153,11 @@ pub(super) async fn login(flags: Flags) -> anyhow::Result<()> {
     folder.write(FILE, &serde_json::to_vec_pretty(&saved)?)?;
     let api = api.with_key(key);
     let session = api.read::<Session>("/v1/session", &[]).await?;
-    if api.json {
-        return json_lines(&session.json);
-    }
-    out!(
+    let line = format!(
         "The commands on this machine now go to {url}, with the role {}. `folkmoot logout` ends that",
         session.body.role.name()
-    )
+    );
+    json_or_text(api.json, &session.json, &line)
 }
 
 /// The name of this machine, as shown to the person who confirms the code.
@@ -190,8 +188,5 @@ pub(super) async fn logout(args: &ArgMatches) -> anyhow::Result<()> {
 
 pub(super) async fn console(api: &AdminClient) -> anyhow::Result<()> {
     let reply = api.submit::<ConsoleLink>("/v1/console-link", &()).await?;
-    match api.json {
-        true => json_lines(&reply.json),
-        false => out!("{}", table::text(&reply.body.link)),
-    }
+    json_or_text(api.json, &reply.json, &table::text(&reply.body.link))
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use clap::Subcommand;
 use folkmoot_node_core::config::expand_home;
 use folkmoot_replication::placement::Placement;
@@ -220,7 +220,10 @@ fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
         Err(why) => {
             let first = stopped.folder.first_meta()?;
             refuse(&losses_of_all(&stopped.identity, first.as_ref()), accept)?;
-            refuse_empty_store_for_founder(stopped.identity.founder)?;
+            ensure!(
+                !stopped.identity.founder,
+                "this node has created the cluster, and would create it again with an empty store. If the other nodes work without it, let a new node join and decommission this one. Otherwise restore a backup"
+            );
             note!("cannot open the store ({why}): replacing the whole store");
             replace_all(&places)?;
         }
@@ -247,7 +250,10 @@ fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
             let meta = found
                 .iter()
                 .find(|found| ShardId(found.shard) == ShardId::META);
-            refuse_alone(meta.is_some_and(|meta| meta.wrong > 0 && meta.alone))?;
+            ensure!(
+                !meta.is_some_and(|meta| meta.wrong > 0 && meta.alone),
+                "this folder has the only copy of the meta shard, which cannot be created again: restore a backup of the folder. Until then, the other nodes continue with the last state that they know"
+            );
             shards = damaged.iter().map(|shard| shard.0).collect();
             let repair = Repair {
                 old: &store,
@@ -278,27 +284,6 @@ fn refuse(losses: &[String], accept: bool) -> anyhow::Result<()> {
         "this would lose data for ever: {}. Restore a backup of the folder if there is one, or repeat the command with --accept-loss",
         losses.join("; ")
     )
-}
-
-/// Refuses to drop the only replica of the meta shard, without which the cluster cannot find its
-/// data.
-fn refuse_alone(meta_is_lost: bool) -> anyhow::Result<()> {
-    if meta_is_lost {
-        bail!(
-            "this folder has the only copy of the meta shard, which cannot be created again: restore a backup of the folder. Until then, the other nodes continue with the last state that they know"
-        );
-    }
-    Ok(())
-}
-
-/// Refuses an empty store for the founder, which would create the cluster a second time.
-fn refuse_empty_store_for_founder(is_founder: bool) -> anyhow::Result<()> {
-    if is_founder {
-        bail!(
-            "this node has created the cluster, and would create it again with an empty store. If the other nodes work without it, let a new node join and decommission this one. Otherwise restore a backup"
-        );
-    }
-    Ok(())
 }
 
 fn tell(json: bool, what: &str, shards: &[u32], aside: Option<String>) -> anyhow::Result<()> {

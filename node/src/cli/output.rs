@@ -99,6 +99,18 @@ pub(super) fn json_lines(value: &impl Serialize) -> anyhow::Result<()> {
     out!("{}", escaped(&serde_json::to_string_pretty(value)?))
 }
 
+/// Prints the result of a command: `value` if `is_json` is set, and otherwise `text`.
+pub(super) fn json_or_text(
+    is_json: bool,
+    value: &impl Serialize,
+    text: &str,
+) -> anyhow::Result<()> {
+    match is_json {
+        true => json_lines(value),
+        false => out!("{text}"),
+    }
+}
+
 /// Makes text of other users harmless for this terminal: it stays on its line, controls
 /// nothing, and does not change the order of the characters after it.
 pub(super) fn printable(text: &str) -> String {

@@ -13,7 +13,7 @@ use folkmoot_ops::api::providers::{
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use super::output::{json_lines, note, out};
+use super::output::{json_lines, json_or_text, note, out};
 use super::table::{self, Column};
 use super::views::{PERSON_HELP, list, seconds};
 
@@ -208,10 +208,7 @@ async fn act<T: DeserializeOwned>(
     done: &str,
 ) -> anyhow::Result<()> {
     let reply = api.submit::<T>(path, request).await?;
-    if api.json {
-        return json_lines(&reply.json);
-    }
-    out!("{done}")
+    json_or_text(api.json, &reply.json, done)
 }
 
 async fn set(api: &AdminClient, change: ProviderChange) -> anyhow::Result<()> {

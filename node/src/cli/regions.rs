@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 
-use super::output::{json_lines, note, out};
+use super::output::{json_lines, json_or_text, note, out};
 use super::table::{Column, text};
 use super::{dry_run, leave, views};
 use folkmoot_ops::AdminClient;
@@ -122,10 +122,8 @@ async fn remove(
 async fn admit(api: &AdminClient, region: &str) -> anyhow::Result<()> {
     let path = format!("/v1/regions/{region}/admit");
     let reply = api.submit::<RegionAdmission>(&path, &()).await?;
-    if api.json {
-        return json_lines(&reply.json);
-    }
-    out!("the lost users of region {region} can sign in again")
+    let line = format!("the lost users of region {region} can sign in again");
+    json_or_text(api.json, &reply.json, &line)
 }
 
 pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()> {

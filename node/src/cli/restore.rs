@@ -175,10 +175,7 @@ pub(super) async fn run(args: &ArgMatches, mut signals: Option<StopSignals>) -> 
     if !flags.beside {
         return Ok(());
     }
-    let signals = match signals {
-        Some(signals) => signals,
-        None => StopSignals::listen()?,
-    };
+    let signals = signals.map_or_else(StopSignals::listen, Ok)?;
     let _hint = tokio::spawn(print_address(folder.path().to_owned()));
     start::run_node(config, args, signals).await
 }
@@ -374,12 +371,11 @@ async fn restore(flags: &Flags, folder: &Folder, region: Option<&str>) -> anyhow
             "Archived messages are not restored: {problem}. Give the node a bucket with the flags --s3-*, and run `folkmoot restore URL --key FILE --config FILE --archive --at {at}`"
         );
     }
-    let file = folder.path().join(CONFIGURATION);
     if flags.json {
         json_lines(&json!({
             "restored_ms": plan.at_ms,
             "data": folder.path(),
-            "config": file,
+            "config": folder.path().join(CONFIGURATION),
             "objects_of_files": files.count,
             "lost_files": files.problems,
             "archive_problem": archive_problem,
@@ -388,13 +384,7 @@ async fn restore(flags: &Flags, folder: &Folder, region: Option<&str>) -> anyhow
             "ended_access_problems": ended.problems,
         }))?;
     } else if !is_copy {
-        out!(
-            "{} has the cluster as it was at {at}. Next:",
-            folder.path().display()
-        )?;
-        out!("  folkmoot start --config {}", shell_word(&file))?;
-        out!("  folkmoot restore --go-live")?;
-        note!("{FOR_A_SERVICE}");
+        print_next_steps(folder, &format!("the cluster as it was at {at}"))?;
     }
     ensure!(
         files.problems.is_empty() || !flags.require_files,
@@ -402,6 +392,16 @@ async fn restore(flags: &Flags, folder: &Folder, region: Option<&str>) -> anyhow
         files.problems.len()
     );
     Ok(config)
+}
+
+/// Says that the restored `folder` has this `content`, and how to start it.
+fn print_next_steps(folder: &Folder, content: &str) -> anyhow::Result<()> {
+    let file = folder.path().join(CONFIGURATION);
+    out!("{} has {content}. Next:", folder.path().display())?;
+    out!("  folkmoot start --config {}", shell_word(&file))?;
+    out!("  folkmoot restore --go-live")?;
+    note!("{FOR_A_SERVICE}");
+    Ok(())
 }
 
 fn note_ended_access(ended: &EndedAccess) {
@@ -463,22 +463,15 @@ async fn restore_from_node(flags: &Flags, from: &Path, folder: &Folder) -> anyho
             "The nodes {others:?} may keep the key of the cluster's CA. Unless you wipe their disks, run `folkmoot ca rotate` after --go-live, also if a change of the CA was under way"
         );
     }
-    let file = folder.path().join(CONFIGURATION);
     if flags.json {
         json_lines(&json!({
             "data": folder.path(),
-            "config": file,
+            "config": folder.path().join(CONFIGURATION),
             "nodes_given_up": others,
             "archive_problem": archive_problem,
         }))?;
     } else {
-        out!(
-            "{} has all that the node had. Next:",
-            folder.path().display()
-        )?;
-        out!("  folkmoot start --config {}", shell_word(&file))?;
-        out!("  folkmoot restore --go-live")?;
-        note!("{FOR_A_SERVICE}");
+        print_next_steps(folder, "all that the node had")?;
     }
     Ok(config)
 }

@@ -10,7 +10,7 @@ use folkmoot_ops::{AdminClient, find_group};
 use serde_json::json;
 
 use super::export;
-use super::output::{json_lines, note, out};
+use super::output::{json_lines, json_or_text, note, out};
 use super::table::{self, Column};
 use super::views::{self, list};
 
@@ -253,8 +253,6 @@ pub(super) async fn run_hold(api: &AdminClient, action: HoldAction) -> anyhow::R
             (reply.json, reply.body.hold, "has ended")
         }
     };
-    match api.json {
-        true => json_lines(&json),
-        false => out!("hold {hold} {line}"),
-    }
+    let line = format!("hold {hold} {line}");
+    json_or_text(api.json, &json, &line)
 }

@@ -6,7 +6,7 @@ use anyhow::bail;
 use clap::{Args, Subcommand};
 
 use super::dry_run;
-use super::output::{json_lines, out};
+use super::output::json_or_text;
 use super::table::{Column, text};
 use super::views::list;
 use folkmoot_ops::AdminClient;
@@ -112,15 +112,11 @@ async fn split(api: &AdminClient, flags: &SplitFlags) -> anyhow::Result<()> {
     if !flags.no_wait {
         wait(api, split.new_shard).await?;
     }
-    if api.json {
-        return json_lines(&reply.json);
-    }
-    out!(
+    let line = format!(
         "shard {shard} keeps slots {}; the new shard {} has slots {}",
-        split.keeps,
-        split.new_shard,
-        split.slots
-    )
+        split.keeps, split.new_shard, split.slots
+    );
+    json_or_text(api.json, &reply.json, &line)
 }
 
 /// Waits until the new shard exists.

@@ -107,10 +107,7 @@ pub(super) fn init(args: &ArgMatches) -> anyhow::Result<()> {
 }
 
 pub(super) async fn start(args: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Result<()> {
-    let signals = match signals {
-        Some(signals) => signals,
-        None => StopSignals::listen()?,
-    };
+    let signals = signals.map_or_else(StopSignals::listen, Ok)?;
     run_node(config(args)?, args, signals).await
 }
 
