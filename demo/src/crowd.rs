@@ -19,9 +19,9 @@ use super::replay::{BRIDGE_SUBJECT, Dialers};
 use super::script::BRIDGE;
 
 /// Name of the group.
-const NAME: &str = "the square";
+pub(super) const NAME: &str = "the square";
 /// Home of the group: the first region.
-const HOME: usize = 0;
+pub(super) const HOME: usize = 0;
 /// Number of memberships that are reserved for members with clients and for visitors of the web
 /// page, if the group has the largest allowed size.
 const ROOM: u32 = 300;
@@ -64,14 +64,6 @@ impl Crowd {
             dialers: Arc::clone(dialers),
             joined: AtomicU64::new(0),
         }))
-    }
-
-    pub(super) fn name(&self) -> &'static str {
-        NAME
-    }
-
-    pub(super) fn home(&self) -> usize {
-        HOME
     }
 
     /// Number of members that have joined.

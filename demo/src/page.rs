@@ -17,7 +17,7 @@ use axum::extract::{ConnectInfo, Path, Request, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse, Response};
-use axum::routing::{any, get, post};
+use axum::routing::{MethodRouter, any, get, post};
 use folkmoot_client::{Carrier, GroupId};
 use folkmoot_ops::data_folder::{APP_KEY, Folder};
 use folkmoot_transport::{Connection, Dial, FrameRecv, FrameSend, TransportError, WsOptions, ws};
@@ -29,7 +29,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::cluster::Member;
 use super::conversations::Conversations;
-use super::crowd::Crowd;
+use super::crowd::{self, Crowd};
 use super::options::Options;
 use super::regions;
 use super::replay::Replay;
@@ -118,22 +118,14 @@ pub(super) async fn serve(
         scale: options.wan,
         wan: Arc::clone(wan),
     });
+    let index = asset("text/html; charset=utf-8", files.index);
     let app = Router::new()
-        .route(
-            "/",
-            get(move || async move { asset("text/html; charset=utf-8", files.index) }),
-        )
-        .route(
-            "/index.html",
-            get(move || async move { asset("text/html; charset=utf-8", files.index) }),
-        )
-        .route(
-            "/demo.css",
-            get(move || async move { asset("text/css; charset=utf-8", files.style) }),
-        )
+        .route("/", index.clone())
+        .route("/index.html", index)
+        .route("/demo.css", asset("text/css; charset=utf-8", files.style))
         .route(
             "/demo.js",
-            get(move || async move { asset("text/javascript; charset=utf-8", files.script) }),
+            asset("text/javascript; charset=utf-8", files.script),
         )
         .route("/demo.json", get(settings))
         .route("/regions/{number}/cut", post(cut))
@@ -207,18 +199,17 @@ fn edge_of(replay: &Replay, region: usize) -> Option<&Member> {
     replay.cluster.of_region(region).last()
 }
 
-fn asset(kind: &'static str, bytes: &'static [u8]) -> Response {
-    ([(header::CONTENT_TYPE, kind)], bytes).into_response()
+/// The route that serves a built file with the content type `kind`.
+fn asset(kind: &'static str, bytes: &'static [u8]) -> MethodRouter<Arc<Shared>> {
+    get(move || async move { ([(header::CONTENT_TYPE, kind)], bytes) })
 }
 
 /// Answers only requests that name this machine, so that other websites cannot use the page
 /// through a domain that resolves to loopback. Also adds the security headers.
 async fn guard(request: Request, next: Next) -> Response {
     let host = text(request.headers(), header::HOST).unwrap_or_default();
-    let foreign = match text(request.headers(), header::ORIGIN) {
-        Some(origin) => origin.strip_prefix("http://") != Some(host),
-        None => false,
-    };
+    let origin = text(request.headers(), header::ORIGIN);
+    let foreign = origin.is_some_and(|origin| origin.strip_prefix("http://") != Some(host));
     if !is_loopback(host) || foreign {
         return (
             StatusCode::FORBIDDEN,
@@ -255,7 +246,7 @@ async fn settings(State(shared): State<Arc<Shared>>, headers: HeaderMap) -> axum
     let replay = &shared.replay;
     let host = text(&headers, header::HOST).unwrap_or_default();
     let home = match (&shared.crowd, replay.groups.first()) {
-        (Some(crowd), _) => Some(crowd.home()),
+        (Some(_), _) => Some(crowd::HOME),
         (None, first) => first.map(|group| group.home),
     };
     let panes: Vec<Value> = shared
@@ -285,7 +276,7 @@ async fn settings(State(shared): State<Arc<Shared>>, headers: HeaderMap) -> axum
     });
     // The large group comes first, because the user asked for it with --members.
     let large = shared.crowd.iter().map(|crowd| {
-        json!({ "id": crowd.group.to_string(), "name": crowd.name(), "home": regions::NAMES[crowd.home()] })
+        json!({ "id": crowd.group.to_string(), "name": crowd::NAME, "home": regions::NAMES[crowd::HOME] })
     });
     let groups: Vec<Value> = large.chain(groups).collect();
     let shown = groups.first().cloned().unwrap_or_default();

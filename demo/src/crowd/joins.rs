@@ -81,28 +81,18 @@ impl Crowd {
         users: impl Iterator<Item = u32>,
     ) -> anyhow::Result<()> {
         let group = client.group(self.group);
-        let mut open = FuturesUnordered::new();
-        for user in users {
-            open.push(group.submit(join(self.group, user)).await?);
-            if open.len() >= OPEN_REQUESTS {
-                self.count(open.next().await)?;
+        let (mut users, mut open) = (users.fuse(), FuturesUnordered::new());
+        loop {
+            for user in users.by_ref().take(OPEN_REQUESTS - open.len()) {
+                open.push(group.submit(join(self.group, user)).await?);
             }
-        }
-        while let Some(done) = open.next().await {
-            self.count(Some(done))?;
-        }
-        client.close().await;
-        Ok(())
-    }
-
-    fn count(
-        &self,
-        done: Option<folkmoot_client::Result<folkmoot_client::Sent>>,
-    ) -> anyhow::Result<()> {
-        if let Some(done) = done {
+            let Some(done) = open.next().await else {
+                break;
+            };
             done.context("a user could not join the large group")?;
             self.joined.fetch_add(1, Ordering::Relaxed);
         }
+        client.close().await;
         Ok(())
     }
 }

@@ -139,7 +139,6 @@ pub struct Running {
     pub join_secret: Option<JoinSecret>,
     folder: Folder,
     acme: Acme,
-    has_certificate_file: bool,
     commit: Arc<ThreadCommit>,
     journal_commit: Arc<ThreadCommit>,
     checkpoints: AbortOnDropHandle<()>,
@@ -153,8 +152,6 @@ pub struct Running {
     pub packs: Arc<folkmoot_packs::Packs>,
     /// The audit log.
     pub audit: Arc<AuditLog>,
-    /// The task that delivers queued entries to the audit log.
-    _audit: AbortOnDropHandle<()>,
     /// The results of the last HTTP API requests, for each API key.
     pub key_calls: Arc<CallLog<String>>,
     /// Limits the HTTP API requests of each API key.
@@ -172,8 +169,6 @@ pub struct Running {
     pub erasures: Arc<Erasures>,
     /// The folder with web pages that replace those embedded in the program.
     pub web_files: Option<PathBuf>,
-    /// Keeps the hooks up to date.
-    _hooks: AbortOnDropHandle<()>,
     /// Background tasks, such as those that update the list of edges, watch the disk, write
     /// backups, and answer DNS queries.
     _background_tasks: Vec<AbortOnDropHandle<()>>,
@@ -236,6 +231,11 @@ fn warn_of_fixed(config: &Config, identity: &Identity) {
     }
 }
 
+/// Runs `task` in the background, until the handle is dropped.
+fn spawn(task: impl Future<Output = ()> + Send + 'static) -> AbortOnDropHandle<()> {
+    AbortOnDropHandle::new(tokio::spawn(task))
+}
+
 fn now() -> Duration {
     Duration::from_millis(SystemClock.wall_ms())
 }
@@ -273,7 +273,7 @@ async fn open(
         CommitOptions::default(),
     )?);
     let checkpoints = write_back.run_checkpoints(Arc::<ThreadCommit>::downgrade(&commit));
-    let checkpoints = AbortOnDropHandle::new(tokio::spawn(checkpoints));
+    let checkpoints = spawn(checkpoints);
     let started = next_start(&*store, SystemClock.wall_ms())?;
     let is_first_start = started.before == 0;
     let Sockets {
@@ -459,7 +459,6 @@ async fn open(
     )?;
     let hooks = Arc::new(hooks);
     let keeper = DirectoryKeeper {
-        me: NodeId(identity.node),
         node: Arc::clone(&node),
         steering: Arc::clone(&steering),
         data: folder.path().to_owned(),
@@ -472,14 +471,12 @@ async fn open(
     let backups = Backups::new(host, folder.clone(), runs, config.portable());
     let ballast = ballast.keep(Arc::clone(&node), reserve.bytes);
     let mut tasks = vec![
-        AbortOnDropHandle::new(tokio::spawn(Arc::clone(&backups).run())),
-        AbortOnDropHandle::new(tokio::spawn(ballast)),
-        AbortOnDropHandle::new(tokio::spawn(rotation.run(Arc::clone(&node)))),
-        AbortOnDropHandle::new(tokio::spawn(keeper.run())),
-        AbortOnDropHandle::new(tokio::spawn(sharing)),
-        AbortOnDropHandle::new(tokio::spawn(
-            reserve.watch(NodeId(identity.node), Arc::clone(&node)),
-        )),
+        spawn(Arc::clone(&backups).run()),
+        spawn(ballast),
+        spawn(rotation.run(Arc::clone(&node))),
+        spawn(keeper.run()),
+        spawn(sharing),
+        spawn(reserve.watch(Arc::clone(&node))),
     ];
     let open_place = {
         let (config, folder) = (config.clone(), folder.clone());
@@ -487,7 +484,7 @@ async fn open(
     };
     let files =
         waiting_files::move_when_live(Arc::clone(&node.cluster), folder.clone(), open_place);
-    tasks.push(AbortOnDropHandle::new(tokio::spawn(files)));
+    tasks.push(spawn(files));
     tasks.extend(collector);
     tasks.extend(renewals.flatten());
     let bucket = Arc::new(BucketWatch::default());
@@ -496,25 +493,23 @@ async fn open(
     tasks.push(peer_search.start(Arc::clone(&node)));
     if let (Some((udp, tcp)), Some(zone)) = (dns, config.zone()?) {
         let answers = folkmoot_dns::serve(udp, tcp, zone, Arc::clone(&steering));
-        tasks.push(AbortOnDropHandle::new(tokio::spawn(answers)));
+        tasks.push(spawn(answers));
     }
     let cluster_port = Arc::clone(&node.cluster.cluster_port) as Arc<dyn ClusterPort>;
     let audit = Arc::new(AuditLog::open(cluster_port, folder.path(), is_public));
     let splits = auto_split::run(Arc::clone(&node), disk.clone(), Arc::clone(&audit));
-    tasks.push(AbortOnDropHandle::new(tokio::spawn(splits)));
+    tasks.push(spawn(splits));
     let host = Arc::new(folkmoot_erasure::Host {
         cluster: Opaque::new(Arc::clone(&node.cluster)),
         services: node.clone(),
         is_first_start,
     });
     let erasures = Erasures::new(&host, &audit, &backups);
-    let purges = Arc::clone(&erasures).run();
-    tasks.push(AbortOnDropHandle::new(tokio::spawn(purges)));
+    tasks.push(spawn(Arc::clone(&erasures).run()));
     repeated.run(&node.cluster, &erasures).await?;
     let revocations = Arc::new(StoredRevocations::new(Arc::clone(&node.cluster.store)));
     let copied = ReplicatedRevocations::start(&node.cluster, &revocations);
-    let renewals = Arc::clone(&copied).renew_copies();
-    tasks.push(AbortOnDropHandle::new(tokio::spawn(renewals)));
+    tasks.push(spawn(Arc::clone(&copied).renew_copies()));
     let sign_in = SignIn::new(node.cluster.cluster_port.clone(), copied, accounts);
     let sign_in = Arc::new(sign_in);
     let oidc = Arc::new(sign_in::oidc(config, &at)?);
@@ -526,14 +521,15 @@ async fn open(
     });
     let completer = Arc::clone(&providers);
     let waiting = revocations.run(move |revocation| Arc::clone(&completer).complete(revocation));
-    tasks.push(AbortOnDropHandle::new(tokio::spawn(waiting)));
-    let rechecks = Arc::clone(&providers).recheck();
-    tasks.push(AbortOnDropHandle::new(tokio::spawn(rechecks)));
+    tasks.push(spawn(waiting));
+    tasks.push(spawn(Arc::clone(&providers).recheck()));
     let (own, keys) = (own_config.clone(), Arc::clone(&client_keys));
     let key_limits = Arc::new(KeyLimits::new(config.api_rate()?));
     let (started, rate) = (config.clone(), Arc::clone(&key_limits));
     let changes = shared_config::follow(Arc::clone(&node), own, started, keys, rate, creators);
-    tasks.push(AbortOnDropHandle::new(tokio::spawn(changes)));
+    tasks.push(spawn(changes));
+    tasks.push(spawn(Arc::clone(&hooks).run()));
+    tasks.push(spawn(Arc::clone(&audit).run()));
     let running = Running {
         config: config.clone(),
         packs: packs::open(config, &at, &node, &sign_in, &issuer, archive.clone())?,
@@ -554,15 +550,12 @@ async fn open(
         join_secret: JoinSecret::of(config)?,
         folder: folder.clone(),
         acme,
-        has_certificate_file: config.optional("certificate").is_some(),
         commit,
         journal_commit,
         checkpoints,
         steering,
-        _hooks: AbortOnDropHandle::new(tokio::spawn(Arc::clone(&hooks).run())),
         hooks,
         commands,
-        _audit: AbortOnDropHandle::new(tokio::spawn(Arc::clone(&audit).run())),
         audit,
         key_calls: Arc::default(),
         key_limits,
@@ -647,7 +640,7 @@ impl Running {
     /// Returns the source and the expiry of the certificate for clients, and any ACME problem.
     #[must_use]
     pub fn certificate_state(&self) -> CertificateState {
-        let source = if self.has_certificate_file {
+        let source = if self.config.optional("certificate").is_some() {
             "file"
         } else if certificates::is_self_signed(&self.certificate) {
             "self-signed"
@@ -742,10 +735,6 @@ fn found_command(
     if !identity.founder || !meta.nodes.is_empty() {
         return Ok(None);
     }
-    let setting = |key: &str, value: &str| Setting {
-        key: key.to_owned(),
-        value: value.to_owned(),
-    };
     let survive = config.survive()?;
     Ok(Some(MetaCommand {
         now_ms: SystemClock.wall_ms(),
@@ -758,7 +747,10 @@ fn found_command(
             shards: config.number("shards")?,
             voters: survive.1,
             goal: survive.0.into(),
-            settings: vec![setting("jwt_secret", &identity.jwt_secret)],
+            settings: vec![Setting {
+                key: "jwt_secret".to_owned(),
+                value: identity.jwt_secret.clone(),
+            }],
         })),
     }))
 }

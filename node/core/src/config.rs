@@ -23,12 +23,13 @@ use std::ffi::OsString;
 use std::fmt;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
+use std::str::FromStr;
 use std::time::Duration;
 
-use folkmoot_dns::{Zone, ZoneError};
+use folkmoot_dns::Zone;
 use folkmoot_ops::Kind;
-use folkmoot_outgoing::{InvalidNetwork, Networks};
-use folkmoot_steering::{Location, LocationError};
+use folkmoot_outgoing::Networks;
+use folkmoot_steering::Location;
 use folkmoot_transport::pki::NodeName;
 use folkmoot_wire::limits::QUIC_SOCKETS_MAX;
 use folkmoot_wire::limits::conversations::NAMED_MEMBERS_MAX;
@@ -237,7 +238,7 @@ impl Config {
         self.needs("dns_acme_alias", "dns_zone")?;
         self.needs("dns", "dns_zone")?;
         self.needs("dns_zone", "dns")?;
-        self.one_of("s3_credentials", &["key", "role"], "`key` or `role`")?;
+        self.one_of("s3_credentials", &["key", "role"])?;
         if self.text("s3_credentials") == "key" {
             self.needs("s3_bucket", "s3_key_id")?;
         }
@@ -252,14 +253,10 @@ impl Config {
             return Err(self.invalid("acme", "`off`, or an address that begins with https://"));
         }
         self.joins()?;
-        self.one_of("follow", &["active", "full"], "`active` or `full`")?;
-        self.one_of(
-            "development",
-            &["loopback", "anywhere"],
-            "`loopback` or `anywhere`",
-        )?;
-        self.one_of("log_format", &["text", "json"], "`text` or `json`")?;
-        self.one_of("swim", &["wan", "lan"], "`wan` or `lan`")?;
+        self.one_of("follow", &["active", "full"])?;
+        self.one_of("development", &["loopback", "anywhere"])?;
+        self.one_of("log_format", &["text", "json"])?;
+        self.one_of("swim", &["wan", "lan"])?;
         if self
             .optional("site")
             .is_some_and(|site| site.len() > SITE_MAX)
@@ -272,23 +269,19 @@ impl Config {
         self.number("replace_after")?;
         self.number("authority_lease")?;
         self.number("purge_every")?;
-        self.one_of("search", &["on", "off"], "`on` or `off`")?;
+        self.one_of("search", &["on", "off"])?;
         self.above_zero("traces_one_in")?;
-        self.one_of("follow_people", &["on", "off"], "`on` or `off`")?;
-        self.one_of(
-            "encryption",
-            &["offer", "direct", "off"],
-            "`offer`, `direct` or `off`",
-        )?;
-        self.one_of("find_users", &["on", "off"], "`on` or `off`")?;
-        self.one_of("link_previews", &["on", "off"], "`on` or `off`")?;
-        self.one_of("calls", &["on", "off"], "`on` or `off`")?;
+        self.one_of("follow_people", &["on", "off"])?;
+        self.one_of("encryption", &["offer", "direct", "off"])?;
+        self.one_of("find_users", &["on", "off"])?;
+        self.one_of("link_previews", &["on", "off"])?;
+        self.one_of("calls", &["on", "off"])?;
         self.above_zero("calls_mbit")?;
         self.calls_addresses()?;
         self.calls_relay()?;
         self.number("opening_balance")?;
-        self.one_of("s3_checksums", &["on", "off"], "`on` or `off`")?;
-        self.one_of("s3_addressing", &["path", "host"], "`path` or `host`")?;
+        self.one_of("s3_checksums", &["on", "off"])?;
+        self.one_of("s3_addressing", &["path", "host"])?;
         for name in ["media_file_mb", "media_daily_mb", "media_cache_mb"] {
             self.above_zero(name)?;
         }
@@ -359,9 +352,7 @@ impl Config {
     /// # Errors
     /// When the value is not a socket address.
     pub fn addr(&self, name: &'static str) -> Result<SocketAddr, ConfigError> {
-        self.text(name)
-            .parse()
-            .map_err(|_| self.invalid(name, "an IP address and a port, for example 127.0.0.1:7443"))
+        self.parsed(name, "an IP address and a port, for example 127.0.0.1:7443")
     }
 
     /// The loopback address for HTTP without TLS, unless it is off.
@@ -435,19 +426,16 @@ impl Config {
     /// # Errors
     /// When the value is not a whole number from 1 to [`QUIC_SOCKETS_MAX`].
     pub fn quic_sockets(&self) -> Result<usize, ConfigError> {
-        let Some(text) = self.optional("quic_sockets") else {
+        if self.optional("quic_sockets").is_none() {
             let cores = std::thread::available_parallelism().map_or(1, usize::from);
             return Ok((cores / 8).clamp(1, QUIC_SOCKETS_MAX));
-        };
-        match text.parse::<usize>() {
-            Ok(count @ 1..=QUIC_SOCKETS_MAX) => Ok(count),
-            _ => Err(self.invalid("quic_sockets", "a whole number from 1 to 16")),
         }
+        self.in_range("quic_sockets", 1, QUIC_SOCKETS_MAX)
     }
 
     /// Checks the keys of the chat app.
     fn app(&self) -> Result<(), ConfigError> {
-        self.one_of("app", &["on", "off"], "`on` or `off`")?;
+        self.one_of("app", &["on", "off"])?;
         let is_host = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '-');
         let console = self.text("console");
         let is_name = console.contains('.') && console.chars().all(is_host);
@@ -466,11 +454,7 @@ impl Config {
         if !self.optional("login_url").is_none_or(is_page) {
             return Err(self.invalid("login_url", "an address that begins with https://"));
         }
-        self.one_of(
-            "sign_in_by_name",
-            &["", "off", "loopback", "anywhere"],
-            "`off`, `loopback` or `anywhere`",
-        )
+        self.one_of("sign_in_by_name", &["", "off", "loopback", "anywhere"])
     }
 
     /// Checks the keys of push notifications.
@@ -496,14 +480,8 @@ impl Config {
     /// # Errors
     /// When the value is not a place on Earth.
     pub fn location(&self) -> Result<Option<Location>, ConfigError> {
-        let parse = |text: &str| text.parse();
-        let location = self.optional("location").map(parse).transpose();
-        location.map_err(|_: LocationError| {
-            self.invalid(
-                "location",
-                "a latitude and a longitude, for example 50.11,8.68",
-            )
-        })
+        let expected = "a latitude and a longitude, for example 50.11,8.68";
+        self.parsed_if_set("location", expected)
     }
 
     /// The zone for which this node answers DNS queries.
@@ -511,12 +489,10 @@ impl Config {
     /// # Errors
     /// When the value is not a domain name.
     pub fn zone(&self) -> Result<Option<Zone>, ConfigError> {
-        let Some(zone) = self.optional("dns_zone") else {
+        let expected = "a domain name, for example chat.example.org";
+        let Some(zone) = self.parsed_if_set::<Zone>("dns_zone", expected)? else {
             return Ok(None);
         };
-        let zone: Zone = zone.parse().map_err(|_: ZoneError| {
-            self.invalid("dns_zone", "a domain name, for example chat.example.org")
-        })?;
         let zone = zone.with_console(self.console_host().as_deref());
         let Some(alias) = self.optional("dns_acme_alias") else {
             return Ok(Some(zone));
@@ -534,12 +510,8 @@ impl Config {
     /// # Errors
     /// When the value is not a list of networks.
     pub fn networks(&self, key: &'static str) -> Result<Networks, ConfigError> {
-        self.text(key).parse().map_err(|_: InvalidNetwork| {
-            self.invalid(
-                key,
-                "networks separated by commas, for example 10.1.0.0/16,10.2.0.7",
-            )
-        })
+        let expected = "networks separated by commas, for example 10.1.0.0/16,10.2.0.7";
+        self.parsed(key, expected)
     }
 
     /// The addresses in `calls_address`.
@@ -577,16 +549,12 @@ impl Config {
     /// # Errors
     /// When one of them has another form.
     pub fn joins(&self) -> Result<Vec<String>, ConfigError> {
-        self.text("join")
-            .split(',')
-            .map(str::trim)
-            .filter(|text| !text.is_empty())
-            .map(|text| {
-                is_host_port(text)
-                    .then(|| text.to_owned())
-                    .ok_or_else(|| self.invalid("join", "a list of hosts with ports"))
-            })
-            .collect()
+        let texts = self.text("join").split(',').map(str::trim);
+        let joins = Vec::from_iter(texts.filter(|text| !text.is_empty()).map(str::to_owned));
+        match joins.iter().all(|text| is_host_port(text)) {
+            true => Ok(joins),
+            false => Err(self.invalid("join", "a list of hosts with ports")),
+        }
     }
 
     /// The value of a key as a whole number.
@@ -594,9 +562,7 @@ impl Config {
     /// # Errors
     /// When the value is not a whole number.
     pub fn number(&self, name: &'static str) -> Result<u32, ConfigError> {
-        self.text(name)
-            .parse()
-            .map_err(|_| self.invalid(name, "a whole number"))
+        self.parsed(name, "a whole number")
     }
 
     /// The region's survival goal, and the number of voters of each of its shards. A number of 0
@@ -655,10 +621,7 @@ impl Config {
     /// # Errors
     /// When it is too low for a direct chat, or too high for a page.
     pub fn named_members(&self) -> Result<u32, ConfigError> {
-        match self.number("named_members")? {
-            members @ 2..=NAMED_MEMBERS_MAX => Ok(members),
-            _ => Err(self.invalid("named_members", "a whole number from 2 to 100")),
-        }
+        self.in_range("named_members", 2, NAMED_MEMBERS_MAX)
     }
 
     /// How long new entries of a group wait to be sent together.
@@ -666,16 +629,40 @@ impl Config {
     /// # Errors
     /// When the time is longer than a second, or when another limit is 0.
     pub fn window(&self) -> Result<WindowOptions, ConfigError> {
-        let time = self.number("window_ms")?;
-        if time > WINDOW_MS_MAX {
-            return Err(self.invalid("window_ms", "a whole number from 0 to 1000"));
-        }
+        let time = self.in_range("window_ms", 0, WINDOW_MS_MAX)?;
         Ok(WindowOptions {
             time: Duration::from_millis(time.into()),
             entries: self.above_zero("window_entries")? as usize,
             bytes: self.above_zero("window_bytes")? as usize,
             ..WindowOptions::default()
         })
+    }
+
+    /// Parses the value of the key `name`. `expected` describes the valid values, for the error.
+    fn parsed<T: FromStr>(&self, name: &'static str, expected: &str) -> Result<T, ConfigError> {
+        let parsed = self.text(name).parse();
+        parsed.map_err(|_| self.invalid(name, expected))
+    }
+
+    /// Like [`Config::parsed`], but returns `None` if the key has no value.
+    fn parsed_if_set<T: FromStr>(
+        &self,
+        name: &'static str,
+        expected: &str,
+    ) -> Result<Option<T>, ConfigError> {
+        let parsed = self.optional(name).map(|_| self.parsed(name, expected));
+        parsed.transpose()
+    }
+
+    /// The value of the key `name` as a whole number from `min` to `max`.
+    fn in_range<T>(&self, name: &'static str, min: T, max: T) -> Result<T, ConfigError>
+    where
+        T: FromStr + PartialOrd + fmt::Display,
+    {
+        match self.text(name).parse::<T>() {
+            Ok(number) if min <= number && number <= max => Ok(number),
+            _ => Err(self.invalid(name, &format!("a whole number from {min} to {max}"))),
+        }
     }
 
     fn above_zero(&self, name: &'static str) -> Result<u32, ConfigError> {
@@ -685,17 +672,15 @@ impl Config {
         }
     }
 
-    fn one_of(
-        &self,
-        name: &'static str,
-        allowed: &[&str],
-        expected: &'static str,
-    ) -> Result<(), ConfigError> {
+    /// Fails unless the key `name` has one of the `allowed` values.
+    fn one_of(&self, name: &'static str, allowed: &[&str]) -> Result<(), ConfigError> {
         if allowed.contains(&self.text(name)) {
-            Ok(())
-        } else {
-            Err(self.invalid(name, expected))
+            return Ok(());
         }
+        let named = allowed.iter().filter(|value| !value.is_empty());
+        let mut quoted: Vec<String> = named.map(|value| format!("`{value}`")).collect();
+        let last = quoted.pop().unwrap_or_default();
+        Err(self.invalid(name, &format!("{} or {last}", quoted.join(", "))))
     }
 
     /// Fails if the key `name` is set without the key `other`.
@@ -712,13 +697,13 @@ impl Config {
         }
     }
 
-    fn invalid(&self, name: &'static str, expected: &'static str) -> ConfigError {
+    fn invalid(&self, name: &'static str, expected: &str) -> ConfigError {
         let value = self.values.get(name);
         ConfigError::Value {
             origin: value.map_or_else(String::new, |value| value.origin.clone()),
             key: name,
             value: value.map_or_else(String::new, |value| value.text.clone()),
-            expected,
+            expected: expected.to_owned(),
         }
     }
 }

@@ -50,7 +50,7 @@ impl DiskReserve {
     }
 
     /// Keeps the list of nodes that are short of disk space up to date, until it is dropped.
-    pub async fn watch(self, me: NodeId, node: Arc<Node>) {
+    pub async fn watch(self, node: Arc<Node>) {
         let (view, Some(gossip)) = (&node.cluster.view, &node.cluster.gossip) else {
             return;
         };
@@ -66,7 +66,7 @@ impl DiskReserve {
                     }
                 }
             }
-            let reports_short = |id: &NodeId| match *id == me {
+            let reports_short = |id: &NodeId| match *id == node.cluster.me() {
                 true => is_short,
                 false => {
                     view.alive(*id)

@@ -61,7 +61,6 @@ impl Published {
 
 /// Keeps the list of edges up to date.
 pub(crate) struct DirectoryKeeper {
-    pub me: NodeId,
     pub node: Arc<Node>,
     pub steering: Arc<Steering>,
     /// The data folder. The free space on its disk is part of the published load.
@@ -93,7 +92,8 @@ impl DirectoryKeeper {
                     (Some(load), 0)
                 }
             };
-            self.steering.update(directory(&self.node, self.me, load));
+            self.steering
+                .update(directory(&self.node, self.node.cluster.me(), load));
             sleep_until(self.node.cluster.view.next_beat(EVERY)).await;
         }
     }

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_node_core::boot::Running;
 use metrics::gauge;
-use rustix::fs::statvfs;
 use rustix::process::{Resource, getrlimit};
 
 use super::catalog::{
@@ -19,19 +18,11 @@ use crate::health::Health;
 pub(super) fn observe(running: &Running) {
     let health = Health::of(running);
     let outage = running.node.cluster.outage();
-    let disk = statvfs(running.data_folder()).ok();
+    let (disk_bytes, free_bytes) = running.disk.size_and_free().unzip();
     let backup = running.backups.figures();
     let gauges = [
-        (
-            DISK_BYTES,
-            disk.as_ref()
-                .map(|disk| disk.f_blocks.saturating_mul(disk.f_frsize)),
-        ),
-        (
-            DISK_FREE_BYTES,
-            disk.as_ref()
-                .map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize)),
-        ),
+        (DISK_BYTES, disk_bytes),
+        (DISK_FREE_BYTES, free_bytes),
         (BACKUP_ON, Some(u64::from(backup.is_on))),
         (BACKUP_AGE, Some(backup.age_ms / 1_000)),
         (BACKUP_CHECKED_AGE, Some(backup.checked_age_ms / 1_000)),

@@ -293,49 +293,35 @@ async fn advertised(
     bound: SocketAddr,
     is_new: bool,
 ) -> anyhow::Result<Advertised> {
-    let Some(name) = name else {
-        return Ok(Advertised {
-            addr: bound,
-            name: String::new(),
-            is_resolved: true,
-        });
-    };
-    let is_address = name.parse::<SocketAddr>().is_ok();
+    let host_name = name.filter(|name| name.parse::<SocketAddr>().is_err());
     let mut at = Advertised {
         addr: bound,
-        name: if is_address {
-            String::new()
-        } else {
-            name.to_owned()
-        },
-        is_resolved: false,
+        name: host_name.unwrap_or_default().to_owned(),
+        is_resolved: true,
     };
-    let mut tries = LOOKUPS;
-    loop {
-        match names.resolve(name).await {
-            Ok(found) => {
-                at.addr = best(&found, bound);
-                at.is_resolved = true;
-                return Ok(at);
-            }
-            Err(error) => {
-                tries -= 1;
-                if tries == 0 && is_new {
-                    return Err(error);
-                }
-                if tries == 0 {
-                    let error = format!("{error:#}");
-                    tracing::warn!(
-                        error,
-                        "this machine cannot resolve its own name now: using the last known address. \
-                         The other nodes resolve the name themselves"
-                    );
-                    return Ok(at);
-                }
-            }
+    let Some(name) = name else {
+        return Ok(at);
+    };
+    let mut found = names.resolve(name).await;
+    for _ in 1..LOOKUPS {
+        if found.is_err() {
+            sleep(LOOKUP_PAUSE).await;
+            found = names.resolve(name).await;
         }
-        sleep(LOOKUP_PAUSE).await;
     }
+    match found {
+        Ok(found) => at.addr = best(&found, bound),
+        Err(error) if is_new => return Err(error),
+        Err(error) => {
+            tracing::warn!(
+                error = format!("{error:#}"),
+                "this machine cannot resolve its own name now: using the last known address. \
+                 The other nodes resolve the name themselves"
+            );
+            at.is_resolved = false;
+        }
+    }
+    Ok(at)
 }
 
 /// Chooses the address in `found` that others most probably reach. It prefers a loopback address if

@@ -16,7 +16,7 @@ pub enum ConfigError {
         origin: String,
         key: &'static str,
         value: String,
-        expected: &'static str,
+        expected: String,
     },
     /// The key works only together with another one.
     #[error("{origin}: `{key}` has no effect without `{other}`: set both or none")]

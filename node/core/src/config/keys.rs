@@ -36,11 +36,8 @@ const fn path(name: &'static str, default: &'static str, help: &'static str) -> 
 
 const fn secret(name: &'static str, help: &'static str) -> Key {
     Key {
-        name,
-        help,
-        default: "",
         secret: true,
-        path: false,
+        ..key(name, "", help)
     }
 }
 

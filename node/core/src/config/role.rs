@@ -12,10 +12,10 @@ const SESSION_BYTES: u64 = 51 * 1024;
 
 impl Config {
     pub(super) fn check_role(&self) -> Result<(), ConfigError> {
-        self.one_of("votes", &["on", "off"], "`on` or `off`")?;
-        self.one_of("temporary", &["on", "off"], "`on` or `off`")?;
-        if self.is_on("votes") {
-            self.one_of("temporary", &["off"], "`off`, unless `votes` is `off`")?;
+        self.one_of("votes", &["on", "off"])?;
+        self.one_of("temporary", &["on", "off"])?;
+        if self.is_on("votes") && self.is_on("temporary") {
+            return Err(self.invalid("temporary", "`off`, unless `votes` is `off`"));
         }
         self.leave_time(0)?;
         self.sessions().map(drop)
@@ -26,11 +26,11 @@ impl Config {
     /// # Errors
     /// When the value is not a whole number up to an hour.
     pub fn leave_time(&self, sessions: usize) -> Result<Duration, ConfigError> {
-        match self.optional("leave_seconds").map(str::parse) {
-            None => Ok(Duration::from_secs((sessions as u64 / 1_000).min(45))),
-            Some(Ok(seconds @ 0..=3_600_u64)) => Ok(Duration::from_secs(seconds)),
-            Some(_) => Err(self.invalid("leave_seconds", "a whole number from 0 to 3600")),
-        }
+        let seconds = match self.optional("leave_seconds") {
+            None => (sessions as u64 / 1_000).min(45),
+            Some(_) => self.in_range("leave_seconds", 0, 3_600)?,
+        };
+        Ok(Duration::from_secs(seconds))
     }
 
     /// The maximum number of sessions on this node.
@@ -42,9 +42,6 @@ impl Config {
             let fitting = machine_memory::bytes().unwrap_or(0) / 2 / SESSION_BYTES;
             return Ok((fitting as usize).max(limits::SESSIONS_MAX));
         }
-        match self.text("sessions").parse() {
-            Ok(sessions @ 0..=10_000_000_usize) => Ok(sessions),
-            _ => Err(self.invalid("sessions", "a whole number from 0 to 10000000")),
-        }
+        self.in_range("sessions", 0, 10_000_000)
     }
 }

@@ -1,6 +1,6 @@
 //! The key `url`, the addresses that follow from it, and the other keys of accounts.
 
-use folkmoot_sign_in::{InvalidUrl, PublicUrl};
+use folkmoot_sign_in::PublicUrl;
 
 use super::{Config, ConfigError, Value};
 
@@ -13,13 +13,8 @@ impl Config {
     /// # Errors
     /// When the value is not such an address.
     pub fn url(&self) -> Result<Option<PublicUrl>, ConfigError> {
-        let url = self.optional("url").map(str::parse).transpose();
-        url.map_err(|_: InvalidUrl| {
-            self.invalid(
-                "url",
-                "https:// and a host without a path, for example https://chat.example.org (http:// only for localhost)",
-            )
-        })
+        let expected = "https:// and a host without a path, for example https://chat.example.org (http:// only for localhost)";
+        self.parsed_if_set("url", expected)
     }
 
     /// The console's own host name, in lower case, if it has one.
@@ -76,17 +71,15 @@ impl Config {
     /// Checks the keys for accounts, other than `url`.
     pub(super) fn accounts(&self) -> Result<(), ConfigError> {
         self.networks("proxies")?;
-        let (who, expected) = (["operators", "admins"], "`operators` or `admins`");
-        self.one_of("invite_accounts", &who, expected)?;
+        self.one_of("invite_accounts", &["operators", "admins"])?;
         if self.optional("url").is_none() {
             return Ok(());
         }
         // Refuse even `loopback`: behind a proxy on this machine, every client comes from loopback.
-        self.one_of(
-            "sign_in_by_name",
-            &["", "off"],
-            "`off`, because `url` is set",
-        )
+        match self.text("sign_in_by_name") {
+            "" | "off" => Ok(()),
+            _ => Err(self.invalid("sign_in_by_name", "`off`, because `url` is set")),
+        }
     }
 }
 

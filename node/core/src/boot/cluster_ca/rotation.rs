@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
 use folkmoot_cluster::Cluster;
-use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_cluster::join::{Authority, CERTIFICATE_LIFE};
 use folkmoot_cluster::questions;
 use folkmoot_ops::Folder;
@@ -25,6 +24,7 @@ use zeroize::Zeroizing;
 
 use super::progress::Progress;
 use super::{FolderCa, Held};
+use crate::boot::now;
 use crate::node::Node;
 
 const TOPIC: &str = "new_certificate";
@@ -205,10 +205,6 @@ impl Rotation {
         progress.certificate = certificate;
         Ok(())
     }
-}
-
-fn now() -> Duration {
-    Duration::from_millis(SystemClock.wall_ms())
 }
 
 /// The unfinished CA rotation, if its current step waits for this node.
