@@ -8,7 +8,7 @@ use folkmoot_consensus::{Stored, check, has_replica};
 use folkmoot_crdt::digest::RowSetDigest;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{Keyspace, Read, Store, StoreError, Table, keys, log, scan_pages};
-use folkmoot_wire::entry::{Chain, chain_from, genesis};
+use folkmoot_wire::entry::{chain_from, genesis};
 use folkmoot_wire::proto::Head;
 use folkmoot_wire::{GroupId, NodeId, ShardId, Slot, limits};
 use serde::Serialize;
@@ -192,8 +192,8 @@ impl Inspected<'_> {
             ),
             None => (0, genesis(&self.cluster, group), 0),
         };
-        let (begins, mut entries, mut after) = (start.0, 0, 0);
-        let mut last: Option<(u64, Chain, u64)> = None;
+        let (mut last, mut chain, mut count) = start;
+        let mut after = 0;
         loop {
             let page = log::read_entries(
                 read,
@@ -208,38 +208,27 @@ impl Inspected<'_> {
                 break;
             }
             for (seq, entry) in page {
-                let before = match last {
-                    Some((last, chain, _)) => {
-                        if seq != last + 1 {
-                            return Err(format!("entry {} is missing", last + 1));
-                        }
-                        chain
-                    }
-                    None if seq <= begins => {
-                        return Err(format!("it still has entry {seq}, which was deleted"));
-                    }
-                    None if seq > begins + 1 => {
-                        return Err(format!("entry {} is missing", begins + 1));
-                    }
-                    None => start.1,
-                };
-                let (header, chain) = entry.verify(&before, seq).map_err(|e| e.to_string())?;
-                last = Some((seq, chain, header.count));
+                if seq <= last {
+                    return Err(format!("it still has entry {seq}, which was deleted"));
+                }
+                if seq != last + 1 {
+                    return Err(format!("entry {} is missing", last + 1));
+                }
+                let (header, next) = entry.verify(&chain, seq).map_err(|e| e.to_string())?;
+                (last, chain, count) = (seq, next, header.count);
                 after = seq;
-                entries += 1;
             }
         }
-        let (seq, chain, count) = last.unwrap_or(start);
-        if seq != head.seq {
+        if last != head.seq {
             return Err(format!(
-                "its log ends at entry {seq}, but its head names entry {}",
+                "its log ends at entry {last}, but its head names entry {}",
                 head.seq
             ));
         }
-        if seq > 0 && (chain != head.chain[..] || count != head.count) {
-            return Err(format!("its head does not match entry {seq} of its log"));
+        if last > 0 && (chain != head.chain[..] || count != head.count) {
+            return Err(format!("its head does not match entry {last} of its log"));
         }
-        Ok(entries)
+        Ok(last - start.0)
     }
 
     fn rows(&self, read: &dyn Read, group: &GroupId) -> Result<RowSetDigest, String> {

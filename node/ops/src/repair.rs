@@ -188,13 +188,7 @@ impl Repair<'_> {
         };
         let before = read(keys::node::OLDER)?;
         let number = (read(keys::node::INCARNATION)? + 1).max(before + 1);
-        let value = Bytes::copy_from_slice(&number.to_be_bytes());
-        let mut batch = Batch::new();
-        for name in [keys::node::OLDER, keys::node::INCARNATION] {
-            batch.put(Table::Node, Bytes::from_static(name), value.clone());
-        }
-        new.write(batch)?;
-        Ok((value, before == 0))
+        Ok((write_marker(new, number)?, before == 0))
     }
 
     /// The key ranges of a table that the repair copies.
@@ -247,6 +241,18 @@ impl Repair<'_> {
         holes.sort();
         holes
     }
+}
+
+/// Sets a store's incarnation to `number`, and marks the store as older than that incarnation.
+/// Returns the encoded marker.
+fn write_marker(store: &dyn Store, number: u64) -> Result<Bytes, StoreError> {
+    let marker = Bytes::copy_from_slice(&number.to_be_bytes());
+    let mut batch = Batch::new();
+    for name in [keys::node::OLDER, keys::node::INCARNATION] {
+        batch.put(Table::Node, Bytes::from_static(name), marker.clone());
+    }
+    store.write(batch)?;
+    Ok(marker)
 }
 
 fn copy(
@@ -326,12 +332,7 @@ pub fn release(store: &dyn Store) -> Result<bool, StoreError> {
 /// When the new store cannot be created.
 pub fn replace_all(places: &Places) -> anyhow::Result<()> {
     let new = RocksStore::open(&places.new, &RocksOptions::default())?;
-    let mut batch = Batch::new();
-    let one = Bytes::copy_from_slice(&1u64.to_be_bytes());
-    for name in [keys::node::OLDER, keys::node::INCARNATION] {
-        batch.put(Table::Node, Bytes::from_static(name), one.clone());
-    }
-    new.write(batch)?;
+    write_marker(&new, 1)?;
     new.close()?;
     places.swap()
 }

@@ -1,7 +1,6 @@
 //! `node verify` and `node repair`: check and repair the data folder of a stopped node.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
 
 use anyhow::{Context, bail, ensure};
 use clap::Subcommand;
@@ -68,7 +67,6 @@ pub(super) enum Action {
 struct Stopped {
     folder: Folder,
     identity: Identity,
-    data: PathBuf,
 }
 
 impl Stopped {
@@ -80,11 +78,7 @@ impl Stopped {
         }
         folder.check_access()?;
         let identity = folder.identity()?;
-        Ok(Self {
-            folder,
-            identity,
-            data,
-        })
+        Ok(Self { folder, identity })
     }
 
     /// Opens the store. The inner error is damage, which a repair can fix.
@@ -99,7 +93,7 @@ impl Stopped {
         match opened {
             Ok(opened) => Ok(Ok(opened)),
             Err(StoreError::Corrupt { detail } | StoreError::Io { detail, .. }) => Ok(Err(detail)),
-            Err(error) => Err(error).with_context(|| self.data.display().to_string()),
+            Err(error) => Err(error).with_context(|| self.folder.path().display().to_string()),
         }
     }
 
@@ -156,7 +150,8 @@ impl Stopped {
     }
 
     fn repair_with(&self) -> String {
-        format!("folkmoot node repair --data {}", shell_word(&self.data))
+        let data = shell_word(self.folder.path());
+        format!("folkmoot node repair --data {data}")
     }
 }
 
