@@ -148,6 +148,17 @@ impl Survey {
         report.entries_per_minute.get(&shard.0).copied()
     }
 
+    /// Lists the `problems` of all reports, as in "node eu-1 cannot write; node us-1 cannot list".
+    /// Returns `None` if there are none.
+    pub(crate) fn describe(&self, problems: fn(&NodeReport) -> Vec<String>) -> Option<String> {
+        let mut lines = Vec::new();
+        for (id, report) in &self.reports {
+            let line = |problem: String| format!("node {} {problem}", self.name(*id));
+            lines.extend(problems(report).into_iter().map(line));
+        }
+        (!lines.is_empty()).then(|| lines.join("; "))
+    }
+
     /// The groups that a provider reported in its latest sign-in at any node.
     pub(crate) fn last_groups(&self, provider: &str) -> Option<&ArrivedGroups> {
         let reports = self.reports.values();

@@ -6,15 +6,11 @@ use folkmoot_ops::api::groups::{BegunMove, GroupHome, MovePhase, Rehome};
 use folkmoot_wire::proto::HomePhase;
 
 use super::groups::parse;
-use super::state::{AdminState, Answer};
+use super::state::{Admin, AdminState, Answer};
 
 /// Starts to move a group to another home region. The leader of its home shard completes the move.
-pub(super) async fn rehome(
-    admin: AdminState,
-    Path(group): Path<String>,
-    Json(request): Json<Rehome>,
-) -> Answer<BegunMove> {
-    let group = parse(&group)?;
+pub(super) async fn rehome(admin: &Admin, group: &str, request: Rehome) -> Answer<BegunMove> {
+    let group = parse(group)?;
     // Refuse to start while a node is down, because the move would wait for it.
     let cluster = &admin.running.node.cluster;
     cluster.check_nodes_answer().await?;

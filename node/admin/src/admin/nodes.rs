@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use axum::Json;
-use axum::extract::Path;
 use folkmoot_gossip::MemberState;
 use folkmoot_node_core::edge_directory::Published;
 use folkmoot_ops::api::common::NodeName;
@@ -132,30 +131,26 @@ fn replicas(admin: &Admin, node: NodeId) -> usize {
 
 /// Starts to move all shards away from a node, or cancels that. The cluster continues without
 /// further requests.
-pub(super) async fn drain(
-    admin: AdminState,
-    Path(name): Path<String>,
-    Json(request): Json<DrainRequest>,
-) -> Answer<NodeDrain> {
-    let node = find_node(&admin, &name)?;
+pub(super) async fn drain(admin: &Admin, name: &str, request: DrainRequest) -> Answer<NodeDrain> {
+    let node = find_node(admin, name)?;
     let draining = !request.undo;
     let known = admin.running.placement();
     let before = known.node(node).is_some_and(|record| record.draining);
     if draining && !before {
-        check_survival(&admin, node)?;
+        check_survival(admin, node)?;
     }
     if request.keep_files {
         node_files::check_drain_loses_none(&admin.running, node).await?;
     }
     let removal_warning = node_files::drain_warning(&admin.running, node).await;
     let node = node.0;
-    run(&admin, Op::DrainNode(DrainNode { node, draining })).await?;
+    run(admin, Op::DrainNode(DrainNode { node, draining })).await?;
     Ok(Json(NodeDrain {
         node,
         draining,
-        replicas: replicas(&admin, NodeId(node)),
+        replicas: replicas(admin, NodeId(node)),
         removal_warning,
-        ca_warning: ca_warning(&admin, NodeId(node)).map(str::to_owned),
+        ca_warning: ca_warning(admin, NodeId(node)).map(str::to_owned),
     }))
 }
 
@@ -170,13 +165,9 @@ pub(super) fn ca_warning(admin: &Admin, node: NodeId) -> Option<&'static str> {
 }
 
 /// Removes a node for ever.
-pub(super) async fn remove(
-    admin: AdminState,
-    Path(name): Path<String>,
-    accept_loss: bool,
-) -> Answer<RemovedNode> {
-    let node = find_node(&admin, &name)?;
-    check_survival(&admin, node)?;
+pub(super) async fn remove(admin: &Admin, name: &str, accept_loss: bool) -> Answer<RemovedNode> {
+    let node = find_node(admin, name)?;
+    check_survival(admin, node)?;
     let handed_over = hand_over_revocations(&admin.running.node.cluster, node).await;
     if !accept_loss {
         handed_over?;
@@ -184,8 +175,8 @@ pub(super) async fn remove(
     }
     let op = Op::RemoveNode(RemoveNode { node: node.0 });
     match node.0 == admin.running.identity.node {
-        true => remove_this_node(&admin, op).await?,
-        false => run(&admin, op).await?,
+        true => remove_this_node(admin, op).await?,
+        false => run(admin, op).await?,
     }
     Ok(Json(RemovedNode {
         node: node.0,

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use axum::Json;
-use axum::extract::Path;
 use folkmoot_cluster::Cluster;
 use folkmoot_media::FilesAtRisk;
 use folkmoot_node_core::boot::Running;
@@ -19,7 +18,7 @@ use folkmoot_wire::{Code, Fault, RegionId, ShardId};
 
 use super::node_files;
 use super::nodes::run;
-use super::state::{AdminState, Answer};
+use super::state::{Admin, AdminState, Answer};
 use crate::words::counted;
 
 /// The shards of a region, including those that it has taken over from removed regions.
@@ -223,14 +222,14 @@ pub(super) fn parse_goal(name: &str) -> Result<SurvivalGoal, Fault> {
 /// Sets the survival goal of a region. The cluster then moves the voters of one shard after the
 /// other.
 pub(super) async fn set_goal(
-    admin: AdminState,
-    Path(name): Path<String>,
-    Json(request): Json<GoalRequest>,
+    admin: &Admin,
+    name: &str,
+    request: GoalRequest,
 ) -> Answer<GoalAnswer> {
     let goal = parse_goal(&request.survival_goal)?;
     let cluster = &admin.running.node.cluster;
     let placement = cluster.view.placement();
-    placement.check_not_removed(&name)?;
+    placement.check_not_removed(name)?;
     let mut regions = placement.state().regions.iter();
     let present = regions.find(|region| region.name == name);
     let wanted = present.map(|region| RegionRecord {
@@ -244,11 +243,11 @@ pub(super) async fn set_goal(
         check_survival(&placement, present, wanted)?;
     }
     let set = SetGoal {
-        region: name.clone(),
+        region: name.to_owned(),
         goal: goal.into(),
         voters: request.voters,
     };
-    run(&admin, Op::SetGoal(set)).await?;
+    run(admin, Op::SetGoal(set)).await?;
     let files = node_files::at_risk(&admin.running).await;
     Ok(Json(GoalAnswer(wanted.map(|region| RegionWithGoal {
         region: view(cluster, &placement, &cluster.outage(), &files, &region),

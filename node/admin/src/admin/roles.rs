@@ -1,6 +1,5 @@
 //! Lists and sets the roles of people.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use axum::{Extension, Json};
@@ -38,15 +37,6 @@ pub(super) async fn name_of(running: &Running, user: UserId) -> Option<String> {
         row::Value::Person(person) if !person.name.is_empty() => Some(person.name),
         _ => None,
     }
-}
-
-/// The known names of these people, by their ids.
-async fn names_of(running: &Running, users: BTreeSet<UserId>) -> BTreeMap<String, String> {
-    let mut reads = Vec::new();
-    for user in users {
-        reads.push(async move { Some((user.to_string(), name_of(running, user).await?)) });
-    }
-    join_all(reads).await.into_iter().flatten().collect()
 }
 
 /// Finds the person whom an operator names in `text`.
@@ -88,20 +78,23 @@ pub(super) async fn list(admin: AdminState) -> Json<RoleList> {
         }
     }
     records.sort_by_key(|(_, record)| Role::named(&record.role));
-    let users = records.iter().map(|(user, _)| *user).collect();
-    let names = names_of(&admin.running, users).await;
-    let roles = records.iter().map(|(user, record)| {
-        let user = user.to_string();
-        RoleHolder {
-            name: names.get(&user).cloned(),
-            user,
+    let mut reads = Vec::new();
+    for (user, _) in &records {
+        reads.push(name_of(&admin.running, *user));
+    }
+    let names = join_all(reads).await;
+    let roles = records
+        .iter()
+        .zip(names)
+        .map(|((user, record), name)| RoleHolder {
+            name,
+            user: user.to_string(),
             role: record.role.clone(),
             provider: providers::source_of_role(record).map(str::to_owned),
             since_ms: record.since_ms,
             passkeys: console_passkeys(placement.state(), &record.user).len(),
             disabled: record.disabled,
-        }
-    });
+        });
     Json(RoleList {
         roles: roles.collect(),
         needs_passkey: placement.state().role_passkey,

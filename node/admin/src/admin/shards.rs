@@ -1,14 +1,13 @@
 //! Lists and splits shards.
 
 use axum::Json;
-use axum::extract::Path;
 use folkmoot_ops::api::nodes::{
     ListedShard, ListedShardState, ShardList, ShardSplit, SplitRequest,
 };
 use folkmoot_replication::placement::Shard;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId, Slot};
 
-use super::state::{AdminState, Answer};
+use super::state::{Admin, AdminState, Answer};
 
 pub(super) async fn list(admin: AdminState) -> Json<ShardList> {
     let node = &admin.running.node;
@@ -85,9 +84,9 @@ fn split(shard: &Shard) -> String {
 
 /// Starts to split a shard. Returns when the cluster has accepted the split.
 pub(super) async fn split_shard(
-    admin: AdminState,
-    Path(shard): Path<String>,
-    Json(request): Json<SplitRequest>,
+    admin: &Admin,
+    shard: &str,
+    request: SplitRequest,
 ) -> Answer<ShardSplit> {
     let number = shard.parse().map_err(|_| {
         let detail = format!("shard: must be a number, not {shard:?}");

@@ -4,12 +4,7 @@ use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
 pub(super) fn of(survey: &Survey) -> Option<Finding> {
-    let mut failures = Vec::new();
-    for (id, report) in &survey.reports {
-        for why in &report.archive_failures {
-            failures.push(format!("node {} {why}", survey.name(*id)));
-        }
-    }
+    let failures = survey.describe(|report| report.archive_failures.clone())?;
     let meaning = "People chat on, but archived messages may not load, and old ones may stay on the disks. Check the bucket and its access key.";
     let failing = Finding::new(
         Area::Archive,
@@ -17,5 +12,5 @@ pub(super) fn of(survey: &Survey) -> Option<Finding> {
         "The archive fails",
         meaning,
     );
-    (!failures.is_empty()).then(|| failing.because(&failures.join("; ")))
+    Some(failing.because(&failures))
 }

@@ -4,15 +4,10 @@ use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
 pub(super) fn of(survey: &Survey) -> Option<Finding> {
-    let mut failures = Vec::new();
-    for (id, report) in &survey.reports {
-        if let Some(why) = &report.bucket_failure {
-            failures.push(format!("node {} {why}", survey.name(*id)));
-        }
-    }
+    let failures = survey.describe(|report| Vec::from_iter(report.bucket_failure.clone()))?;
     let meaning = "People chat on, but uploads and downloads fail, and archived messages may not load. Check the bucket and its access key.";
     let failing = Finding::new(Area::Bucket, "bucket_failing", "The bucket fails", meaning);
-    (!failures.is_empty()).then(|| failing.critical().because(&failures.join("; ")))
+    Some(failing.critical().because(&failures))
 }
 
 /// Returns a finding if a node that runs from a copied data folder uses the same file storage.

@@ -8,17 +8,18 @@ use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
 pub(super) fn of_archive(survey: &Survey) -> Option<Finding> {
-    let mut losses = Vec::new();
-    for (id, report) in &survey.reports {
-        if let Some(loss) = &report.archive_loss {
-            losses.push(format!("node {} misses {loss}", survey.name(*id)));
-        }
-    }
+    let losses = survey.describe(|report| {
+        Vec::from_iter(
+            report
+                .archive_loss
+                .as_ref()
+                .map(|loss| format!("misses {loss}")),
+        )
+    })?;
     let text = "The archive has lost messages";
     let meaning = "Nobody can read them, exports leave them out, and erasures wait. Bring them back from the backup, or give them up.";
     let lost = Finding::new(Area::Archive, "archive_lost", text, meaning).critical();
-    let lost = lost.next("folkmoot archive check");
-    (!losses.is_empty()).then(|| lost.because(&losses.join("; ")))
+    Some(lost.next("folkmoot archive check").because(&losses))
 }
 
 pub(super) fn of_files(survey: &Survey) -> Option<Finding> {

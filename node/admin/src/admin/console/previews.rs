@@ -321,67 +321,67 @@ async fn check(admin: &Admin, seen: Option<String>, command: PlannedChange) -> R
 
 pub(in crate::admin) async fn drain(
     admin: AdminState,
-    name: Path<String>,
+    Path(name): Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
-    request: Json<DrainRequest>,
+    Json(request): Json<DrainRequest>,
 ) -> Answer<NodeDrain> {
     let command = PlannedChange::Drain {
-        node: name.0.clone(),
+        node: name.clone(),
         keep_files: false,
     };
     check(&admin, previewed, command).await?;
-    nodes::drain(admin, name, request).await
+    nodes::drain(&admin, &name, request).await
 }
 
 pub(in crate::admin) async fn remove(
     admin: AdminState,
-    name: Path<String>,
+    Path(name): Path<String>,
     Query(query): Query<PreviewedRemoval>,
 ) -> Answer<RemovedNode> {
-    let node = name.0.clone();
+    let node = name.clone();
     check(&admin, query.previewed, PlannedChange::Remove { node }).await?;
-    nodes::remove(admin, name, query.accept_loss).await
+    nodes::remove(&admin, &name, query.accept_loss).await
 }
 
 pub(in crate::admin) async fn set_goal(
     admin: AdminState,
-    name: Path<String>,
+    Path(name): Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
-    request: Json<GoalRequest>,
+    Json(request): Json<GoalRequest>,
 ) -> Answer<GoalAnswer> {
     let command = PlannedChange::Goal {
-        region: name.0.clone(),
+        region: name.clone(),
         survival_goal: request.survival_goal.clone(),
         voters: request.voters,
     };
     check(&admin, previewed, command).await?;
-    regions::set_goal(admin, name, request).await
+    regions::set_goal(&admin, &name, request).await
 }
 
 pub(in crate::admin) async fn rehome(
     admin: AdminState,
-    group: Path<String>,
+    Path(group): Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
-    request: Json<Rehome>,
+    Json(request): Json<Rehome>,
 ) -> Answer<BegunMove> {
     let command = PlannedChange::Move {
-        group: group.0.clone(),
+        group: group.clone(),
         region: request.region.clone(),
     };
     check(&admin, previewed, command).await?;
-    homes::rehome(admin, group, request).await
+    homes::rehome(&admin, &group, request).await
 }
 
 pub(in crate::admin) async fn split(
     admin: AdminState,
-    number: Path<String>,
+    Path(number): Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
-    request: Json<SplitRequest>,
+    Json(request): Json<SplitRequest>,
 ) -> Answer<ShardSplit> {
     // If the shard is not a number, `split_shard` refuses the request.
-    if let Ok(shard) = number.0.parse() {
+    if let Ok(shard) = number.parse() {
         let at = request.at;
         check(&admin, previewed, PlannedChange::Split { shard, at }).await?;
     }
-    shards::split_shard(admin, number, request).await
+    shards::split_shard(&admin, &number, request).await
 }
