@@ -157,16 +157,11 @@ impl People {
         }
         let (replay, group) = (&self.replay, &self.replay.groups[0]);
         let region = replay.region_of(group, user);
-        let edge = replay.cluster.of_region(region).last();
-        let edge = edge.context("a region has nodes")?;
         let subject = replay.subject(group, user);
-        let client = replay
+        let builder = replay
             .dialers
-            .builder(Carrier::Quic)
-            .edge(edge.place.listen.to_string())
-            .token(replay.cluster.token(edge, &subject).await?)
-            .connect()
-            .await?;
+            .builder_in(&replay.cluster, region, Carrier::Quic, &subject);
+        let client = builder.await?.connect().await?;
         let named = async {
             while (client.people().set_card(Card::named(self.name(user))))
                 .await

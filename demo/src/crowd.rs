@@ -10,13 +10,10 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use anyhow::Context;
 use folkmoot_client::{GroupId, UserId};
 use folkmoot_wire::{Slot, limits};
-use serde_json::json;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::cluster::Cluster;
-use super::regions;
-use super::replay::{BRIDGE_SUBJECT, Dialers};
-use super::script::BRIDGE;
+use super::replay::{Dialers, create_group};
 
 /// Name of the group.
 pub(super) const NAME: &str = "the square";
@@ -43,22 +40,9 @@ impl Crowd {
         dialers: &Arc<Dialers>,
         members: u32,
     ) -> anyhow::Result<Arc<Self>> {
-        let first = cluster.members.first().context("a demo has nodes")?;
-        let request = json!({
-            "name": NAME,
-            "region": regions::NAMES[HOME],
-            "owner": BRIDGE_SUBJECT,
-            "nick": BRIDGE,
-            "open": true,
-            "member_cap": limits::MEMBER_CAP_MAX,
-        });
-        let made = first.place.api.post("/v1/groups", &request).await;
-        let made = made.with_context(|| format!("creating the group {NAME}"))?;
-        let group = made["group"]
-            .as_str()
-            .context("the response has no `group`")?;
+        let (group, _) = create_group(cluster, NAME, HOME, limits::MEMBER_CAP_MAX as usize).await?;
         Ok(Arc::new(Self {
-            group: group.parse()?,
+            group,
             members: members.min(limits::MEMBER_CAP_MAX - ROOM),
             cluster: Arc::clone(cluster),
             dialers: Arc::clone(dialers),

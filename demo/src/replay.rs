@@ -25,6 +25,7 @@ use super::cluster::Cluster;
 use super::script::{BRIDGE, Script, User};
 use super::{irc, regions};
 pub use clients::Dialers;
+use folkmoot_ops::api::groups::CreatedGroup;
 use measure::Delays;
 pub use measure::Quantiles;
 pub use observe::Observers;
@@ -150,30 +151,16 @@ pub struct Replay {
 impl Replay {
     /// Creates a group for each log.
     pub async fn prepare(cluster: Arc<Cluster>, logs: Vec<Log>) -> anyhow::Result<Self> {
-        let first = cluster.members.first().context("a demo has nodes")?;
         let mut groups = Vec::with_capacity(logs.len());
         let mut bridge = None;
         for (number, mut log) in logs.into_iter().enumerate() {
             let home = number % cluster.regions;
             let cap = log.script.users.len() + 1 + log.room;
             log.script.quiet_joins = cap > limits::LARGE_GROUP as usize;
-            let request = json!({
-                "name": irc::title(&log.name),
-                "region": regions::NAMES[home],
-                "owner": BRIDGE_SUBJECT,
-                "nick": BRIDGE,
-                "open": true,
-                "member_cap": cap,
-            });
-            let made = first.place.api.post("/v1/groups", &request).await;
-            let made = made.with_context(|| format!("creating the group {}", log.name))?;
-            let id = |key: &str| {
-                let text = made[key].as_str();
-                text.with_context(|| format!("the response has no `{key}`"))
-            };
-            bridge = Some(id("owner")?.parse()?);
+            let (id, owner) = create_group(&cluster, irc::title(&log.name), home, cap).await?;
+            bridge = Some(owner);
             groups.push(Arc::new(Performance {
-                id: id("group")?.parse()?,
+                id,
                 home,
                 done: AtomicU64::new(0),
                 users: Mutex::new(vec![None; log.script.users.len()]),
@@ -277,4 +264,29 @@ impl Replay {
     fn region_names(&self) -> &'static [&'static str] {
         &regions::NAMES[..self.cluster.regions]
     }
+}
+
+/// Creates an open group that the bridge owns, with its home in `region`. Returns the ids of the
+/// group and of the bridge.
+pub(crate) async fn create_group(
+    cluster: &Cluster,
+    name: &str,
+    region: usize,
+    member_cap: usize,
+) -> anyhow::Result<(GroupId, UserId)> {
+    let first = cluster.members.first().context("a demo has nodes")?;
+    let request = json!({
+        "name": name,
+        "region": regions::NAMES[region],
+        "owner": BRIDGE_SUBJECT,
+        "nick": BRIDGE,
+        "open": true,
+        "member_cap": member_cap,
+    });
+    let api = &first.place.api;
+    let reply = api.submit::<CreatedGroup>("/v1/groups", &request).await;
+    let created = reply
+        .with_context(|| format!("creating the group {name}"))?
+        .body;
+    Ok((created.group.parse()?, created.owner.parse()?))
 }

@@ -71,18 +71,14 @@ impl Crowd {
 
     async fn connect(&self, number: usize) -> anyhow::Result<Client> {
         let region = number % self.cluster.regions;
-        let edge = self.cluster.of_region(region).last();
-        let edge = edge.context("a region has nodes")?;
         let name = format!("{}-{number}", regions::NAMES[region]);
-        let token = self.cluster.token(edge, &format!("crowd-{name}")).await?;
-        let client = self
+        let subject = format!("crowd-{name}");
+        let carrier = [Carrier::Quic, Carrier::WebSocket][number / self.cluster.regions % 2];
+        let builder = self
             .dialers
-            .builder([Carrier::Quic, Carrier::WebSocket][number / self.cluster.regions % 2])
-            .edge(edge.place.listen.to_string())
-            .token(token)
-            .connect()
-            .await
-            .with_context(|| format!("connecting {name}"))?;
+            .builder_in(&self.cluster, region, carrier, &subject);
+        let client = builder.await?.connect().await;
+        let client = client.with_context(|| format!("connecting {name}"))?;
         let joined = client.group(self.group).join(name.as_str()).await;
         joined.with_context(|| format!("{name} could not join the large group"))?;
         Ok(client)

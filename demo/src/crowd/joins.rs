@@ -13,7 +13,8 @@ use prost::Message;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use super::{BRIDGE_SUBJECT, Crowd, HOME, nick, user};
+use super::{Crowd, HOME, nick, user};
+use crate::replay::BRIDGE_SUBJECT;
 
 /// Number of clients with which the owner adds members.
 const CLIENTS: u32 = 8;
@@ -40,19 +41,11 @@ impl Crowd {
     }
 
     async fn owner(&self) -> anyhow::Result<Client> {
-        let edge = self.cluster.of_region(HOME).last();
-        let edge = edge.context("a region has nodes")?;
-        let token = self.cluster.token(edge, BRIDGE_SUBJECT).await?;
-        let client = self
+        let builder = self
             .dialers
-            .builder(Carrier::Quic)
-            .edge(edge.place.listen.to_string())
-            .token(token)
-            .pipeline(OPEN_REQUESTS)
-            .connect();
-        client
-            .await
-            .context("connecting the owner of the large group")
+            .builder_in(&self.cluster, HOME, Carrier::Quic, BRIDGE_SUBJECT);
+        let client = builder.await?.pipeline(OPEN_REQUESTS).connect().await;
+        client.context("connecting the owner of the large group")
     }
 
     /// Adds members slowly until a join no longer writes a log entry. A new cluster needs a few

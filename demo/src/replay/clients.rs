@@ -6,6 +6,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use anyhow::Context;
 use async_trait::async_trait;
 use folkmoot_client::{Carrier, ClientBuilder, NodeId};
 use folkmoot_transport::{
@@ -96,6 +97,21 @@ impl Dialers {
         ClientBuilder::default()
             .dialer(dialer)
             .name("folkmoot-demo")
+    }
+
+    /// A builder for a client of the user `subject` at the last node of a region.
+    pub(crate) async fn builder_in(
+        &self,
+        cluster: &Cluster,
+        region: usize,
+        carrier: Carrier,
+        subject: &str,
+    ) -> anyhow::Result<ClientBuilder> {
+        let edge = cluster.of_region(region).last();
+        let edge = edge.context("a region has nodes")?;
+        let token = cluster.token(edge, subject).await?;
+        let builder = self.builder(carrier).edge(edge.place.listen.to_string());
+        Ok(builder.token(token))
     }
 
     /// The dialer for WebSockets.

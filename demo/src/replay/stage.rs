@@ -9,7 +9,7 @@ use anyhow::Context;
 use folkmoot_client::proto::{Content, Kind};
 use folkmoot_client::{ClientError, SendOptions, Sent};
 use prost::Message;
-use tokio::sync::watch;
+use tokio::sync::{SetOnce, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
@@ -290,38 +290,27 @@ fn message(kind: Kind, text: &str) -> SendOptions {
 struct Nicks {
     /// For each step, the step for which it waits.
     from: Vec<Option<usize>>,
-    /// The steps for which others wait.
-    awaited: HashMap<usize, Done>,
-}
-
-/// Whether a step is done.
-struct Done(watch::Sender<bool>);
-
-impl Done {
-    async fn wait(&self) {
-        // This cannot fail, because `self` owns the sender.
-        let _ = self.0.subscribe().wait_for(|done| *done).await;
-    }
+    /// The steps for which others wait. Each cell is set when its step is done.
+    awaited: HashMap<usize, SetOnce<()>>,
 }
 
 impl Nicks {
     fn new(from: Vec<Option<usize>>) -> Self {
         let awaited = from.iter().flatten();
         Self {
-            awaited: awaited
-                .map(|at| (*at, Done(watch::Sender::new(false))))
-                .collect(),
+            awaited: awaited.map(|at| (*at, SetOnce::new())).collect(),
             from,
         }
     }
 
-    fn waits_for(&self, at: usize) -> Option<&Done> {
+    fn waits_for(&self, at: usize) -> Option<&SetOnce<()>> {
         self.awaited.get(&self.from[at]?)
     }
 
     fn done(&self, at: usize) {
         if let Some(done) = self.awaited.get(&at) {
-            done.0.send_replace(true);
+            // This cannot fail, because each step is done only once.
+            let _ = done.set(());
         }
     }
 }
