@@ -77,10 +77,10 @@ struct Played {
 /// # Errors
 /// When the demo cannot run, or when a region has a wrong log.
 pub async fn run(args: &ArgMatches, json: bool, files: PageFiles) -> anyhow::Result<()> {
-    if let Some(error) = options::as_node(args) {
-        return Err(error);
-    }
     let options = Options::of(args)?;
+    if let Some(demo) = options.as_node {
+        return Err(supervisor::become_node(demo, &options.node));
+    }
     let logs = options.logs()?;
     folkmoot_ops::open_files::raise()?;
     let mut terminate = signal(SignalKind::terminate())?;

@@ -9,7 +9,7 @@ use clap::{ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
 use folkmoot_wire::limits;
 
 use super::replay::Log;
-use super::{irc, regions, supervisor};
+use super::{irc, regions};
 
 /// Largest number of nodes per region.
 const PER_REGION_MAX: u64 = 8;
@@ -18,13 +18,6 @@ const PER_REGION_MAX: u64 = 8;
 #[must_use]
 pub fn command() -> Command {
     Options::augment_args(Command::new("demo"))
-}
-
-/// With `--as-node`, turns this process into a node of a demo. Returns only on failure, with the
-/// error, or with `None` if the flag is absent.
-pub(super) fn as_node(args: &ArgMatches) -> Option<anyhow::Error> {
-    let options = Options::from_arg_matches(args).ok()?;
-    Some(supervisor::become_node(options.as_node?, &options.node))
 }
 
 /// Start several regions on this machine, replay a chat log in them, and show a web page
@@ -84,9 +77,9 @@ pub(super) struct Options {
     pub(super) members: Option<u32>,
     /// Internal: run as a node of the demo whose process id is PID
     #[arg(long, value_name = "PID", hide = true)]
-    as_node: Option<u32>,
+    pub(super) as_node: Option<u32>,
     #[arg(value_name = None, last = true, num_args = 0.., hide = true)]
-    node: Vec<String>,
+    pub(super) node: Vec<String>,
 }
 
 fn count_up_to(most: u64) -> RangedU64ValueParser<usize> {

@@ -63,10 +63,8 @@ async fn heads(cluster: &Cluster, group: GroupId, entries: u64) -> Result<u64, S
     let mut first: Option<(u64, String)> = None;
     for member in &cluster.members {
         let name = &member.place.name;
-        let head = match member.place.api.get(&format!("/v1/groups/{group}")).await {
-            Ok(head) => head,
-            Err(error) => return Err(format!("{name}: {error:#}")),
-        };
+        let head = member.place.api.get(&format!("/v1/groups/{group}")).await;
+        let head = head.map_err(|error| format!("{name}: {error:#}"))?;
         let seq = head["seq"].as_u64().unwrap_or(0);
         let chain = head["chain"].as_str().unwrap_or_default().to_owned();
         if seq < entries {

@@ -7,7 +7,6 @@ mod ports;
 mod settings;
 
 use folkmoot_node_core::boot::{AWAITS_OWNER, Running};
-use folkmoot_node_core::config::Config;
 use folkmoot_ops::api::status::DoctorCheck as Check;
 use folkmoot_wire::limits;
 
@@ -15,11 +14,8 @@ use crate::findings::{self, Area, Finding, Severity};
 pub(crate) use ports::answer_probes;
 
 /// Runs all checks. Those that wait for the network run at the same time.
-pub(crate) async fn examine(
-    running: &Running,
-    config: &Config,
-    has_admin_login: bool,
-) -> Vec<Check> {
+pub(crate) async fn examine(running: &Running, has_admin_login: bool) -> Vec<Check> {
+    let config = &running.config;
     let (findings, ports, names, certificate, disk) = tokio::join!(
         findings::known_anywhere(running),
         ports::check(running),

@@ -205,7 +205,8 @@ impl Reporter {
             report.largest_groups = self.largest_groups.lock().clone();
         }
         let placement = cluster.view.placement();
-        for shard in placement.shards().filter(|shard| votes(cluster, shard)) {
+        let votes = |shard: &&Shard| shard.voters.contains(&cluster.me());
+        for shard in placement.shards().filter(votes) {
             if let Some(feed) = cluster.feed(shard.id) {
                 let rate = feed.traffic.lock().per_minute(Instant::now());
                 report.entries_per_minute.insert(shard.id.0, rate);
@@ -289,10 +290,6 @@ pub(crate) fn brief(running: &Running) -> NodeReport {
         report.push_calls = by_name(push.last_calls());
     }
     report
-}
-
-fn votes(cluster: &Cluster, shard: &Shard) -> bool {
-    shard.voters.contains(&cluster.me())
 }
 
 fn failed(error: &StoreError) -> Fault {

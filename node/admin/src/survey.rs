@@ -10,7 +10,7 @@ use folkmoot_node_core::edge_directory::Published;
 use folkmoot_ops::Kind;
 use folkmoot_replication::placement::Placement;
 use folkmoot_replication::placement::outage::Outage;
-use folkmoot_wire::proto::NodeStatus;
+use folkmoot_wire::proto::{ConsumerStatus, NodeStatus};
 use folkmoot_wire::{NodeId, ShardId};
 use futures_util::future::{join, join_all};
 use tokio::time::timeout;
@@ -157,6 +157,12 @@ impl Survey {
             lines.extend(problems(report).into_iter().map(line));
         }
         (!lines.is_empty()).then(|| lines.join("; "))
+    }
+
+    /// The delivery status of a hook in each shard.
+    pub(crate) fn deliveries(&self, hook: u32) -> impl Iterator<Item = &ConsumerStatus> {
+        let consumers = self.statuses.values().flat_map(|status| &status.consumers);
+        consumers.filter(move |status| status.consumer == hook)
     }
 
     /// The groups that a provider reported in its latest sign-in at any node.

@@ -218,11 +218,8 @@ impl Config {
                 return Err(self.invalid(name, expected));
             }
         }
-        for name in ["dns", "metrics"] {
-            if self.optional(name).is_some() {
-                self.addr(name)?;
-            }
-        }
+        self.optional_addr("dns")?;
+        self.optional_addr("metrics")?;
         self.admin_login(Kind::Cluster)?;
         self.reserve()?;
         self.quic_sockets()?;
@@ -353,6 +350,14 @@ impl Config {
     /// When the value is not a socket address.
     pub fn addr(&self, name: &'static str) -> Result<SocketAddr, ConfigError> {
         self.parsed(name, "an IP address and a port, for example 127.0.0.1:7443")
+    }
+
+    /// The value of a key as a socket address, if it has a value.
+    pub(crate) fn optional_addr(
+        &self,
+        key: &'static str,
+    ) -> Result<Option<SocketAddr>, ConfigError> {
+        self.optional(key).map(|_| self.addr(key)).transpose()
     }
 
     /// The loopback address for HTTP without TLS, unless it is off.

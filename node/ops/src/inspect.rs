@@ -86,18 +86,17 @@ impl Inspected<'_> {
     }
 
     fn role(&self, shard: Option<&Shard>) -> Found {
-        let mut found = Found::default();
-        if let Some(shard) = shard {
-            found.shard = shard.id.0;
-            found.region = self
-                .placement
-                .region_name(shard.region)
-                .unwrap_or_default()
-                .to_owned();
-            found.votes = shard.voters.contains(&self.me);
-            found.alone = shard.voters == [self.me];
+        let Some(shard) = shard else {
+            return Found::default();
+        };
+        let region = self.placement.region_name(shard.region);
+        Found {
+            shard: shard.id.0,
+            region: region.unwrap_or_default().to_owned(),
+            votes: shard.voters.contains(&self.me),
+            alone: shard.voters == [self.me],
+            ..Found::default()
         }
-        found
     }
 
     fn meta(&self) -> Found {
@@ -121,11 +120,8 @@ impl Inspected<'_> {
     fn shard(&self, shard: &Shard) -> Found {
         let mut found = self.role(Some(shard));
         self.raft(shard.id, &mut found);
-        let directory = self.placement.state().directory.iter();
-        let directory: Vec<_> = directory
-            .filter(|range| range.shard == shard.id.0)
-            .cloned()
-            .collect();
+        let mut directory = self.placement.state().directory.clone();
+        directory.retain(|range| range.shard == shard.id.0);
         let slots = slots_here(shard, self.stored());
         for (table, from, to) in state_ranges(shard, slots, &directory) {
             // Skip these tables here: `Self::group` reads them, group by group.

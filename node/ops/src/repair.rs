@@ -211,11 +211,8 @@ impl Repair<'_> {
             let Some(shard) = self.placement.shard(*id) else {
                 continue;
             };
-            let directory = self.placement.state().directory.iter();
-            let directory: Vec<_> = directory
-                .filter(|range| range.shard == id.0)
-                .cloned()
-                .collect();
+            let mut directory = self.placement.state().directory.clone();
+            directory.retain(|range| range.shard == id.0);
             let state: &dyn Read = self.old;
             let journal = self.journal.map_or(state, |journal| journal);
             let slots = slots_here(shard, Stored { journal, state });

@@ -82,12 +82,11 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
                 wait(api, reply.body.node).await?;
                 reply.json["replicas"] = 0.into();
             }
-            let what = if undo {
-                "receives shards again"
-            } else {
-                "is drained"
+            let line = match undo {
+                true => format!("node {} receives shards again", reply.body.node),
+                false => format!("node {} is drained", reply.body.node),
             };
-            tell(api, &reply.json, reply.body.node, what)
+            json_or_text(api.json, &reply.json, &line)
         }
         Action::Decommission {
             node,
@@ -110,7 +109,8 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
                 note!("{warning}");
             }
             let json = remove(api, drained.node, accept_loss).await?;
-            tell(api, &json, drained.node, "is removed from the cluster")
+            let line = format!("node {} is removed from the cluster", drained.node);
+            json_or_text(api.json, &json, &line)
         }
     }
 }
@@ -206,9 +206,4 @@ async fn wait_for_files(api: &AdminClient, number: u32) -> anyhow::Result<()> {
         tokio::time::sleep(POLL).await;
     }
     Ok(())
-}
-
-fn tell(api: &AdminClient, json: &Value, node: u32, what: &str) -> anyhow::Result<()> {
-    let line = format!("node {node} {what}");
-    json_or_text(api.json, json, &line)
 }

@@ -114,10 +114,8 @@ pub(super) fn seconds_or_off(text: &str) -> Result<u64, String> {
 
 /// Formats a duration in the form that the flags accept, such as `90d`, or `off` for 0.
 fn time_text(seconds: u64) -> String {
-    let units = [("y", 365 * 86_400), ("d", 86_400), ("h", 3_600), ("m", 60)];
-    let unit = units
-        .into_iter()
-        .find(|(_, length)| seconds.is_multiple_of(*length));
+    let mut units = views::UNITS.into_iter();
+    let unit = units.rfind(|(_, length)| seconds.is_multiple_of(*length));
     match (seconds, unit.unwrap_or(("s", 1))) {
         (0, _) => "off".to_owned(),
         (_, (unit, length)) => format!("{}{unit}", seconds / length),

@@ -83,16 +83,18 @@ pub(super) async fn token(api: &AdminClient, action: TokenAction) -> anyhow::Res
     Ok(())
 }
 
+/// The units of durations, each with its length in seconds.
+pub(super) const UNITS: [(&str, u64); 5] = [
+    ("s", 1),
+    ("m", 60),
+    ("h", 3600),
+    ("d", 24 * 3600),
+    ("y", 365 * 24 * 3600),
+];
+
 /// Reads a duration such as `90s`, `30m`, `12h`, `7d` or `1y`, in seconds.
 pub(super) fn seconds(text: &str) -> Result<u64, String> {
-    let units = [
-        ("s", 1),
-        ("m", 60),
-        ("h", 3600),
-        ("d", 24 * 3600),
-        ("y", 365 * 24 * 3600),
-    ];
-    let seconds = units.into_iter().find_map(|(unit, seconds)| {
+    let seconds = UNITS.into_iter().find_map(|(unit, seconds)| {
         let number: u32 = text.strip_suffix(unit)?.parse().ok()?;
         Some(u64::from(number) * seconds)
     });

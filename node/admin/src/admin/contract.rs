@@ -151,5 +151,3 @@ typed!(A, B);
 typed!(A, B, C);
 typed!(A, B, C, D);
 typed!(A, B, C, D, E);
-typed!(A, B, C, D, E, G);
-typed!(A, B, C, D, E, G, H);

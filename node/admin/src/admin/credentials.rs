@@ -132,24 +132,15 @@ pub(super) async fn adopt_as(
     }
     let cluster = &running.node.cluster;
     cluster.check_meta_version(version::APPLY_18)?;
-    let CredentialNames {
-        keys,
-        hooks,
-        bots,
-        check,
-        backup,
-        old_webhooks,
-        settings,
-    } = names.clone();
     let adopt = AdoptCredentials {
         by: caller.as_creator(running),
-        keys,
-        hooks,
-        bots,
-        check,
-        backup,
-        old_webhooks,
-        settings,
+        keys: names.keys.clone(),
+        hooks: names.hooks.clone(),
+        bots: names.bots.clone(),
+        check: names.check,
+        backup: names.backup,
+        old_webhooks: names.old_webhooks,
+        settings: names.settings.clone(),
     };
     access::change(running, Op::AdoptCredentials(adopt)).await
 }

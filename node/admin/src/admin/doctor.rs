@@ -9,6 +9,6 @@ pub(super) async fn examine(admin: AdminState) -> Json<DoctorReport> {
     // One at a time: the checks write to the disk, and probe all nodes.
     let _turn = admin.doctor_turn.lock().await;
     let has_login = admin.login.is_some();
-    let checks = crate::doctor::examine(&admin.running, &admin.config, has_login).await;
+    let checks = crate::doctor::examine(&admin.running, has_login).await;
     Json(DoctorReport { checks })
 }

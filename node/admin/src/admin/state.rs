@@ -27,7 +27,6 @@ pub(super) type Answer<T> = Result<Json<T>, Refusal>;
 pub struct Admin {
     /// The node.
     pub running: Opaque<Arc<Running>>,
-    pub(super) config: Config,
     /// Lets only one run of `folkmoot doctor` examine this node at a time.
     pub(super) doctor_turn: tokio::sync::Mutex<()>,
     /// The key that the admin port requires; `None` if it requires none.
@@ -48,7 +47,6 @@ impl Admin {
         node_files::serve(running);
         Ok(Arc::new(Self {
             running: Opaque::new(Arc::clone(running)),
-            config: config.clone(),
             doctor_turn: tokio::sync::Mutex::default(),
             login: Login::of(config, running.identity.kind)?,
             console: ConsoleHost::of(config.text("console")),

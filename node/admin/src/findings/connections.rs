@@ -9,17 +9,12 @@ use crate::survey::Survey;
 /// Returns the detail for a finding if an event of this hook waits because it was refused. A test or
 /// another event that the receiver accepts does not end that.
 fn stuck_reason(survey: &Survey, hook: u32) -> Option<&'static str> {
-    let statuses = survey.statuses.values();
-    let mut consumers = statuses.flat_map(|status| &status.consumers);
-    let is_stuck = consumers.any(|one| one.consumer == hook && !one.stuck.is_empty());
+    let is_stuck = survey.deliveries(hook).any(|one| !one.stuck.is_empty());
     is_stuck.then_some("events that it has refused still wait: see `folkmoot hook ls`")
 }
 
 fn waiting_events(survey: &Survey, hook: u32) -> String {
-    let statuses = survey.statuses.values();
-    let consumers = statuses.flat_map(|status| &status.consumers);
-    let of_hook = consumers.filter(|one| one.consumer == hook);
-    let waiting: u64 = of_hook.map(|one| one.waiting).sum();
+    let waiting: u64 = survey.deliveries(hook).map(|one| one.waiting).sum();
     format!("waiting events: at least {waiting}")
 }
 

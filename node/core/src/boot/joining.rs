@@ -29,7 +29,17 @@ pub(super) async fn join(
         ),
     };
     let key = NodeKey::generate()?;
-    let request = request(config, &token, &key, at)?;
+    let mut identity = Identity {
+        cluster: String::new(),
+        node: 0,
+        region: config.new_region()?.to_owned(),
+        name: config.text("name").to_owned(),
+        kind: Kind::Cluster,
+        founder: false,
+        gossip_key: String::new(),
+        jwt_secret: String::new(),
+    };
+    let request = request(config, &token, &key, record(config, &identity, at))?;
     let dial = QuicEndpoint::bind(QuicConfig {
         bind: SocketAddr::new(at.listen.ip(), 0),
         edge: None,
@@ -46,19 +56,12 @@ pub(super) async fn join(
         ),
         _ => error,
     })?;
-    let identity = Identity {
-        cluster: hex::encode(&reply.cluster),
-        node: reply.node,
-        region: config.text("region").to_owned(),
-        name: config.optional("name").map_or_else(
-            || format!("{}-{}", config.text("region"), reply.node),
-            str::to_owned,
-        ),
-        kind: Kind::Cluster,
-        founder: false,
-        gossip_key: hex::encode(&reply.gossip_key),
-        jwt_secret: String::new(),
-    };
+    identity.cluster = hex::encode(&reply.cluster);
+    identity.node = reply.node;
+    identity.gossip_key = hex::encode(&reply.gossip_key);
+    if identity.name.is_empty() {
+        identity.name = format!("{}-{}", identity.region, reply.node);
+    }
     folder.begin(&identity)?;
     folder.write(
         "ca.crt",
@@ -86,20 +89,10 @@ fn request(
     config: &Config,
     token: &JoinToken,
     key: &NodeKey,
-    at: &Addresses,
+    node: NodeRecord,
 ) -> anyhow::Result<JoinRequest> {
-    let unnamed = Identity {
-        cluster: String::new(),
-        node: 0,
-        region: config.new_region()?.to_owned(),
-        name: config.text("name").to_owned(),
-        kind: Kind::Cluster,
-        founder: false,
-        gossip_key: String::new(),
-        jwt_secret: String::new(),
-    };
     let survive = config.survive()?;
-    let (votes, node) = (config.is_on("votes"), record(config, &unnamed, at));
+    let votes = config.is_on("votes");
     Ok(JoinRequest {
         token: token.secret().to_owned(),
         node: votes.then(|| node.clone()),

@@ -152,14 +152,9 @@ impl Sockets {
         let (https, quic) = both(config.addr("listen")?)?;
         let gossip = UdpDatagrams::bind(config.addr("gossip")?).await?;
         let admin = tcp("the admin API", config.addr("admin")?)?;
-        let dns = match config.optional("dns") {
-            Some(_) => Some(dns(config.addr("dns")?)?),
-            None => None,
-        };
-        let metrics = match config.optional("metrics") {
-            Some(_) => Some(tcp("`metrics`", config.addr("metrics")?)?),
-            None => None,
-        };
+        let dns = config.optional_addr("dns")?.map(dns).transpose()?;
+        let metrics = config.optional_addr("metrics")?;
+        let metrics = metrics.map(|addr| tcp("`metrics`", addr)).transpose()?;
         let local = local_http(config)?;
         let listen = https.local_addr()?;
         let public = config.optional("advertise");

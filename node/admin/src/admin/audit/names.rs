@@ -20,10 +20,7 @@ const LISTED_MAX: usize = 10;
 
 /// Returns the known names by id. Direct chats, dissolved groups and erased people have none.
 pub(super) async fn of(running: &Running, actions: &[AuditAction]) -> BTreeMap<String, String> {
-    let mut ids: BTreeSet<String> = BTreeSet::new();
-    for action in actions {
-        ids.extend(possible_ids(&action.entry));
-    }
+    let ids = BTreeSet::from_iter(actions.iter().flat_map(|one| possible_ids(&one.entry)));
     let mut reads = Vec::new();
     for id in ids {
         reads.push(async move { Some((id.clone(), read_name(running, &id).await?)) });

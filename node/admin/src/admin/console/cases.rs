@@ -176,23 +176,14 @@ pub(in crate::admin) async fn decide(
     if let Some(author) = case.author() {
         notes.target(format!("{group} {seq} {author}"));
     }
-    let NewDecision {
-        decision,
-        reason,
-        seconds,
-        disable,
-        dissolve,
-        items,
-        version,
-    } = wanted;
     let wanted = DecisionRequest {
-        decision,
-        reason,
-        seconds,
-        disable,
-        dissolve,
-        items,
-        version,
+        decision: wanted.decision,
+        reason: wanted.reason,
+        seconds: wanted.seconds,
+        disable: wanted.disable,
+        dissolve: wanted.dissolve,
+        items: wanted.items,
+        version: wanted.version,
     };
     let (media, may_act) = (
         media_service(&admin),

@@ -98,9 +98,7 @@ fn of_provider(survey: &Survey, provider: &Provider) -> ProviderConnection {
 }
 
 fn of_hook(caller: &Caller, survey: &Survey, hook: &Hook, now_ms: u64) -> HookConnection {
-    let statuses = survey.statuses.values();
-    let consumers = statuses.flat_map(|status| &status.consumers);
-    let consumers = consumers.filter(|status| status.consumer == hook.id);
+    let consumers = survey.deliveries(hook.id);
     let calls = survey.calls(|report| &report.hook_calls, &hook.id.to_string());
     let state = survey.placement.state();
     HookConnection {
