@@ -11,7 +11,7 @@ use super::script::{Act, Script, Step};
 use folkmoot_ops::entry_line::{EntryLine, kind_name};
 
 /// The report lists at most this many differences per group and only counts the others.
-const LISTED: usize = 10;
+const LISTED_DIFFERENCES_MAX: usize = 10;
 
 /// The user ids of the script's users and of the bridge.
 pub(super) struct Cast<'a> {
@@ -96,9 +96,9 @@ pub(super) fn differences(
     } else {
         by_sender(script, cast, entries, &mut wrong);
     }
-    if wrong.len() > LISTED {
-        let more = wrong.len() - LISTED;
-        wrong.truncate(LISTED);
+    if wrong.len() > LISTED_DIFFERENCES_MAX {
+        let more = wrong.len() - LISTED_DIFFERENCES_MAX;
+        wrong.truncate(LISTED_DIFFERENCES_MAX);
         wrong.push(format!("and {more} more"));
     }
     wrong

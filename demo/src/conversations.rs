@@ -18,8 +18,8 @@ use super::replay::Replay;
 use super::script::{Act, Script, User};
 
 /// How long to retry setting a user's name. A new cluster enables this feature within that time.
-const NAMED: Duration = Duration::from_secs(60);
-const PAUSE: Duration = Duration::from_millis(200);
+const NAME_WAIT: Duration = Duration::from_secs(60);
+const RETRY_DELAY: Duration = Duration::from_millis(200);
 /// Minimum number of lines for an exchange between two users to become a conversation.
 const LINES_MIN: usize = 5;
 /// Maximum number of direct chats of a user.
@@ -167,10 +167,10 @@ impl People {
                 .await
                 .is_err()
             {
-                sleep(PAUSE).await;
+                sleep(RETRY_DELAY).await;
             }
         };
-        timeout(NAMED, named).await.context("naming a user")?;
+        timeout(NAME_WAIT, named).await.context("naming a user")?;
         self.clients.insert(user, client.clone());
         Ok(client)
     }

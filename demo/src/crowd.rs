@@ -21,7 +21,7 @@ pub(super) const NAME: &str = "the square";
 pub(super) const HOME: usize = 0;
 /// Number of memberships that are reserved for members with clients and for visitors of the web
 /// page, if the group has the largest allowed size.
-const ROOM: u32 = 300;
+const RESERVED_MEMBERSHIPS: u32 = 300;
 
 /// The large group and the number of members that have joined.
 pub(super) struct Crowd {
@@ -43,7 +43,7 @@ impl Crowd {
         let (group, _) = create_group(cluster, NAME, HOME, limits::MEMBER_CAP_MAX as usize).await?;
         Ok(Arc::new(Self {
             group,
-            members: members.min(limits::MEMBER_CAP_MAX - ROOM),
+            members: members.min(limits::MEMBER_CAP_MAX - RESERVED_MEMBERSHIPS),
             cluster: Arc::clone(cluster),
             dialers: Arc::clone(dialers),
             joined: AtomicU64::new(0),

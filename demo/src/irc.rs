@@ -65,7 +65,7 @@ pub fn event(line: &[u8]) -> Option<Event> {
         return None;
     }
     if let Some(rest) = line.strip_prefix(b"===") {
-        return Some(announced(rest.trim_prefix(b" ")));
+        return Some(parse_announcement(rest.trim_prefix(b" ")));
     }
     let said = after_time(line).and_then(|rest| message(rest).or_else(|| action(rest)));
     Some(said.unwrap_or_else(|| Event::Notice { text: text(line) }))
@@ -154,7 +154,7 @@ fn action(rest: &[u8]) -> Option<Event> {
     })
 }
 
-fn announced(rest: &[u8]) -> Event {
+fn parse_announcement(rest: &[u8]) -> Event {
     let text = text(rest);
     let event = joined(&text)
         .or_else(|| left(&text))

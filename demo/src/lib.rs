@@ -60,7 +60,7 @@ const NO_USER_LIMITS: [&str; 7] = [
 ];
 
 /// Time in which all regions must have the same logs after the last line.
-const AGREE: Duration = Duration::from_secs(90);
+const CONVERGENCE_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// The result of a replay, before the check of the data folders.
 struct Played {
@@ -95,7 +95,7 @@ pub async fn run(args: &ArgMatches, json: bool, files: PageFiles) -> anyhow::Res
         folder: folder.path().to_owned(),
         flags: NO_USER_LIMITS.map(str::to_owned).to_vec(),
     };
-    say(
+    print_status(
         json,
         format_args!(
             "starting {} regions with {} nodes each",
@@ -116,18 +116,18 @@ pub async fn run(args: &ArgMatches, json: bool, files: PageFiles) -> anyhow::Res
         error = supervisor.watch() => Err(error),
         played = play(&options, cluster, logs, &wan, json, files) => played.map(Some),
     };
-    say(json, format_args!("stopping the nodes"));
+    print_status(json, format_args!("stopping the nodes"));
     let ended = supervisor.stop().await;
     let Some(played) = played? else {
         ended?;
         return stopped(&options);
     };
     ended?;
-    let report = conclude(&options, played)?;
+    let report = final_report(&options, played)?;
     print(&options, &report, json)
 }
 
-fn say(json: bool, what: std::fmt::Arguments<'_>) {
+fn print_status(json: bool, what: std::fmt::Arguments<'_>) {
     if !json {
         eprintln!("{what}");
     }
@@ -192,10 +192,10 @@ async fn play(
     let mut problems = replay.refused.lock().clone();
     // A refused message is missing in all regions, so waiting for it is pointless.
     if problems.is_empty() {
-        if let Err(error) = observers.all_seen(&replay, AGREE).await {
+        if let Err(error) = observers.all_seen(&replay, CONVERGENCE_TIMEOUT).await {
             problems.push(format!("{error:#}"));
         }
-        if let Err(error) = verify::agree(&cluster, &replay, AGREE).await {
+        if let Err(error) = verify::agree(&cluster, &replay, CONVERGENCE_TIMEOUT).await {
             problems.push(format!("{error:#}"));
         }
     }
@@ -212,11 +212,11 @@ async fn play(
             None => "all regions agree",
             Some(problem) => problem,
         };
-        say(
+        print_status(
             json,
             format_args!("replayed in {:.1} s; {verdict}", replay_time.as_secs_f64()),
         );
-        say(json, format_args!("Ctrl-C stops everything"));
+        print_status(json, format_args!("Ctrl-C stops everything"));
         match crowd_tasks {
             Some(mut crowd_tasks) => crowd_tasks.failed().await?,
             None => std::future::pending::<()>().await,
@@ -227,7 +227,7 @@ async fn play(
 }
 
 /// Checks the data folders and creates the report.
-fn conclude(options: &Options, played: Played) -> anyhow::Result<Report> {
+fn final_report(options: &Options, played: Played) -> anyhow::Result<Report> {
     let Played {
         replay,
         replay_time,

@@ -14,7 +14,7 @@ use super::crowd::Crowd;
 use super::regions;
 use super::replay::Replay;
 
-const EVERY: Duration = Duration::from_millis(200);
+const UPDATE_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The progress bars. Dropping this removes them. Without a terminal, nothing is shown.
 pub(super) struct Progress {
@@ -47,7 +47,7 @@ impl Progress {
         });
         let replay = Arc::clone(replay);
         let task = tokio::spawn(async move {
-            let mut ticks = interval(EVERY);
+            let mut ticks = interval(UPDATE_INTERVAL);
             loop {
                 ticks.tick().await;
                 whole.set_position(replay.progress().0);

@@ -70,11 +70,11 @@ use output::{ReaderGone, note, print_without_waiting};
 use signals::StopSignals;
 
 /// The default admin address.
-const AT_ADMIN: &str = "127.0.0.1:7445";
+const DEFAULT_ADMIN_ADDRESS: &str = "127.0.0.1:7445";
 /// Timeout for connecting to each address of the admin API.
 const CONNECT_WAIT: Duration = Duration::from_secs(2);
 /// How long an exiting command waits for threads that are still working.
-const RUNTIME_END: Duration = Duration::from_secs(2);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The exit code of a node that an operator removed. The systemd unit does not restart it.
 const EXIT_REMOVED: u8 = 3;
@@ -116,7 +116,7 @@ pub fn main() -> ExitCode {
         run(&command().get_matches(), signals).await
     });
     // Limit the wait, because a name that does not resolve can occupy a thread for many seconds.
-    runtime.shutdown_timeout(RUNTIME_END);
+    runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
     match ended {
         Ok(()) => ExitCode::SUCCESS,
         // The reader of the output has closed the pipe, as `head` does.
@@ -163,7 +163,7 @@ fn connection_flags() -> [Arg; 2] {
             .long("at-admin")
             .global(true)
             .env("FOLKMOOT_AT_ADMIN")
-            .default_value(AT_ADMIN)
+            .default_value(DEFAULT_ADMIN_ADDRESS)
             .help("Admin address of the node to ask, as HOST:PORT, or the https:// address of the app with a key in FOLKMOOT_KEY. After `folkmoot login`, the default is that cluster"),
         Arg::new("fingerprint")
             .long("fingerprint")
@@ -266,15 +266,15 @@ async fn admin_client(matches: &ArgMatches) -> anyhow::Result<AdminClient> {
         None => match own_admin() {
             Some(own) => own,
             // A script with a key must not act with the login of a person.
-            None if login::key_of_script().is_some() => AT_ADMIN.to_owned(),
+            None if login::key_of_script().is_some() => DEFAULT_ADMIN_ADDRESS.to_owned(),
             None => match login::saved_client(matches)? {
                 Some(api) => return Ok(api),
-                None => AT_ADMIN.to_owned(),
+                None => DEFAULT_ADMIN_ADDRESS.to_owned(),
             },
         },
     };
     let found = tokio::net::lookup_host(&at).await.with_context(|| {
-        format!("--at-admin must be a host and a port, such as {AT_ADMIN}, not {at}")
+        format!("--at-admin must be a host and a port, such as {DEFAULT_ADMIN_ADDRESS}, not {at}")
     })?;
     let found: Vec<SocketAddr> = found.collect();
     let mut addr = *found

@@ -22,7 +22,7 @@ const NEAR: Duration = Duration::from_millis(12);
 /// Round trips until a WebSocket is open: for TCP, for TLS and for the upgrade.
 const OPEN_ROUND_TRIPS: u32 = 3;
 /// Interval between checks whether a region is cut off.
-const LOOK: Duration = Duration::from_millis(100);
+const CUT_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Connects the page's WebSocket to a region. If none is given, it acts like the cluster's host
 /// name, and picks the last reachable region, which is not the nearest.
@@ -63,6 +63,6 @@ pub(super) async fn connect(
 /// Waits until a region is cut off.
 async fn cut(wan: &Wan, region: usize) {
     while !wan.is_cut(region) {
-        sleep(LOOK).await;
+        sleep(CUT_CHECK_INTERVAL).await;
     }
 }

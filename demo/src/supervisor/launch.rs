@@ -13,7 +13,7 @@ use serde_json::json;
 use super::process::Process;
 
 /// A node that does not answer within this time is not ready.
-const ANSWER: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The settings with which a node is started. The caller supplies the command: the program
 /// `folkmoot`, or a wrapper that executes it, for example in another network or with another clock.
@@ -90,7 +90,7 @@ impl Launch {
     /// The reasons why it is not.
     pub async fn ready(&self) -> Result<(), String> {
         static HTTP: LazyLock<reqwest::Result<reqwest::Client>> = LazyLock::new(|| {
-            let http = reqwest::Client::builder().no_proxy().timeout(ANSWER);
+            let http = reqwest::Client::builder().no_proxy().timeout(TIMEOUT);
             // No connection pool: a pooled connection may lead to a node that has been killed
             // since.
             http.pool_max_idle_per_host(0).build()

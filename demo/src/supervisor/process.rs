@@ -12,12 +12,12 @@ use rustix::process::{Pid, Signal, getppid, kill_process};
 use tokio::time::sleep;
 
 /// A process that takes longer than this to stop is killed.
-const GRACE: Duration = Duration::from_secs(20);
+const STOP_TIMEOUT: Duration = Duration::from_secs(20);
 /// Interval between checks whether a process has ended. It is short, because benchmarks time what
 /// follows a kill.
 const END_POLL: Duration = Duration::from_millis(1);
 /// Processes that are not ready after this time have failed.
-const READY: Duration = Duration::from_secs(60);
+const READY_TIMEOUT: Duration = Duration::from_secs(60);
 const READY_POLL: Duration = Duration::from_millis(50);
 /// Size of the part of a log that an error shows, in bytes.
 const LOG_TAIL: u64 = 4_000;
@@ -124,12 +124,12 @@ impl Process {
     async fn end_with(&mut self, signal: Signal) -> anyhow::Result<()> {
         // An error means that it has already ended.
         let _ = self.signal(signal);
-        let deadline = Instant::now() + GRACE;
+        let deadline = Instant::now() + STOP_TIMEOUT;
         while self.ended().is_none() {
             if Instant::now() > deadline {
                 self.child.kill()?;
                 let (name, log) = (self.name(), self.log_tail());
-                bail!("killed {name}, because it did not stop within {GRACE:?}\n{log}");
+                bail!("killed {name}, because it did not stop within {STOP_TIMEOUT:?}\n{log}");
             }
             sleep(END_POLL).await;
         }
@@ -154,7 +154,7 @@ impl Drop for Process {
     fn drop(&mut self) {
         let _ = self.child.kill();
         // The wait has a deadline, because a process that is blocked on a frozen disk does not end.
-        let deadline = Instant::now() + GRACE;
+        let deadline = Instant::now() + STOP_TIMEOUT;
         while self.ended().is_none() && Instant::now() < deadline {
             std::thread::sleep(END_POLL);
         }
@@ -182,7 +182,7 @@ pub async fn until<F>(
 where
     F: Future<Output = anyhow::Result<Option<String>>>,
 {
-    let deadline = Instant::now() + READY;
+    let deadline = Instant::now() + READY_TIMEOUT;
     loop {
         processes.iter_mut().try_for_each(Process::must_run)?;
         let why = match missing().await {
@@ -192,7 +192,7 @@ where
         };
         if Instant::now() > deadline {
             let logs: String = processes.iter().map(Process::log_tail).collect();
-            bail!("not ready after {READY:?}: {why}\n{logs}");
+            bail!("not ready after {READY_TIMEOUT:?}: {why}\n{logs}");
         }
         sleep(READY_POLL).await;
     }

@@ -21,7 +21,7 @@ pub use folkmoot_node_core::roles::{Right, Role, has_owner, role_of};
 
 /// How long a change waits for this node's replica of the meta state. Also the timeout for requests
 /// to a person's home in `set_role`.
-const COPY_WAIT: Duration = Duration::from_secs(2);
+const REPLICA_WAIT: Duration = Duration::from_secs(2);
 
 /// The rights that a caller keeps while their sign-in cannot be checked, because the console is
 /// needed most during an outage.
@@ -91,7 +91,7 @@ impl Caller {
             return Ok(());
         }
         if self.role.may(right) {
-            return Err(unchecked());
+            return Err(sign_in_unverifiable());
         }
         let roles: Vec<&str> = right.roles().iter().map(|role| role.name()).collect();
         let (own, needed) = (self.role.name(), roles.join(" or "));
@@ -108,7 +108,7 @@ impl Caller {
         self.require(right)?;
         let begins = |start: &&str| action.is_some_and(|action| action.starts_with(*start));
         match !self.is_checked && LASTING_ACTIONS.iter().any(begins) {
-            true => Err(unchecked()),
+            true => Err(sign_in_unverifiable()),
             false => Ok(()),
         }
     }
@@ -186,7 +186,7 @@ pub fn creator_name(creator: Option<&Creator>) -> Option<String> {
 }
 
 /// The error for a caller whose sign-in cannot be checked.
-fn unchecked() -> Fault {
+fn sign_in_unverifiable() -> Fault {
     let detail = "your home region does not answer, so nobody can tell whether you are still signed in. Until it does, you can only operate the cluster: use the commands on the machine of a node for the rest";
     Fault::new(Code::Unavailable, detail)
 }
@@ -265,7 +265,7 @@ pub async fn set_role(
     let cluster_port = &*running.node.cluster.cluster_port;
     // An owner must be able to give a role while the home of the person is unreachable.
     if role.is_some()
-        && let read = tokio::time::timeout(COPY_WAIT, kinds::person(cluster_port, user))
+        && let read = tokio::time::timeout(REPLICA_WAIT, kinds::person(cluster_port, user))
         && read
             .await
             .is_ok_and(|person| person.is_ok_and(|person| person.until_ms > 0))
@@ -282,7 +282,7 @@ pub async fn set_role(
     // If the person is disabled, mark the role accordingly. If their home is too slow, `keep_marks`
     // does so later.
     let marked = mark_if_disabled(cluster_port, user);
-    let _ = tokio::time::timeout(COPY_WAIT, marked).await;
+    let _ = tokio::time::timeout(REPLICA_WAIT, marked).await;
     Ok(())
 }
 
@@ -293,6 +293,6 @@ pub async fn change(running: &Running, op: Op) -> Result<(), Fault> {
     let outcome = cluster_port.change_cluster(op).await?;
     let copied = cluster_port.placement_newer_than(outcome.version.saturating_sub(1));
     // The change is committed even if this node's replica takes longer to get it.
-    let _ = tokio::time::timeout(COPY_WAIT, copied).await;
+    let _ = tokio::time::timeout(REPLICA_WAIT, copied).await;
     Ok(())
 }

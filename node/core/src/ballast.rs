@@ -17,7 +17,7 @@ const MB: u64 = 1_000_000;
 /// store needs more working space.
 const SIZES: (u64, u64) = (8 * MB, 512 * MB);
 /// Interval between two checks of the free disk space.
-const EVERY: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Number of disk checks between two adjustments of the file's size to the store's.
 const LOOKS_TO_RESIZE: u32 = 60;
 
@@ -71,7 +71,7 @@ impl Ballast {
                     tracing::debug!(%error, "cannot create the ballast file");
                 }
             }
-            tokio::time::sleep_until(node.cluster.view.next_beat(EVERY)).await;
+            tokio::time::sleep_until(node.cluster.view.next_beat(CHECK_INTERVAL)).await;
         }
     }
 

@@ -12,7 +12,7 @@ use rustix::fs::statvfs;
 use crate::node::Node;
 
 /// Time between two measurements.
-const EVERY: Duration = Duration::from_secs(1);
+const MEASURE_INTERVAL: Duration = Duration::from_secs(1);
 const GB: u64 = 1_000_000_000;
 /// `KEY` is the gossip key for the disk's state. `SHORT` and `ENOUGH` are its values.
 const KEY: &str = "disk";
@@ -80,7 +80,7 @@ impl DiskReserve {
             let nodes = placement.nodes().map(|(id, _)| id);
             view.set_short_of_disk(nodes.filter(reports_short).collect());
             drop(placement);
-            tokio::time::sleep_until(view.next_beat(EVERY)).await;
+            tokio::time::sleep_until(view.next_beat(MEASURE_INTERVAL)).await;
         }
     }
 

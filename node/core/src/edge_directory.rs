@@ -17,7 +17,7 @@ use crate::machine_load::{ProcessorLoad, free_disk_percent};
 use crate::node::Node;
 
 /// Time between two updates.
-const EVERY: Duration = Duration::from_secs(1);
+const UPDATE_INTERVAL: Duration = Duration::from_secs(1);
 /// A change of the load by this many percent of the node's capacity is published immediately.
 const NEWS_PERCENT: u32 = 5;
 /// Number of updates after which the node publishes smaller changes too.
@@ -94,7 +94,7 @@ impl DirectoryKeeper {
             };
             self.steering
                 .update(directory(&self.node, self.node.cluster.me(), load));
-            sleep_until(self.node.cluster.view.next_beat(EVERY)).await;
+            sleep_until(self.node.cluster.view.next_beat(UPDATE_INTERVAL)).await;
         }
     }
 

@@ -13,7 +13,7 @@ use rustix::thread::{disable_transparent_huge_pages, transparent_huge_pages_are_
 /// The resident anonymous memory from which a process gets huge pages, in KiB.
 const LARGE_KIB: u64 = 256 * 1024;
 /// Interval between two checks of that memory.
-const EVERY: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Turns huge pages off for this process at once. The returned future turns them on again when the
 /// heap is large. Returns `None` if the system refuses, or the operator has turned them off.
@@ -25,7 +25,7 @@ pub fn postpone() -> Option<impl Future<Output = ()>> {
     disable_transparent_huge_pages(true).ok()?;
     Some(async {
         while std::fs::read_to_string("/proc/self/status").is_ok_and(|status| is_small(&status)) {
-            tokio::time::sleep(EVERY).await;
+            tokio::time::sleep(CHECK_INTERVAL).await;
         }
         if let Err(error) = disable_transparent_huge_pages(false) {
             tracing::warn!(%error, "cannot turn on huge pages, which costs some speed");

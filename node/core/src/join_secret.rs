@@ -35,7 +35,7 @@ const BODY_MAX: usize = 1_024;
 /// Maximum number of attempts by a new node. It retries because the cluster's first node may still
 /// be starting.
 const ATTEMPTS: u32 = 60;
-const PAUSE: Duration = Duration::from_secs(2);
+const RETRY_DELAY: Duration = Duration::from_secs(2);
 const ANSWER_WAIT: Duration = Duration::from_secs(10);
 
 #[derive(Serialize, Deserialize)]
@@ -109,7 +109,7 @@ impl JoinSecret {
             }
             refusal.map_or(Ok(()), Err)?;
             tracing::info!("no node in `join` can admit this one yet: asking again");
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(RETRY_DELAY).await;
         }
         bail!(
             "no node in `join` answers: with `join_secret`, this node must also reach their TCP port"

@@ -13,25 +13,25 @@ use tokio::time::sleep_until;
 use crate::node::Node;
 
 /// Time between two messages to the other nodes.
-const EVERY: Duration = Duration::from_secs(10);
+const BROADCAST_INTERVAL: Duration = Duration::from_secs(10);
 /// Maximum number of medians in one message. The rest follow in the next message.
 const MEDIANS_MAX: usize = 1_000;
 
 /// Sends the changed medians to the other nodes at intervals, until the future is dropped.
 pub(crate) async fn share(node: Arc<Node>, steering: Arc<Steering>) {
     loop {
-        sleep_until(node.cluster.view.next_beat(EVERY)).await;
+        sleep_until(node.cluster.view.next_beat(BROADCAST_INTERVAL)).await;
         let changed = steering.take_changed(MEDIANS_MAX);
         if !changed.is_empty() {
             let medians = changed.into_iter().map(NetworkMedian::from).collect();
-            tell(&node, NetworkMedians { medians }).await;
+            broadcast_medians(&node, NetworkMedians { medians }).await;
         }
     }
 }
 
 /// Sends the medians to all other live nodes, without retries. A node that misses them gets
 /// measurements from its own clients too.
-async fn tell(node: &Node, medians: NetworkMedians) {
+async fn broadcast_medians(node: &Node, medians: NetworkMedians) {
     let cluster = &node.cluster;
     let me = cluster.me();
     let placement = cluster.view.placement();

@@ -138,14 +138,14 @@ struct Named {
 impl Named {
     fn new(name: &str) -> Self {
         Self {
-            name: composed(name),
+            name: to_nfc(name),
             groups: Vec::new(),
             dissolved: Vec::new(),
         }
     }
 
     fn is(&self, name: &str) -> bool {
-        composed(name) == self.name
+        to_nfc(name) == self.name
     }
 
     fn add(&mut self, group: GroupId, is_dissolved: bool) {
@@ -184,7 +184,7 @@ impl Named {
 }
 
 /// Normalizes a name to NFC, because some systems write `å` as an `a` with a separate ring.
-fn composed(name: &str) -> String {
+fn to_nfc(name: &str) -> String {
     let normalizer = ComposingNormalizerBorrowed::new_nfc();
     normalizer.normalize(name).into_owned()
 }

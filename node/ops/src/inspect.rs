@@ -19,7 +19,7 @@ use folkmoot_replication::state_ranges;
 /// Records per read.
 const PAGE: usize = 1_024;
 /// The report lists at most this many problems per shard and only counts the others.
-const LISTED: usize = 20;
+const LISTED_PROBLEMS_MAX: usize = 20;
 
 /// The result for one shard.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
@@ -38,7 +38,7 @@ pub struct Found {
     pub rows: u64,
     /// Entries in the Raft log.
     pub raft_entries: u64,
-    /// The first `LISTED` problems.
+    /// The first `LISTED_PROBLEMS_MAX` problems.
     pub problems: Vec<String>,
     /// The total number of problems, including those that are not listed.
     pub wrong: u64,
@@ -47,7 +47,7 @@ pub struct Found {
 impl Found {
     fn problem(&mut self, what: impl ToString) {
         self.wrong += 1;
-        if self.problems.len() < LISTED {
+        if self.problems.len() < LISTED_PROBLEMS_MAX {
             self.problems.push(what.to_string());
         }
     }

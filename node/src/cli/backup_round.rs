@@ -13,8 +13,8 @@ use super::table;
 
 /// Interval between two requests for the progress.
 const POLL: Duration = Duration::from_millis(200);
-/// The maximum number of requests for a round: in total, such as while shards have no leader, and
-/// of those that end with errors.
+/// Limits for requesting a backup round: the total number of attempts (such as while shards have no
+/// leader), and the number of attempts that may end with errors.
 const ATTEMPTS: (u32, u32) = (15, 2);
 /// Maximum number of further rounds to wait until the saved time can be restored from the newest
 /// states.

@@ -25,7 +25,7 @@ use input::Input;
 /// Maximum number of unacknowledged messages. Further input has to wait.
 const UNANSWERED_MAX: usize = 64;
 /// After this time without a response, the command tells the user that it is waiting.
-const PATIENCE: Duration = Duration::from_secs(5);
+const WAITING_NOTICE_AFTER: Duration = Duration::from_secs(5);
 
 /// Chat in a group; /me ACTION describes an action, /nick NICK changes your nick, /quit
 /// ends
@@ -86,10 +86,10 @@ pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
     }
 }
 
-/// Awaits `work`, and prints a note if it takes longer than `PATIENCE`.
+/// Awaits `work`, and prints a note if it takes longer than `WAITING_NOTICE_AFTER`.
 async fn noting_delay<T>(work: impl Future<Output = T>) -> T {
     let mut work = pin!(work);
-    if let Ok(done) = timeout(PATIENCE, &mut work).await {
+    if let Ok(done) = timeout(WAITING_NOTICE_AFTER, &mut work).await {
         return done;
     }
     note!("! waiting for the cluster: `folkmoot status` says what it lacks");

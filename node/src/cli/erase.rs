@@ -15,9 +15,9 @@ use super::views::{self, PERSON_HELP, WithReason};
 use super::{erasure_status, table};
 
 /// Interval between two progress requests with `--wait`.
-const ASK_EVERY: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Number of consecutive failed requests after which `--wait` gives up.
-const FAILURES: u32 = 10;
+const FAILURES_MAX: u32 = 10;
 
 // The flags that both commands have.
 #[derive(Args)]
@@ -140,9 +140,9 @@ async fn report(
                 Ok(())
             };
         }
-        sleep(ASK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
         match api.read::<PersonSweep>(&path, &[]).await {
-            Err(_) if failures < FAILURES => failures += 1,
+            Err(_) if failures < FAILURES_MAX => failures += 1,
             newer => {
                 (answer, failures) = (newer.context("it goes on, but its progress is unknown")?, 0)
             }

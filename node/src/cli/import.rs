@@ -34,9 +34,9 @@ const GUESTS: [(&str, Guests); 3] = [
 ];
 const ABOUT_GUESTS: &str = "`keep` leaves guests in their channels, and makes all public channels closed groups; \
     `disable` treats them as deleted people; `promote` lets them join all public channels";
-/// `POLL` is the interval between checks of whether another import has ended. `PROGRESS_EVERY` is
-/// the interval between progress reports.
+/// Interval between checks of whether another import has ended.
 const POLL: Duration = Duration::from_secs(1);
+/// Interval between progress reports.
 const PROGRESS_EVERY: Duration = Duration::from_secs(10);
 
 #[derive(Args)]

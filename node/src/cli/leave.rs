@@ -138,14 +138,14 @@ pub(super) async fn remove(
     let path = format!("/v1/nodes/{node}/remove?accept_loss={accepts_loss}");
     let reply = api.submit::<RemovedNode>(&path, &()).await;
     // The same command in another terminal may have been faster.
-    if reply.is_err() && matches!(listed(api, node).await, Ok(None)) {
+    if reply.is_err() && matches!(find_node(api, node).await, Ok(None)) {
         return Ok(serde_json::to_value(RemovedNode { node, left: true })?);
     }
     Ok(reply?.json)
 }
 
 /// The node with this number, unless it has left.
-async fn listed(api: &AdminClient, number: u32) -> anyhow::Result<Option<ListedNode>> {
+async fn find_node(api: &AdminClient, number: u32) -> anyhow::Result<Option<ListedNode>> {
     let nodes = api.read::<NodeList>("/v1/nodes", &[]).await?.body.nodes;
     Ok(nodes.into_iter().find(|node| node.named.node == number))
 }
@@ -154,7 +154,7 @@ async fn listed(api: &AdminClient, number: u32) -> anyhow::Result<Option<ListedN
 async fn wait(api: &AdminClient, number: u32) -> anyhow::Result<()> {
     let (mut last, mut same_polls, mut stopped_polls) = (None, 0, 0);
     loop {
-        let found = listed(api, number).await?;
+        let found = find_node(api, number).await?;
         let found = found.as_ref();
         // A node that is no longer listed has no replicas either.
         let left = found.map_or(0, |node| node.replicas);
@@ -189,7 +189,7 @@ async fn wait(api: &AdminClient, number: u32) -> anyhow::Result<()> {
 /// removal then refuses to lose the remaining files.
 async fn wait_for_files(api: &AdminClient, number: u32) -> anyhow::Result<()> {
     let (mut fewest, mut same_polls) = (usize::MAX, 0);
-    while let Some(left @ 1..) = listed(api, number)
+    while let Some(left @ 1..) = find_node(api, number)
         .await?
         .and_then(|node| node.files_to_hand_over)
     {

@@ -13,7 +13,7 @@ use folkmoot_ops::{
 };
 
 /// Interval between two requests for new entries with `--follow`.
-const EVERY: Duration = Duration::from_millis(500);
+const FOLLOW_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Print the log of a group, from a running node or from the folder of a stopped one
 #[derive(Args)]
@@ -79,7 +79,7 @@ pub(super) async fn run(api: &AdminClient, flags: Flags) -> anyhow::Result<()> {
             if !flags.follow {
                 return Ok(());
             }
-            tokio::time::sleep(EVERY).await;
+            tokio::time::sleep(FOLLOW_INTERVAL).await;
         }
     }
 }

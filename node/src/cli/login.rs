@@ -20,7 +20,7 @@ use super::table;
 
 const FILE: &str = "login.json";
 /// Interval at which `login` asks whether the person has confirmed the code.
-const ASK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Maximum number of consecutive failed requests while `login` waits for the confirmation.
 const FAILURES_MAX: u32 = 5;
 
@@ -134,7 +134,7 @@ pub(super) async fn login(flags: Flags) -> anyhow::Result<()> {
     );
     let mut failures = 0;
     loop {
-        tokio::time::sleep(ASK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         match api.submit::<LoginCode>("/v1/logins", &request).await {
             Ok(reply) if reply.body.confirmed => break,
             Ok(_) => failures = 0,

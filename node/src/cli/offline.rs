@@ -146,7 +146,7 @@ impl Stopped {
             (false, true) => "the folder is not damaged, and the node may start again",
             (false, false) => "the folder is not damaged, and was not changed",
         };
-        tell(json, what, &[], None)
+        report(json, what, &[], None)
     }
 
     fn repair_with(&self) -> String {
@@ -214,7 +214,7 @@ fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
     match stopped.open()? {
         Err(why) => {
             let first = stopped.folder.first_meta()?;
-            refuse(&losses_of_all(&stopped.identity, first.as_ref()), accept)?;
+            refuse_unaccepted_losses(&losses_of_all(&stopped.identity, first.as_ref()), accept)?;
             ensure!(
                 !stopped.identity.founder,
                 "this node has created the cluster, and would create it again with an empty store. If the other nodes work without it, let a new node join and decommission this one. Otherwise restore a backup"
@@ -241,7 +241,7 @@ fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
                 note!("cannot open the journal ({why}): leaving out the Raft logs of all shards");
                 lost.extend(losses_of_journal(&found));
             }
-            refuse(&lost, accept)?;
+            refuse_unaccepted_losses(&lost, accept)?;
             let meta = found
                 .iter()
                 .find(|found| ShardId(found.shard) == ShardId::META);
@@ -263,7 +263,7 @@ fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
         }
     }
     let aside = places.aside.display().to_string();
-    tell(
+    report(
         json,
         "Start the node. It fetches the missing data from the other nodes, and votes again when it has caught up",
         &shards,
@@ -271,7 +271,7 @@ fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
     )
 }
 
-fn refuse(losses: &[String], accept: bool) -> anyhow::Result<()> {
+fn refuse_unaccepted_losses(losses: &[String], accept: bool) -> anyhow::Result<()> {
     if losses.is_empty() || accept {
         return Ok(());
     }
@@ -281,7 +281,7 @@ fn refuse(losses: &[String], accept: bool) -> anyhow::Result<()> {
     )
 }
 
-fn tell(json: bool, what: &str, shards: &[u32], aside: Option<String>) -> anyhow::Result<()> {
+fn report(json: bool, what: &str, shards: &[u32], aside: Option<String>) -> anyhow::Result<()> {
     if json {
         return json_lines(&json!({ "done": what, "shards": shards, "aside": aside }));
     }

@@ -15,7 +15,7 @@ use super::output::{json_lines, note, out, print_without_waiting};
 
 const ADVICE: &str = "Open it to become an owner of this server. It works once, for a day";
 /// The first and the maximum delay between attempts to store the link while the cluster starts.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(5));
+const RETRY_DELAYS: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(5));
 
 pub(super) fn command() -> Command {
     Command::new("owner")
@@ -44,13 +44,13 @@ pub(super) async fn print_first_link(running: Arc<Running>) {
         tracing::warn!("this server has no owner yet: get the link with `sudo folkmoot owner`");
         return;
     }
-    let mut pause = PAUSES.0;
+    let mut pause = RETRY_DELAYS.0;
     while lacks_owner() {
         if let Ok(link) = running.sign_in.owner_link(None).await {
             let text = format!("the owner's link: {}\n{ADVICE}", link.url);
             return print_without_waiting(std::io::stdout(), &text);
         }
         sleep(pause).await;
-        pause = (pause * 2).min(PAUSES.1);
+        pause = (pause * 2).min(RETRY_DELAYS.1);
     }
 }

@@ -201,6 +201,7 @@ pub(super) async fn run(api: &AdminClient, action: Action) -> anyhow::Result<()>
     }
 }
 
+/// Submits `request`, then prints the JSON response with `--json`, or else the text `done`.
 async fn act<T: DeserializeOwned>(
     api: &AdminClient,
     path: &str,

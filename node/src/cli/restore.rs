@@ -29,7 +29,7 @@ use super::output::{end_progress, json_lines, note, out, progress, shell_word};
 use super::signals::StopSignals;
 use super::{start, table};
 
-const FOR_A_SERVICE: &str =
+const SERVICE_HINT: &str =
     "With the package, make that file /etc/folkmoot/folkmoot.toml, and start the service instead";
 
 /// The whole configuration of a copy that runs beside the real cluster, apart from its folder and
@@ -46,7 +46,7 @@ const COPY_CONFIG: [(&str, &str); 8] = [
     ("log", "error"),
 ];
 
-const OTHER_PLACES: &str = "This is about `media` or `s3_bucket` of the restored node, not about the backup. Choose a folder with --media DIR --s3-bucket '', the data folder with --media '' --s3-bucket '', or a bucket with --s3-bucket, --s3-endpoint, --s3-key-id and --s3-secret";
+const MEDIA_LOCATION_HINT: &str = "This is about `media` or `s3_bucket` of the restored node, not about the backup. Choose a folder with --media DIR --s3-bucket '', the data folder with --media '' --s3-bucket '', or a bucket with --s3-bucket, --s3-endpoint, --s3-key-id and --s3-secret";
 
 /// Bring a cluster back from its backup, as it was at any second
 #[derive(Args)]
@@ -400,7 +400,7 @@ fn print_next_steps(folder: &Folder, content: &str) -> anyhow::Result<()> {
     out!("{} has {content}. Next:", folder.path().display())?;
     out!("  folkmoot start --config {}", shell_word(&file))?;
     out!("  folkmoot restore --go-live")?;
-    note!("{FOR_A_SERVICE}");
+    note!("{SERVICE_HINT}");
     Ok(())
 }
 
@@ -583,7 +583,7 @@ async fn configure(
         config = write_and_load(folder, &keys)?;
         place = for_restore::place_for_files(&config, folder).await;
     }
-    let place = place.map_err(|error| anyhow!("{error:#}\n{OTHER_PLACES}"))?;
+    let place = place.map_err(|error| anyhow!("{error:#}\n{MEDIA_LOCATION_HINT}"))?;
     Ok((config, place))
 }
 

@@ -30,12 +30,12 @@ use folkmoot_ops::Kind;
 
 /// How long a node keeps running after its removal from the cluster. The command that removed it
 /// may still be waiting for its response, which the audit log can delay by up to two seconds.
-const LAST_ANSWER: Duration = Duration::from_secs(4);
+const LINGER_AFTER_REMOVAL: Duration = Duration::from_secs(4);
 /// Maximum number of log lines that are queued for a slow reader. The node drops further lines.
 const LOG_LINES: usize = 10_000;
 /// How long a temporary node may take to finish starting after a stop signal, so that it can then
 /// leave the cluster.
-const FINISH_START: Duration = Duration::from_secs(10);
+const FINISH_START_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Reads the configuration from the flags, the environment and the file of a command.
 pub(super) fn config(args: &ArgMatches) -> anyhow::Result<Config> {
@@ -65,7 +65,7 @@ pub(super) fn layers(args: &ArgMatches) -> Layers {
 /// Sets up logging to stderr on a separate thread, so that a full disk, a closed terminal or a
 /// stalled reader only loses log lines, and never blocks the node. Dropping the returned guard
 /// flushes the remaining lines.
-fn trace(config: &Config, sampler: Option<Sampler>) -> anyhow::Result<WorkerGuard> {
+fn init_logging(config: &Config, sampler: Option<Sampler>) -> anyhow::Result<WorkerGuard> {
     let level = if sampler.is_some() { "trace" } else { "off" };
     let filter = log_filter::parse(config.text("log")).context("log: invalid filter")?;
     let filter = filter.add_directive(format!("{}={level}", spans::TARGET).parse()?);
@@ -118,7 +118,7 @@ pub(super) async fn run_node(
     mut signals: StopSignals,
 ) -> anyhow::Result<()> {
     let (sampler, exporter) = traces::of(&config)?.unzip();
-    let _log = trace(&config, sampler)?;
+    let _log = init_logging(&config, sampler)?;
     for note in config.notes() {
         tracing::warn!("{note}");
     }
@@ -220,7 +220,7 @@ async fn boot_unless_stopped(
     if config.is_on("temporary") {
         tokio::select! {
             () = signals.received() => {}
-            started = timeout(FINISH_START, starting) => match started {
+            started = timeout(FINISH_START_TIMEOUT, starting) => match started {
                 Ok(started) => started?.0.stop().await?,
                 Err(_) => tracing::warn!("the start takes too long: if this node has joined, the cluster removes it after a day"),
             },
@@ -239,7 +239,7 @@ async fn until_end(running: &boot::Running, signals: &mut StopSignals) -> anyhow
         }
         removed = running.node.removed() => {
             running.give_up_ca_key();
-            tokio::time::sleep(LAST_ANSWER).await;
+            tokio::time::sleep(LINGER_AFTER_REMOVAL).await;
             return Err(removed.into());
         }
         () = signals.received() => {}

@@ -29,7 +29,7 @@ use super::state::{Admin, AdminState, Answer};
 use crate::access::Caller;
 
 /// Timeout for a node's test write and read of an object in the backup.
-const TRY_OUT_WAIT: Duration = Duration::from_secs(60);
+const TEST_TIMEOUT: Duration = Duration::from_secs(60);
 /// Maximum combined length of a backup's URL and access key, in bytes.
 const LOCATION_MAX: usize = 2_048;
 
@@ -192,7 +192,7 @@ async fn try_out_everywhere(cluster: &Cluster, settings: &Settings) -> Result<()
     let mut trials = Vec::new();
     for node in &nodes {
         let trial =
-            questions::ask::<Option<String>>(cluster, *node, TRY_OUT, settings, TRY_OUT_WAIT);
+            questions::ask::<Option<String>>(cluster, *node, TRY_OUT, settings, TEST_TIMEOUT);
         trials.push(trial);
     }
     for (node, answer) in nodes.iter().zip(join_all(trials).await) {

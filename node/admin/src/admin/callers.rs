@@ -21,7 +21,7 @@ use crate::access::{Caller, Role, is_cut_off, role_of};
 use crate::api_keys::{self, bearer};
 
 /// Timeout for reading a person's data from a replica while their home region is unreachable.
-const COPY_WAIT: Duration = Duration::from_millis(500);
+const REPLICA_READ_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The port at which a request arrived.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -235,7 +235,7 @@ async fn check_sign_in(running: &Running, user: UserId, sign_in: SignedIn) -> Re
         return Err(Fault::new(Code::TokenExpired, detail));
     }
     let by_copy = running.sign_in.judge_sign_in(user, sign_in, false);
-    match timeout(COPY_WAIT, by_copy).await {
+    match timeout(REPLICA_READ_TIMEOUT, by_copy).await {
         Ok(Ok(Err(end))) => Err(ended(end)),
         _ => Ok(false),
     }

@@ -48,8 +48,8 @@ async fn list(running: &Running, group: GroupId) -> Result<DataCopies, Fault> {
         }
     }
     let jurisdiction = placement.jurisdiction(home).map(str::to_owned);
-    // They lie in the cluster's jurisdiction, as the operator has stated. Only a node's own
-    // `s3_bucket` can exist beside several, and is then abroad for some.
+    // The operator has stated that outside storage is in the cluster's jurisdiction. With several
+    // jurisdictions, only a node's own `s3_bucket` is allowed, and it is abroad for some users.
     let rests_abroad = jurisdiction.is_some() && placement.jurisdictions().len() > 1;
     for OutsideStorage { medium, name } in outside_storage::all(running) {
         let (content, detail) = match medium {
@@ -74,8 +74,8 @@ async fn list(running: &Running, group: GroupId) -> Result<DataCopies, Fault> {
     })
 }
 
-/// Marks the copies on `node` that may not rest there. Until a node has settled, its files can
-/// have deleted data, which no read shows.
+/// Lists the copies on `node`, and marks those stored outside the jurisdiction of `home`. Until a
+/// node has settled, its files can still contain deleted data, which is listed as remains.
 fn judge(placement: &Placement, home: RegionId, node: NodeId, found: NodeCopies) -> Vec<DataCopy> {
     let Some(name) = placement.node(node).map(|record| named(node, record)) else {
         return Vec::new();

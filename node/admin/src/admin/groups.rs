@@ -41,7 +41,7 @@ pub(super) async fn list(
     };
     let mut after = match query.after.as_str() {
         "" => Bytes::new(),
-        text => after(text)?,
+        text => decode_cursor(text)?,
     };
     let mut groups = Vec::new();
     // Skip the self groups, which are private to their users, the records and deleted groups.
@@ -286,7 +286,7 @@ async fn read_log(admin: &Admin, group: GroupId, query: &GroupLogQuery) -> Resul
 }
 
 /// Decodes the start of a page: a group, or the `next` value of the previous page.
-fn after(text: &str) -> Result<Bytes, Fault> {
+fn decode_cursor(text: &str) -> Result<Bytes, Fault> {
     match text.parse::<GroupId>() {
         Ok(group) => Ok(group.to_bytes()),
         Err(_) => hex::decode(text).map(Bytes::from).map_err(|_| {

@@ -35,7 +35,7 @@ pub(super) async fn show(admin: AdminState, Path(shard): Path<String>) -> Answer
             named: named(id, record),
             part: status
                 .as_ref()
-                .map_or(HolderPart::Silent, |one| part(id, one)),
+                .map_or(HolderPart::Silent, |one| holder_part(id, one)),
             upstream: status.as_ref().map(|one| one.upstream),
             version: status.as_ref().map(|one| one.followed),
             behind: status
@@ -59,7 +59,7 @@ async fn status_on(node: &Node, id: NodeId, shard: ShardId) -> Option<ShardStatu
     shards.find(|one| one.shard == shard.0)
 }
 
-fn part(node: NodeId, status: &ShardStatus) -> HolderPart {
+fn holder_part(node: NodeId, status: &ShardStatus) -> HolderPart {
     match status.voter {
         true if status.leader == node.0 => HolderPart::Leads,
         true if status.leader == 0 => HolderPart::VotesWithoutLeader,

@@ -122,7 +122,7 @@ async fn resolve(admin: &Admin, new: &NewHold) -> Result<RetentionHold, Fault> {
     Ok(hold)
 }
 
-fn named(cluster: &Cluster, name: &str) -> Result<RetentionHold, Fault> {
+fn find_hold(cluster: &Cluster, name: &str) -> Result<RetentionHold, Fault> {
     let hold = current(cluster)
         .holds
         .into_iter()
@@ -135,7 +135,7 @@ fn named(cluster: &Cluster, name: &str) -> Result<RetentionHold, Fault> {
 
 pub(super) async fn end(admin: AdminState, Path(name): Path<String>) -> Answer<EndedHold> {
     let cluster = &admin.running.node.cluster;
-    commit(cluster, Change::EndHold(named(cluster, &name)?.name)).await?;
+    commit(cluster, Change::EndHold(find_hold(cluster, &name)?.name)).await?;
     Ok(Json(EndedHold {
         hold: name,
         ended: true,
@@ -148,7 +148,7 @@ pub(super) async fn export(
     Path(name): Path<String>,
     _: Query<ExportReason>,
 ) -> Result<Download, Refusal> {
-    let hold = named(&admin.running.node.cluster, &name)?;
+    let hold = find_hold(&admin.running.node.cluster, &name)?;
     if caller.way != Way::Machine {
         let detail = "the export contains recalled messages and direct chats, which no role may read: run the command on the machine of a node";
         return Err(Fault::new(Code::Forbidden, detail).into());

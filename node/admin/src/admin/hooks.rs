@@ -49,12 +49,12 @@ pub(super) async fn add(
     let mut hook = admin.running.hooks.prepare(&url, kinds, &groups)?;
     hook.by = caller.as_creator(&admin.running);
     hook.without_direct_chats = groups.is_empty() && !direct_chats.unwrap_or(false);
-    hook.unread_after_seconds = setting(
+    hook.unread_after_seconds = checked_setting(
         "unread_after_seconds",
         unread_after_seconds,
         UNREAD_AFTER_MAX,
     )?;
-    hook.small_group = setting("small_group", small_group, SMALL_GROUP_MAX)?;
+    hook.small_group = checked_setting("small_group", small_group, SMALL_GROUP_MAX)?;
     check_kinds(&hook)?;
     check_may_manage(&caller, &hook)?;
     let direct_chats = gets_direct_chats(&hook);
@@ -75,7 +75,7 @@ pub(super) async fn add(
 }
 
 /// Checks the range of a setting. Returns 0, which selects the default, if it is missing.
-fn setting(name: &str, value: Option<u32>, max: u32) -> Result<u32, Fault> {
+fn checked_setting(name: &str, value: Option<u32>, max: u32) -> Result<u32, Fault> {
     if value.is_some_and(|value| !(1..=max).contains(&value)) {
         let detail = format!("{name}: must be between 1 and {max}");
         return Err(Fault::new(Code::Invalid, detail));

@@ -64,7 +64,7 @@ pub(super) fn is_handover_supported(running: &Running) -> bool {
 
 /// Describes the files that removing `node` now would lose, given its `answer` to [`ask`]. Returns
 /// `None` if no file would be lost.
-fn loss(running: &Running, node: NodeId, answer: &Result<usize, Fault>) -> Option<String> {
+fn describe_loss(running: &Running, node: NodeId, answer: &Result<usize, Fault>) -> Option<String> {
     let placement = running.placement();
     // A non-voting node must use a bucket from the start, so it has no files of its own.
     let has_no_files = placement.node(node).is_some_and(|record| record.no_votes)
@@ -83,20 +83,20 @@ fn loss(running: &Running, node: NodeId, answer: &Result<usize, Fault>) -> Optio
     }
 }
 
-/// Like [`loss`], but only if a drain would not prevent the loss. For example, a node that is down
-/// hands nothing over.
+/// Like [`describe_loss`], but only if a drain would not prevent the loss. For example, a node that
+/// is down hands nothing over.
 pub(super) fn loss_after_drain(
     running: &Running,
     node: NodeId,
     answer: &Result<usize, Fault>,
 ) -> Option<String> {
     let is_down = answer.is_err() && !running.node.cluster.reaches(node);
-    loss(running, node, answer).filter(|_| is_down || !is_handover_supported(running))
+    describe_loss(running, node, answer).filter(|_| is_down || !is_handover_supported(running))
 }
 
 /// Returns a warning if removing `node` now would lose files.
 pub(super) async fn removal_warning(running: &Running, node: NodeId) -> Option<String> {
-    let loss = loss(running, node, &ask(running, node).await)?;
+    let loss = describe_loss(running, node, &ask(running, node).await)?;
     Some(format!("{GIVES_UP} {loss}."))
 }
 
@@ -112,16 +112,16 @@ pub(super) async fn check_drain_loses_none(running: &Running, node: NodeId) -> R
         true => "Finish the upgrade of all nodes first",
         false => "Start the node so that it can hand them over",
     };
-    refuse(drain_warning(running, node).await, advice)
+    refuse_if_warned(drain_warning(running, node).await, advice)
 }
 
 /// Refuses a removal that would lose files.
 pub(super) async fn check_handed_over(running: &Running, node: NodeId) -> Result<(), Fault> {
     let advice = "Check that all nodes are up and have free disk space, and repeat the command";
-    refuse(removal_warning(running, node).await, advice)
+    refuse_if_warned(removal_warning(running, node).await, advice)
 }
 
-fn refuse(warning: Option<String>, advice: &str) -> Result<(), Fault> {
+fn refuse_if_warned(warning: Option<String>, advice: &str) -> Result<(), Fault> {
     let detail = warning.map(|warning| format!("{warning} {advice}, or add --accept-loss"));
     detail.map_or(Ok(()), |detail| Err(Fault::new(Code::Invalid, detail)))
 }

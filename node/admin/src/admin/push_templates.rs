@@ -12,7 +12,7 @@ use serde_json::json;
 use super::settings;
 use super::state::{Admin, AdminState, Answer};
 
-fn current(admin: &Admin) -> Result<Templates, Fault> {
+fn current_templates(admin: &Admin) -> Result<Templates, Fault> {
     Templates::of(admin.running.placement().state())
 }
 
@@ -47,12 +47,12 @@ async fn change(
 }
 
 pub(super) async fn list(admin: AdminState) -> Answer<PushLanguages> {
-    let languages = current(&admin)?.languages();
+    let languages = current_templates(&admin)?.languages();
     Ok(Json(PushLanguages { languages }))
 }
 
 pub(super) async fn show(admin: AdminState, Path(language): Path<String>) -> Answer<PushTemplates> {
-    Ok(Json(view(&current(&admin)?, &language)?))
+    Ok(Json(view(&current_templates(&admin)?, &language)?))
 }
 
 pub(super) async fn set(

@@ -29,7 +29,7 @@ const RETRIES: (usize, Duration) = (10, Duration::from_secs(1));
 const ARCHIVE_STAYS: &str = "This cluster has an archive, which stays in the former bucket. Copy the folder archive/ while all nodes are stopped, or nobody can read old messages: see \"The archive\" in the manual";
 
 /// Returns the value of the key `name` for display, with secrets hidden.
-fn shown(name: &str, value: &str) -> String {
+fn display_value(name: &str, value: &str) -> String {
     match shared::is_public(name) {
         true if value.contains("://") => without_secrets(value),
         true => value.to_owned(),
@@ -63,7 +63,7 @@ pub(super) async fn list(admin: AdminState) -> Json<SharedConfig> {
         });
         SharedConfigKey {
             key: name.clone(),
-            value: values.get(name).map(|value| shown(name, value)),
+            value: values.get(name).map(|value| display_value(name, value)),
             overridden_on: nodes(|answer| &answer.overridden),
             needs_restart: nodes(|answer| &answer.needs_restart),
             unusable_on: reasons.collect(),

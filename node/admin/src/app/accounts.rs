@@ -144,7 +144,7 @@ pub async fn signed_in_user(
 
 /// Joins all `Cookie` headers, because HTTP/2 sends each cookie in a header of its own.
 fn cookies(headers: &HeaderMap) -> String {
-    texts(headers, &header::COOKIE).join(";")
+    header_texts(headers, &header::COOKIE).join(";")
 }
 
 /// A pending sign-out of the session in a browser's cookie.
@@ -176,7 +176,7 @@ impl Leaving {
     }
 }
 
-fn texts<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Vec<&'a str> {
+fn header_texts<'a>(headers: &'a HeaderMap, name: &HeaderName) -> Vec<&'a str> {
     let values = headers.get_all(name).iter();
     values.filter_map(|value| value.to_str().ok()).collect()
 }
@@ -196,7 +196,7 @@ pub(crate) fn behind_proxies(
     peer: IpAddr,
     headers: &HeaderMap,
 ) -> Option<IpAddr> {
-    let forwarded = texts(headers, &FORWARDED_FOR).join(",");
+    let forwarded = header_texts(headers, &FORWARDED_FOR).join(",");
     let mut earlier = forwarded.rsplit(',').map(str::trim);
     let mut client = peer.to_canonical();
     while proxies.lists(client) {
@@ -223,7 +223,7 @@ pub async fn begin(
     proof: Proof,
     extra: Value,
 ) -> Result<Response, Refused> {
-    let device = device_name(&texts(headers, &header::USER_AGENT).concat());
+    let device = device_name(&header_texts(headers, &header::USER_AGENT).concat());
     let session = running.sign_in.begin(user, proof, device).await?;
     let answer = signed_in(running, &session, extra).await?;
     let leaving = Leaving::of(running, headers);

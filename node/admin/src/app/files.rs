@@ -14,7 +14,7 @@ use super::policy::POLICY;
 
 const INDEX: &str = "index.html";
 /// The build puts a hash of this length into the names of files that never change.
-const HASH: usize = 8;
+const NAME_HASH_LEN: usize = 8;
 
 /// A file of a page.
 pub struct File {
@@ -62,7 +62,7 @@ fn from_program(base: &str, files: &'static [File]) -> Router {
         let tag = Arc::new(LazyLock::new(|| tag_of(file.plain)));
         let answer = get(move |headers: HeaderMap| {
             let content = (Bytes::from_static(file.plain), file.gzip);
-            std::future::ready(answer(file.name, content, &tag, &headers))
+            std::future::ready(file_response(file.name, content, &tag, &headers))
         });
         if file.name == INDEX {
             router = router.route(base, answer.clone());
@@ -87,7 +87,7 @@ fn from_folder(base: &'static str, folder: &Path) -> Router {
                 return StatusCode::NOT_FOUND.into_response();
             };
             let tag = tag_of(&plain);
-            answer(name, (plain.into(), &[]), &tag, &headers)
+            file_response(name, (plain.into(), &[]), &tag, &headers)
         }
     });
     Router::new()
@@ -116,7 +116,7 @@ fn tag_of(content: &[u8]) -> String {
 
 /// Responds with a file, compressed if `gzip` is not empty and the browser accepts it. Responds
 /// with status 304 if the browser already has the version with the `ETag` `tag`.
-fn answer(
+fn file_response(
     name: &str,
     (plain, gzip): (Bytes, &'static [u8]),
     tag: &str,
@@ -165,7 +165,7 @@ fn accepts_gzip(item: &str) -> bool {
 fn has_hash(name: &str) -> bool {
     let stem = name.split_once('.').map_or(name, |(stem, _)| stem);
     let hash = stem.rsplit_once('-').map_or("", |(_, hash)| hash);
-    hash.len() == HASH
+    hash.len() == NAME_HASH_LEN
         && hash
             .bytes()
             .all(|byte| byte.is_ascii_uppercase() || byte.is_ascii_digit())

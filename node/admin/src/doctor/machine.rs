@@ -25,10 +25,10 @@ pub(super) async fn disk(running: &Running) -> [Check; 2] {
     let data = running.data_folder().to_owned();
     let writes = tokio::task::spawn_blocking(move || synced_write(&data)).await;
     let writes = writes.unwrap_or_else(|error| Err(io::Error::other(error)));
-    [space(running), speed(writes)]
+    [check_disk_space(running), check_disk_speed(writes)]
 }
 
-fn space(running: &Running) -> Check {
+fn check_disk_space(running: &Running) -> Check {
     let data = running.data_folder();
     let disk = match statvfs(data) {
         Ok(disk) => disk,
@@ -48,7 +48,7 @@ fn space(running: &Running) -> Check {
     }
 }
 
-fn speed(write: io::Result<Duration>) -> Check {
+fn check_disk_speed(write: io::Result<Duration>) -> Check {
     match write {
         Err(error) => Check::bad("disk", format!("a write to the data folder fails: {error}"))
             .so("the node stops at its next failed write")

@@ -85,7 +85,7 @@ const READS: [&str; 5] = [
 ];
 /// The fields of a request whose text is kept in the audit log. Other texts are hidden, because
 /// they may contain the names of people.
-const KEPT: [&str; 4] = ["role", "region", "url", "id"];
+const AUDITED_TEXT_FIELDS: [&str; 4] = ["role", "region", "url", "id"];
 
 /// The state of the middleware [`watch`], which writes API requests to the audit log.
 pub(super) struct Watcher {
@@ -240,7 +240,7 @@ fn hide_texts(value: &mut Value) {
                 {
                     // The entry of a migration has only the number of its messages.
                     *value = count.into();
-                } else if !KEPT.contains(&name.as_str()) {
+                } else if !AUDITED_TEXT_FIELDS.contains(&name.as_str()) {
                     hide_texts(value);
                 }
             }

@@ -24,7 +24,7 @@ use super::own_export;
 use crate::api_keys::bearer;
 
 /// Length of the signature in a URL key, in hexadecimal digits.
-const PROOF: usize = 32;
+const SIGNATURE_DIGITS: usize = 32;
 /// The prefix of a visitor's key, by which SDKs recognise it. The visitor's id follows as a
 /// number, and then the ids of their groups, each after a `~`.
 const VISITOR: &str = "visitor";
@@ -129,7 +129,7 @@ async fn holder_of(
 /// Computes the signature of a URL key over its holder (`user`) and its expiry time (`until`).
 fn proof(secret: &[u8; 32], user: &str, until: &str) -> String {
     let hash = blake3::keyed_hash(secret, format!("{user} {until}").as_bytes());
-    hash.to_hex()[..PROOF].to_owned()
+    hash.to_hex()[..SIGNATURE_DIGITS].to_owned()
 }
 
 /// Creates a key for file URLs, with which browsers can read files as this user or visitor. A

@@ -34,7 +34,7 @@ pub(super) fn guarded(routes: Router, admin: &Arc<Admin>) -> Router {
 
 /// Whether a path is refused until the operator confirms the new cluster. The static files of the
 /// pages are always served.
-fn waits(path: &str) -> bool {
+fn needs_confirmation(path: &str) -> bool {
     let is_api = path.starts_with("/v1/") || path.starts_with("/admin/") || path == "/readyz";
     is_api && !FOR_THE_FIRST_OWNER.contains(&path)
 }
@@ -43,7 +43,7 @@ async fn wait_for_owner(State(admin): State<Arc<Admin>>, request: Request, next:
     if !admin.running.awaits_owner() {
         return next.run(request).await;
     }
-    if waits(request.uri().path()) {
+    if needs_confirmation(request.uri().path()) {
         let detail = "this server has started without data, and waits for its operator";
         return Refused::from(Fault::new(Code::Unavailable, detail)).into_response();
     }

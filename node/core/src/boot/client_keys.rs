@@ -155,7 +155,7 @@ impl ClientKeys {
         *reader = Some(Reader {
             place,
             auth: auth.clone(),
-            _task: AbortOnDropHandle::new(tokio::spawn(keep(source, origin))),
+            _task: AbortOnDropHandle::new(tokio::spawn(keep_reloading(source, origin))),
         });
         Ok(auth)
     }
@@ -191,7 +191,7 @@ fn fixed_keys(config: &Config) -> anyhow::Result<Vec<Key>> {
 }
 
 /// Reloads the keys at intervals, and whenever a client's token matches no known key.
-async fn keep(mut source: KeySource, origin: Origin) {
+async fn keep_reloading(mut source: KeySource, origin: Origin) {
     let mut failed = String::new();
     loop {
         match origin.read().await {

@@ -40,7 +40,7 @@ pub(super) fn kind_of_cluster(config: &Config) -> anyhow::Result<Kind> {
         };
         format!("With `{key}`, `folkmoot start` creates no cluster: it could be a second one")
     } else {
-        let Some(reason) = obstacle(config)? else {
+        let Some(reason) = why_forbidden(config)? else {
             return Ok(Kind::Development);
         };
         format!("Without either, `folkmoot start` creates a development cluster, which {reason}")
@@ -93,7 +93,7 @@ impl Running {
 }
 
 /// Why this configuration forbids a development cluster; `None` if the node may create one.
-fn obstacle(config: &Config) -> Result<Option<String>, ConfigError> {
+fn why_forbidden(config: &Config) -> Result<Option<String>, ConfigError> {
     if let Some(key) = PUBLIC.iter().find(|key| config.optional(key).is_some()) {
         return Ok(Some(format!("cannot begin with `{key}`")));
     }

@@ -14,13 +14,13 @@ use crate::edge_directory::Published;
 
 /// How long a stopping temporary node waits for its queued messages and audit entries to reach the
 /// cluster.
-const HAND_OVER: Duration = Duration::from_secs(10);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL: Duration = Duration::from_millis(100);
 /// This file exists while a temporary node deletes its data.
 const CLEARING: &str = "clearing";
 /// The files and folders that a temporary node deletes. The rest stays, because the data folder may
 /// also hold the operator's files, and a certificate worth keeping.
-const DATA: [&str; 16] = [
+const NODE_FILES: [&str; 16] = [
     "db",
     "search",
     "media",
@@ -45,7 +45,7 @@ pub(super) fn finish_clearing(folder: &Folder) -> anyhow::Result<()> {
     if !folder.path().join(CLEARING).exists() {
         return Ok(());
     }
-    for path in DATA.map(|name| folder.path().join(name)) {
+    for path in NODE_FILES.map(|name| folder.path().join(name)) {
         let removed = match path.is_dir() {
             true => fs::remove_dir_all(&path),
             false => fs::remove_file(&path),
@@ -96,7 +96,7 @@ impl Running {
                 sleep(POLL).await;
             }
         };
-        timeout(HAND_OVER, handed_over).await.ok().context(
+        timeout(DRAIN_TIMEOUT, handed_over).await.ok().context(
             "this temporary node keeps its data, because messages or entries of the audit log still wait for their home. Another node has the messages too, and this log has the entries. If you can, start the node again within a day",
         )?;
         // If the node crashes after this write, it restarts as a new node instead of a drained one.
@@ -116,7 +116,7 @@ impl Running {
             let mut others = placement.nodes().filter(|(id, _)| *id != cluster.me());
             !others.any(|(id, _)| cluster.reaches(id))
         };
-        let end = Instant::now() + HAND_OVER;
+        let end = Instant::now() + DRAIN_TIMEOUT;
         while is_alone() && Instant::now() < end {
             sleep(POLL).await;
         }

@@ -15,7 +15,7 @@ use tokio_util::task::AbortOnDropHandle;
 use crate::config::Config;
 
 /// Interval between two checks of the file.
-const EVERY: Duration = Duration::from_secs(60);
+const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Loads the configured database into `steering`, and reloads it after each change until the handle
 /// is dropped.
@@ -45,7 +45,7 @@ fn load(file: &mut WatchedFile, steering: &Steering) -> anyhow::Result<bool> {
 
 async fn reload(mut file: WatchedFile, steering: Arc<Steering>) {
     loop {
-        tokio::time::sleep(EVERY).await;
+        tokio::time::sleep(CHECK_INTERVAL).await;
         let steering = Arc::clone(&steering);
         // Checking a large database takes seconds.
         let loading = spawn_blocking(move || {

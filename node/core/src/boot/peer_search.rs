@@ -22,7 +22,7 @@ use crate::node::Node;
 
 /// Interval between two searches. The first search waits this long too, so that gossip can find the
 /// nodes that have not moved.
-const EVERY: Duration = Duration::from_secs(5);
+const SEARCH_INTERVAL: Duration = Duration::from_secs(5);
 
 pub(super) struct PeerSearch {
     pub(super) joins: Vec<String>,
@@ -45,7 +45,7 @@ impl PeerSearch {
                 return;
             }
             loop {
-                sleep(EVERY).await;
+                sleep(SEARCH_INTERVAL).await;
                 self.search(&node).await;
             }
         }))

@@ -149,7 +149,7 @@ impl Sockets {
         names: &dyn Names,
         is_new: bool,
     ) -> anyhow::Result<Self> {
-        let (https, quic) = both(config.addr("listen")?)?;
+        let (https, quic) = bind_tcp_and_udp(config.addr("listen")?)?;
         let gossip = UdpDatagrams::bind(config.addr("gossip")?).await?;
         let admin = tcp("the admin API", config.addr("admin")?)?;
         let dns = config.optional_addr("dns")?.map(dns).transpose()?;
@@ -194,7 +194,7 @@ impl Sockets {
 }
 
 /// Binds TCP and UDP to the same port number, so that operators publish a single address.
-fn both(addr: SocketAddr) -> anyhow::Result<(TcpListener, UdpSocket)> {
+fn bind_tcp_and_udp(addr: SocketAddr) -> anyhow::Result<(TcpListener, UdpSocket)> {
     let mut tries = if addr.port() == 0 { TRIES } else { 1 };
     loop {
         let https = tcp("HTTPS", addr)?;
@@ -305,7 +305,7 @@ async fn advertised(
         }
     }
     match found {
-        Ok(found) => at.addr = best(&found, bound),
+        Ok(found) => at.addr = most_reachable(&found, bound),
         Err(error) if is_new => return Err(error),
         Err(error) => {
             tracing::warn!(
@@ -321,7 +321,7 @@ async fn advertised(
 
 /// Chooses the address in `found` that others most probably reach. It prefers a loopback address if
 /// `bound` is one, and a non-loopback address otherwise. Next, it prefers the IP family of `bound`.
-fn best(found: &[SocketAddr], bound: SocketAddr) -> SocketAddr {
+fn most_reachable(found: &[SocketAddr], bound: SocketAddr) -> SocketAddr {
     let is_local = bound.ip().is_loopback();
     let rank = |addr: &&SocketAddr| {
         let is_other_family = bound.is_ipv4() != addr.is_ipv4();

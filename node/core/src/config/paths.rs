@@ -12,7 +12,7 @@ pub fn expand_home(text: &str) -> PathBuf {
     };
     let home = std::env::home_dir().filter(|home| !home.as_os_str().is_empty());
     match (rest, home) {
-        (Some(rest), Some(home)) if !is_there(text) => home.join(rest),
+        (Some(rest), Some(home)) if !exists_literally(text) => home.join(rest),
         _ => PathBuf::from(text),
     }
 }
@@ -22,7 +22,7 @@ pub fn expand_home(text: &str) -> PathBuf {
 pub(super) fn in_file(text: &str, folder: &Path) -> PathBuf {
     let path = expand_home(text);
     let from_folder = folder.join(&path);
-    if path.is_relative() && is_there(text) && !from_folder.exists() {
+    if path.is_relative() && exists_literally(text) && !from_folder.exists() {
         return path;
     }
     from_folder
@@ -30,6 +30,6 @@ pub(super) fn in_file(text: &str, folder: &Path) -> PathBuf {
 
 /// Whether this path exists, taken literally from the working folder. Such a path is preferred, so
 /// that a node that was started there keeps its data.
-fn is_there(text: &str) -> bool {
+fn exists_literally(text: &str) -> bool {
     Path::new(text).exists()
 }

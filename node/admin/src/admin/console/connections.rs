@@ -147,7 +147,7 @@ pub(in crate::admin) async fn test_hook(
     let placement = admin.running.placement();
     let hook = hooks::managed(placement.state(), &caller, &id)?;
     let error = admin.running.hooks.test(hook).await.err();
-    Ok(tested(error.map(|fault| fault.to_string())))
+    Ok(test_response(error.map(|fault| fault.to_string())))
 }
 
 pub(in crate::admin) async fn test_bot(
@@ -160,7 +160,7 @@ pub(in crate::admin) async fn test_bot(
     let bot = bot.ok_or_else(|| Fault::new(Code::NotFound, format!("there is no bot {name}")))?;
     check_bot(placement.state(), bot, cluster.wall_ms())?;
     let called = admin.running.commands.test(bot, cluster.wall_ms());
-    Ok(tested(called.await.err()))
+    Ok(test_response(called.await.err()))
 }
 
 pub(in crate::admin) async fn test_check(admin: AdminState) -> Answer<TestResult> {
@@ -169,11 +169,11 @@ pub(in crate::admin) async fn test_check(admin: AdminState) -> Answer<TestResult
         .check
         .ok_or_else(|| Fault::new(Code::NotFound, detail))?;
     let called = admin.running.node.moderation.test(&check).await;
-    Ok(tested(called.err()))
+    Ok(test_response(called.err()))
 }
 
 /// Builds the response to a test call, which has succeeded if `error` is `None`.
-fn tested(error: Option<String>) -> Json<TestResult> {
+fn test_response(error: Option<String>) -> Json<TestResult> {
     let ok = error.is_none();
     Json(TestResult { ok, error })
 }

@@ -48,7 +48,7 @@ impl Plan {
                 ShardId::META => Some(0),
                 _ => survey.shard_bytes(before.id),
             };
-            let bytes = bytes.map(|bytes| share(bytes, shard, before));
+            let bytes = bytes.map(|bytes| estimated_bytes(bytes, shard, before));
             plan.add_move(survey, (before, shard), bytes, &mut gains);
         }
         plan.count_disks(survey, gains);
@@ -234,7 +234,7 @@ impl Plan {
 }
 
 /// Estimates the size of `part` from its share of the slots of `whole`, whose size is `bytes`.
-fn share(bytes: u64, part: &Shard, whole: &Shard) -> u64 {
+fn estimated_bytes(bytes: u64, part: &Shard, whole: &Shard) -> u64 {
     let slots = |shard: &Shard| u128::from(shard.slots.1.0.saturating_sub(shard.slots.0.0)) + 1;
     (u128::from(bytes) * slots(part) / slots(whole)) as u64
 }

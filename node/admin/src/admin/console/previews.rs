@@ -88,12 +88,12 @@ fn digest(command: &PlannedChange, plan: &Plan) -> String {
     if let Some(fields) = fields.as_object_mut() {
         fields.remove("keep_files");
     }
-    plan.digest(&json!([fields, loss(command, plan)]).to_string())
+    plan.digest(&json!([fields, file_loss_warning(command, plan)]).to_string())
 }
 
 /// Returns the plan's warning about the files that a node's removal would lose. An operator accepts
 /// the loss by confirming the preview.
-fn loss<'a>(command: &PlannedChange, plan: &'a Plan) -> Option<&'a String> {
+fn file_loss_warning<'a>(command: &PlannedChange, plan: &'a Plan) -> Option<&'a String> {
     let is_removal = matches!(command, PlannedChange::Remove { .. });
     let mut warnings = plan.warnings.iter();
     warnings.find(|warning| is_removal && warning.starts_with(node_files::GIVES_UP))
@@ -106,7 +106,7 @@ fn confirmation(command: &PlannedChange, plan: &Plan) -> Option<PlanConfirmation
     // The host is a dummy: `Url` is used only to escape the names in the path.
     let mut url = Url::parse("http://node/v1").ok()?;
     url.path_segments_mut().ok()?.extend(parts);
-    let accepts = loss(command, plan).map_or("", |_| "&accept_loss=true");
+    let accepts = file_loss_warning(command, plan).map_or("", |_| "&accept_loss=true");
     let digest = digest(command, plan);
     let path = format!("{}?previewed={digest}{accepts}", url.path());
     let is_allowed = plan.refusals.is_empty();
@@ -182,7 +182,7 @@ async fn plan(admin: &Admin, lookup: &Lookup<'_>, command: &PlannedChange) -> Re
 
 /// Simulates `op` with the placement planner. Returns the plan and, unless the meta shard would
 /// refuse `op`, the resulting placement.
-async fn settle(
+async fn simulate(
     admin: &Admin,
     survey: &Survey,
     op: Op,
@@ -208,7 +208,7 @@ async fn plan_drain(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Plan
         node: node.0,
         draining: true,
     };
-    let (mut plan, after) = settle(admin, survey, Op::DrainNode(drain)).await?;
+    let (mut plan, after) = simulate(admin, survey, Op::DrainNode(drain)).await?;
     let shards = after.iter().flat_map(Placement::all_shards);
     let staying = shards.filter(|shard| shard.replicas.contains(&node));
     let name = survey.name(node);
@@ -230,7 +230,7 @@ async fn plan_removal(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Pl
         return Ok(Plan::refused(lost));
     }
     let remove = Op::RemoveNode(RemoveNode { node: node.0 });
-    let (mut plan, after) = settle(admin, survey, remove).await?;
+    let (mut plan, after) = simulate(admin, survey, remove).await?;
     if after.is_some() {
         let name = survey.name(node);
         let sentence = format!(
@@ -245,7 +245,7 @@ async fn plan_removal(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Pl
 
 async fn plan_goal(admin: &Admin, survey: &Survey, set: SetGoal) -> Result<Plan, Fault> {
     let (name, goal) = (set.region.clone(), set.goal());
-    let (mut plan, after) = settle(admin, survey, Op::SetGoal(set)).await?;
+    let (mut plan, after) = simulate(admin, survey, Op::SetGoal(set)).await?;
     let placement = &survey.placement;
     let whole = match placement
         .region_id(&name)
@@ -274,7 +274,7 @@ async fn plan_split(
 ) -> Result<Plan, Fault> {
     let (split, (first, last)) = split_command(&survey.placement, shard, at.map(Slot))?;
     let at = split.at;
-    let (mut plan, after) = settle(admin, survey, Op::SplitShard(split)).await?;
+    let (mut plan, after) = simulate(admin, survey, Op::SplitShard(split)).await?;
     if after.is_some() {
         let sentence = format!(
             "Shard {shard} keeps slots {first}-{}, and a new shard gets slots {at}-{last}. The groups of the new one pause for about an election. You cannot undo a split.",

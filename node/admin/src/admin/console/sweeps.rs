@@ -15,7 +15,7 @@ use super::person_access::target;
 use crate::access::Caller;
 use crate::admin::state::{Admin, AdminState, Answer};
 
-fn answer(user: UserId, sweep: Option<SweepValue>) -> Json<PersonSweep> {
+fn respond(user: UserId, sweep: Option<SweepValue>) -> Json<PersonSweep> {
     let sweep = sweep.map(|sweep| {
         let state = match erasure::stage(&sweep) {
             Stage::Done => SweepState::Done,
@@ -54,7 +54,7 @@ pub(in crate::admin) async fn show(
 ) -> Answer<PersonSweep> {
     let user = Lookup::new(&admin).person(&id).await?;
     let port = &*admin.running.node.cluster.cluster_port;
-    Ok(answer(user, erasure::progress(port, user).await?))
+    Ok(respond(user, erasure::progress(port, user).await?))
 }
 
 pub(in crate::admin) async fn begin(
@@ -72,7 +72,7 @@ pub(in crate::admin) async fn begin(
     );
     erasure::begin_sweep(port, user, since_ms).await?;
     close_swept_cases(&admin, &caller, user, since_ms).await?;
-    Ok(answer(user, erasure::progress(port, user).await?))
+    Ok(respond(user, erasure::progress(port, user).await?))
 }
 
 pub(in crate::admin) async fn erase(
@@ -107,5 +107,5 @@ async fn begin_erasure(
     }
     let port = &*admin.running.node.cluster.cluster_port;
     erasure::erase(port, user, caller.by(), keeps_messages).await?;
-    Ok(answer(user, Some(erasure::just_begun(port, user).await)))
+    Ok(respond(user, Some(erasure::just_begun(port, user).await)))
 }

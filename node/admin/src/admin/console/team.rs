@@ -24,7 +24,7 @@ use crate::admin::state::{Admin, AdminState, Answer};
 
 /// Limits of a preview: the maximum number of open groups that it lists, and the maximum number of
 /// pages of groups that it scans.
-const PREVIEW: (usize, usize) = (200, 400);
+const PREVIEW_LIMITS: (usize, usize) = (200, 400);
 
 /// This node's current replica of the meta state.
 fn state_of(admin: &Admin) -> Arc<MetaState> {
@@ -64,7 +64,7 @@ pub(in crate::admin) async fn preview(admin: AdminState) -> Answer<TeamPreview> 
     let lookup = Lookup::new(&admin);
     let mut wanted = GroupsWanted::first_page(false);
     let mut open = Vec::new();
-    for _ in 0..PREVIEW.1 {
+    for _ in 0..PREVIEW_LIMITS.1 {
         let page = lookup.cluster.cluster_port.scan_groups(&wanted).await?;
         for found in page.groups {
             let value = found.value.filter(|value| value.open && !value.dissolved);
@@ -73,13 +73,13 @@ pub(in crate::admin) async fn preview(admin: AdminState) -> Answer<TeamPreview> 
             }
         }
         wanted.from = page.next;
-        if wanted.from.is_empty() || open.len() > PREVIEW.0 {
+        if wanted.from.is_empty() || open.len() > PREVIEW_LIMITS.0 {
             break;
         }
         tokio::task::yield_now().await;
     }
-    let has_more = !wanted.from.is_empty() || open.len() > PREVIEW.0;
-    open.truncate(PREVIEW.0);
+    let has_more = !wanted.from.is_empty() || open.len() > PREVIEW_LIMITS.0;
+    open.truncate(PREVIEW_LIMITS.0);
     Ok(Json(TeamPreview {
         open_groups: open,
         more: has_more,

@@ -95,7 +95,7 @@ pub(super) fn apply(
         sign_out_url: change.sign_out_url.unwrap_or(held.sign_out_url),
         ..Provider::default()
     };
-    tidy(&mut provider)?;
+    validate_and_complete(&mut provider)?;
     (provider.realm, provider.subs_realm) = match (change.realm, change.people) {
         (Some(_), Some(_)) => return invalid("give either `people` or `realm`"),
         (Some(realm), None) if known(state).any(|old| providers::realm(old) == realm) => {
@@ -158,7 +158,7 @@ fn realms(
 }
 
 /// Validates the settings of a provider, and fills in defaults.
-fn tidy(provider: &mut Provider) -> Result<(), Fault> {
+fn validate_and_complete(provider: &mut Provider) -> Result<(), Fault> {
     if provider.issuer.is_empty() || provider.client_id.is_empty() {
         return invalid("a provider needs `issuer` and `client_id`");
     }

@@ -40,7 +40,7 @@ fn only_a_client_that_accepts_gzip_gets_it() {
     ] {
         let mut request = HeaderMap::new();
         request.insert(header::ACCEPT_ENCODING, accepted.parse().unwrap());
-        let page = answer(INDEX, (Bytes::new(), &[1]), "tag", &request);
+        let page = file_response(INDEX, (Bytes::new(), &[1]), "tag", &request);
         let encoding = page.headers().get(header::CONTENT_ENCODING);
         assert_eq!(encoding.is_some(), is_compressed, "{accepted}");
     }
@@ -48,7 +48,7 @@ fn only_a_client_that_accepts_gzip_gets_it() {
 
 #[test]
 fn a_kept_page_may_reach_nodes_that_join_later() {
-    let page = answer(INDEX, (Bytes::new(), &[]), "tag", &HeaderMap::new());
+    let page = file_response(INDEX, (Bytes::new(), &[]), "tag", &HeaderMap::new());
     let policy = page.headers()[header::CONTENT_SECURITY_POLICY]
         .to_str()
         .unwrap();

@@ -30,7 +30,7 @@ use crate::node::Node;
 const TOPIC: &str = "new_certificate";
 /// The delay before a failed step is retried. Also the maximum wait for a successful step to appear
 /// in this node's view of the meta shard.
-const AGAIN: Duration = Duration::from_secs(2);
+const RETRY_DELAY: Duration = Duration::from_secs(2);
 
 /// Asks for a certificate from the CA whose own certificate is `ca`.
 #[derive(Serialize, Deserialize)]
@@ -82,7 +82,7 @@ impl Rotation {
         });
         let mut changed = cluster.view.watch();
         loop {
-            let Some(change) = due(cluster) else {
+            let Some(change) = pending_rotation(cluster) else {
                 if changed.changed().await.is_err() {
                     return;
                 }
@@ -90,7 +90,7 @@ impl Rotation {
             };
             if let Err(error) = self.take_step(cluster, &change).await {
                 tracing::warn!("cannot change to the new CA yet, trying again: {error:#}");
-                sleep(AGAIN).await;
+                sleep(RETRY_DELAY).await;
             }
         }
     }
@@ -122,7 +122,7 @@ impl Rotation {
             (taken.former, taken.next) = (progress.former.into(), progress.next.into());
         }
         let outcome = cluster.change_meta(Op::TakeCaStep(taken)).await?;
-        let _ = timeout(AGAIN, cluster.view.wait_for_version(outcome.version)).await;
+        let _ = timeout(RETRY_DELAY, cluster.view.wait_for_version(outcome.version)).await;
         Ok(())
     }
 
@@ -208,7 +208,7 @@ impl Rotation {
 }
 
 /// The unfinished CA rotation, if its current step waits for this node.
-fn due(cluster: &Cluster) -> Option<CaChange> {
+fn pending_rotation(cluster: &Cluster) -> Option<CaChange> {
     let (placement, me) = (cluster.view.placement(), cluster.me());
     let change = unfinished(placement.state())?;
     let takes_part = change.step() != CaStep::Make || placement.should_have_ca(me);

@@ -101,7 +101,7 @@ fn an_address_that_others_can_reach_is_preferred() {
         ("[::]:7443", "[2001:db8::1]:7443"),
         ("127.0.0.1:7443", "127.0.1.1:7443"),
     ] {
-        let best = super::best(&found, bound.parse().expect("an address"));
+        let best = super::most_reachable(&found, bound.parse().expect("an address"));
         assert_eq!(best.to_string(), expected, "{bound}");
     }
 }

@@ -210,8 +210,8 @@ pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Case
         }
     }
     CaseEvidence {
-        versions: lines(all().flat_map(|evidence| &evidence.versions), &file),
-        context: lines(all().flat_map(|evidence| &evidence.context), &file),
+        versions: to_messages(all().flat_map(|evidence| &evidence.versions), &file),
+        context: to_messages(all().flat_map(|evidence| &evidence.context), &file),
         quote: (!quotes.is_empty()).then(|| quotes.join("\n\n")),
         proofs,
         profile,
@@ -221,7 +221,7 @@ pub(super) fn evidence(subject: Subject, copies: &[(GroupId, Evidence)]) -> Case
 
 /// Converts entries to messages, ordered by seq. Of several copies of an entry, uses the first that
 /// is not erased.
-fn lines<'a>(
+fn to_messages<'a>(
     entries: impl Iterator<Item = &'a SealedEntry>,
     file: &dyn Fn(&Attachment) -> CaseFile,
 ) -> Vec<CaseMessage> {
@@ -252,7 +252,7 @@ fn lines<'a>(
             deleted: entry.is_erased(),
             encrypted: header.cipher != 0,
             files,
-            extras: extras(content),
+            extras: extra_texts(content),
         };
         if by_seq
             .get(&header.seq)
@@ -276,7 +276,7 @@ fn preview_path(one: &Attachment, file: &dyn Fn(&Attachment) -> CaseFile) -> Opt
 
 /// Returns the texts of a message other than its `text` field, such as poll options and link
 /// previews.
-fn extras(content: Content) -> Vec<String> {
+fn extra_texts(content: Content) -> Vec<String> {
     let (poll, link) = (
         content.poll.unwrap_or_default(),
         content.preview.unwrap_or_default(),

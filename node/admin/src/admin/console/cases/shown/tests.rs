@@ -10,5 +10,5 @@ fn a_poll_shows_once_and_its_text_hides_no_option() {
     let poll = content.poll.get_or_insert_default();
     poll.question = "Tea?".into();
     poll.options = vec!["yes".into(), "buy pills".into()];
-    assert_eq!(extras(content), ["buy pills"]);
+    assert_eq!(extra_texts(content), ["buy pills"]);
 }
