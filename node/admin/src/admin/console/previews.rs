@@ -8,7 +8,6 @@ use std::sync::Arc;
 use axum::Json;
 use axum::extract::{Path, Query};
 use folkmoot_cluster::leader::split::split_command;
-use folkmoot_node_core::survival;
 use folkmoot_ops::api::groups::{BegunMove, Rehome};
 use folkmoot_ops::api::nodes::{
     DrainRequest, GoalAnswer, GoalRequest, NodeDrain, RemovedNode, ShardSplit, SplitRequest,
