@@ -22,7 +22,8 @@ use crate::access::{self, Caller};
 const KEY_MS: u64 = 30 * 24 * 3_600_000;
 /// Maximum number of laptops with a key per person. A further one replaces the oldest.
 const LAPTOPS_MAX: usize = 5;
-const DEVICES_PER_PERSON_MAX: usize = 64;
+/// Maximum length of a laptop's name, in characters.
+const DEVICE_NAME_MAX: usize = 64;
 
 pub(super) async fn ask(
     admin: AdminState,
@@ -45,7 +46,7 @@ pub(super) async fn ask(
         let device = asking.device.chars().filter(|c| !c.is_control());
         admin.laptops.add(Laptop {
             hash,
-            device: device.take(DEVICES_PER_PERSON_MAX).collect(),
+            device: device.take(DEVICE_NAME_MAX).collect(),
             address,
             asked_ms: cluster.wall_ms(),
         })?;
