@@ -39,12 +39,13 @@ where
         async move {
             let from = socket.remote()?;
             let (stream, service) = gate.accept(socket, service).await?;
-            // The buffer only holds the first byte: later reads are larger, and bypass it.
+            // The buffer only holds the first byte: later reads bypass it.
             let mut stream = BufReader::with_capacity(1, stream);
             let Some(calls) = calls else {
                 return Ok((stream, service));
             };
-            if stream.fill_buf().await?.first() != Some(&0) {
+            let first = stream.fill_buf().await?.first().copied();
+            if first.ok_or(io::ErrorKind::UnexpectedEof)? != 0 {
                 return Ok((stream, service));
             }
             stream.get_mut().begin_call()?;
