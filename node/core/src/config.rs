@@ -626,7 +626,10 @@ impl Config {
     /// # Errors
     /// When it is too low for a direct chat, or too high for a page.
     pub fn named_members(&self) -> Result<u32, ConfigError> {
-        self.in_range("named_members", 2, NAMED_MEMBERS_MAX)
+        match self.number("named_members")? {
+            members @ 2..=NAMED_MEMBERS_MAX => Ok(members),
+            _ => Err(self.invalid("named_members", "a whole number from 2 to 100")),
+        }
     }
 
     /// How long new entries of a group wait to be sent together.
@@ -634,7 +637,10 @@ impl Config {
     /// # Errors
     /// When the time is longer than a second, or when another limit is 0.
     pub fn window(&self) -> Result<WindowOptions, ConfigError> {
-        let time = self.in_range("window_ms", 0, WINDOW_MS_MAX)?;
+        let time = self.number("window_ms")?;
+        if time > WINDOW_MS_MAX {
+            return Err(self.invalid("window_ms", "a whole number from 0 to 1000"));
+        }
         Ok(WindowOptions {
             time: Duration::from_millis(time.into()),
             entries: self.above_zero("window_entries")? as usize,

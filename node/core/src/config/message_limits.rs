@@ -21,7 +21,7 @@ impl Config {
         Ok(StreamLimits {
             of_user: self.above_zero("user_streams")? as usize,
             of_edge: self.above_zero("node_streams")? as usize,
-            request_bytes: (self.above_zero("stream_text_kib")? as usize).saturating_mul(1024),
+            request_bytes: self.kibibytes("stream_text_kib")?,
             request_pause: Duration::from_secs(self.above_zero("stream_pause_seconds")?.into()),
         })
     }
@@ -31,7 +31,11 @@ impl Config {
     /// # Errors
     /// When the limit is 0, or more than one command can hold.
     pub fn push_templates_bytes(&self) -> Result<usize, ConfigError> {
-        Ok(self.in_range("push_templates_kib", 1, SETTING_BYTES_MAX / 1024)? * 1024)
+        let name = "push_templates_kib";
+        match self.kibibytes(name)? {
+            bytes @ ..=SETTING_BYTES_MAX => Ok(bytes),
+            _ => Err(self.invalid(name, "a whole number from 1 to 512")),
+        }
     }
 
     /// The maximum sizes of the batches in a request of the HTTP API.
@@ -39,10 +43,15 @@ impl Config {
     /// # Errors
     /// When a limit is 0, or above its maximum. The messages of a batch must fit into one command.
     pub fn batch_limits(&self) -> Result<BatchLimits, ConfigError> {
-        Ok(BatchLimits {
-            users: self.in_range("api_batch_users", 1, BATCH_USERS_MAX)?,
-            messages: self.in_range("api_batch_messages", 1, MESSAGES)?,
-        })
+        let users = self.above_zero("api_batch_users")? as usize;
+        if users > BATCH_USERS_MAX {
+            return Err(self.invalid("api_batch_users", "a whole number from 1 to 1000"));
+        }
+        let messages = self.above_zero("api_batch_messages")? as usize;
+        if messages > MESSAGES {
+            return Err(self.invalid("api_batch_messages", "a whole number from 1 to 500"));
+        }
+        Ok(BatchLimits { users, messages })
     }
 
     /// The maximum number of a user's conversations that are sorted or added up.
@@ -51,5 +60,10 @@ impl Config {
     /// When it is not a number above 0.
     pub fn listed_conversations(&self) -> Result<usize, ConfigError> {
         Ok(self.above_zero("listed_conversations")? as usize)
+    }
+
+    /// Reads a size in KiB, and returns it in bytes.
+    fn kibibytes(&self, name: &'static str) -> Result<usize, ConfigError> {
+        Ok((self.above_zero(name)? as usize).saturating_mul(1024))
     }
 }
