@@ -9,12 +9,8 @@ use crate::survey::Survey;
 
 pub(super) fn of_archive(survey: &Survey) -> Option<Finding> {
     let losses = survey.describe(|report| {
-        Vec::from_iter(
-            report
-                .archive_loss
-                .as_ref()
-                .map(|loss| format!("misses {loss}")),
-        )
+        let loss = report.archive_loss.iter();
+        loss.map(|loss| format!("misses {loss}")).collect()
     })?;
     let text = "The archive has lost messages";
     let meaning = "Nobody can read them, exports leave them out, and erasures wait. Bring them back from the backup, or give them up.";
