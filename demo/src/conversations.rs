@@ -18,8 +18,8 @@ use super::replay::Replay;
 use super::script::{Act, Script, User};
 
 /// How long to retry setting a user's name. A new cluster enables this feature within that time.
-const NAMED: Duration = Duration::from_secs(60);
-const PAUSE: Duration = Duration::from_millis(200);
+const NAME_WAIT: Duration = Duration::from_secs(60);
+const RETRY_DELAY: Duration = Duration::from_millis(200);
 /// Minimum number of lines for an exchange between two users to become a conversation.
 const LINES_MIN: usize = 5;
 /// Maximum number of direct chats of a user.
@@ -157,25 +157,20 @@ impl People {
         }
         let (replay, group) = (&self.replay, &self.replay.groups[0]);
         let region = replay.region_of(group, user);
-        let edge = replay.cluster.of_region(region).last();
-        let edge = edge.context("a region has nodes")?;
         let subject = replay.subject(group, user);
-        let client = replay
+        let builder = replay
             .dialers
-            .builder(Carrier::Quic)
-            .edge(edge.place.listen.to_string())
-            .token(replay.cluster.token(edge, &subject).await?)
-            .connect()
-            .await?;
+            .builder_in(&replay.cluster, region, Carrier::Quic, &subject);
+        let client = builder.await?.connect().await?;
         let named = async {
             while (client.people().set_card(Card::named(self.name(user))))
                 .await
                 .is_err()
             {
-                sleep(PAUSE).await;
+                sleep(RETRY_DELAY).await;
             }
         };
-        timeout(NAMED, named).await.context("naming a user")?;
+        timeout(NAME_WAIT, named).await.context("naming a user")?;
         self.clients.insert(user, client.clone());
         Ok(client)
     }

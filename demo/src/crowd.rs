@@ -10,21 +10,18 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use anyhow::Context;
 use folkmoot_client::{GroupId, UserId};
 use folkmoot_wire::{Slot, limits};
-use serde_json::json;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::cluster::Cluster;
-use super::regions;
-use super::replay::{BRIDGE_SUBJECT, Dialers};
-use super::script::BRIDGE;
+use super::replay::{Dialers, create_group};
 
 /// Name of the group.
-const NAME: &str = "the square";
+pub(super) const NAME: &str = "the square";
 /// Home of the group: the first region.
-const HOME: usize = 0;
+pub(super) const HOME: usize = 0;
 /// Number of memberships that are reserved for members with clients and for visitors of the web
 /// page, if the group has the largest allowed size.
-const ROOM: u32 = 300;
+const RESERVED_MEMBERSHIPS: u32 = 300;
 
 /// The large group and the number of members that have joined.
 pub(super) struct Crowd {
@@ -43,35 +40,14 @@ impl Crowd {
         dialers: &Arc<Dialers>,
         members: u32,
     ) -> anyhow::Result<Arc<Self>> {
-        let first = cluster.members.first().context("a demo has nodes")?;
-        let request = json!({
-            "name": NAME,
-            "region": regions::NAMES[HOME],
-            "owner": BRIDGE_SUBJECT,
-            "nick": BRIDGE,
-            "open": true,
-            "member_cap": limits::MEMBER_CAP_MAX,
-        });
-        let made = first.place.api.post("/v1/groups", &request).await;
-        let made = made.with_context(|| format!("creating the group {NAME}"))?;
-        let group = made["group"]
-            .as_str()
-            .context("the response has no `group`")?;
+        let (group, _) = create_group(cluster, NAME, HOME, limits::MEMBER_CAP_MAX as usize).await?;
         Ok(Arc::new(Self {
-            group: group.parse()?,
-            members: members.min(limits::MEMBER_CAP_MAX - ROOM),
+            group,
+            members: members.min(limits::MEMBER_CAP_MAX - RESERVED_MEMBERSHIPS),
             cluster: Arc::clone(cluster),
             dialers: Arc::clone(dialers),
             joined: AtomicU64::new(0),
         }))
-    }
-
-    pub(super) fn name(&self) -> &'static str {
-        NAME
-    }
-
-    pub(super) fn home(&self) -> usize {
-        HOME
     }
 
     /// Number of members that have joined.

@@ -13,7 +13,8 @@ use prost::Message;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use super::{BRIDGE_SUBJECT, Crowd, HOME, nick, user};
+use super::{Crowd, HOME, nick, user};
+use crate::replay::BRIDGE_SUBJECT;
 
 /// Number of clients with which the owner adds members.
 const CLIENTS: u32 = 8;
@@ -40,19 +41,11 @@ impl Crowd {
     }
 
     async fn owner(&self) -> anyhow::Result<Client> {
-        let edge = self.cluster.of_region(HOME).last();
-        let edge = edge.context("a region has nodes")?;
-        let token = self.cluster.token(edge, BRIDGE_SUBJECT).await?;
-        let client = self
+        let builder = self
             .dialers
-            .builder(Carrier::Quic)
-            .edge(edge.place.listen.to_string())
-            .token(token)
-            .pipeline(OPEN_REQUESTS)
-            .connect();
-        client
-            .await
-            .context("connecting the owner of the large group")
+            .builder_in(&self.cluster, HOME, Carrier::Quic, BRIDGE_SUBJECT);
+        let client = builder.await?.pipeline(OPEN_REQUESTS).connect().await;
+        client.context("connecting the owner of the large group")
     }
 
     /// Adds members slowly until a join no longer writes a log entry. A new cluster needs a few
@@ -81,28 +74,18 @@ impl Crowd {
         users: impl Iterator<Item = u32>,
     ) -> anyhow::Result<()> {
         let group = client.group(self.group);
-        let mut open = FuturesUnordered::new();
-        for user in users {
-            open.push(group.submit(join(self.group, user)).await?);
-            if open.len() >= OPEN_REQUESTS {
-                self.count(open.next().await)?;
+        let (mut users, mut open) = (users.fuse(), FuturesUnordered::new());
+        loop {
+            for user in users.by_ref().take(OPEN_REQUESTS - open.len()) {
+                open.push(group.submit(join(self.group, user)).await?);
             }
-        }
-        while let Some(done) = open.next().await {
-            self.count(Some(done))?;
-        }
-        client.close().await;
-        Ok(())
-    }
-
-    fn count(
-        &self,
-        done: Option<folkmoot_client::Result<folkmoot_client::Sent>>,
-    ) -> anyhow::Result<()> {
-        if let Some(done) = done {
+            let Some(done) = open.next().await else {
+                break;
+            };
             done.context("a user could not join the large group")?;
             self.joined.fetch_add(1, Ordering::Relaxed);
         }
+        client.close().await;
         Ok(())
     }
 }

@@ -10,7 +10,7 @@ use folkmoot_node_core::edge_directory::Published;
 use folkmoot_ops::Kind;
 use folkmoot_replication::placement::Placement;
 use folkmoot_replication::placement::outage::Outage;
-use folkmoot_wire::proto::NodeStatus;
+use folkmoot_wire::proto::{ConsumerStatus, NodeStatus};
 use folkmoot_wire::{NodeId, ShardId};
 use futures_util::future::{join, join_all};
 use tokio::time::timeout;
@@ -146,6 +146,23 @@ impl Survey {
     pub(crate) fn entries_per_minute(&self, shard: ShardId) -> Option<f64> {
         let report = self.reports.get(&self.leader(shard)?)?;
         report.entries_per_minute.get(&shard.0).copied()
+    }
+
+    /// Lists the `problems` of all reports, as in "node eu-1 cannot write; node us-1 cannot list".
+    /// Returns `None` if there are none.
+    pub(crate) fn describe(&self, problems: fn(&NodeReport) -> Vec<String>) -> Option<String> {
+        let mut lines = Vec::new();
+        for (id, report) in &self.reports {
+            let line = |problem: String| format!("node {} {problem}", self.name(*id));
+            lines.extend(problems(report).into_iter().map(line));
+        }
+        (!lines.is_empty()).then(|| lines.join("; "))
+    }
+
+    /// The delivery status of a hook in each shard.
+    pub(crate) fn deliveries(&self, hook: u32) -> impl Iterator<Item = &ConsumerStatus> {
+        let consumers = self.statuses.values().flat_map(|status| &status.consumers);
+        consumers.filter(move |status| status.consumer == hook)
     }
 
     /// The groups that a provider reported in its latest sign-in at any node.

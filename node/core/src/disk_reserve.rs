@@ -12,7 +12,7 @@ use rustix::fs::statvfs;
 use crate::node::Node;
 
 /// Time between two measurements.
-const EVERY: Duration = Duration::from_secs(1);
+const MEASURE_INTERVAL: Duration = Duration::from_secs(1);
 const GB: u64 = 1_000_000_000;
 /// `KEY` is the gossip key for the disk's state. `SHORT` and `ENOUGH` are its values.
 const KEY: &str = "disk";
@@ -50,7 +50,7 @@ impl DiskReserve {
     }
 
     /// Keeps the list of nodes that are short of disk space up to date, until it is dropped.
-    pub async fn watch(self, me: NodeId, node: Arc<Node>) {
+    pub async fn watch(self, node: Arc<Node>) {
         let (view, Some(gossip)) = (&node.cluster.view, &node.cluster.gossip) else {
             return;
         };
@@ -66,7 +66,7 @@ impl DiskReserve {
                     }
                 }
             }
-            let reports_short = |id: &NodeId| match *id == me {
+            let reports_short = |id: &NodeId| match *id == node.cluster.me() {
                 true => is_short,
                 false => {
                     view.alive(*id)
@@ -80,7 +80,7 @@ impl DiskReserve {
             let nodes = placement.nodes().map(|(id, _)| id);
             view.set_short_of_disk(nodes.filter(reports_short).collect());
             drop(placement);
-            tokio::time::sleep_until(view.next_beat(EVERY)).await;
+            tokio::time::sleep_until(view.next_beat(MEASURE_INTERVAL)).await;
         }
     }
 

@@ -8,7 +8,7 @@ use folkmoot_consensus::{Stored, check, has_replica};
 use folkmoot_crdt::digest::RowSetDigest;
 use folkmoot_replication::placement::{Placement, Shard};
 use folkmoot_storage::{Keyspace, Read, Store, StoreError, Table, keys, log, scan_pages};
-use folkmoot_wire::entry::{Chain, chain_from, genesis};
+use folkmoot_wire::entry::{chain_from, genesis};
 use folkmoot_wire::proto::Head;
 use folkmoot_wire::{GroupId, NodeId, ShardId, Slot, limits};
 use serde::Serialize;
@@ -19,7 +19,7 @@ use folkmoot_replication::state_ranges;
 /// Records per read.
 const PAGE: usize = 1_024;
 /// The report lists at most this many problems per shard and only counts the others.
-const LISTED: usize = 20;
+const LISTED_PROBLEMS_MAX: usize = 20;
 
 /// The result for one shard.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
@@ -38,7 +38,7 @@ pub struct Found {
     pub rows: u64,
     /// Entries in the Raft log.
     pub raft_entries: u64,
-    /// The first `LISTED` problems.
+    /// The first `LISTED_PROBLEMS_MAX` problems.
     pub problems: Vec<String>,
     /// The total number of problems, including those that are not listed.
     pub wrong: u64,
@@ -47,7 +47,7 @@ pub struct Found {
 impl Found {
     fn problem(&mut self, what: impl ToString) {
         self.wrong += 1;
-        if self.problems.len() < LISTED {
+        if self.problems.len() < LISTED_PROBLEMS_MAX {
             self.problems.push(what.to_string());
         }
     }
@@ -86,18 +86,17 @@ impl Inspected<'_> {
     }
 
     fn role(&self, shard: Option<&Shard>) -> Found {
-        let mut found = Found::default();
-        if let Some(shard) = shard {
-            found.shard = shard.id.0;
-            found.region = self
-                .placement
-                .region_name(shard.region)
-                .unwrap_or_default()
-                .to_owned();
-            found.votes = shard.voters.contains(&self.me);
-            found.alone = shard.voters == [self.me];
+        let Some(shard) = shard else {
+            return Found::default();
+        };
+        let region = self.placement.region_name(shard.region);
+        Found {
+            shard: shard.id.0,
+            region: region.unwrap_or_default().to_owned(),
+            votes: shard.voters.contains(&self.me),
+            alone: shard.voters == [self.me],
+            ..Found::default()
         }
-        found
     }
 
     fn meta(&self) -> Found {
@@ -121,11 +120,8 @@ impl Inspected<'_> {
     fn shard(&self, shard: &Shard) -> Found {
         let mut found = self.role(Some(shard));
         self.raft(shard.id, &mut found);
-        let directory = self.placement.state().directory.iter();
-        let directory: Vec<_> = directory
-            .filter(|range| range.shard == shard.id.0)
-            .cloned()
-            .collect();
+        let mut directory = self.placement.state().directory.clone();
+        directory.retain(|range| range.shard == shard.id.0);
         let slots = slots_here(shard, self.stored());
         for (table, from, to) in state_ranges(shard, slots, &directory) {
             // Skip these tables here: `Self::group` reads them, group by group.
@@ -192,8 +188,8 @@ impl Inspected<'_> {
             ),
             None => (0, genesis(&self.cluster, group), 0),
         };
-        let (begins, mut entries, mut after) = (start.0, 0, 0);
-        let mut last: Option<(u64, Chain, u64)> = None;
+        let (mut last, mut chain, mut count) = start;
+        let mut after = 0;
         loop {
             let page = log::read_entries(
                 read,
@@ -208,38 +204,27 @@ impl Inspected<'_> {
                 break;
             }
             for (seq, entry) in page {
-                let before = match last {
-                    Some((last, chain, _)) => {
-                        if seq != last + 1 {
-                            return Err(format!("entry {} is missing", last + 1));
-                        }
-                        chain
-                    }
-                    None if seq <= begins => {
-                        return Err(format!("it still has entry {seq}, which was deleted"));
-                    }
-                    None if seq > begins + 1 => {
-                        return Err(format!("entry {} is missing", begins + 1));
-                    }
-                    None => start.1,
-                };
-                let (header, chain) = entry.verify(&before, seq).map_err(|e| e.to_string())?;
-                last = Some((seq, chain, header.count));
+                if seq <= last {
+                    return Err(format!("it still has entry {seq}, which was deleted"));
+                }
+                if seq != last + 1 {
+                    return Err(format!("entry {} is missing", last + 1));
+                }
+                let (header, next) = entry.verify(&chain, seq).map_err(|e| e.to_string())?;
+                (last, chain, count) = (seq, next, header.count);
                 after = seq;
-                entries += 1;
             }
         }
-        let (seq, chain, count) = last.unwrap_or(start);
-        if seq != head.seq {
+        if last != head.seq {
             return Err(format!(
-                "its log ends at entry {seq}, but its head names entry {}",
+                "its log ends at entry {last}, but its head names entry {}",
                 head.seq
             ));
         }
-        if seq > 0 && (chain != head.chain[..] || count != head.count) {
-            return Err(format!("its head does not match entry {seq} of its log"));
+        if last > 0 && (chain != head.chain[..] || count != head.count) {
+            return Err(format!("its head does not match entry {last} of its log"));
         }
-        Ok(entries)
+        Ok(last - start.0)
     }
 
     fn rows(&self, read: &dyn Read, group: &GroupId) -> Result<RowSetDigest, String> {

@@ -1,9 +1,8 @@
 //! `node verify` and `node repair`: check and repair the data folder of a stopped node.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use clap::Subcommand;
 use folkmoot_node_core::config::expand_home;
 use folkmoot_replication::placement::Placement;
@@ -68,7 +67,6 @@ pub(super) enum Action {
 struct Stopped {
     folder: Folder,
     identity: Identity,
-    data: PathBuf,
 }
 
 impl Stopped {
@@ -80,11 +78,7 @@ impl Stopped {
         }
         folder.check_access()?;
         let identity = folder.identity()?;
-        Ok(Self {
-            folder,
-            identity,
-            data,
-        })
+        Ok(Self { folder, identity })
     }
 
     /// Opens the store. The inner error is damage, which a repair can fix.
@@ -99,7 +93,7 @@ impl Stopped {
         match opened {
             Ok(opened) => Ok(Ok(opened)),
             Err(StoreError::Corrupt { detail } | StoreError::Io { detail, .. }) => Ok(Err(detail)),
-            Err(error) => Err(error).with_context(|| self.data.display().to_string()),
+            Err(error) => Err(error).with_context(|| self.folder.path().display().to_string()),
         }
     }
 
@@ -152,11 +146,12 @@ impl Stopped {
             (false, true) => "the folder is not damaged, and the node may start again",
             (false, false) => "the folder is not damaged, and was not changed",
         };
-        tell(json, what, &[], None)
+        report(json, what, &[], None)
     }
 
     fn repair_with(&self) -> String {
-        format!("folkmoot node repair --data {}", shell_word(&self.data))
+        let data = shell_word(self.folder.path());
+        format!("folkmoot node repair --data {data}")
     }
 }
 
@@ -219,8 +214,11 @@ fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
     match stopped.open()? {
         Err(why) => {
             let first = stopped.folder.first_meta()?;
-            refuse(&losses_of_all(&stopped.identity, first.as_ref()), accept)?;
-            refuse_empty_store_for_founder(stopped.identity.founder)?;
+            refuse_unaccepted_losses(&losses_of_all(&stopped.identity, first.as_ref()), accept)?;
+            ensure!(
+                !stopped.identity.founder,
+                "this node has created the cluster, and would create it again with an empty store. If the other nodes work without it, let a new node join and decommission this one. Otherwise restore a backup"
+            );
             note!("cannot open the store ({why}): replacing the whole store");
             replace_all(&places)?;
         }
@@ -243,11 +241,14 @@ fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
                 note!("cannot open the journal ({why}): leaving out the Raft logs of all shards");
                 lost.extend(losses_of_journal(&found));
             }
-            refuse(&lost, accept)?;
+            refuse_unaccepted_losses(&lost, accept)?;
             let meta = found
                 .iter()
                 .find(|found| ShardId(found.shard) == ShardId::META);
-            refuse_alone(meta.is_some_and(|meta| meta.wrong > 0 && meta.alone))?;
+            ensure!(
+                !meta.is_some_and(|meta| meta.wrong > 0 && meta.alone),
+                "this folder has the only copy of the meta shard, which cannot be created again: restore a backup of the folder. Until then, the other nodes continue with the last state that they know"
+            );
             shards = damaged.iter().map(|shard| shard.0).collect();
             let repair = Repair {
                 old: &store,
@@ -262,7 +263,7 @@ fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
         }
     }
     let aside = places.aside.display().to_string();
-    tell(
+    report(
         json,
         "Start the node. It fetches the missing data from the other nodes, and votes again when it has caught up",
         &shards,
@@ -270,7 +271,7 @@ fn repair(json: bool, stopped: &Stopped, accept: bool) -> anyhow::Result<()> {
     )
 }
 
-fn refuse(losses: &[String], accept: bool) -> anyhow::Result<()> {
+fn refuse_unaccepted_losses(losses: &[String], accept: bool) -> anyhow::Result<()> {
     if losses.is_empty() || accept {
         return Ok(());
     }
@@ -280,28 +281,7 @@ fn refuse(losses: &[String], accept: bool) -> anyhow::Result<()> {
     )
 }
 
-/// Refuses to drop the only replica of the meta shard, without which the cluster cannot find its
-/// data.
-fn refuse_alone(meta_is_lost: bool) -> anyhow::Result<()> {
-    if meta_is_lost {
-        bail!(
-            "this folder has the only copy of the meta shard, which cannot be created again: restore a backup of the folder. Until then, the other nodes continue with the last state that they know"
-        );
-    }
-    Ok(())
-}
-
-/// Refuses an empty store for the founder, which would create the cluster a second time.
-fn refuse_empty_store_for_founder(is_founder: bool) -> anyhow::Result<()> {
-    if is_founder {
-        bail!(
-            "this node has created the cluster, and would create it again with an empty store. If the other nodes work without it, let a new node join and decommission this one. Otherwise restore a backup"
-        );
-    }
-    Ok(())
-}
-
-fn tell(json: bool, what: &str, shards: &[u32], aside: Option<String>) -> anyhow::Result<()> {
+fn report(json: bool, what: &str, shards: &[u32], aside: Option<String>) -> anyhow::Result<()> {
     if json {
         return json_lines(&json!({ "done": what, "shards": shards, "aside": aside }));
     }

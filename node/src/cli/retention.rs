@@ -10,7 +10,7 @@ use folkmoot_ops::{AdminClient, find_group};
 use serde_json::json;
 
 use super::export;
-use super::output::{json_lines, note, out};
+use super::output::{json_lines, json_or_text, note, out};
 use super::table::{self, Column};
 use super::views::{self, list};
 
@@ -114,10 +114,8 @@ pub(super) fn seconds_or_off(text: &str) -> Result<u64, String> {
 
 /// Formats a duration in the form that the flags accept, such as `90d`, or `off` for 0.
 fn time_text(seconds: u64) -> String {
-    let units = [("y", 365 * 86_400), ("d", 86_400), ("h", 3_600), ("m", 60)];
-    let unit = units
-        .into_iter()
-        .find(|(_, length)| seconds.is_multiple_of(*length));
+    let mut units = views::UNITS.into_iter();
+    let unit = units.rfind(|(_, length)| seconds.is_multiple_of(*length));
     match (seconds, unit.unwrap_or(("s", 1))) {
         (0, _) => "off".to_owned(),
         (_, (unit, length)) => format!("{}{unit}", seconds / length),
@@ -253,8 +251,6 @@ pub(super) async fn run_hold(api: &AdminClient, action: HoldAction) -> anyhow::R
             (reply.json, reply.body.hold, "has ended")
         }
     };
-    match api.json {
-        true => json_lines(&json),
-        false => out!("hold {hold} {line}"),
-    }
+    let line = format!("hold {hold} {line}");
+    json_or_text(api.json, &json, &line)
 }

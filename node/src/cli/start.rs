@@ -25,16 +25,17 @@ use super::owner;
 use super::signals::StopSignals;
 use crate::pages;
 use crate::traces::{self, Sampler};
+use folkmoot_edge::{SigningKey, issue};
 use folkmoot_ops::Kind;
 
 /// How long a node keeps running after its removal from the cluster. The command that removed it
 /// may still be waiting for its response, which the audit log can delay by up to two seconds.
-const LAST_ANSWER: Duration = Duration::from_secs(4);
+const LINGER_AFTER_REMOVAL: Duration = Duration::from_secs(4);
 /// Maximum number of log lines that are queued for a slow reader. The node drops further lines.
 const LOG_LINES: usize = 10_000;
 /// How long a temporary node may take to finish starting after a stop signal, so that it can then
 /// leave the cluster.
-const FINISH_START: Duration = Duration::from_secs(10);
+const FINISH_START_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Reads the configuration from the flags, the environment and the file of a command.
 pub(super) fn config(args: &ArgMatches) -> anyhow::Result<Config> {
@@ -64,7 +65,7 @@ pub(super) fn layers(args: &ArgMatches) -> Layers {
 /// Sets up logging to stderr on a separate thread, so that a full disk, a closed terminal or a
 /// stalled reader only loses log lines, and never blocks the node. Dropping the returned guard
 /// flushes the remaining lines.
-fn trace(config: &Config, sampler: Option<Sampler>) -> anyhow::Result<WorkerGuard> {
+fn init_logging(config: &Config, sampler: Option<Sampler>) -> anyhow::Result<WorkerGuard> {
     let level = if sampler.is_some() { "trace" } else { "off" };
     let filter = log_filter::parse(config.text("log")).context("log: invalid filter")?;
     let filter = filter.add_directive(format!("{}={level}", spans::TARGET).parse()?);
@@ -106,10 +107,7 @@ pub(super) fn init(args: &ArgMatches) -> anyhow::Result<()> {
 }
 
 pub(super) async fn start(args: &ArgMatches, signals: Option<StopSignals>) -> anyhow::Result<()> {
-    let signals = match signals {
-        Some(signals) => signals,
-        None => StopSignals::listen()?,
-    };
+    let signals = signals.map_or_else(StopSignals::listen, Ok)?;
     run_node(config(args)?, args, signals).await
 }
 
@@ -120,7 +118,7 @@ pub(super) async fn run_node(
     mut signals: StopSignals,
 ) -> anyhow::Result<()> {
     let (sampler, exporter) = traces::of(&config)?.unzip();
-    let _log = trace(&config, sampler)?;
+    let _log = init_logging(&config, sampler)?;
     for note in config.notes() {
         tracing::warn!("{note}");
     }
@@ -222,7 +220,7 @@ async fn boot_unless_stopped(
     if config.is_on("temporary") {
         tokio::select! {
             () = signals.received() => {}
-            started = timeout(FINISH_START, starting) => match started {
+            started = timeout(FINISH_START_TIMEOUT, starting) => match started {
                 Ok(started) => started?.0.stop().await?,
                 Err(_) => tracing::warn!("the start takes too long: if this node has joined, the cluster removes it after a day"),
             },
@@ -241,7 +239,7 @@ async fn until_end(running: &boot::Running, signals: &mut StopSignals) -> anyhow
         }
         removed = running.node.removed() => {
             running.give_up_ca_key();
-            tokio::time::sleep(LAST_ANSWER).await;
+            tokio::time::sleep(LINGER_AFTER_REMOVAL).await;
             return Err(removed.into());
         }
         () = signals.received() => {}
@@ -273,19 +271,10 @@ async fn print_console_link(admin: Arc<Admin>) {
 }
 
 fn development_token(running: &boot::Running) {
-    use folkmoot_cluster::environment::{Clock, SystemClock};
-    use folkmoot_edge::{Grant, SigningKey, issue};
     let Some(secret) = running.jwt_secret() else {
         return;
     };
-    let grant = Grant {
-        subject: "developer",
-        issuer: &running.issuer,
-        audience: &running.audience,
-        issued_ms: Some(SystemClock.wall_ms()),
-        expires_ms: SystemClock.wall_ms() + 24 * 3_600_000,
-        ..Grant::default()
-    };
+    let grant = running.grant("developer", 24 * 3_600_000);
     let key = SigningKey::Hs256(secret.as_bytes().to_vec());
     if let Ok(token) = issue(&key, boot::CLUSTER_KEY, &grant) {
         print_without_waiting(

@@ -1,15 +1,13 @@
 //! The routes behind `folkmoot where`. Each node reports what it really has of a group, and the
 //! node that asks compares that with the group's jurisdiction.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::residency::{CopyContent, CopyMedium, DataCopies, DataCopy};
 use folkmoot_ports::ReadPort;
 use folkmoot_replication::placement::Placement;
-use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, UserId, limits};
+use folkmoot_wire::{Code, Fault, GroupId, NodeId, RegionId, limits};
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
@@ -17,24 +15,15 @@ use super::groups::parse;
 use super::node_copies::{self, NodeCopies};
 use super::nodes::named;
 use super::outside_storage::{self, OutsideStorage};
-use super::roles::find_person;
-use super::state::{Admin, Refusal};
+use super::roles::resolve_person;
+use super::state::{AdminState, Answer};
 
-pub(super) async fn of_group(
-    State(admin): State<Arc<Admin>>,
-    Path(group): Path<String>,
-) -> Result<Json<DataCopies>, Refusal> {
+pub(super) async fn of_group(admin: AdminState, Path(group): Path<String>) -> Answer<DataCopies> {
     Ok(Json(list(&admin.running, parse(&group)?).await?))
 }
 
-pub(super) async fn of_person(
-    State(admin): State<Arc<Admin>>,
-    Path(person): Path<String>,
-) -> Result<Json<DataCopies>, Refusal> {
-    let user = match person.parse::<UserId>() {
-        Ok(user) => user,
-        Err(_) => find_person(&admin.running, &person).await?,
-    };
+pub(super) async fn of_person(admin: AdminState, Path(person): Path<String>) -> Answer<DataCopies> {
+    let user = resolve_person(&admin.running, &person).await?;
     Ok(Json(list(&admin.running, user.self_group()).await?))
 }
 
@@ -59,8 +48,8 @@ async fn list(running: &Running, group: GroupId) -> Result<DataCopies, Fault> {
         }
     }
     let jurisdiction = placement.jurisdiction(home).map(str::to_owned);
-    // They lie in the cluster's jurisdiction, as the operator has stated. Only a node's own
-    // `s3_bucket` can exist beside several, and is then abroad for some.
+    // The operator has stated that outside storage is in the cluster's jurisdiction. With several
+    // jurisdictions, only a node's own `s3_bucket` is allowed, and it is abroad for some users.
     let rests_abroad = jurisdiction.is_some() && placement.jurisdictions().len() > 1;
     for OutsideStorage { medium, name } in outside_storage::all(running) {
         let (content, detail) = match medium {
@@ -85,8 +74,8 @@ async fn list(running: &Running, group: GroupId) -> Result<DataCopies, Fault> {
     })
 }
 
-/// Marks the copies on `node` that may not rest there. Until a node has settled, its files can
-/// have deleted data, which no read shows.
+/// Lists the copies on `node`, and marks those stored outside the jurisdiction of `home`. Until a
+/// node has settled, its files can still contain deleted data, which is listed as remains.
 fn judge(placement: &Placement, home: RegionId, node: NodeId, found: NodeCopies) -> Vec<DataCopy> {
     let Some(name) = placement.node(node).map(|record| named(node, record)) else {
         return Vec::new();

@@ -1,9 +1,7 @@
 //! Shows one shard on all nodes: the role of each node, and how far it is behind.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use folkmoot_node_core::node::Node;
 use folkmoot_ops::api::nodes::{HolderPart, ShardHolder, ShardHolders};
 use folkmoot_wire::proto::ShardStatus;
@@ -11,12 +9,9 @@ use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 use futures_util::future::join_all;
 
 use super::nodes::named;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 
-pub(super) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Path(shard): Path<String>,
-) -> Result<Json<ShardHolders>, Refusal> {
+pub(super) async fn show(admin: AdminState, Path(shard): Path<String>) -> Answer<ShardHolders> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let number = shard.parse().ok().map(ShardId);
@@ -40,7 +35,7 @@ pub(super) async fn show(
             named: named(id, record),
             part: status
                 .as_ref()
-                .map_or(HolderPart::Silent, |one| part(id, one)),
+                .map_or(HolderPart::Silent, |one| holder_part(id, one)),
             upstream: status.as_ref().map(|one| one.upstream),
             version: status.as_ref().map(|one| one.followed),
             behind: status
@@ -64,7 +59,7 @@ async fn status_on(node: &Node, id: NodeId, shard: ShardId) -> Option<ShardStatu
     shards.find(|one| one.shard == shard.0)
 }
 
-fn part(node: NodeId, status: &ShardStatus) -> HolderPart {
+fn holder_part(node: NodeId, status: &ShardStatus) -> HolderPart {
     match status.voter {
         true if status.leader == node.0 => HolderPart::Leads,
         true if status.leader == 0 => HolderPart::VotesWithoutLeader,

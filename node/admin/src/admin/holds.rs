@@ -1,9 +1,7 @@
 //! Legal holds on groups and people. A hold stops deletion by retention and erasures, and keeps
 //! recalled messages.
 
-use std::sync::Arc;
-
-use axum::extract::{Path, Query, State};
+use axum::extract::{Path, Query};
 use axum::{Extension, Json};
 use folkmoot_api::zip_response;
 use folkmoot_audit::{Notes, Way};
@@ -18,12 +16,13 @@ use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::{Code, Fault, GroupId};
 
 use super::contract::Download;
+use super::groups;
 use super::retention::{commit, current, fence};
 use super::roles::find_only_person;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer, Refusal};
 use crate::access::Caller;
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<HoldList> {
+pub(super) async fn list(admin: AdminState) -> Json<HoldList> {
     let describe = |hold: &RetentionHold| {
         let groups = hold
             .groups
@@ -43,10 +42,10 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<HoldList> {
 }
 
 pub(super) async fn add(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Json(new): Json<NewHold>,
-) -> Result<Json<AddedHold>, Refusal> {
+) -> Answer<AddedHold> {
     let cluster = &admin.running.node.cluster;
     let mut hold = resolve(&admin, &new).await?;
     let version = commit(cluster, Change::AddHold(hold.clone())).await?;
@@ -99,8 +98,7 @@ async fn resolve(admin: &Admin, new: &NewHold) -> Result<RetentionHold, Fault> {
     };
     // Keep one group more than the limit, so that the meta shard refuses a list that is too long.
     for text in new.groups.iter().take(HOLD_GROUPS + 1) {
-        let group = text.parse::<GroupId>();
-        let group = group.map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
+        let group = groups::parse(text)?;
         // Refuse a mistyped id, which would protect nothing. Ignore errors, because an unreachable
         // home must not prevent a hold.
         if matches!(cluster_port.head(group).await, Ok(None)) {
@@ -124,7 +122,7 @@ async fn resolve(admin: &Admin, new: &NewHold) -> Result<RetentionHold, Fault> {
     Ok(hold)
 }
 
-fn named(cluster: &Cluster, name: &str) -> Result<RetentionHold, Fault> {
+fn find_hold(cluster: &Cluster, name: &str) -> Result<RetentionHold, Fault> {
     let hold = current(cluster)
         .holds
         .into_iter()
@@ -135,12 +133,9 @@ fn named(cluster: &Cluster, name: &str) -> Result<RetentionHold, Fault> {
     })
 }
 
-pub(super) async fn end(
-    State(admin): State<Arc<Admin>>,
-    Path(name): Path<String>,
-) -> Result<Json<EndedHold>, Refusal> {
+pub(super) async fn end(admin: AdminState, Path(name): Path<String>) -> Answer<EndedHold> {
     let cluster = &admin.running.node.cluster;
-    commit(cluster, Change::EndHold(named(cluster, &name)?.name)).await?;
+    commit(cluster, Change::EndHold(find_hold(cluster, &name)?.name)).await?;
     Ok(Json(EndedHold {
         hold: name,
         ended: true,
@@ -148,12 +143,12 @@ pub(super) async fn end(
 }
 
 pub(super) async fn export(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(name): Path<String>,
     _: Query<ExportReason>,
 ) -> Result<Download, Refusal> {
-    let hold = named(&admin.running.node.cluster, &name)?;
+    let hold = find_hold(&admin.running.node.cluster, &name)?;
     if caller.way != Way::Machine {
         let detail = "the export contains recalled messages and direct chats, which no role may read: run the command on the machine of a node";
         return Err(Fault::new(Code::Forbidden, detail).into());

@@ -1,9 +1,8 @@
 //! Adds, lists and removes hooks: other systems that receive the events of groups.
 
 use std::cmp::Reverse;
-use std::sync::Arc;
 
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::{Extension, Json};
 use folkmoot_audit::{Notes, without_path, without_secrets};
 use folkmoot_node_core::node::Node;
@@ -25,16 +24,16 @@ use folkmoot_wire::{Code, Fault, GroupId, limits};
 use futures_util::future::join_all;
 
 use super::nodes::run;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::access::{Caller, Right, creator_name};
 
 /// Adds a hook. The secret that signs the hook's requests appears only in this response.
 pub(super) async fn add(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(request): Json<NewHook>,
-) -> Result<Json<AddedHook>, Refusal> {
+) -> Answer<AddedHook> {
     let NewHook {
         url,
         kinds,
@@ -50,12 +49,12 @@ pub(super) async fn add(
     let mut hook = admin.running.hooks.prepare(&url, kinds, &groups)?;
     hook.by = caller.as_creator(&admin.running);
     hook.without_direct_chats = groups.is_empty() && !direct_chats.unwrap_or(false);
-    hook.unread_after_seconds = setting(
+    hook.unread_after_seconds = checked_setting(
         "unread_after_seconds",
         unread_after_seconds,
         UNREAD_AFTER_MAX,
     )?;
-    hook.small_group = setting("small_group", small_group, SMALL_GROUP_MAX)?;
+    hook.small_group = checked_setting("small_group", small_group, SMALL_GROUP_MAX)?;
     check_kinds(&hook)?;
     check_may_manage(&caller, &hook)?;
     let direct_chats = gets_direct_chats(&hook);
@@ -76,7 +75,7 @@ pub(super) async fn add(
 }
 
 /// Checks the range of a setting. Returns 0, which selects the default, if it is missing.
-fn setting(name: &str, value: Option<u32>, max: u32) -> Result<u32, Fault> {
+fn checked_setting(name: &str, value: Option<u32>, max: u32) -> Result<u32, Fault> {
     if value.is_some_and(|value| !(1..=max).contains(&value)) {
         let detail = format!("{name}: must be between 1 and {max}");
         return Err(Fault::new(Code::Invalid, detail));
@@ -128,13 +127,13 @@ pub(super) fn shown_url(caller: &Caller, url: &str) -> String {
 }
 
 pub(super) async fn remove(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(hook): Path<String>,
-) -> Result<Json<RemovedHook>, Refusal> {
+) -> Answer<RemovedHook> {
     // An owner can also remove a hook that this node does not know yet.
     if !caller.may(Right::ManageAccess) {
-        let placement = admin.running.node.cluster.view.placement();
+        let placement = admin.running.placement();
         managed(placement.state(), &caller, &hook)?;
     }
     let id = hook.parse().map_err(|_| no_hook(&hook))?;
@@ -154,11 +153,11 @@ fn no_hook(hook: &str) -> Fault {
 /// Skips an event whose delivery is stuck. The request names the event's seq, so a retry cannot
 /// skip another event.
 pub(super) async fn skip(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
     Json(EventToSkip { group, seq }): Json<EventToSkip>,
-) -> Result<Json<SkippedEvent>, Refusal> {
+) -> Answer<SkippedEvent> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let hook = managed(placement.state(), &caller, &id)?;
@@ -184,10 +183,7 @@ pub(super) async fn skip(
     }))
 }
 
-pub(super) async fn list(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
-) -> Json<HookList> {
+pub(super) async fn list(admin: AdminState, caller: Caller) -> Json<HookList> {
     let node = &admin.running.node;
     let placement = node.cluster.view.placement();
     let progress = Progress::of_cluster(node).await;

@@ -1,11 +1,9 @@
 //! Lists, drains and removes nodes.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Json;
-use axum::extract::{Path, State};
 use folkmoot_gossip::MemberState;
 use folkmoot_node_core::edge_directory::Published;
 use folkmoot_ops::api::common::NodeName;
@@ -19,7 +17,7 @@ use folkmoot_wire::{Code, Fault, NodeId};
 use futures_util::future::join_all;
 
 use super::node_files;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 
 pub(super) use crate::words::node_name as name;
 
@@ -49,7 +47,7 @@ pub(super) fn find_node(admin: &Admin, text: &str) -> Result<NodeId, Fault> {
     if text.is_empty() {
         return Ok(NodeId(admin.running.identity.node));
     }
-    let placement = admin.running.node.cluster.view.placement();
+    let placement = admin.running.placement();
     if let Some((id, _)) = placement.nodes().find(|(id, _)| id.to_string() == text) {
         return Ok(id);
     }
@@ -64,7 +62,7 @@ pub(super) fn find_node(admin: &Admin, text: &str) -> Result<NodeId, Fault> {
     Err(Fault::new(Code::Invalid, why))
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<NodeList> {
+pub(super) async fn list(admin: AdminState) -> Json<NodeList> {
     let node = &admin.running.node;
     let members = node.cluster.view.members();
     let placement = node.cluster.view.placement();
@@ -124,7 +122,7 @@ fn ago(ms: u64) -> String {
 
 /// Number of shards of which the node has a replica, including the meta shard.
 fn replicas(admin: &Admin, node: NodeId) -> usize {
-    let placement = admin.running.node.cluster.view.placement();
+    let placement = admin.running.placement();
     let shards = placement.all_shards();
     shards
         .filter(|shard| shard.replicas.contains(&node))
@@ -133,30 +131,26 @@ fn replicas(admin: &Admin, node: NodeId) -> usize {
 
 /// Starts to move all shards away from a node, or cancels that. The cluster continues without
 /// further requests.
-pub(super) async fn drain(
-    State(admin): State<Arc<Admin>>,
-    Path(name): Path<String>,
-    Json(request): Json<DrainRequest>,
-) -> Result<Json<NodeDrain>, Refusal> {
-    let node = find_node(&admin, &name)?;
+pub(super) async fn drain(admin: &Admin, name: &str, request: DrainRequest) -> Answer<NodeDrain> {
+    let node = find_node(admin, name)?;
     let draining = !request.undo;
-    let known = admin.running.node.cluster.view.placement();
+    let known = admin.running.placement();
     let before = known.node(node).is_some_and(|record| record.draining);
     if draining && !before {
-        check_survival(&admin, node)?;
+        check_survival(admin, node)?;
     }
     if request.keep_files {
         node_files::check_drain_loses_none(&admin.running, node).await?;
     }
     let removal_warning = node_files::drain_warning(&admin.running, node).await;
     let node = node.0;
-    run(&admin, Op::DrainNode(DrainNode { node, draining })).await?;
+    run(admin, Op::DrainNode(DrainNode { node, draining })).await?;
     Ok(Json(NodeDrain {
         node,
         draining,
-        replicas: replicas(&admin, NodeId(node)),
+        replicas: replicas(admin, NodeId(node)),
         removal_warning,
-        ca_warning: ca_warning(&admin, NodeId(node)).map(str::to_owned),
+        ca_warning: ca_warning(admin, NodeId(node)).map(str::to_owned),
     }))
 }
 
@@ -171,13 +165,9 @@ pub(super) fn ca_warning(admin: &Admin, node: NodeId) -> Option<&'static str> {
 }
 
 /// Removes a node for ever.
-pub(super) async fn remove(
-    State(admin): State<Arc<Admin>>,
-    Path(name): Path<String>,
-    accept_loss: bool,
-) -> Result<Json<RemovedNode>, Refusal> {
-    let node = find_node(&admin, &name)?;
-    check_survival(&admin, node)?;
+pub(super) async fn remove(admin: &Admin, name: &str, accept_loss: bool) -> Answer<RemovedNode> {
+    let node = find_node(admin, name)?;
+    check_survival(admin, node)?;
     let handed_over = hand_over_revocations(&admin.running.node.cluster, node).await;
     if !accept_loss {
         handed_over?;
@@ -185,8 +175,8 @@ pub(super) async fn remove(
     }
     let op = Op::RemoveNode(RemoveNode { node: node.0 });
     match node.0 == admin.running.identity.node {
-        true => remove_this_node(&admin, op).await?,
-        false => run(&admin, op).await?,
+        true => remove_this_node(admin, op).await?,
+        false => run(admin, op).await?,
     }
     Ok(Json(RemovedNode {
         node: node.0,
@@ -211,14 +201,15 @@ async fn remove_this_node(admin: &Admin, op: Op) -> Result<(), Fault> {
     }
 }
 
+/// Describes the failures that the cluster survives with `node`, but not without it.
+pub(super) fn lost_without(admin: &Admin, node: NodeId) -> Vec<String> {
+    let cluster = &admin.running.node.cluster;
+    cluster.placement_driver.lost_without(node)
+}
+
 /// Refuses if, without `node`, the cluster would no longer survive a failure that it survives now.
 fn check_survival(admin: &Admin, node: NodeId) -> Result<(), Fault> {
-    let lost = admin
-        .running
-        .node
-        .cluster
-        .placement_driver
-        .lost_without(node);
+    let lost = lost_without(admin, node);
     if lost.is_empty() {
         return Ok(());
     }

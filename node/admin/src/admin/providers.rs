@@ -3,9 +3,7 @@
 
 mod change;
 
-use std::sync::Arc;
-
-use axum::extract::{Path, State};
+use axum::extract::Path;
 use axum::{Extension, Json};
 use folkmoot_actions::provider_people;
 use folkmoot_audit::{Entry, Notes, Way};
@@ -25,15 +23,15 @@ use serde_json::json;
 
 use super::contract::OptionalJson;
 use super::roles::find_only_person;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 use super::ticket::Ticket;
 use crate::access::{self, Caller, role_of};
 use change::apply;
 
 const EVERYBODY: &str = "everybody";
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<ProviderList> {
-    let placement = admin.running.node.cluster.view.placement();
+pub(super) async fn list(admin: AdminState) -> Json<ProviderList> {
+    let placement = admin.running.placement();
     let state = placement.state();
     let all = state.providers.iter().map(|held| describe(&admin, held));
     let former = state.former_providers.iter().rev();
@@ -52,7 +50,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<ProviderList> 
 
 /// The value of the setting `passwords`.
 fn passwords(admin: &Admin) -> PasswordUsers {
-    match providers::passwords_are_open(admin.running.node.cluster.view.placement().state()) {
+    match providers::passwords_are_open(admin.running.placement().state()) {
         true => PasswordUsers::Everybody,
         false => PasswordUsers::Owners,
     }
@@ -92,15 +90,15 @@ fn describe(admin: &Admin, provider: &Provider) -> ProviderSettings {
 
 /// The stored settings of the provider with this name.
 fn held(admin: &Admin, name: &str) -> Option<Provider> {
-    providers::named(admin.running.node.cluster.view.placement().state(), name).cloned()
+    providers::named(admin.running.placement().state(), name).cloned()
 }
 
 pub(super) async fn set(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(change): Json<ProviderChange>,
-) -> Result<Json<ProviderSettings>, Refusal> {
+) -> Answer<ProviderSettings> {
     if admin.running.sign_in.url().is_none() {
         let detail =
             "a provider needs an address to which people return: start the nodes with `url`";
@@ -137,11 +135,11 @@ pub(super) async fn set(
 }
 
 pub(super) async fn remove(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
     OptionalJson(ProviderRemoval { accept_loss }): OptionalJson<ProviderRemoval>,
-) -> Result<Json<RemovedProvider>, Refusal> {
+) -> Answer<RemovedProvider> {
     if let Some(old) = held(&admin, &name) {
         notes.old(json!(describe(&admin, &old)));
     }
@@ -172,11 +170,11 @@ async fn named(admin: &Admin, name: &str, person: &str) -> Result<(Provider, Use
 }
 
 pub(super) async fn attach(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
     Json(ProviderAttachment { user, sub, take }): Json<ProviderAttachment>,
-) -> Result<Json<AttachedProvider>, Refusal> {
+) -> Answer<AttachedProvider> {
     let running = &admin.running;
     let (provider, user) = named(&admin, &name, &user).await?;
     notes.target(user.to_string());
@@ -216,11 +214,11 @@ pub(super) async fn attach(
 }
 
 pub(super) async fn detach(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Path(name): Path<String>,
     Json(ProviderDetachment { user }): Json<ProviderDetachment>,
-) -> Result<Json<DetachedProvider>, Refusal> {
+) -> Answer<DetachedProvider> {
     let (provider, user) = named(&admin, &name, &user).await?;
     notes.target(user.to_string());
     notes.old(json!({ "provider": name }));
@@ -242,7 +240,7 @@ async fn take_away(running: &Running, user: UserId, provider: &Provider) -> Resu
 /// Clears the person's stored groups at all providers that share this provider's realm (its set of
 /// accounts). This ends a role that came from such a group.
 async fn forget_groups(running: &Running, user: UserId, provider: &Provider) -> Result<(), Fault> {
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     for other in &placement.state().providers {
         if providers::realm(other) == providers::realm(provider) {
             let stored = running
@@ -255,10 +253,10 @@ async fn forget_groups(running: &Running, user: UserId, provider: &Provider) -> 
 }
 
 pub(super) async fn set_passwords(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Extension(notes): Extension<Notes>,
     Json(PasswordRule { people }): Json<PasswordRule>,
-) -> Result<Json<PasswordRule>, Refusal> {
+) -> Answer<PasswordRule> {
     let (cluster, old) = (&admin.running.node.cluster, passwords(&admin));
     notes.old(json!({ "for": old }));
     let set = |key: &str, value| access::change(&admin.running, Op::set_setting(key, value));
@@ -283,7 +281,7 @@ pub(super) async fn set_passwords(
 
 /// Whether the person has their role from a group at a provider.
 pub(super) fn is_source_of_role(running: &Running, user: UserId) -> bool {
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let record = role_record(placement.state(), &user.to_bytes());
     record.and_then(providers::source_of_role).is_some()
 }
@@ -304,7 +302,7 @@ pub(super) async fn ticket(running: &Running, arrival: &Arrival) -> Result<Ticke
     if let Some(groups) = vouched.person.groups.known() {
         running.providers.leave_team_groups(user, groups).await;
     }
-    if role_of(running.node.cluster.view.placement().state(), user).is_none() {
+    if role_of(running.placement().state(), user).is_none() {
         let unknown = vouched.person.unknown_groups(provider);
         let why = unknown.filter(|_| !provider.roles.is_empty());
         let why = why.unwrap_or_else(|| "ask an owner for one".to_owned());

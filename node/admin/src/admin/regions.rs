@@ -1,10 +1,8 @@
 //! Lists the regions, and sets their survival goals.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Path, State};
 use folkmoot_cluster::Cluster;
 use folkmoot_media::FilesAtRisk;
 use folkmoot_node_core::boot::Running;
@@ -15,12 +13,12 @@ use folkmoot_ops::api::nodes::{
 use folkmoot_replication::placement::outage::Outage;
 use folkmoot_replication::placement::plan::{Survives, fatal_site, survives, survives_with_goal};
 use folkmoot_replication::placement::{Placement, Shard};
-use folkmoot_wire::proto::{RegionRecord, SetGoal, meta_command::Op};
+use folkmoot_wire::proto::{RegionRecord, SetGoal, SurvivalGoal, meta_command::Op};
 use folkmoot_wire::{Code, Fault, RegionId, ShardId};
 
 use super::node_files;
 use super::nodes::run;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 use crate::words::counted;
 
 /// The shards of a region, including those that it has taken over from removed regions.
@@ -205,7 +203,7 @@ fn view(
     }
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<RegionList> {
+pub(super) async fn list(admin: AdminState) -> Json<RegionList> {
     let cluster = &admin.running.node.cluster;
     let files = node_files::at_risk(&admin.running).await;
     let (placement, outage) = (cluster.view.placement(), cluster.outage());
@@ -216,20 +214,22 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<RegionList> {
     })
 }
 
+pub(super) fn parse_goal(name: &str) -> Result<SurvivalGoal, Fault> {
+    let detail = format!("survival_goal: must be {}", survival::EXPECTED);
+    survival::named(name).ok_or_else(|| Fault::new(Code::Invalid, detail))
+}
+
 /// Sets the survival goal of a region. The cluster then moves the voters of one shard after the
 /// other.
 pub(super) async fn set_goal(
-    State(admin): State<Arc<Admin>>,
-    Path(name): Path<String>,
-    Json(request): Json<GoalRequest>,
-) -> Result<Json<GoalAnswer>, Refusal> {
-    let goal = survival::named(&request.survival_goal).ok_or_else(|| {
-        let detail = format!("survival_goal: must be {}", survival::EXPECTED);
-        Fault::new(Code::Invalid, detail)
-    })?;
+    admin: &Admin,
+    name: &str,
+    request: GoalRequest,
+) -> Answer<GoalAnswer> {
+    let goal = parse_goal(&request.survival_goal)?;
     let cluster = &admin.running.node.cluster;
     let placement = cluster.view.placement();
-    placement.check_not_removed(&name)?;
+    placement.check_not_removed(name)?;
     let mut regions = placement.state().regions.iter();
     let present = regions.find(|region| region.name == name);
     let wanted = present.map(|region| RegionRecord {
@@ -243,11 +243,11 @@ pub(super) async fn set_goal(
         check_survival(&placement, present, wanted)?;
     }
     let set = SetGoal {
-        region: name.clone(),
+        region: name.to_owned(),
         goal: goal.into(),
         voters: request.voters,
     };
-    run(&admin, Op::SetGoal(set)).await?;
+    run(admin, Op::SetGoal(set)).await?;
     let files = node_files::at_risk(&admin.running).await;
     Ok(Json(GoalAnswer(wanted.map(|region| RegionWithGoal {
         region: view(cluster, &placement, &cluster.outage(), &files, &region),

@@ -2,17 +2,16 @@
 
 use std::sync::Arc;
 
-use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::routing::get;
 use axum::{Json, Router};
 use folkmoot_wire::{Code, Fault};
 use serde::Serialize;
 
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer, Refusal};
 use super::{callers, nodes};
 use crate::access::Right;
-use crate::api_keys::METRICS;
+use crate::api_keys::{METRICS, bearer};
 
 pub(super) fn routes() -> Router<Arc<Admin>> {
     Router::new()
@@ -24,7 +23,7 @@ pub(super) fn routes() -> Router<Arc<Admin>> {
 /// cluster.
 async fn check(admin: &Admin, headers: &HeaderMap) -> Result<(), Fault> {
     let advice = "create one with `folkmoot key create --name prometheus --scope metrics`";
-    let Some(secret) = callers::bearer(headers) else {
+    let Some(secret) = bearer(headers) else {
         let detail = format!("the metrics need a key at this address: {advice}");
         return Err(Fault::new(Code::TokenMissing, detail));
     };
@@ -40,7 +39,7 @@ async fn check(admin: &Admin, headers: &HeaderMap) -> Result<(), Fault> {
     caller.require(Right::SeeCluster)
 }
 
-async fn metrics(State(admin): State<Arc<Admin>>, headers: HeaderMap) -> Result<String, Refusal> {
+async fn metrics(admin: AdminState, headers: HeaderMap) -> Result<String, Refusal> {
     check(&admin, &headers).await?;
     Ok(crate::metrics::render(&admin.running).await)
 }
@@ -60,12 +59,9 @@ struct Labels {
 
 /// Lists all nodes as Prometheus targets. Nodes that do not answer are included, so that they raise
 /// an alert.
-async fn targets(
-    State(admin): State<Arc<Admin>>,
-    headers: HeaderMap,
-) -> Result<Json<Vec<Target>>, Refusal> {
+async fn targets(admin: AdminState, headers: HeaderMap) -> Answer<Vec<Target>> {
     check(&admin, &headers).await?;
-    let placement = admin.running.node.cluster.view.placement();
+    let placement = admin.running.placement();
     let targets = placement.nodes().map(|(id, record)| {
         let address = match record.quic_name.as_str() {
             "" => record.quic_addr.as_str(),

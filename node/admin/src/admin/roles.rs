@@ -1,10 +1,7 @@
 //! Lists and sets the roles of people.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_actions::people::{self, Asker};
 use folkmoot_audit::Notes;
@@ -21,7 +18,7 @@ use serde_json::json;
 use tokio::time::timeout;
 
 use super::credentials::{Effect, adopt_as, adopt_own_provider, check_nothing_pauses};
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::access::{self, Caller, Role, role_of};
 
 /// Timeout for reading a person's name for a list.
@@ -42,19 +39,18 @@ pub(super) async fn name_of(running: &Running, user: UserId) -> Option<String> {
     }
 }
 
-/// The known names of these people, by their ids.
-async fn names_of(running: &Running, users: BTreeSet<UserId>) -> BTreeMap<String, String> {
-    let mut reads = Vec::new();
-    for user in users {
-        reads.push(async move { Some((user.to_string(), name_of(running, user).await?)) });
-    }
-    join_all(reads).await.into_iter().flatten().collect()
-}
-
 /// Finds the person whom an operator names in `text`.
 pub(super) async fn find_person(running: &Running, text: &str) -> Result<UserId, Fault> {
     let cluster_port = &*running.node.cluster.cluster_port;
     people::find_person(cluster_port, Asker::Operator(&running.issuer), text).await
+}
+
+/// Like [`find_person`], but returns a user id without a lookup, which could fail in an outage.
+pub(super) async fn resolve_person(running: &Running, text: &str) -> Result<UserId, Fault> {
+    match text.parse() {
+        Ok(user) => Ok(user),
+        Err(_) => find_person(running, text).await,
+    }
 }
 
 /// Like [`find_person`], but fails if somebody else has the same name. Used when an operator
@@ -73,8 +69,8 @@ async fn namesakes(running: &Running, text: &str, user: UserId) -> Option<Vec<St
     Some(found.iter().map(UserId::to_string).collect())
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<RoleList> {
-    let placement = admin.running.node.cluster.view.placement();
+pub(super) async fn list(admin: AdminState) -> Json<RoleList> {
+    let placement = admin.running.placement();
     let mut records = Vec::new();
     for record in &placement.state().roles {
         if let Ok(user) = UserId::from_slice(&record.user) {
@@ -82,20 +78,23 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<RoleList> {
         }
     }
     records.sort_by_key(|(_, record)| Role::named(&record.role));
-    let users = records.iter().map(|(user, _)| *user).collect();
-    let names = names_of(&admin.running, users).await;
-    let roles = records.iter().map(|(user, record)| {
-        let user = user.to_string();
-        RoleHolder {
-            name: names.get(&user).cloned(),
-            user,
+    let mut reads = Vec::new();
+    for (user, _) in &records {
+        reads.push(name_of(&admin.running, *user));
+    }
+    let names = join_all(reads).await;
+    let roles = records
+        .iter()
+        .zip(names)
+        .map(|((user, record), name)| RoleHolder {
+            name,
+            user: user.to_string(),
             role: record.role.clone(),
             provider: providers::source_of_role(record).map(str::to_owned),
             since_ms: record.since_ms,
             passkeys: console_passkeys(placement.state(), &record.user).len(),
             disabled: record.disabled,
-        }
-    });
+        });
     Json(RoleList {
         roles: roles.collect(),
         needs_passkey: placement.state().role_passkey,
@@ -119,11 +118,11 @@ fn returning_role(state: &MetaState, user: UserId, new: Option<Role>) -> Option<
 }
 
 pub(super) async fn set(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(new): Json<NewRole>,
-) -> Result<Json<ChangedRole>, Refusal> {
+) -> Answer<ChangedRole> {
     let running = &admin.running;
     let role = Role::named(&new.role);
     if role.is_none() && new.role != "none" {
@@ -131,8 +130,8 @@ pub(super) async fn set(
         return Err(Fault::new(Code::Invalid, detail).into());
     }
     let user = find_person(running, &new.user).await?;
-    let old = role_of(running.node.cluster.view.placement().state(), user);
-    let returns = returning_role(running.node.cluster.view.placement().state(), user, role);
+    let old = role_of(running.placement().state(), user);
+    let returns = returning_role(running.placement().state(), user, role);
     notes.target(user.to_string());
     notes.old(json!({ "role": old.map_or("none", Role::name) }));
     let cluster = &running.node.cluster;

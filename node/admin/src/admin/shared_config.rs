@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::State;
 use axum::{Extension, Json};
 use folkmoot_audit::{Notes, without_secrets};
 use folkmoot_node_core::boot::shared_config::{
@@ -20,7 +19,7 @@ use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::outside_storage::check_new_place;
-use super::state::{Admin, Refusal};
+use super::state::{Admin, AdminState, Answer};
 use crate::access::{self, Caller};
 
 /// Maximum number of retries after a conflict with a concurrent change of the cluster, and the
@@ -30,7 +29,7 @@ const RETRIES: (usize, Duration) = (10, Duration::from_secs(1));
 const ARCHIVE_STAYS: &str = "This cluster has an archive, which stays in the former bucket. Copy the folder archive/ while all nodes are stopped, or nobody can read old messages: see \"The archive\" in the manual";
 
 /// Returns the value of the key `name` for display, with secrets hidden.
-fn shown(name: &str, value: &str) -> String {
+fn display_value(name: &str, value: &str) -> String {
     match shared::is_public(name) {
         true if value.contains("://") => without_secrets(value),
         true => value.to_owned(),
@@ -38,7 +37,7 @@ fn shown(name: &str, value: &str) -> String {
     }
 }
 
-pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<SharedConfig> {
+pub(super) async fn list(admin: AdminState) -> Json<SharedConfig> {
     let cluster = &admin.running.node.cluster;
     let state = Arc::clone(cluster.view.placement().state());
     let (mut answers, mut unanswered) = (BTreeMap::new(), Vec::new());
@@ -64,7 +63,7 @@ pub(super) async fn list(State(admin): State<Arc<Admin>>) -> Json<SharedConfig> 
         });
         SharedConfigKey {
             key: name.clone(),
-            value: values.get(name).map(|value| shown(name, value)),
+            value: values.get(name).map(|value| display_value(name, value)),
             overridden_on: nodes(|answer| &answer.overridden),
             needs_restart: nodes(|answer| &answer.needs_restart),
             unusable_on: reasons.collect(),
@@ -100,7 +99,7 @@ async fn check_bucket(
     if changes.no_trial || !changes.values.keys().any(|key| key.starts_with("s3_")) {
         return Ok(None);
     }
-    let state = Arc::clone(admin.running.node.cluster.view.placement().state());
+    let state = Arc::clone(admin.running.placement().state());
     let change = command(&state, changes, None)?;
     let (old, new) = (values(&state), values_after(&state, &change.values));
     if (new.get("s3_bucket")).is_some_and(|name| name.contains("://")) {
@@ -121,11 +120,11 @@ async fn check_bucket(
 }
 
 pub(super) async fn set(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(changes): Json<SharedConfigChange>,
-) -> Result<Json<SharedConfig>, Refusal> {
+) -> Answer<SharedConfig> {
     let view = &admin.running.node.cluster.view;
     if names_bucket(&changes) {
         let (placement, stated) = (view.placement(), changes.jurisdiction.as_deref());
@@ -148,7 +147,7 @@ pub(super) async fn set(
         }
     }
     let moves_archive = moves_bucket(&changes) && setting_of(view.placement().state()).is_some();
-    let Json(mut answer) = list(State(admin)).await;
+    let Json(mut answer) = list(admin).await;
     answer.warning = failure.or_else(|| moves_archive.then(|| ARCHIVE_STAYS.to_owned()));
     Ok(Json(answer))
 }

@@ -3,6 +3,8 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use axum::Json;
+use axum::extract::State;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use folkmoot_cluster::Opaque;
@@ -16,11 +18,15 @@ use super::console_host::ConsoleHost;
 use super::login::Login;
 use super::{node_copies, node_files};
 
+/// The parameter with which a handler receives the shared [`Admin`].
+pub(super) type AdminState = State<Arc<Admin>>;
+/// The result of a handler that responds with JSON.
+pub(super) type Answer<T> = Result<Json<T>, Refusal>;
+
 /// The state that the handlers share.
 pub struct Admin {
     /// The node.
     pub running: Opaque<Arc<Running>>,
-    pub(super) config: Config,
     /// Lets only one run of `folkmoot doctor` examine this node at a time.
     pub(super) doctor_turn: tokio::sync::Mutex<()>,
     /// The key that the admin port requires; `None` if it requires none.
@@ -41,7 +47,6 @@ impl Admin {
         node_files::serve(running);
         Ok(Arc::new(Self {
             running: Opaque::new(Arc::clone(running)),
-            config: config.clone(),
             doctor_turn: tokio::sync::Mutex::default(),
             login: Login::of(config, running.identity.kind)?,
             console: ConsoleHost::of(config.text("console")),
@@ -127,7 +132,7 @@ impl IntoResponse for Refusal {
         if let Some(file) = &self.key_file {
             body["key_file"] = file.as_str().into();
         }
-        let mut response = (status, axum::Json(body)).into_response();
+        let mut response = (status, Json(body)).into_response();
         if status == StatusCode::UNAUTHORIZED {
             let challenge = HeaderValue::from_static("Bearer");
             response

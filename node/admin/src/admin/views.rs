@@ -1,16 +1,15 @@
 //! Shows the state and the metrics of the node, and creates tokens.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use axum::extract::{Query, State};
+use axum::extract::Query;
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use axum::{Extension, Json};
 use folkmoot_audit::Notes;
-use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom};
+use folkmoot_cluster::environment::SystemRandom;
 use folkmoot_cluster::join::JoinToken;
-use folkmoot_edge::{Grant, SigningKey, issue_with_creator};
+use folkmoot_edge::{SigningKey, issue_with_creator};
 use folkmoot_node_core::boot::CLUSTER_KEY;
 use folkmoot_ops::Kind;
 use folkmoot_ops::api::status::{
@@ -21,7 +20,7 @@ use folkmoot_ports::DirectoryPort;
 use folkmoot_wire::{Code, Fault, NodeId, ShardId};
 
 use super::regions;
-use super::state::{Admin, Refusal};
+use super::state::{AdminState, Answer};
 use crate::access::Caller;
 use crate::findings;
 use crate::health::Health;
@@ -31,7 +30,7 @@ const CLIENT_TOKEN_SECONDS: u64 = 24 * 3600;
 /// Timeout for looking up the id of a token's user.
 const FIND_WAIT: Duration = Duration::from_millis(500);
 
-pub(super) async fn ready(State(admin): State<Arc<Admin>>) -> impl IntoResponse {
+pub(super) async fn ready(admin: AdminState) -> impl IntoResponse {
     let health = Health::of(&admin.running);
     let (status, mut lines) = match health.is_ready() {
         true => (StatusCode::OK, vec!["ready".to_owned()]),
@@ -43,12 +42,12 @@ pub(super) async fn ready(State(admin): State<Arc<Admin>>) -> impl IntoResponse 
     (status, lines.join("\n"))
 }
 
-pub(super) async fn metrics(State(admin): State<Arc<Admin>>) -> String {
+pub(super) async fn metrics(admin: AdminState) -> String {
     crate::metrics::render(&admin.running).await
 }
 
 pub(super) async fn status(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Query(query): Query<StatusQuery>,
 ) -> Json<NodeStatus> {
     let running = &admin.running;
@@ -58,7 +57,7 @@ pub(super) async fn status(
     };
     let not_survived = regions::not_survived(running, query.all_nodes).await;
     let status = running.node.cluster.status();
-    let placement = running.node.cluster.view.placement();
+    let placement = running.placement();
     let led = status
         .shards
         .iter()
@@ -116,10 +115,10 @@ fn reached_through(reached: &[(NodeId, NodeId)]) -> Vec<String> {
 }
 
 pub(super) async fn join_token(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Json(request): Json<JoinTokenRequest>,
-) -> Result<Json<NewJoinToken>, Refusal> {
+) -> Answer<NewJoinToken> {
     let running = &admin.running;
     if running.identity.kind == Kind::Development {
         return Err(Code::JoinRefused.into());
@@ -158,11 +157,11 @@ pub(super) async fn join_token(
 /// Creates a client token, signed with the cluster's secret. The token is valid only while the
 /// caller remains an owner.
 pub(super) async fn client_token(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Extension(notes): Extension<Notes>,
     Json(request): Json<ClientTokenRequest>,
-) -> Result<Json<NewClientToken>, Refusal> {
+) -> Answer<NewClientToken> {
     let running = &admin.running;
     let Some(secret) = running.jwt_secret() else {
         return Err(Fault::new(
@@ -175,15 +174,8 @@ pub(super) async fn client_token(
         None | Some(0) => CLIENT_TOKEN_SECONDS,
         Some(seconds) => seconds,
     };
-    let now = SystemClock.wall_ms();
-    let grant = Grant {
-        subject: request.subject.as_deref().unwrap_or_default(),
-        issuer: &running.issuer,
-        audience: &running.audience,
-        issued_ms: Some(now),
-        expires_ms: now.saturating_add(seconds.saturating_mul(1_000)),
-        ..Grant::default()
-    };
+    let subject = request.subject.as_deref().unwrap_or_default();
+    let grant = running.grant(subject, seconds.saturating_mul(1_000));
     let key = SigningKey::Hs256(secret.as_bytes().to_vec());
     if request.subject.is_some() == request.watch.is_some() {
         return Err(Fault::new(Code::Invalid, "use either `subject` or `watch`").into());

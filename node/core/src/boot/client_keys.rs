@@ -5,7 +5,8 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use folkmoot_edge::{Auth, Key, KeySource, public_keys};
+use folkmoot_cluster::environment::{Clock, SystemClock};
+use folkmoot_edge::{Auth, Grant, Key, KeySource, public_keys};
 use folkmoot_ops::Identity;
 use folkmoot_wire::proto::MetaState;
 use parking_lot::Mutex;
@@ -32,6 +33,20 @@ impl Running {
     #[must_use]
     pub fn jwt_secret(&self) -> Option<String> {
         self.client_keys.secret.lock().clone()
+    }
+
+    /// The claims of a client token for `subject` that is valid for `life_ms` from now on.
+    #[must_use]
+    pub fn grant<'a>(&'a self, subject: &'a str, life_ms: u64) -> Grant<'a> {
+        let now_ms = SystemClock.wall_ms();
+        Grant {
+            subject,
+            issuer: &self.issuer,
+            audience: &self.audience,
+            issued_ms: Some(now_ms),
+            expires_ms: now_ms.saturating_add(life_ms),
+            ..Grant::default()
+        }
     }
 }
 
@@ -140,7 +155,7 @@ impl ClientKeys {
         *reader = Some(Reader {
             place,
             auth: auth.clone(),
-            _task: AbortOnDropHandle::new(tokio::spawn(keep(source, origin))),
+            _task: AbortOnDropHandle::new(tokio::spawn(keep_reloading(source, origin))),
         });
         Ok(auth)
     }
@@ -176,7 +191,7 @@ fn fixed_keys(config: &Config) -> anyhow::Result<Vec<Key>> {
 }
 
 /// Reloads the keys at intervals, and whenever a client's token matches no known key.
-async fn keep(mut source: KeySource, origin: Origin) {
+async fn keep_reloading(mut source: KeySource, origin: Origin) {
     let mut failed = String::new();
     loop {
         match origin.read().await {
@@ -278,7 +293,7 @@ async fn fetch(http: &reqwest::Client, url: &reqwest::Url) -> anyhow::Result<Str
 
 #[cfg(test)]
 mod tests {
-    use folkmoot_edge::{Grant, SigningKey, issue};
+    use folkmoot_edge::{SigningKey, issue};
     use folkmoot_wire::Code;
 
     use super::*;

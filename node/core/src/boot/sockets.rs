@@ -149,17 +149,12 @@ impl Sockets {
         names: &dyn Names,
         is_new: bool,
     ) -> anyhow::Result<Self> {
-        let (https, quic) = both(config.addr("listen")?)?;
+        let (https, quic) = bind_tcp_and_udp(config.addr("listen")?)?;
         let gossip = UdpDatagrams::bind(config.addr("gossip")?).await?;
         let admin = tcp("the admin API", config.addr("admin")?)?;
-        let dns = match config.optional("dns") {
-            Some(_) => Some(dns(config.addr("dns")?)?),
-            None => None,
-        };
-        let metrics = match config.optional("metrics") {
-            Some(_) => Some(tcp("`metrics`", config.addr("metrics")?)?),
-            None => None,
-        };
+        let dns = config.optional_addr("dns")?.map(dns).transpose()?;
+        let metrics = config.optional_addr("metrics")?;
+        let metrics = metrics.map(|addr| tcp("`metrics`", addr)).transpose()?;
         let local = local_http(config)?;
         let listen = https.local_addr()?;
         let public = config.optional("advertise");
@@ -199,7 +194,7 @@ impl Sockets {
 }
 
 /// Binds TCP and UDP to the same port number, so that operators publish a single address.
-fn both(addr: SocketAddr) -> anyhow::Result<(TcpListener, UdpSocket)> {
+fn bind_tcp_and_udp(addr: SocketAddr) -> anyhow::Result<(TcpListener, UdpSocket)> {
     let mut tries = if addr.port() == 0 { TRIES } else { 1 };
     loop {
         let https = tcp("HTTPS", addr)?;
@@ -293,54 +288,40 @@ async fn advertised(
     bound: SocketAddr,
     is_new: bool,
 ) -> anyhow::Result<Advertised> {
-    let Some(name) = name else {
-        return Ok(Advertised {
-            addr: bound,
-            name: String::new(),
-            is_resolved: true,
-        });
-    };
-    let is_address = name.parse::<SocketAddr>().is_ok();
+    let host_name = name.filter(|name| name.parse::<SocketAddr>().is_err());
     let mut at = Advertised {
         addr: bound,
-        name: if is_address {
-            String::new()
-        } else {
-            name.to_owned()
-        },
-        is_resolved: false,
+        name: host_name.unwrap_or_default().to_owned(),
+        is_resolved: true,
     };
-    let mut tries = LOOKUPS;
-    loop {
-        match names.resolve(name).await {
-            Ok(found) => {
-                at.addr = best(&found, bound);
-                at.is_resolved = true;
-                return Ok(at);
-            }
-            Err(error) => {
-                tries -= 1;
-                if tries == 0 && is_new {
-                    return Err(error);
-                }
-                if tries == 0 {
-                    let error = format!("{error:#}");
-                    tracing::warn!(
-                        error,
-                        "this machine cannot resolve its own name now: using the last known address. \
-                         The other nodes resolve the name themselves"
-                    );
-                    return Ok(at);
-                }
-            }
+    let Some(name) = name else {
+        return Ok(at);
+    };
+    let mut found = names.resolve(name).await;
+    for _ in 1..LOOKUPS {
+        if found.is_err() {
+            sleep(LOOKUP_PAUSE).await;
+            found = names.resolve(name).await;
         }
-        sleep(LOOKUP_PAUSE).await;
     }
+    match found {
+        Ok(found) => at.addr = most_reachable(&found, bound),
+        Err(error) if is_new => return Err(error),
+        Err(error) => {
+            tracing::warn!(
+                error = format!("{error:#}"),
+                "this machine cannot resolve its own name now: using the last known address. \
+                 The other nodes resolve the name themselves"
+            );
+            at.is_resolved = false;
+        }
+    }
+    Ok(at)
 }
 
 /// Chooses the address in `found` that others most probably reach. It prefers a loopback address if
 /// `bound` is one, and a non-loopback address otherwise. Next, it prefers the IP family of `bound`.
-fn best(found: &[SocketAddr], bound: SocketAddr) -> SocketAddr {
+fn most_reachable(found: &[SocketAddr], bound: SocketAddr) -> SocketAddr {
     let is_local = bound.ip().is_loopback();
     let rank = |addr: &&SocketAddr| {
         let is_other_family = bound.is_ipv4() != addr.is_ipv4();

@@ -1,10 +1,8 @@
 //! The other systems that the cluster calls, or that call it: providers, hooks, push services, bots
 //! and keys.
 
-use std::sync::Arc;
-
 use axum::Json;
-use axum::extract::{Extension, Path, State};
+use axum::extract::Path;
 use folkmoot_moderation::settings::{Check, Settings};
 use folkmoot_ops::api::connections::{
     BotConnection, CheckConnection, Connections, HookConnection, KeyConnection, LastSignInGroups,
@@ -19,15 +17,12 @@ use super::lookup::Lookup;
 use super::words;
 use crate::access::Caller;
 use crate::admin::hooks;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{AdminState, Answer};
 use crate::findings::paused_credentials;
 use crate::report::answers::{Calls, Wanted};
 use crate::survey::Survey;
 
-pub(in crate::admin) async fn show(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
-) -> Json<Connections> {
+pub(in crate::admin) async fn show(admin: AdminState, caller: Caller) -> Json<Connections> {
     let lookup = Lookup::new(&admin);
     let survey = lookup.survey(Wanted::default()).await;
     let (state, now_ms) = (survey.placement.state(), lookup.cluster.wall_ms());
@@ -103,9 +98,7 @@ fn of_provider(survey: &Survey, provider: &Provider) -> ProviderConnection {
 }
 
 fn of_hook(caller: &Caller, survey: &Survey, hook: &Hook, now_ms: u64) -> HookConnection {
-    let statuses = survey.statuses.values();
-    let consumers = statuses.flat_map(|status| &status.consumers);
-    let consumers = consumers.filter(|status| status.consumer == hook.id);
+    let consumers = survey.deliveries(hook.id);
     let calls = survey.calls(|report| &report.hook_calls, &hook.id.to_string());
     let state = survey.placement.state();
     HookConnection {
@@ -147,42 +140,40 @@ fn of_bot(caller: &Caller, survey: &Survey, record: &BotRecord) -> Option<BotCon
 }
 
 pub(in crate::admin) async fn test_hook(
-    State(admin): State<Arc<Admin>>,
-    Extension(caller): Extension<Caller>,
+    admin: AdminState,
+    caller: Caller,
     Path(id): Path<String>,
-) -> Result<Json<TestResult>, Refusal> {
-    let placement = admin.running.node.cluster.view.placement();
+) -> Answer<TestResult> {
+    let placement = admin.running.placement();
     let hook = hooks::managed(placement.state(), &caller, &id)?;
     let error = admin.running.hooks.test(hook).await.err();
-    Ok(tested(error.map(|fault| fault.to_string())))
+    Ok(test_response(error.map(|fault| fault.to_string())))
 }
 
 pub(in crate::admin) async fn test_bot(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Path(name): Path<String>,
-) -> Result<Json<TestResult>, Refusal> {
+) -> Answer<TestResult> {
     let cluster = &admin.running.node.cluster;
     let placement = cluster.view.placement();
     let bot = bot_named(placement.state(), &name);
     let bot = bot.ok_or_else(|| Fault::new(Code::NotFound, format!("there is no bot {name}")))?;
     check_bot(placement.state(), bot, cluster.wall_ms())?;
     let called = admin.running.commands.test(bot, cluster.wall_ms());
-    Ok(tested(called.await.err()))
+    Ok(test_response(called.await.err()))
 }
 
-pub(in crate::admin) async fn test_check(
-    State(admin): State<Arc<Admin>>,
-) -> Result<Json<TestResult>, Refusal> {
+pub(in crate::admin) async fn test_check(admin: AdminState) -> Answer<TestResult> {
     let detail = "there is no check: set one with `folkmoot check set --url URL`";
     let check = words::settings_of(&admin)?
         .check
         .ok_or_else(|| Fault::new(Code::NotFound, detail))?;
     let called = admin.running.node.moderation.test(&check).await;
-    Ok(tested(called.err()))
+    Ok(test_response(called.err()))
 }
 
 /// Builds the response to a test call, which has succeeded if `error` is `None`.
-fn tested(error: Option<String>) -> Json<TestResult> {
+fn test_response(error: Option<String>) -> Json<TestResult> {
     let ok = error.is_none();
     Json(TestResult { ok, error })
 }

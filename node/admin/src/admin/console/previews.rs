@@ -6,9 +6,8 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use axum::Json;
-use axum::extract::{Path, Query, State};
+use axum::extract::{Path, Query};
 use folkmoot_cluster::leader::split::split_command;
-use folkmoot_node_core::survival;
 use folkmoot_ops::api::groups::{BegunMove, Rehome};
 use folkmoot_ops::api::nodes::{
     DrainRequest, GoalAnswer, GoalRequest, NodeDrain, RemovedNode, ShardSplit, SplitRequest,
@@ -29,7 +28,7 @@ use utoipa::{PartialSchema, ToSchema};
 use super::lookup::Lookup;
 use super::plans::Plan;
 use crate::admin::contract::Schemas;
-use crate::admin::state::{Admin, Refusal};
+use crate::admin::state::{Admin, AdminState, Answer};
 use crate::admin::{groups, homes, node_files, nodes, regions, shards};
 use crate::report::answers::{self, GroupReport, Wanted};
 use crate::report::blocking;
@@ -88,12 +87,12 @@ fn digest(command: &PlannedChange, plan: &Plan) -> String {
     if let Some(fields) = fields.as_object_mut() {
         fields.remove("keep_files");
     }
-    plan.digest(&json!([fields, loss(command, plan)]).to_string())
+    plan.digest(&json!([fields, file_loss_warning(command, plan)]).to_string())
 }
 
 /// Returns the plan's warning about the files that a node's removal would lose. An operator accepts
 /// the loss by confirming the preview.
-fn loss<'a>(command: &PlannedChange, plan: &'a Plan) -> Option<&'a String> {
+fn file_loss_warning<'a>(command: &PlannedChange, plan: &'a Plan) -> Option<&'a String> {
     let is_removal = matches!(command, PlannedChange::Remove { .. });
     let mut warnings = plan.warnings.iter();
     warnings.find(|warning| is_removal && warning.starts_with(node_files::GIVES_UP))
@@ -106,7 +105,7 @@ fn confirmation(command: &PlannedChange, plan: &Plan) -> Option<PlanConfirmation
     // The host is a dummy: `Url` is used only to escape the names in the path.
     let mut url = Url::parse("http://node/v1").ok()?;
     url.path_segments_mut().ok()?.extend(parts);
-    let accepts = loss(command, plan).map_or("", |_| "&accept_loss=true");
+    let accepts = file_loss_warning(command, plan).map_or("", |_| "&accept_loss=true");
     let digest = digest(command, plan);
     let path = format!("{}?previewed={digest}{accepts}", url.path());
     let is_allowed = plan.refusals.is_empty();
@@ -114,9 +113,9 @@ fn confirmation(command: &PlannedChange, plan: &Plan) -> Option<PlanConfirmation
 }
 
 pub(in crate::admin) async fn show(
-    State(admin): State<Arc<Admin>>,
+    admin: AdminState,
     Json(UnreadChange(fields)): Json<UnreadChange>,
-) -> Result<Json<Preview>, Refusal> {
+) -> Answer<Preview> {
     let command: PlannedChange = serde_json::from_value(fields)
         .map_err(|error| Fault::new(Code::Invalid, error.to_string()))?;
     let lookup = Lookup::new(&admin);
@@ -159,13 +158,9 @@ async fn plan(admin: &Admin, lookup: &Lookup<'_>, command: &PlannedChange) -> Re
             survival_goal,
             voters,
         } => {
-            let goal = survival::named(survival_goal).ok_or_else(|| {
-                let detail = format!("survival_goal: must be {}", survival::EXPECTED);
-                Fault::new(Code::Invalid, detail)
-            })?;
             let set = SetGoal {
                 region: region.clone(),
-                goal: goal.into(),
+                goal: regions::parse_goal(survival_goal)?.into(),
                 voters: *voters,
             };
             plan_goal(admin, &survey, set).await?
@@ -186,7 +181,7 @@ async fn plan(admin: &Admin, lookup: &Lookup<'_>, command: &PlannedChange) -> Re
 
 /// Simulates `op` with the placement planner. Returns the plan and, unless the meta shard would
 /// refuse `op`, the resulting placement.
-async fn settle(
+async fn simulate(
     admin: &Admin,
     survey: &Survey,
     op: Op,
@@ -202,14 +197,9 @@ async fn settle(
     )
 }
 
-fn lost_without(admin: &Admin, node: NodeId) -> Vec<String> {
-    let cluster = &admin.running.node.cluster;
-    cluster.placement_driver.lost_without(node)
-}
-
 async fn plan_drain(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Plan, Fault> {
     let record = survey.placement.node(node);
-    let lost = lost_without(admin, node);
+    let lost = nodes::lost_without(admin, node);
     if !lost.is_empty() && !record.is_some_and(|record| record.draining) {
         return Ok(Plan::refused(lost));
     }
@@ -217,7 +207,7 @@ async fn plan_drain(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Plan
         node: node.0,
         draining: true,
     };
-    let (mut plan, after) = settle(admin, survey, Op::DrainNode(drain)).await?;
+    let (mut plan, after) = simulate(admin, survey, Op::DrainNode(drain)).await?;
     let shards = after.iter().flat_map(Placement::all_shards);
     let staying = shards.filter(|shard| shard.replicas.contains(&node));
     let name = survey.name(node);
@@ -234,12 +224,12 @@ async fn plan_drain(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Plan
 }
 
 async fn plan_removal(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Plan, Fault> {
-    let lost = lost_without(admin, node);
+    let lost = nodes::lost_without(admin, node);
     if !lost.is_empty() {
         return Ok(Plan::refused(lost));
     }
     let remove = Op::RemoveNode(RemoveNode { node: node.0 });
-    let (mut plan, after) = settle(admin, survey, remove).await?;
+    let (mut plan, after) = simulate(admin, survey, remove).await?;
     if after.is_some() {
         let name = survey.name(node);
         let sentence = format!(
@@ -254,7 +244,7 @@ async fn plan_removal(admin: &Admin, survey: &Survey, node: NodeId) -> Result<Pl
 
 async fn plan_goal(admin: &Admin, survey: &Survey, set: SetGoal) -> Result<Plan, Fault> {
     let (name, goal) = (set.region.clone(), set.goal());
-    let (mut plan, after) = settle(admin, survey, Op::SetGoal(set)).await?;
+    let (mut plan, after) = simulate(admin, survey, Op::SetGoal(set)).await?;
     let placement = &survey.placement;
     let whole = match placement
         .region_id(&name)
@@ -283,7 +273,7 @@ async fn plan_split(
 ) -> Result<Plan, Fault> {
     let (split, (first, last)) = split_command(&survey.placement, shard, at.map(Slot))?;
     let at = split.at;
-    let (mut plan, after) = settle(admin, survey, Op::SplitShard(split)).await?;
+    let (mut plan, after) = simulate(admin, survey, Op::SplitShard(split)).await?;
     if after.is_some() {
         let sentence = format!(
             "Shard {shard} keeps slots {first}-{}, and a new shard gets slots {at}-{last}. The groups of the new one pause for about an election. You cannot undo a split.",
@@ -329,68 +319,68 @@ async fn check(admin: &Admin, seen: Option<String>, command: PlannedChange) -> R
 }
 
 pub(in crate::admin) async fn drain(
-    admin: State<Arc<Admin>>,
-    name: Path<String>,
+    admin: AdminState,
+    Path(name): Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
-    request: Json<DrainRequest>,
-) -> Result<Json<NodeDrain>, Refusal> {
+    Json(request): Json<DrainRequest>,
+) -> Answer<NodeDrain> {
     let command = PlannedChange::Drain {
-        node: name.0.clone(),
+        node: name.clone(),
         keep_files: false,
     };
     check(&admin, previewed, command).await?;
-    nodes::drain(admin, name, request).await
+    nodes::drain(&admin, &name, request).await
 }
 
 pub(in crate::admin) async fn remove(
-    admin: State<Arc<Admin>>,
-    name: Path<String>,
+    admin: AdminState,
+    Path(name): Path<String>,
     Query(query): Query<PreviewedRemoval>,
-) -> Result<Json<RemovedNode>, Refusal> {
-    let node = name.0.clone();
+) -> Answer<RemovedNode> {
+    let node = name.clone();
     check(&admin, query.previewed, PlannedChange::Remove { node }).await?;
-    nodes::remove(admin, name, query.accept_loss).await
+    nodes::remove(&admin, &name, query.accept_loss).await
 }
 
 pub(in crate::admin) async fn set_goal(
-    admin: State<Arc<Admin>>,
-    name: Path<String>,
+    admin: AdminState,
+    Path(name): Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
-    request: Json<GoalRequest>,
-) -> Result<Json<GoalAnswer>, Refusal> {
+    Json(request): Json<GoalRequest>,
+) -> Answer<GoalAnswer> {
     let command = PlannedChange::Goal {
-        region: name.0.clone(),
+        region: name.clone(),
         survival_goal: request.survival_goal.clone(),
         voters: request.voters,
     };
     check(&admin, previewed, command).await?;
-    regions::set_goal(admin, name, request).await
+    regions::set_goal(&admin, &name, request).await
 }
 
 pub(in crate::admin) async fn rehome(
-    admin: State<Arc<Admin>>,
-    group: Path<String>,
+    admin: AdminState,
+    Path(group): Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
-    request: Json<Rehome>,
-) -> Result<Json<BegunMove>, Refusal> {
+    Json(request): Json<Rehome>,
+) -> Answer<BegunMove> {
     let command = PlannedChange::Move {
-        group: group.0.clone(),
+        group: group.clone(),
         region: request.region.clone(),
     };
     check(&admin, previewed, command).await?;
-    homes::rehome(admin, group, request).await
+    homes::rehome(&admin, &group, request).await
 }
 
 pub(in crate::admin) async fn split(
-    admin: State<Arc<Admin>>,
-    number: Path<String>,
+    admin: AdminState,
+    Path(number): Path<String>,
     Query(Previewed { previewed }): Query<Previewed>,
-    request: Json<SplitRequest>,
-) -> Result<Json<ShardSplit>, Refusal> {
+    Json(request): Json<SplitRequest>,
+) -> Answer<ShardSplit> {
     // If the shard is not a number, `split_shard` refuses the request.
-    if let Ok(shard) = number.0.parse() {
+    if let Ok(shard) = number.parse() {
         let at = request.at;
         check(&admin, previewed, PlannedChange::Split { shard, at }).await?;
     }
-    shards::split_shard(admin, number, request).await
+    shards::split_shard(&admin, &number, request).await
 }
